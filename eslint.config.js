@@ -493,7 +493,6 @@ export default tseslint.config(
       'cluster/server/server.ts',
       'cluster/server/time-travel/backup-server.ts',
       'cli/**/*.ts',
-      'checkers/try/**/*.ts',
       'cluster/client/*.ts',
       'scripts/*.mjs',
       'test/{bench,chaos}/**/*.ts',

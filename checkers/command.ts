@@ -96,7 +96,10 @@ export class Command {
         ? [0, output.readsStdout ? 'pipe' : output.stdout, output.onErrorLine ? 'pipe' : 2]
         : ['ignore', 'pipe', 'pipe'],
     });
-    if (!inTerminal && runningGroups.add(this).size === 1) process.on('exit', killGroups);
+    if (!inTerminal) {
+      if (runningGroups.size === 0) process.on('exit', killGroups);
+      runningGroups.add(this);
+    }
     const onAbort = (): void => {
       const reason: unknown = signal?.reason;
       if (inTerminal && reason instanceof Interruption) this.#child.kill(reason.signal);
@@ -120,6 +123,7 @@ export class Command {
         resolve(code ?? signal ?? 'SIGKILL');
       });
     });
+    // The program has exited, but its children may still be running.
     void this.kill();
     if (runningGroups.delete(this) && runningGroups.size === 0) process.off('exit', killGroups);
     await Promise.race([closed, delay(maxDrainMs, undefined, { ref: false })]);
@@ -157,6 +161,11 @@ function describeStartFailure(program: string, error: NodeJS.ErrnoException): Co
   return { type: 'not-started', isMissing, description: `could not be started: ${reason}` };
 }
 
+function lineListenerOf(output: CommandOutput): ((line: string) => void) | undefined {
+  if (output.type === 'capture') return undefined;
+  return output.type === 'lines' ? output.onLine : output.onErrorLine;
+}
+
 /** Starts to read a stream. The returned function stops that, and returns the captured text. */
 function readOutput(
   stream: Readable | null,
@@ -164,12 +173,7 @@ function readOutput(
   echo?: NodeJS.WriteStream,
 ): () => string {
   let pending = '';
-  const onLine =
-    output.type === 'terminal'
-      ? output.onErrorLine
-      : 'onLine' in output
-        ? output.onLine
-        : undefined;
+  const onLine = lineListenerOf(output);
   const emit = (line: string): void => {
     onLine?.(stripVTControlCharacters(line.slice(0, maxLineLength)).replace(/\r$/, ''));
   };
@@ -190,6 +194,7 @@ function readOutput(
   };
 }
 
+/** Whether a thread of the process or of one of its descendants is in the state R or D. */
 function isTreeRunnable(pid: string): boolean {
   return fallBackOnError([], () => readdirSync(`/proc/${pid}/task`)).some((thread) => {
     const read = (file: string): string =>

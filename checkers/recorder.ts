@@ -156,6 +156,7 @@ export class ClusterRecorder {
     }
   }
 
+  /** Records the request once it is answered. `onReply` runs only if it was accepted. */
   #follow(
     request: RestRequest,
     pending: Promise<RestReply>,
@@ -192,6 +193,7 @@ export class ClusterRecorder {
     );
   }
 
+  /** Adds a write to the record of each object that an accepted request has affected. */
   readonly #recordReply = (request: RecordedRequest, reply: RestReply): void => {
     const { resource, subresource, namespace, name, verb } = request;
     // Listing the storage version works while a conversion webhook is down.
@@ -208,6 +210,7 @@ export class ClusterRecorder {
       this.#add(this.#update(resource, object), { request, effect, object });
     }
     if (objects.length > 0 || name === undefined) return;
+    // The response does not show the object, so its record is found by name.
     if (!isDeletion && !indirectWrites.includes(subresource ?? '')) return;
     const record = this.#index.get(keyOf(resource, namespace ?? '', name))?.at(-1);
     if (record === undefined) return;
@@ -234,6 +237,7 @@ export class ClusterRecorder {
     }
     const record: MutableRecord = { group, kind, uid, writes: [], latest: object, isGone: false };
     this.#byUid.set(uid, record);
+    // The record is indexed by its kind, by its namespace and by its name.
     for (const scope of [[], [namespace], [namespace, name]])
       append(this.#index, keyOf(record, ...scope), record);
     return record;

@@ -45,6 +45,7 @@ function isMisspelled({ group, kind }: GroupKind, served: readonly GroupKind[]):
   return served.some((other) => {
     if (other.kind !== kind) return false;
     if (closestTo(group, [other.group]) !== undefined) return true;
+    // A group that has only parts of the right one, or of the usual suffixes, is a guess at it.
     const labels = [...other.group.split('.'), 'core', 'k8s', 'kubernetes', 'io'];
     return group.split('.').every((label) => closestTo(label, labels) !== undefined);
   });

@@ -1,152 +1,84 @@
 // The assumptions under which a problem is only a note. Their names are a public interface, and
 // docs/reference/try.md explains each one. The first one that applies wins.
-import {
-  getObjects,
-  getString,
-  getStringMap,
-} from '../../apiserver/apimachinery/field-accessors.js';
+import { getString, getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
 import type { Assumption } from '../assumptions.js';
-import { lacksRequests, namesIn } from './checks/references.js';
+import { knownProjects } from '../known-projects.js';
+import { measuresWithoutRequests } from './checks/autoscalers.js';
+import { findCreatingWorkloads, predictObjects } from './checks/creators.js';
 import {
-  findControllerInputs,
-  findCreators,
-  findOperatorInput,
-  findPodWithPermission,
-} from './checks/run-time.js';
-import { matchesOtherPlatform } from './checks/selectors.js';
-import { findSimilarName, compareLabels } from './checks/suggest.js';
-import { labelOf } from './checks/subject.js';
-import type { AnyObject } from './history.js';
-import type { Cause, TryProblem } from './problem.js';
+  findOperatorInputForObject,
+  findOperatorInputForPods,
+  findPodCreatingWorkload,
+  findSelfLabelingWorkload,
+  findTemplateOfFuturePods,
+  isSystemObject,
+  selectsSystemPods,
+} from './checks/likely-origins.js';
+import { matchesOtherPlatform } from './checks/node-selectors.js';
+import { labelOf } from './history.js';
+import type { Cause, CauseOf, TryProblem } from './problem.js';
 import { rulesThatNeedPhases } from './rules.js';
 
-type CauseOf<Type> = Extract<Cause, { type: Type }>;
-/** For each type of cause that it knows, returns the words that follow "assuming that". */
-type Explainers = {
-  [Type in Cause['type']]?: (cause: CauseOf<Type>) => string | false | undefined;
-};
+/** The words that follow "assuming that", or a falsy value if the assumption does not apply. */
+type Explanation = string | false | undefined;
 
-/** A real cluster has these objects in kube-system, in addition to its controllers' accounts. */
-const systemObjects = new Set(['coredns', 'kube-dns', 'kube-proxy']);
+/** An assumption has one function for each type of cause that it can excuse. */
+type Explainers = { [Type in Cause['type']]?: (cause: CauseOf<Type>) => Explanation };
 
-/** Controllers add these labels to the Pods that they create from a template. */
-const generatedLabel =
-  /^(statefulset\.kubernetes\.io\/|apps\.kubernetes\.io\/|batch\.kubernetes\.io\/|job-name$)|-hash$/;
-
-/** Follows the annotations of stakater/Reloader and wave-k8s/wave. */
-function isReloaded(workload: AnyObject, { kind, metadata }: AnyObject): boolean {
-  const annotations = {
-    ...getStringMap(workload, 'spec', 'template', 'metadata', 'annotations'),
-    ...workload.metadata.annotations,
-  };
-  const [reloader, ofKind] = [
-    'reloader.stakater.com',
-    `${kind.toLowerCase()}.reloader.stakater.com`,
-  ];
-  const isMatch = metadata.annotations?.[`${reloader}/match`] === 'true';
-  const switches = [
-    `${reloader}/auto`,
-    `${ofKind}/auto`,
-    'wave.pusher.com/update-on-config-change',
-  ];
-  return (
-    [...switches, isMatch ? `${reloader}/search` : ''].some((key) => annotations[key] === 'true') ||
-    (annotations[`${ofKind}/reload`] ?? '').split(',').some((it) => it.trim() === metadata.name)
-  );
-}
-
-const table: Readonly<Record<string, Explainers>> = {
+const explainersByName: Readonly<Record<string, Explainers>> = {
   'system-object': {
-    'missing-object': ({ subject, target: { kind, namespace, name } }) => {
-      // The built-in bindings name the accounts of a real cluster's controllers.
-      const isBound = subject.history
-        .list('ClusterRoleBinding')
-        .flatMap(({ isUserCreated, object }) =>
-          isUserCreated ? [] : getObjects(object, 'subjects'),
-        )
-        .some((it) => it['kind'] === kind && it['name'] === name && it['namespace'] === namespace);
-      const isSystem =
-        isBound ||
-        (namespace === 'kube-system' && systemObjects.has(name)) ||
-        (kind === 'ClusterRole' && name.startsWith('system:openshift:'));
-      return isSystem && 'it is part of your cluster';
-    },
-    'no-matching-pod': ({ subject, wanted }) =>
-      subject.namespace === 'kube-system' &&
-      ('k8s-app' in wanted || 'component' in wanted) &&
-      'it selects system Pods, which are not simulated',
+    'missing-object': (cause) => isSystemObject(cause) && 'it is part of your cluster',
+    'no-matching-pod': (cause) =>
+      selectsSystemPods(cause) && 'it selects system Pods, which are not simulated',
   },
   'controller-creates-object': {
     'missing-object': ({ subject, target }) => {
-      const input = findControllerInputs(subject, target).find(({ name }) => name === target.name);
-      return input && `the controller of ${labelOf(input.object)} creates it`;
+      const predicted = predictObjects(subject, target).find(({ name }) => name === target.name);
+      return predicted && `the controller of ${labelOf(predicted.input)} creates it`;
     },
   },
   'container-creates-object': {
     'missing-object': ({ subject, target }) => {
-      const creator = findCreators(subject, target).find((it) => it.words.includes(target.name));
+      const creators = findCreatingWorkloads(subject, target);
+      const creator = creators.find(({ names }) => names.includes(target.name));
       return creator && `${creator.label}, which names it and may create it, does so`;
     },
   },
   'operator-creates-object': {
-    'missing-object': ({ subject, target }) => {
-      const { kind, namespace, name } = target;
-      const input = findOperatorInput(subject, target);
-      const hasExisted = subject.history.named(kind, namespace, name).length > 0;
-      if (input === undefined || hasExisted) return undefined;
-      const isTypo = findSimilarName(name, namesIn(subject, target)) !== undefined;
-      return !isTypo && `the operator of ${labelOf(input)} creates it`;
+    'missing-object': (cause) => {
+      const input = findOperatorInputForObject(cause);
+      return input && `the operator of ${labelOf(input)} creates it`;
     },
-    'no-matching-pod': ({ subject, wanted, isTypo }) => {
-      const { namespace } = subject;
-      const pods = subject.pods(namespace);
-      // Only a label that no Pod has can be one that an operator adds. A release name is on every Pod.
-      const [input] = Object.entries(wanted)
-        .filter(([key, value]) =>
-          pods.every(({ metadata }) => metadata.name !== value && metadata.labels?.[key] !== value),
-        )
-        .flatMap(([, name]) => findOperatorInput(subject, { kind: 'Pod', namespace, name }) ?? []);
-      return !isTypo && input && `the operator of ${labelOf(input)} creates such Pods`;
+    'no-matching-pod': (cause) => {
+      const input = findOperatorInputForPods(cause);
+      return input && `the operator of ${labelOf(input)} creates such Pods`;
     },
   },
   'controller-adds-label': {
-    'no-matching-pod': ({ subject, wanted, isTypo }) => {
-      const template = subject.pods(subject.namespace).find(({ metadata, status }) => {
-        const { actual, absent } = compareLabels(wanted, metadata.labels);
-        const lacksOnlyGenerated =
-          Object.keys(actual).length === 0 &&
-          absent.some(Boolean) &&
-          absent.every((key) => generatedLabel.test(key));
-        return lacksOnlyGenerated && status.phase === undefined && !subject.hasPods(metadata.uid);
-      });
-      return !isTypo && template && `it selects a future Pod of ${template.metadata.name}`;
+    'no-matching-pod': (cause) => {
+      const template = findTemplateOfFuturePods(cause);
+      return template && `it selects a future Pod of ${template.metadata.name}`;
     },
   },
   'pod-labels-itself': {
-    'no-matching-pod': ({ subject, wanted, isTypo }) => {
-      const owner = findPodWithPermission(subject, ['patch', 'update'], ({ metadata }) => {
-        const { actual, absent } = compareLabels(wanted, metadata.labels);
-        const hasSome = absent.length > 0 && absent.length < Object.keys(wanted).length;
-        return hasSome && Object.keys(actual).length === 0;
-      });
-      return !isTypo && owner && `a Pod of ${owner}, which may change Pods, labels itself`;
+    'no-matching-pod': (cause) => {
+      const workload = findSelfLabelingWorkload(cause);
+      return workload && `a Pod of ${workload}, which may change Pods, labels itself`;
     },
   },
   'container-creates-pods': {
-    'no-matching-pod': ({ subject, wanted, isTypo }) => {
-      const owner = findPodWithPermission(subject, ['create'], ({ metadata }) => {
-        const { absent } = compareLabels(wanted, metadata.labels);
-        return absent.length > 0 && absent.length === Object.keys(wanted).length;
-      });
-      return !isTypo && owner && `${owner}, which may create Pods, creates such Pods`;
+    'no-matching-pod': (cause) => {
+      const workload = findPodCreatingWorkload(cause);
+      return workload && `${workload}, which may create Pods, creates such Pods`;
     },
   },
   'cluster-provides': {
     'missing-object': ({ subject, target: { kind, namespace } }) => {
       // An installation that brings an ingress controller means that controller's class.
-      const isClass = kind === 'IngressClass' && subject.list(kind).length === 0;
+      const isClustersClass = kind === 'IngressClass' && subject.list(kind).length === 0;
+      // An ExternalName Service may be the alias of a Service that another project installs.
       const isAlias = subject.entry.type === 'Service' && namespace !== subject.namespace;
-      return (isClass || isAlias) && 'your cluster has it';
+      return (isClustersClass || isAlias) && 'your cluster has it';
     },
     'no-matching-pod': ({ isPeer, isTypo }) => isPeer && !isTypo && 'your cluster has such Pods',
     'unknown-value': ({ intended }) => intended === undefined && 'your cluster has it',
@@ -159,9 +91,11 @@ const table: Readonly<Record<string, Explainers>> = {
     'pod-rejected': ({ isTemporary }) => isTemporary && 'this has passed at the scheduled time',
   },
   'metrics-available': {
-    'no-metrics': ({ subject, event }) =>
-      !(getString(event, 'reason').endsWith('ResourceMetric') && lacksRequests(subject)) &&
-      'your cluster can measure and scale the target',
+    'no-metrics': ({ subject, event }) => {
+      const isAboutResources = getString(event, 'reason').endsWith('ResourceMetric');
+      const failsAnywhere = isAboutResources && measuresWithoutRequests(subject);
+      return !failsAnywhere && 'your cluster can measure and scale the target';
+    },
   },
   'same-without-field': {
     'dropped-field': ({ isHarmless }) =>
@@ -194,11 +128,8 @@ const table: Readonly<Record<string, Explainers>> = {
   },
   'tool-replaces-object': {
     'immutable-field': ({ object: { metadata } }) => {
-      const annotations = { ...metadata.labels, ...metadata.annotations };
-      const isReplaced =
-        'argocd.argoproj.io/hook' in annotations ||
-        annotations['argocd.argoproj.io/sync-options']?.includes('Force=true') === true ||
-        annotations['kustomize.toolkit.fluxcd.io/force']?.toLowerCase() === 'enabled';
+      const marks = { ...metadata.labels, ...metadata.annotations };
+      const isReplaced = knownProjects.some(({ replacesObject }) => replacesObject?.(marks));
       return isReplaced && 'Argo CD or Flux deletes the object first, as its annotation asks';
     },
   },
@@ -221,9 +152,12 @@ const table: Readonly<Record<string, Explainers>> = {
     'stale-config': ({ workload, config }) => {
       if (getString(workload, 'spec', 'updateStrategy', 'type') === 'OnDelete')
         return 'you delete them yourself, as the strategy OnDelete requires';
-      return (
-        isReloaded(workload, config) && 'Reloader or Wave restarts them, as an annotation asks'
-      );
+      const annotations = {
+        ...getStringMap(workload, 'spec', 'template', 'metadata', 'annotations'),
+        ...workload.metadata.annotations,
+      };
+      const isRestarted = knownProjects.some((it) => it.restartsWorkload?.(annotations, config));
+      return isRestarted && 'Reloader or Wave restarts them, as an annotation asks';
     },
   },
   'controller-removes-finalizer': {
@@ -231,21 +165,29 @@ const table: Readonly<Record<string, Explainers>> = {
   },
 };
 
-/** The assumption that keeps the jobs passing that were written before a rule existed. */
-export const needsPhasesAssumption = 'rule-needs-phases';
+type TryAssumption = Assumption<TryProblem, { readonly hasPhases: boolean }>;
 
-export const assumptions: readonly Assumption<TryProblem, { readonly hasPhases: boolean }>[] = [
-  ...Object.entries(table).map(([name, explainers]) => ({
+function toAssumption(name: string, explainers: Explainers): TryAssumption {
+  return {
     name,
-    // Safe because each function gets only causes of its type.
-    explain: ({ cause }: TryProblem) =>
-      (cause && explainers[cause.type]?.(cause as never)) || undefined,
-  })),
-  {
-    name: needsPhasesAssumption,
-    explain: ({ rule }, { hasPhases }) =>
-      !hasPhases && rulesThatNeedPhases.some((it) => it === rule)
-        ? `this is intended (with PATH or --phases, it is the warning ${rule})`
-        : undefined,
-  },
+    explain: ({ cause }) => {
+      if (cause === undefined) return undefined;
+      // Safe because each function gets only causes of its type.
+      return explainers[cause.type]?.(cause as never) || undefined;
+    },
+  };
+}
+
+/** Keeps a CI job with only `-f` or a command passing, if it was written before a rule existed. */
+export const needsPhasesAssumption: TryAssumption = {
+  name: 'rule-needs-phases',
+  explain: ({ rule }, { hasPhases }) =>
+    !hasPhases && rulesThatNeedPhases.some((it) => it === rule)
+      ? `this is intended (with PATH or --phases, it is the warning ${rule})`
+      : undefined,
+};
+
+export const assumptions: readonly TryAssumption[] = [
+  ...Object.entries(explainersByName).map(([name, explainers]) => toAssumption(name, explainers)),
+  needsPhasesAssumption,
 ];

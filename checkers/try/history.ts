@@ -37,21 +37,36 @@ export const nameOf = ({ object: { apiVersion, kind, metadata } }: Entry): Objec
   name: metadata.name,
 });
 
+/** Names an object in a message, as in `Deployment web`. */
+export const labelOf = ({ kind, metadata }: AnyObject): string => `${kind} ${metadata.name}`;
+
+/** Whether the object exists, and is not being deleted. */
+export const isLive = (entry: Entry | undefined): entry is Entry =>
+  entry !== undefined && !entry.isGone && !isTerminating(entry.object);
+
+/** Whether the object is in the namespace, or is cluster-scoped. */
+export const isVisibleIn = (namespace: string | undefined, { metadata }: AnyObject): boolean =>
+  metadata.namespace === undefined || metadata.namespace === namespace;
+
+/** Marks the Secrets and ConfigMaps that placeholders.ts creates. */
 export const placeholderAnnotation = 'frontdesk.test/placeholder';
 
 export const isPlaceholder = ({ metadata }: Pick<AnyObject, 'metadata'>): boolean =>
   metadata.annotations?.[placeholderAnnotation] !== undefined;
 
+/** Matches the users of the cluster's own controllers and nodes, and of the run's own requests. */
 const builtInUser = /^system:(apiserver$|kube-|node:|serviceaccount:kube-system:)/;
 
 export const isUserRequest = ({ user }: Pick<RecordedRequest, 'user'>): boolean =>
   !builtInUser.test(user);
 
-export const isHelmRequest = ({ userAgent }: RecordedRequest): boolean => /^helm/i.test(userAgent);
+export const isHelmRequest = ({ userAgent }: Pick<RecordedRequest, 'userAgent'>): boolean =>
+  /^helm/i.test(userAgent);
 
-export const isRead = ({ verb }: RecordedRequest): boolean =>
+export const isRead = ({ verb }: Pick<RecordedRequest, 'verb'>): boolean =>
   ['get', 'list', 'watch'].includes(verb);
 
+/** Returns the `type` of the entries of a resource. */
 export const typeOf = ({ kind, group, isCustom }: Resource): string =>
   isCustom === true ? `${kind}.${group}` : kind;
 
@@ -76,13 +91,15 @@ export function toEntry({ kind, writes, latest, isGone }: ObjectRecord): Entry {
   };
 }
 
+/** This limit ends a cycle of owner references. */
+const maxOwnerDepth = 8;
+
 /** Returns the user's object that is or controls this one, such as the Deployment of a Pod. */
 export function findRoot(
   entry: Entry | undefined,
   get: (uid: string) => Entry | undefined,
 ): Entry | undefined {
-  // The limit ends a cycle of owner references.
-  for (let depth = 0; entry !== undefined && depth < 8; depth++) {
+  for (let depth = 0; entry !== undefined && depth < maxOwnerDepth; depth++) {
     if (entry.isUserCreated) return entry;
     entry = get(controllerOf(entry.object)?.uid ?? '');
   }
@@ -107,6 +124,7 @@ export class History {
     this.#byUid = new Map(this.entries.map((entry) => [entry.object.metadata.uid, entry]));
     for (const entry of this.entries) {
       const { namespace, name } = entry.object.metadata;
+      // Each entry is listed once for all namespaces, and once for its own.
       for (const key of new Set([entry.type, keyFor(namespace, entry.type)])) {
         append(this.#byType, key, entry);
         append(this.#byName, `${key}/${name}`, entry);
@@ -119,19 +137,17 @@ export class History {
    * not depend on how long the run takes.
    */
   get installed(): Entry[] {
-    return this.entries.filter((entry) => {
-      const { type, object, isUserCreated, isGone, deletedAtMs } = entry;
-      if (!isUserCreated || !isGone) return isUserCreated;
-      const { namespace, name } = object.metadata;
-      const hasTtl = type === 'Job' && isSet(object, 'spec', 'ttlSecondsAfterFinished');
-      const isFinished = getObjects(object, 'status', 'conditions').length > 0;
-      return (
-        hasTtl &&
-        isFinished &&
-        deletedAtMs === undefined &&
-        this.named(type, namespace, name).at(-1) === entry
-      );
-    });
+    return this.entries.filter(
+      (entry) => entry.isUserCreated && (!entry.isGone || this.#isExpiredJob(entry)),
+    );
+  }
+
+  #isExpiredJob(entry: Entry): boolean {
+    const { type, object, deletedAtMs } = entry;
+    if (type !== 'Job' || !isSet(object, 'spec', 'ttlSecondsAfterFinished')) return false;
+    const isFinished = getObjects(object, 'status', 'conditions').length > 0;
+    const isReplaced = this.latest(type, object.metadata.namespace, object.metadata.name) !== entry;
+    return isFinished && deletedAtMs === undefined && !isReplaced;
   }
 
   /** The entries of a type in one namespace, or in all of them. */
@@ -144,11 +160,22 @@ export class History {
     return this.#byName.get(`${keyFor(namespace, type)}/${name}`) ?? [];
   }
 
+  /** Returns the newest entry of that name, which may be gone. */
+  latest(type: string, namespace: string | undefined, name: string): Entry | undefined {
+    return this.named(type, namespace, name).at(-1);
+  }
+
   get(uid: string | undefined): Entry | undefined {
     return this.#byUid.get(uid ?? '');
   }
 
+  /** Returns the user's object that is or controls this one. The cluster's own objects have none. */
   rootOf(entry: Entry | undefined): Entry | undefined {
     return findRoot(entry, (uid) => this.get(uid));
+  }
+
+  /** Like `rootOf`, for an object, which may be of another snapshot or be a workload's template. */
+  ownerOf(object: AnyObject | undefined): Entry | undefined {
+    return this.rootOf(this.get(object?.metadata.uid));
   }
 }

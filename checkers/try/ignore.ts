@@ -1,7 +1,7 @@
 // The patterns of --ignore, which accept the findings of a rule or the notes of an assumption.
 import { didYouMean } from '../../runtime/suggest.js';
 import { assumptions } from './assumptions.js';
-import type { TryProblem } from './problem.js';
+import type { Target, TryProblem } from './problem.js';
 import { ruleNames } from './rules.js';
 
 type Candidate = Pick<TryProblem, 'rule' | 'object' | 'target'> & {
@@ -9,7 +9,10 @@ type Candidate = Pick<TryProblem, 'rule' | 'object' | 'target'> & {
 };
 
 export interface IgnorePattern {
+  /** The pattern as the user has written it. */
   readonly text: string;
+  /** The rule or the assumption that it accepts. */
+  readonly name: string;
   /** `aliasesOf` returns the other names of a kind, such as `deploy`. */
   matches(candidate: Candidate, aliasesOf: (kind: string) => string[]): boolean;
 }
@@ -23,21 +26,25 @@ export function parseIgnorePattern(text: string): IgnorePattern {
     throw new Error(`unknown rule ${JSON.stringify(name)}${advice}`);
   }
   const hasName = ({ rule, assumption }: Candidate): boolean => [rule, assumption].includes(name);
-  if (path === undefined) return { text, matches: hasName };
+  if (path === undefined) return { text, name, matches: hasName };
   if (!/^[^/]+(\/[^/]+){1,2}$/.test(path))
     throw new Error('expected RULE, RULE:KIND/NAME or RULE:KIND/NAMESPACE/NAME');
-  const source = path.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '[^/]*');
-  const pattern = new RegExp(`^${source}$`, 'i');
+  const pattern = compileWildcards(path);
   const matches: IgnorePattern['matches'] = (candidate, aliasesOf) =>
     hasName(candidate) &&
-    [candidate.object, candidate.target].some(
-      (object) =>
-        object !== undefined &&
-        [object.kind, ...aliasesOf(object.kind)].some(
-          (kind) =>
-            pattern.test(`${kind}/${object.name}`) ||
-            pattern.test(`${kind}/${object.namespace ?? ''}/${object.name}`),
-        ),
-    );
-  return { text, matches };
+    [candidate.object, candidate.target]
+      .filter((object) => object !== undefined)
+      .flatMap((object) => pathsOf(object, aliasesOf(object.kind)))
+      .some((objectPath) => pattern.test(objectPath));
+  return { text, name, matches };
 }
+
+/** `*` stands for any text without a slash. Case does not matter, as in kubectl's kinds. */
+function compileWildcards(path: string): RegExp {
+  const escaped = path.replace(/[^\w*]/g, '\\$&');
+  return new RegExp(`^${escaped.replace(/\*+/g, '[^/]*')}$`, 'i');
+}
+
+/** Returns each way in which a pattern can name the object. */
+const pathsOf = ({ kind, namespace = '', name }: Target, aliases: readonly string[]): string[] =>
+  [kind, ...aliases].flatMap((alias) => [`${alias}/${name}`, `${alias}/${namespace}/${name}`]);

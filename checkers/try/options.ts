@@ -26,6 +26,7 @@ export const allPhases: readonly TryPhase[] = [
   'uninstall',
 ];
 
+/** The options of a run, validated and with their defaults. */
 export interface TrySettings extends TryOptions {
   /** The value of `-f`, in which commas separate the paths. */
   readonly filename: string | undefined;
@@ -39,9 +40,11 @@ export interface TrySettings extends TryOptions {
   readonly terminal?: 1 | 2;
   /** Receives the output of a command in the terminal, which then writes to pipes. */
   readonly onTerminalLine?: ((line: string) => void) | undefined;
+  /** The parsed values of `ignore`. */
   readonly patterns: readonly IgnorePattern[];
   readonly timeoutMs: number;
   readonly simulatedNodes: number;
+  /** Receives each line of progress. */
   readonly log: (line: string) => void;
 }
 
@@ -104,21 +107,8 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
       `nothing to try: give ${nameOf('path')}, ${nameOf('filename')} or ${nameOf('command')}`,
     );
   const hasPhases = hasPath || (options.before ?? options.phases) !== undefined;
-  // Only the user knows how to upgrade or remove what a command has installed.
-  const possible = allPhases.filter(
-    (name) =>
-      command.length === 0 ||
-      (name === 'upgrade' ? options.before !== undefined : name !== 'uninstall'),
-  );
   const chosen = options.phases?.map((name) => parse('phases', name, oneOf(...allPhases)));
-  const impossible = chosen?.find((name) => !possible.includes(name));
-  if (impossible !== undefined) {
-    const needed = impossible === 'upgrade' ? `needs ${nameOf('before')}` : 'cannot run';
-    throw new UsageError(`the phase ${impossible} ${needed} with ${nameOf('command')}`, 'phases');
-  }
-  const phases = possible.filter(
-    (name) => name === 'install' || (chosen?.includes(name) ?? hasPhases),
-  );
+  const phases = choosePhases(options, chosen ?? (hasPhases ? 'all' : []), nameOf);
   checkCombinations(options, phases, nameOf);
   const duration = typeof timeout === 'number' ? `${timeout}ms` : timeout;
   return {
@@ -139,45 +129,82 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
   };
 }
 
+/** Returns `install` and the wanted phases, in their order. `all` means all that can run. */
+function choosePhases(
+  { command = [], before }: TryOptions,
+  wanted: readonly TryPhase[] | 'all',
+  nameOf: OptionNamer,
+): TryPhase[] {
+  // Only the user knows how to upgrade or remove what a command has installed.
+  const impossible: TryPhase[] = [];
+  if (command.length > 0) impossible.push('uninstall');
+  if (command.length > 0 && before === undefined) impossible.push('upgrade');
+  if (wanted === 'all') return allPhases.filter((name) => !impossible.includes(name));
+  const refused = wanted.find((name) => impossible.includes(name));
+  if (refused !== undefined) {
+    const reason = refused === 'upgrade' ? `needs ${nameOf('before')}` : 'cannot run';
+    throw new UsageError(`the phase ${refused} ${reason} with ${nameOf('command')}`, 'phases');
+  }
+  return allPhases.filter((name) => name === 'install' || wanted.includes(name));
+}
+
+type OptionName = keyof TryOptions;
+
+/** Returns the values of an option that takes one string or several. */
+export const listOf = (value: string | readonly string[] = []): string[] => [value].flat();
+
+const exclusiveOptions: readonly (readonly OptionName[])[] = [
+  ['path', 'kustomize', 'command'],
+  ['upgradeFrom', 'before'],
+];
+const upgradeOptions: readonly OptionName[] = [
+  'upgradeFrom',
+  'upgradeValues',
+  'upgradeSet',
+  'before',
+];
+const chartOptions: readonly OptionName[] = [
+  'values',
+  'set',
+  'releaseName',
+  'upgradeValues',
+  'upgradeSet',
+];
+
 /** Rejects the options that would have no effect, and paths that do not exist. */
 function checkCombinations(
   options: TryOptions,
   phases: readonly TryPhase[],
   nameOf: OptionNamer,
 ): void {
-  const { kustomize, path = kustomize, upgradeFrom } = options;
-  const given = (...names: (keyof TryOptions)[]) =>
-    names.filter((name) => [options[name] ?? []].flat().length > 0);
-  const reject = ([option]: (keyof TryOptions)[], problem: string): void => {
-    if (option !== undefined) throw new UsageError(`${nameOf(option)} ${problem}`, option);
+  const isGiven = (name: OptionName): boolean => [options[name] ?? []].flat().length > 0;
+  const rejectIfGiven = (names: readonly OptionName[], problem: string): void => {
+    const name = names.find(isGiven);
+    if (name !== undefined) throw new UsageError(`${nameOf(name)} ${problem}`, name);
   };
-  for (const [first, ...others] of [
-    given('path', 'kustomize', 'command'),
-    given('upgradeFrom', 'before'),
-  ])
-    if (first !== undefined) reject(others, `cannot be combined with ${nameOf(first)}`);
-  if (path === undefined) reject(given('upgradeFrom'), `needs ${nameOf('path')}`);
-  if (!phases.includes('upgrade'))
-    reject(
-      given('upgradeFrom', 'upgradeValues', 'upgradeSet', 'before'),
-      'needs the phase upgrade',
-    );
-  const requireExisting = (files: readonly string[]): void => {
-    const missing = files.find((file) => !existsSync(file));
-    if (missing !== undefined) throw new UsageError(`${missing} does not exist`);
-  };
-  requireExisting([path ?? [], upgradeFrom ?? []].flat());
+  for (const names of exclusiveOptions) {
+    const [first, ...others] = names.filter(isGiven);
+    if (first !== undefined) rejectIfGiven(others, `cannot be combined with ${nameOf(first)}`);
+  }
+  const { upgradeFrom } = options;
+  const path = options.path ?? options.kustomize;
+  if (path === undefined) rejectIfGiven(['upgradeFrom'], `needs ${nameOf('path')}`);
+  if (!phases.includes('upgrade')) rejectIfGiven(upgradeOptions, 'needs the phase upgrade');
+  for (const project of [path, upgradeFrom]) if (project !== undefined) requireExisting(project);
+
   const isChart = options.path !== undefined && formatOf(options.path) === 'chart';
-  if (!isChart)
-    reject(
-      given('values', 'set', 'releaseName', 'upgradeValues', 'upgradeSet'),
-      `needs a chart as ${nameOf('path')}`,
-    );
-  if (upgradeFrom !== undefined && isChart !== (formatOf(upgradeFrom) === 'chart'))
-    reject(['upgradeFrom'], `must be a chart if ${nameOf('path')} is one, and only then`);
+  if (!isChart) rejectIfGiven(chartOptions, `needs a chart as ${nameOf('path')}`);
+  const isOldVersionChart = upgradeFrom !== undefined && formatOf(upgradeFrom) === 'chart';
+  if (isChart !== isOldVersionChart)
+    rejectIfGiven(['upgradeFrom'], `must be a chart if ${nameOf('path')} is one, and only then`);
   // Helm splits these values at commas, and downloads a URL.
-  const values = [options.values ?? [], options.upgradeValues ?? []].flat();
-  requireExisting(values.flatMap((it) => it.split(',')).filter((it) => !it.includes('://')));
+  const values = [...listOf(options.values), ...listOf(options.upgradeValues)];
+  for (const file of values.flatMap((it) => it.split(',')))
+    if (!file.includes('://')) requireExisting(file);
+}
+
+function requireExisting(path: string): void {
+  if (!existsSync(path)) throw new UsageError(`${path} does not exist`);
 }
 
 function checkTypes(options: unknown): void {

@@ -3,16 +3,17 @@ import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { getBool, isSet } from '../../apiserver/apimachinery/field-accessors.js';
 import { isTerminating } from '../../apiserver/kinds/objects.js';
 import { describeObject } from '../report.js';
-import {
-  checkConfigChanges,
-  checkDataLoss,
-  checkOutages,
-  describeChanges,
-} from './checks/changes.js';
+import { checkBehaviorRules } from './checks/behavior-rules.js';
+import { describeChanges } from './checks/changes.js';
 import { checkObjects } from './checks/check-objects.js';
+import { checkConfigChanges } from './checks/config-changes.js';
+import { checkDataLoss } from './checks/data-loss.js';
+import { checkDeletions } from './checks/deletions.js';
+import { checkEvictions } from './checks/evictions.js';
 import { checkExits } from './checks/exits.js';
-import { checkDeletions, checkEvictions, checkHooks, checkRejections } from './checks/failures.js';
-import { checkBehaviorRules } from './checks/inputs.js';
+import { checkHooks } from './checks/hooks.js';
+import { checkOutages } from './checks/outages.js';
+import { checkRejections } from './checks/rejections.js';
 import { checkRollouts, findRolledOut, isBlockedByOldPods } from './checks/rollouts.js';
 import { checkWorkloads } from './checks/statuses.js';
 import { nameOf, type Entry } from './history.js';
@@ -90,7 +91,7 @@ export class Phases {
     if (!isOk && trial.settings.command.length > 0)
       trial.settings.log('frontdesk: skipping the command');
     if (isOk && prepare !== undefined) await trial.settle();
-    trial.projectStartMs = performance.now();
+    trial.projectStartMs = trial.clock.monotonic();
     if (isOk && installOld !== undefined) return this.#installOld(installOld);
     isOk &&= await this.#perform(project.install);
     // A project that is only half installed would give untrue findings.
@@ -121,7 +122,7 @@ export class Phases {
     const trial = this.#trial;
     const { installOld, project } = this.#plan;
     const before = await this.#age(installed);
-    const sinceMs = performance.now();
+    const sinceMs = trial.clock.monotonic();
     const step = installOld ? project.upgrade : (project.upgradeSelf ?? project.upgrade);
     if (!(await this.#perform(step))) return undefined;
     const after = await trial.waitForWorkloads();
@@ -174,12 +175,14 @@ export class Phases {
 
   async #restart(before: Outcome): Promise<Outcome> {
     const trial = this.#trial;
-    const sinceMs = performance.now();
+    const sinceMs = trial.clock.monotonic();
     const workloads = before.history.installed.filter(
       ({ type, object }) =>
         restartedKinds.includes(type) && before.readiness.get(object.metadata.uid)?.ready === true,
     );
-    const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
+    const annotations = {
+      'kubectl.kubernetes.io/restartedAt': new Date(trial.clock.now()).toISOString(),
+    };
     const patch = { spec: { template: { metadata: { annotations } } } };
     const restarted: Entry[] = [];
     for (const entry of workloads) {
@@ -209,7 +212,7 @@ export class Phases {
 
   async #uninstall(before: Outcome): Promise<Outcome | undefined> {
     const trial = this.#trial;
-    const sinceMs = performance.now();
+    const sinceMs = trial.clock.monotonic();
     const { uninstall } = this.#plan.project;
     if (uninstall === undefined || !(await this.#perform(uninstall))) return undefined;
     let history = await trial.observe();
@@ -227,7 +230,7 @@ export class Phases {
   /** Runs a step and reports its failure. Resolves to false unless --ignore accepts that failure. */
   async #perform(step: ProjectStep, prefix = ''): Promise<boolean> {
     const trial = this.#trial;
-    const sinceMs = performance.now();
+    const sinceMs = trial.clock.monotonic();
     trial.waitTimesMs.push(sinceMs);
     const result = await step(trial);
     if (result.ok) return true;

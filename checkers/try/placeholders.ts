@@ -2,7 +2,6 @@
 // is created at run time, this file creates a placeholder for it, as that controller would.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { requiredReferences } from '../../simulation/kubelet/references.js';
-import { podOf } from './checks/subject.js';
 import {
   findRoot,
   isPlaceholder,
@@ -11,6 +10,7 @@ import {
   toEntry,
   type Entry,
 } from './history.js';
+import { podOf } from './pods.js';
 import type { Trial } from './trial.js';
 
 export function providePlaceholders({ cluster, client, settings, aliasesOf }: Trial): void {
@@ -19,8 +19,10 @@ export function providePlaceholders({ cluster, client, settings, aliasesOf }: Tr
     return record && toEntry(record);
   };
   const provide = async (entry: Entry): Promise<void> => {
-    const [pod, root] = [podOf(entry), findRoot(entry, get)];
-    if (pod === undefined || root === undefined || entry.type !== 'Pod') return;
+    if (entry.type !== 'Pod') return;
+    const pod = podOf(entry);
+    const root = findRoot(entry, get);
+    if (pod === undefined || root === undefined) return;
     const { namespace } = pod.metadata;
     for (const { kind, name, keys } of requiredReferences(pod)) {
       if (kind === 'PersistentVolumeClaim') continue;
@@ -32,6 +34,7 @@ export function providePlaceholders({ cluster, client, settings, aliasesOf }: Tr
       const placeholder = { apiVersion: 'v1', kind, metadata, data };
       await client.create(placeholder).catch(async (error: unknown) => {
         if (!(error instanceof ApiError) || error.code !== 409) throw error;
+        // Another Pod has caused a placeholder already, which may lack the keys of this one.
         if (isPlaceholder(await client.get(placeholder))) await client.patch(placeholder, { data });
       });
     }

@@ -1,9 +1,10 @@
 // What a check yields. The verdict turns each problem into a finding or a note.
-import type { AnyObject } from './history.js';
+import type { Labels } from './checks/labels.js';
 import type { Subject } from './checks/subject.js';
-import type { Labels } from './checks/suggest.js';
+import type { AnyObject } from './history.js';
 import type { TryFinding } from './types.js';
 
+/** The object that a reference names. */
 export type Target = NonNullable<TryFinding['target']>;
 
 /** The facts from which an assumption decides whether it excuses a problem. */
@@ -21,6 +22,7 @@ export type Cause =
   | { readonly type: 'no-matching-node'; readonly subject: Subject }
   /** The value is one that a cluster can provide, and `intended` is an existing one close to it. */
   | { readonly type: 'unknown-value'; readonly intended: string | undefined }
+  /** An older release drops a field. That is harmless if its value asks for the default. */
   | { readonly type: 'dropped-field'; readonly isHarmless: boolean }
   | { readonly type: 'pod-rejected'; readonly isTemporary: boolean }
   | { readonly type: 'no-metrics'; readonly subject: Subject; readonly event: AnyObject }
@@ -30,6 +32,7 @@ export type Cause =
       /** What the installer did before the request that may have been a wait for the webhook. */
       readonly possibleWait?: string | undefined;
     }
+  /** The run has made up a CRD for an unknown kind. */
   | { readonly type: 'stand-in' }
   | { readonly type: 'webhook-url' }
   | { readonly type: 'retired-api'; readonly isDeprecation: boolean }
@@ -45,6 +48,7 @@ export type Cause =
   | { readonly type: 'immutable-field'; readonly object: AnyObject }
   | {
       readonly type: 'outage';
+      /** The number of ready endpoints before the outage. */
       readonly podCount: number;
       readonly hasNewSelector: boolean;
       /** Whether the run has restarted several workloads of the Service at once. */
@@ -57,10 +61,13 @@ export type Cause =
       readonly isRandom: boolean;
       /** Whether the values are certificates or salted hashes. */
       readonly isReissuable: boolean;
+      /** Whether a Pod still runs with the old value. */
       readonly isStale: boolean;
     }
   | { readonly type: 'stale-config'; readonly workload: AnyObject; readonly config: AnyObject }
   | { readonly type: 'finalizer'; readonly isOperatorRemoved: boolean };
+
+export type CauseOf<Type extends Cause['type']> = Extract<Cause, { type: Type }>;
 
 export interface TryProblem extends Pick<
   TryFinding,
@@ -74,4 +81,5 @@ export interface TryProblem extends Pick<
   readonly cause?: Cause | undefined;
 }
 
+/** Finds the problems of one object. The default `object` of each problem is the subject. */
 export type Check = (subject: Subject) => Iterable<TryProblem>;

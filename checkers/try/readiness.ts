@@ -15,6 +15,11 @@ import type { Readiness } from './types.js';
 type Progress = Pick<Readiness, 'ready' | 'status'>;
 type Event = Observed<CoreV1.Event>;
 
+/** Returns the status with its reasons, as in `0/1 ready; Unschedulable: ...`. */
+export const describeReadiness = ({ status, reasons }: Readiness): string =>
+  [status, ...reasons].join('; ');
+
+/** `outdated` counts the Pods that the rollout still has to replace. */
 function replicaProgress(desired = 0, available = 0, outdated = 0): Progress {
   const status = `${available}/${desired} ready${outdated > 0 ? `, ${outdated} outdated` : ''}`;
   return { ready: available >= desired && outdated <= 0, status };
@@ -28,6 +33,7 @@ const progressByKind = {
       (status.replicas ?? 0) - (status.updatedReplicas ?? 0),
     ),
   StatefulSet: ({ spec: { updateStrategy, ...spec }, status }: Objects['StatefulSet']) => {
+    // The controller replaces no Pod with OnDelete, and none below the partition.
     const notUpdatable =
       updateStrategy?.type === 'OnDelete' ? Infinity : updateStrategy?.rollingUpdate?.partition;
     const outdated = status.replicas - (status.updatedReplicas ?? 0) - (notUpdatable ?? 0);
@@ -101,11 +107,13 @@ export class Workloads {
     return [entry, ...dependents.flatMap((each) => this.#withDependents(each))];
   }
 
+  /** Returns why this one object is not ready, without regard to its dependents. */
   #explain(entry: Entry): string[] {
     if (progressOf(entry)?.ready === true) return [];
     const { object } = entry;
     if (entry.type === 'Deployment' && getBool(object, 'spec', 'paused'))
       return ['the rollout is paused (spec.paused)'];
+    // The simulated kubelet's MissingReference Event is about a Pod that starts anyway.
     const latestEvent = (this.#events.get(object.metadata.uid) ?? [])
       .filter(({ reason }) => reason !== 'MissingReference')
       .sort((a, b) => (a.lastTimestamp ?? '').localeCompare(b.lastTimestamp ?? ''))
@@ -113,6 +121,32 @@ export class Workloads {
       .map(({ reason = '', message = '' }) => `${reason}: ${message}`);
     // Safe because the kind was checked.
     return object.kind === 'Pod' ? explainPod(object as Pod, latestEvent) : latestEvent;
+  }
+}
+
+/** Follows the readiness of the user's workloads through the snapshots of one wait. */
+export class ReadinessTracker {
+  readonly byUid = new Map<string, Readiness>();
+  readonly #seenStates = new Set<string>();
+
+  get isAllReady(): boolean {
+    return [...this.byUid.values()].every(({ ready }) => ready);
+  }
+
+  /** A workload has progressed if its status is new. A crash loop repeats its earlier ones. */
+  update(history: History): { hasProgressed: boolean } {
+    const workloads = new Workloads(history);
+    const seenCount = this.#seenStates.size;
+    for (const { object } of history.installed) {
+      const { uid } = object.metadata;
+      // A result stands once it is ready, so that it does not depend on the other workloads.
+      if (this.byUid.get(uid)?.ready === true) continue;
+      const readiness = workloads.readinessOf(uid);
+      if (readiness === undefined) continue;
+      this.byUid.set(uid, readiness);
+      this.#seenStates.add(`${uid} ${readiness.status}`);
+    }
+    return { hasProgressed: this.#seenStates.size > seenCount };
   }
 }
 

@@ -94,8 +94,10 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
     if (severity === 'warning' && !ignored) append(warnings, describeObject(object), message);
   const installed = history?.installed ?? [];
   const workloads = installed.flatMap((entry) => {
-    const [name, result] = [nameOf(entry), readiness?.get(entry.object.metadata.uid)];
-    return result ? { ...name, ...result, warnings: warnings.get(describeObject(name)) ?? [] } : [];
+    const name = nameOf(entry);
+    const state = readiness?.get(entry.object.metadata.uid);
+    if (state === undefined) return [];
+    return { ...name, ...state, warnings: warnings.get(describeObject(name)) ?? [] };
   });
   return {
     ok: ok && phases.results.every(({ result }) => result !== 'failed'),

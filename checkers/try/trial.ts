@@ -3,14 +3,15 @@ import type { LocalClient } from '../../apiserver/apimachinery/local-client-type
 import { apiVersions } from '../../apiserver/kinds/objects.js';
 import { ClusterError } from '../../cluster/cluster-error.js';
 import type { WaitOptions } from '../../cluster/test-controls/settle.js';
-import type { CheckedCluster } from '../checked-cluster.js';
+import { systemClock, type Clock } from '../../runtime/clock.js';
 import type { BehaviorSources } from '../../simulation/behaviors/plan.js';
+import type { CheckedCluster } from '../checked-cluster.js';
 import type { UnknownKind } from '../unknown-kinds.js';
 import type { CheckContext } from './checks/check-objects.js';
 import { History } from './history.js';
 import type { TrySettings } from './options.js';
 import type { TryProblem } from './problem.js';
-import { readinessTypes, Workloads } from './readiness.js';
+import { ReadinessTracker, readinessTypes } from './readiness.js';
 import type { Readiness, TryCommand, TryPhase } from './types.js';
 import { judge, type TryVerdict } from './verdict.js';
 import { VersionCheck } from './versions/version-check.js';
@@ -30,7 +31,9 @@ const baseKinds = Object.entries({
 }).map(([kind, apiVersion]) => ({ apiVersion, kind }));
 
 const readinessKinds = baseKinds.filter(({ kind }) => readinessTypes.includes(kind));
+/** The cluster has settled when nothing has been written for this long. */
 const quietMs = 200;
+const firstSkipMs = 5000;
 /** This covers a Deployment's default progress deadline and a Job's default retries. */
 const maxSimulatedMs = 15 * 60_000;
 
@@ -44,6 +47,8 @@ export class Trial {
   readonly cluster: CheckedCluster;
   readonly settings: TrySettings;
   readonly kubeconfigPath: string;
+  /** Its monotonic time is also that of the recorder. */
+  readonly clock: Clock = systemClock;
   /** Its requests do not count as the user's. */
   readonly client: LocalClient;
   readonly versions: VersionCheck;
@@ -75,6 +80,7 @@ export class Trial {
     });
   }
 
+  /** Returns the other names that kubectl accepts for a kind. */
   readonly aliasesOf = (kind: string): string[] =>
     this.cluster
       .resources()
@@ -103,7 +109,7 @@ export class Trial {
     return judge(problems, { ...this.settings, aliasesOf: this.aliasesOf });
   }
 
-  /** Reads the current objects, and returns a snapshot. */
+  /** Reads the current objects, and returns a snapshot. `workloads` reads only what readiness needs. */
   async observe(scope: 'all' | 'workloads' = 'all'): Promise<History> {
     const { recorder } = this.cluster;
     const others = recorder.writtenKinds.filter(
@@ -127,48 +133,41 @@ export class Trial {
     return this.advanceTime(0);
   }
 
+  /** Moves the simulation's clock forward, and lets the controllers act on each timer on the way. */
   advanceTime(ms: number): Promise<boolean> {
     const idle = (): Promise<void> => this.cluster.idle(this.#waitOptions);
     return this.#wait(this.cluster.simulation?.advanceTime(ms, idle));
   }
 
   /**
-   * Skips to a later time if a timer is due before the limit, and returns the length of the step. The
-   * steps double in length, so that a long wait needs few snapshots.
+   * Skips to a later time if a timer is due before the limit, and returns the length of the step, or
+   * else 0. The steps double in length, so that a long wait needs few snapshots.
    */
   async skipAhead(skippedMs: number): Promise<number> {
     const leftMs = maxSimulatedMs - skippedMs;
     const timers = this.cluster.simulation?.pendingWork(leftMs).timers ?? [];
     if (leftMs <= 0 || timers.length === 0) return 0;
-    const stepMs = Math.min(leftMs, skippedMs + 5000);
+    const stepMs = Math.min(leftMs, skippedMs + firstSkipMs);
     return (await this.advanceTime(stepMs)) ? stepMs : 0;
   }
 
   /** Lets the cluster come to rest, and skips time while a workload is not ready. */
   async waitForWorkloads(until: 'settled' | 'idle' = 'settled'): Promise<Outcome> {
-    const readiness = new Map<string, Readiness>();
-    const seenStates = new Set<string>();
     const isAtRest = await (until === 'settled' ? this.settle() : this.idle());
-    let history = await this.observe();
-    for (let skippedMs = 0, isFirst = true; ; isFirst = false) {
-      const workloads = new Workloads(history);
-      const seenCount = seenStates.size;
-      for (const { object } of history.installed) {
-        const { uid } = object.metadata;
-        // A result stands once it is ready, so that it does not depend on the other workloads.
-        const result = readiness.get(uid)?.ready === true ? undefined : workloads.readinessOf(uid);
-        if (result === undefined) continue;
-        readiness.set(uid, result);
-        seenStates.add(`${uid} ${result.status}`);
-      }
+    const tracker = new ReadinessTracker();
+    const history = await this.observe();
+    tracker.update(history);
+    let hasSkipped = false;
+    let skippedSinceProgressMs = 0;
+    while (isAtRest && !tracker.isAllReady) {
+      const stepMs = await this.skipAhead(skippedSinceProgressMs);
+      if (stepMs === 0) break;
+      hasSkipped = true;
+      const { hasProgressed } = tracker.update(await this.observe('workloads'));
       // The limit counts from the last progress, because Pods may start one after another.
-      if (seenStates.size > seenCount) skippedMs = 0;
-      const isReady = [...readiness.values()].every(({ ready }) => ready);
-      const stepMs = isAtRest && !isReady ? await this.skipAhead(skippedMs) : 0;
-      if (stepMs === 0) return { history: isFirst ? history : await this.observe(), readiness };
-      skippedMs += stepMs;
-      history = await this.observe('workloads');
+      skippedSinceProgressMs = hasProgressed ? 0 : skippedSinceProgressMs + stepMs;
     }
+    return { history: hasSkipped ? await this.observe() : history, readiness: tracker.byUid };
   }
 
   get #waitOptions(): WaitOptions {

@@ -30,32 +30,36 @@ export function judge(problems: readonly TryProblem[], options: VerdictOptions):
     return matching.length > 0;
   };
   const { standing, excused } = applyAssumptions(distinct(problems), assumptions, options);
-  const findings = standing.map((problem) => {
+  const findings = standing.map((problem): TryFinding => {
     const { rule, severity = 'warning', object, target, advice = '' } = problem;
     const message = `${problem.message}${advice}`;
     const phase = options.hasPhases ? { phase: problem.phase } : {};
     return { rule, severity, ...phase, object, target, message, ignored: isIgnored(problem) };
   });
-  const notes = excused.map(({ finding, assumption, explanation }) => ({
-    assumption,
-    object: finding.object,
-    message: `${finding.message}${assumption === needsPhasesAssumption ? (finding.advice ?? '') : ''}; ${explanation}`,
-    ignored: isIgnored(finding, assumption),
-  }));
+  const notes = excused.map(({ finding: problem, assumption, explanation }): Note => {
+    // Any other assumption says that there is no mistake, so advice would contradict it.
+    const advice = assumption === needsPhasesAssumption.name ? (problem.advice ?? '') : '';
+    const message = `${problem.message}${advice}; ${explanation}`;
+    return { assumption, object: problem.object, message, ignored: isIgnored(problem, assumption) };
+  });
   const fails =
     findings.some(({ severity, ignored }) => !ignored && causesFailure(severity, options)) ||
     (causesFailure('note', options) && notes.some(({ ignored }) => !ignored));
   return { ok: !fails, findings, notes, unusedPatterns: patterns.filter((it) => !used.has(it)) };
 }
 
+/** Equal problems have the same key, also in different phases. */
+export function identityOf({ rule, object, message }: TryProblem): string {
+  // The reasons of a workload name its Pods, which differ from phase to phase.
+  const isOnePerObject = rule === 'workload-not-ready' || rule === 'rollout-stuck';
+  return JSON.stringify(isOnePerObject ? [rule, object] : [rule, object, message]);
+}
+
 /** Merges the equal problems of an object that was created or checked repeatedly. */
 function distinct(problems: readonly TryProblem[]): TryProblem[] {
   const first = new Map<string, TryProblem>();
   for (const problem of problems) {
-    const { rule, object, message } = problem;
-    // The reasons of a workload name its Pods, which differ from phase to phase.
-    const isOnePerObject = rule === 'workload-not-ready' || rule === 'rollout-stuck';
-    const key = JSON.stringify([rule, object, ...(isOnePerObject ? [] : [message])]);
+    const key = identityOf(problem);
     if (!first.has(key)) first.set(key, problem);
   }
   return [...first.values()];

@@ -1,19 +1,23 @@
-// Explains what a failed command, such as `helm install --wait`, may have been waiting for.
-import { isTerminating } from '../../apiserver/kinds/objects.js';
+// Finds what a command such as `helm install --wait` may be waiting for: to decide whether skipping
+// time can help it, and to explain why it has failed.
 import {
   getObject,
   getObjects,
   getOptionalInt,
   getString,
 } from '../../apiserver/apimachinery/field-accessors.js';
+import { isTerminating } from '../../apiserver/kinds/objects.js';
 import { conditionsOf } from './checks/statuses.js';
 import { nameOf, type Entry, type History } from './history.js';
-import { Workloads } from './readiness.js';
+import { describeReadiness, Workloads } from './readiness.js';
 import type { AwaitedObject } from './types.js';
 
 const noOperatorSuffix = 'and no operator runs here to write it';
 
-/** Follows kstatus, by which Helm 4 and Flux decide whether a custom resource is ready. */
+/**
+ * Follows kstatus, by which Helm 4 and Flux decide whether a custom resource is ready:
+ * https://github.com/kubernetes-sigs/cli-utils/blob/master/pkg/kstatus/README.md
+ */
 function explainCustomResource({ object }: Entry): string | undefined {
   const { generation } = object.metadata;
   const observed = getOptionalInt(object, 'status', 'observedGeneration') ?? generation;
@@ -30,6 +34,7 @@ function explainCustomResource({ object }: Entry): string | undefined {
   );
 }
 
+/** Returns undefined if nothing would wait for the object. */
 function explain(entry: Entry, workloads: Workloads): string | undefined {
   const { type, object, isGone, resource } = entry;
   const { uid, finalizers = [] } = object.metadata;
@@ -37,7 +42,7 @@ function explain(entry: Entry, workloads: Workloads): string | undefined {
     return `its deletion waits for a controller to remove the finalizer ${finalizers.join(', ')}`;
   // A workload that is gone counts, because Helm removes a failed hook or release before it exits.
   const readiness = workloads.readinessOf(uid);
-  if (readiness?.ready === false) return [readiness.status, ...readiness.reasons].join('; ');
+  if (readiness?.ready === false) return describeReadiness(readiness);
   if (resource?.isCustom === true) return explainCustomResource(entry);
   if (type === 'PersistentVolumeClaim' && getString(object, 'status', 'phase') === 'Pending')
     return 'the claim is not bound';
@@ -71,9 +76,7 @@ export function findUnfinishedHooks(history: History): { entry: Entry; reason: s
   return [...history.list('Job'), ...history.list('Pod')].flatMap((entry) => {
     const readiness = entry.isHook ? workloads.readinessOf(entry.object.metadata.uid) : undefined;
     if (readiness === undefined || readiness.status === 'complete') return [];
-    const reason = readiness.ready
-      ? 'it never ends'
-      : [readiness.status, ...readiness.reasons].join('; ');
+    const reason = readiness.ready ? 'it never ends' : describeReadiness(readiness);
     return { entry, reason };
   });
 }

@@ -8,6 +8,7 @@ import {
 } from '../../cluster/flags/parser/value-parsers.js';
 import { flags } from '../../cluster/flags/server-flags.js';
 import { clientFlags } from '../client/flags.js';
+import { reportFlag } from '../output/report-flag.js';
 
 const text = (value: string, help: string) => ({
   value,
@@ -21,7 +22,6 @@ const repeated = (value: string, help: string) => ({
   isRepeated: true,
 });
 const phase = oneOf('install', 'upgrade', 'restart', 'drain', 'uninstall');
-import { reportFlag } from '../output/report-flag.js';
 
 export const tryFlags = {
   kustomize: { ...text('DIR', 'Like PATH, for a kustomization.'), shorthand: 'k' },

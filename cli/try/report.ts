@@ -11,7 +11,7 @@ import {
   type ObjectName,
   type Severity,
 } from '../../checkers/report.js';
-import type { TryCommand, TryFinding, TryReport } from '../../checkers/try/types.js';
+import type { TryCommand, TryFinding, TryReport, TryWorkload } from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';
 import {
   formatCoverage,
@@ -37,8 +37,8 @@ function formatObjects(objects: readonly ObjectName[]): string[] {
     let shown = 1;
     while (shown < names.length && names.slice(0, shown + 1).join(', ').length <= maxNamesLength)
       shown += 1;
-    const more = names.splice(shown).length;
-    return `  ${kind.padEnd(width)}  ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+    const more = shown < names.length ? ` and ${names.length - shown} more` : '';
+    return `  ${kind.padEnd(width)}  ${names.slice(0, shown).join(', ')}${more}`;
   });
   return [`Created ${pluralize(objects.length, 'object')}:`, ...lines.map(printable)];
 }
@@ -46,20 +46,31 @@ function formatObjects(objects: readonly ObjectName[]): string[] {
 /** The table of workloads shows these findings, though not their phase. */
 const isReadiness = ({ rule }: TryFinding): boolean => rule === 'workload-not-ready';
 
-function formatWorkloads({ workloads, findings, phases }: TryReport): string[] {
-  if (workloads.length === 0) return [];
-  const width = widthOf(workloads.map(describeObject));
-  const errors = new Map(findings.filter(isReadiness).map((it) => [describeObject(it.object), it]));
-  const lines = workloads.flatMap((workload) => {
-    const { ready, status, reasons, warnings } = workload;
-    const label = describeObject(workload);
-    // A simulated Pod starts without its ConfigMap, and a rollout that is stuck has only a warning.
-    const isDoubtful = ready && phases.length > 1 && warnings.length > 0;
-    let mark = ready && !isDoubtful ? colorize('create', 'ok  ') : colorize('update', 'warn');
-    if (!ready && errors.has(label))
-      mark = errors.get(label)?.ignored ? colorize('quiet', 'skip') : colorize('delete', 'FAIL');
+/** A simulated Pod starts without its ConfigMap, so with phases, warnings qualify "ready". */
+const isDoubtful = ({ ready, warnings }: TryWorkload, { phases }: TryReport): boolean =>
+  ready && phases.length > 1 && warnings.length > 0;
+
+function formatMark(workload: TryWorkload, report: TryReport): string {
+  if (workload.ready && !isDoubtful(workload, report)) return colorize('create', 'ok  ');
+  const error = report.findings
+    .filter(isReadiness)
+    .find(({ object }) => describeObject(object) === describeObject(workload));
+  // A workload whose rollout is stuck is not ready, but has only a warning.
+  if (workload.ready || error === undefined) return colorize('update', 'warn');
+  return error.ignored ? colorize('quiet', 'skip') : colorize('delete', 'FAIL');
+}
+
+function formatWorkloads(report: TryReport): string[] {
+  if (report.workloads.length === 0) return [];
+  const width = widthOf(report.workloads.map(describeObject));
+  const lines = report.workloads.flatMap((workload) => {
+    const { status, reasons, warnings } = workload;
+    const label = describeObject(workload).padEnd(width);
+    const doubt = isDoubtful(workload, report)
+      ? `, with ${pluralize(warnings.length, 'warning')}`
+      : '';
     return [
-      `  ${mark}  ${label.padEnd(width)}  ${status}${isDoubtful ? `, with ${pluralize(warnings.length, 'warning')}` : ''}`,
+      `  ${formatMark(workload, report)}  ${label}  ${status}${doubt}`,
       ...reasons.map((reason) => `          ${printable(reason)}`),
     ];
   });
@@ -101,38 +112,47 @@ function formatLowestRelease({ lowestRelease, errors, command }: TryReport): str
   return [printable(`Lowest Kubernetes release: ${release} (${reason}).`)];
 }
 
-function formatVerdict(report: TryReport, options: FailOptions): string[] {
-  const { ok, command, errors, workloads, findings, notes } = report;
-  const noteCount = notes.filter(({ ignored }) => ignored !== true).length;
-  const active = findings.filter(({ ignored }) => !ignored);
-  const unready = active.filter(isReadiness).length;
-  const warningCount = active.filter(({ severity }) => severity === 'warning').length;
-  const errorCount = errors.length + active.length - warningCount - unready;
-  const ignoredCount = findings.length - active.length;
+const countWarnings = ({ findings }: TryReport): number =>
+  findings.filter(({ severity, ignored }) => severity === 'warning' && !ignored).length;
+
+function describePass({ workloads }: TryReport): string {
+  if (workloads.length === 0) return 'Passed, with no workloads.';
   const readyCount = workloads.filter(({ ready }) => ready).length;
-  const problems = [
+  return `Passed: ${pluralize(readyCount, 'workload')} ready.`;
+}
+
+function describeFailedRun(report: TryReport, options: FailOptions): string {
+  const { command, errors, workloads, findings, notes, phases } = report;
+  const errorFindings = findings.filter(
+    ({ severity, ignored }) => severity === 'error' && !ignored,
+  );
+  const unreadyCount = errorFindings.filter(isReadiness).length;
+  const errorCount = errors.length + errorFindings.length - unreadyCount;
+  const warningCount = countWarnings(report);
+  const noteCount = notes.filter(({ ignored }) => ignored !== true).length;
+  const reasons = [
     errorCount > 0 && pluralize(errorCount, 'error'),
     command !== undefined && command.exitCode !== 0 && describeExit(command),
-    unready > 0 && `${unready} of ${pluralize(workloads.length, 'workload')} not ready`,
+    unreadyCount > 0 && `${unreadyCount} of ${pluralize(workloads.length, 'workload')} not ready`,
     causesFailure('warning', options) && warningCount > 0 && pluralize(warningCount, 'warning'),
     causesFailure('note', options) && noteCount > 0 && pluralize(noteCount, 'note'),
-  ];
-  const passed =
-    workloads.length === 0
-      ? 'Passed, with no workloads.'
-      : `Passed: ${pluralize(readyCount, 'workload')} ready.`;
-  const failed = report.phases.filter(({ result }) => result === 'failed').map(({ name }) => name);
-  const where = report.phases.length > 1 && failed.length > 0 ? ` in ${failed.join(' and ')}` : '';
-  const verdict = ok
-    ? passed
-    : `Failed${where}: ${problems.filter((it) => it !== false).join('; ')}.`;
-  return [
-    ignoredCount > 0 && `Ignored ${pluralize(ignoredCount, 'finding')}.`,
-    ok &&
-      warningCount > 0 &&
-      `Found ${pluralize(warningCount, 'warning')}. With --fail-on-warning, this run would fail.`,
-    `${verdict} ${report.note}`,
-  ].filter((line) => line !== false);
+  ].filter((reason) => reason !== false);
+  const failed = phases.filter(({ result }) => result === 'failed').map(({ name }) => name);
+  const where = phases.length > 1 && failed.length > 0 ? ` in ${failed.join(' and ')}` : '';
+  return `Failed${where}: ${reasons.join('; ')}.`;
+}
+
+function formatVerdict(report: TryReport, options: FailOptions): string[] {
+  const lines = [];
+  const ignoredCount = report.findings.filter(({ ignored }) => ignored).length;
+  if (ignoredCount > 0) lines.push(`Ignored ${pluralize(ignoredCount, 'finding')}.`);
+  const warnings = countWarnings(report);
+  if (report.ok && warnings > 0)
+    lines.push(
+      `Found ${pluralize(warnings, 'warning')}. With --fail-on-warning, this run would fail.`,
+    );
+  const verdict = report.ok ? describePass(report) : describeFailedRun(report, options);
+  return [...lines, `${verdict} ${report.note}`];
 }
 
 function formatText(report: TryReport, options: FailOptions): string {

@@ -3,25 +3,19 @@ import type { LocalClient } from '../../../apiserver/apimachinery/local-client-t
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { nameOf, type History } from '../history.js';
 import type { Check, TryProblem } from '../problem.js';
+import { checkScaleTarget } from './autoscalers.js';
+import { checkContainers, checkHandlers, checkSysctls } from './containers.js';
+import { checkCronJobPod } from './cron-jobs.js';
 import { checkCustomReferences } from './custom-references.js';
-import {
-  checkRoleRules,
-  checkServerWarnings,
-  checkVariables,
-  checkWebhookUrls,
-} from './ineffective.js';
-import {
-  checkAdmission,
-  checkContainers,
-  checkHandlers,
-  checkMultiAttach,
-  checkSubPaths,
-  checkSysctls,
-} from './pod-spec.js';
-import { checkServicePorts } from './ports.js';
-import { checkReferences, checkScaleTarget } from './references.js';
-import { checkNodeSelector, checkPodSelectors } from './selectors.js';
-import { checkCrd, checkEvents } from './statuses.js';
+import { checkEvents } from './events.js';
+import { checkNetworkPolicies } from './network-policies.js';
+import { checkNodeSelector } from './node-selectors.js';
+import { checkPodSelectors } from './pod-selectors.js';
+import { checkReferences } from './references.js';
+import { checkRoleRules } from './role-rules.js';
+import { checkServerWarnings } from './server-warnings.js';
+import { checkServicePorts } from './service-ports.js';
+import { checkCrd } from './statuses.js';
 import { Subject } from './subject.js';
 import {
   checkDataSources,
@@ -29,8 +23,11 @@ import {
   checkSubdomain,
   checkTopologyKeys,
 } from './typos.js';
-import { checkWebhooks } from './webhooks.js';
+import { checkVariables } from './variables.js';
+import { checkMultiAttach, checkSubPaths } from './volumes.js';
+import { checkWebhooks, checkWebhookUrls } from './webhooks.js';
 
+/** The checks that need nothing but their subject. Findings are listed in this order. */
 const checks: readonly Check[] = [
   checkCrd,
   checkReferences,
@@ -48,6 +45,7 @@ const checks: readonly Check[] = [
   checkMultiAttach,
   checkCustomReferences,
   checkServicePorts,
+  checkNetworkPolicies,
   checkVariables,
 ];
 
@@ -57,9 +55,11 @@ const admissionKinds = ['ServiceAccount', 'PriorityClass', 'RuntimeClass'];
 export interface CheckContext {
   /** For dry runs. */
   readonly client: LocalClient;
+  /** The resources that the cluster serves. */
   readonly resources: readonly Resource[];
   /** The times at which the run itself had waited for the cluster. */
   readonly waitTimesMs: readonly number[];
+  /** Whether the cluster calls no webhook at all. */
   readonly skipsWebhooks: boolean;
   /** The start of the phase. An older object is left out if it is gone, or if `onlyHooks` is set. */
   readonly sinceMs: number;
@@ -81,8 +81,9 @@ export async function checkObjects(history: History, context: CheckContext): Pro
       ...checkServerWarnings(subject, sinceMs),
       ...(context.skipsWebhooks ? checkWebhookUrls(subject) : []),
     ];
-    if (!found.some(({ target }) => admissionKinds.includes(target?.kind ?? '')))
-      found.push(...(await checkAdmission(subject, client)));
+    // A dry run would only repeat such a finding.
+    const failsAdmission = found.some(({ target }) => admissionKinds.includes(target?.kind ?? ''));
+    if (!failsAdmission) found.push(...(await checkCronJobPod(subject, client)));
     problems.push(...found.map((problem) => ({ object: nameOf(entry), ...problem })));
   }
   return onlyHooks ? problems : [...problems, ...checkEvents(history)];

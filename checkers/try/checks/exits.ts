@@ -1,5 +1,6 @@
-// Finds containers that certainly fail after their workload has become ready, or on a CronJob's
-// schedule. The kubelet's plan for the Pod template shows this without running it.
+// The rule `container-always-fails`: a container certainly fails after its workload has become ready,
+// or on a CronJob's schedule. The simulated kubelet's plan for the Pod shows this without running it.
+import type { Pod } from '../../../apiserver/kinds/objects.js';
 import {
   planPod,
   restartPolicyOf,
@@ -7,34 +8,46 @@ import {
 } from '../../../simulation/behaviors/plan.js';
 import { stableRunMs } from '../../../simulation/kubelet/container.js';
 import { nameOf, type History } from '../history.js';
-import type { Readiness } from '../types.js';
+import { podOf } from '../pods.js';
 import type { TryProblem } from '../problem.js';
-import { podOf } from './subject.js';
+import type { Readiness } from '../types.js';
+
+type ContainerPlan = ReturnType<typeof planPod>['containers'][number];
 
 export function* checkExits(
   history: History,
-  results: ReadonlyMap<string, Readiness>,
+  readiness: ReadonlyMap<string, Readiness>,
   behaviors: BehaviorSources,
 ): Iterable<TryProblem> {
   for (const entry of history.installed) {
     const pod = podOf(entry);
-    // The readiness check has reported these, or has seen them run to the end.
+    // The readiness check has seen a Job run to its end, and has reported what is not ready.
     const isCovered =
-      entry.type === 'Job' || results.get(entry.object.metadata.uid)?.ready === false;
+      entry.type === 'Job' || readiness.get(entry.object.metadata.uid)?.ready === false;
     if (pod === undefined || isCovered) continue;
-    for (const { container, role, run, startError } of planPod(pod, behaviors).containers) {
-      const { exitAfterMs, exitCode, events = [] } = run;
-      if (exitAfterMs === Infinity || startError !== undefined || role === 'ephemeral') continue;
-      const restarts = role !== 'init' && restartPolicyOf(pod, container, role) === 'Always';
-      const isKilled = events.some(({ reason }) => reason === 'Killing');
-      // A long run, such as that of `sleep 3600`, is restarted without back-off.
-      if (!isKilled && exitCode === 0 && !(restarts && exitAfterMs < stableRunMs)) continue;
-      const cause = events.findLast(({ type }) => type === 'Warning')?.message.split(':')[0];
-      const outcome = isKilled
-        ? `is always killed (${cause ?? ''})`
-        : `always exits with code ${exitCode} after ${exitAfterMs / 1000} s`;
-      const message = `container ${container.name} ${outcome}${restarts ? ', so it keeps restarting' : ''}`;
-      yield { rule: 'container-always-fails', object: nameOf(entry), message };
+    for (const plan of planPod(pod, behaviors).containers) {
+      const message = describeCertainFailure(pod, plan);
+      if (message !== undefined)
+        yield { rule: 'container-always-fails', object: nameOf(entry), message };
     }
   }
+}
+
+function describeCertainFailure(pod: Pod, plan: ContainerPlan): string | undefined {
+  const { container, role, run, startError } = plan;
+  const { exitAfterMs, exitCode, events = [] } = run;
+  // `container-cannot-start` reports a start error.
+  if (exitAfterMs === Infinity || startError !== undefined || role === 'ephemeral')
+    return undefined;
+  const isRestarted = role !== 'init' && restartPolicyOf(pod, container, role) === 'Always';
+  const effect = isRestarted ? ', so it keeps restarting' : '';
+  if (events.some(({ reason }) => reason === 'Killing')) {
+    // The Event starts with its cause, as in `Liveness probe failed: ...`.
+    const cause = events.findLast(({ type }) => type === 'Warning')?.message.split(':')[0] ?? '';
+    return `container ${container.name} is always killed (${cause})${effect}`;
+  }
+  // A long run, such as that of `sleep 3600`, is restarted without back-off.
+  const backsOff = isRestarted && exitAfterMs < stableRunMs;
+  if (exitCode === 0 && !backsOff) return undefined;
+  return `container ${container.name} always exits with code ${exitCode} after ${exitAfterMs / 1000} s${effect}`;
 }

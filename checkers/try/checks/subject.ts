@@ -1,60 +1,46 @@
 // The input of a check: one of the user's objects, and the objects that existed during its lifetime.
-import type { CoreV1 } from '../../../schemas/built-in-types.js';
+import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import {
-  isTerminating,
-  type Kind,
-  type Objects,
-  type Pod,
-} from '../../../apiserver/kinds/objects.js';
-import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isUserRequest, type AnyObject, type Entry, type History } from '../history.js';
+  isUserRequest,
+  isVisibleIn,
+  type AnyObject,
+  type Entry,
+  type History,
+} from '../history.js';
+import { hasPodTemplate, podOf, workloadKinds } from '../pods.js';
 
-const templatePaths: Readonly<Record<string, readonly string[]>> = {
-  CronJob: ['jobTemplate', 'spec', 'template'],
-  DaemonSet: ['template'],
-  Deployment: ['template'],
-  Job: ['template'],
-  ReplicaSet: ['template'],
-  ReplicationController: ['template'],
-  StatefulSet: ['template'],
-};
-
-export const labelOf = ({ kind, metadata }: AnyObject): string => `${kind} ${metadata.name}`;
-
-/** Returns the Pod itself, or the Pod that a workload's template describes, under its name. */
-export function podOf({ type, object }: Entry): Pod | undefined {
-  // Safe because the type was checked.
-  if (type === 'Pod') return object as Pod;
-  const path = templatePaths[type];
-  const template = path && getObject(object, 'spec', ...path);
-  if (template === undefined) return undefined;
-  // Safe because the API server has validated the template.
-  const { metadata, spec } = template as CoreV1.PodTemplateSpec & Pick<Pod, 'spec'>;
-  const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
-  const identity = { name, namespace, uid, resourceVersion, creationTimestamp };
-  // Safe because template metadata is a subset of object metadata.
-  const merged = { ...metadata, ...identity } as Pod['metadata'];
-  return { apiVersion: 'v1', kind: 'Pod', metadata: merged, spec, status: {} };
+/** The period in which an object must have existed for the subject to use it. */
+interface Lifetime {
+  readonly fromMs: number;
+  readonly untilMs: number;
 }
 
-/** Returns the Pods that exist and are not being deleted. */
-export const livePods = (history: History, namespace?: string): Pod[] =>
-  history
-    .list('Pod', namespace)
-    .filter(({ isGone, object }) => !isGone && !isTerminating(object))
-    .flatMap((entry) => podOf(entry) ?? []);
+/** Stands for the time of the snapshot, which is later than every recorded time. */
+const now = Infinity;
 
-const sharedPods = new WeakMap<History, Map<string | undefined, Pod[]>>();
+function lifetimeOf(entry: Entry, pod: Pod | undefined): Lifetime {
+  const { type, isGone, isHook, createdAtMs, deletedAtMs = now } = entry;
+  // Helm creates nothing else until a hook's Job or Pod has finished.
+  const blocksHelm = isHook && (type === 'Job' || type === 'Pod');
+  if (blocksHelm) return { fromMs: createdAtMs, untilMs: createdAtMs };
+  if (isGone) return { fromMs: createdAtMs, untilMs: deletedAtMs };
+  const runsOnce = type === 'Job' || (type === 'Pod' && pod?.spec.restartPolicy !== 'Always');
+  if (isHook || runsOnce) return { fromMs: createdAtMs, untilMs: now };
+  // A subject that keeps running needs objects that still exist.
+  return { fromMs: now, untilMs: now };
+}
+
+/** Caches the Pods of each namespace for the subjects that keep running, which all see the same. */
+const currentPods = new WeakMap<History, Map<string | undefined, Pod[]>>();
 
 export class Subject {
   readonly history: History;
   readonly entry: Entry;
   readonly object: AnyObject;
   readonly namespace: string | undefined;
+  /** The object itself if it is a Pod, or the Pod that its template describes. */
   readonly pod: Pod | undefined;
-  /** The subject can use the objects that existed at some time in this interval. */
-  readonly #fromMs: number;
-  readonly #untilMs: number;
+  readonly #lifetime: Lifetime;
 
   constructor(history: History, entry: Entry) {
     this.history = history;
@@ -62,14 +48,7 @@ export class Subject {
     this.object = entry.object;
     this.namespace = entry.object.metadata.namespace;
     this.pod = podOf(entry);
-    const { type, isGone, isHook, createdAtMs, deletedAtMs = Infinity } = entry;
-    const runsOnce =
-      type === 'Job' || (type === 'Pod' && this.pod?.spec.restartPolicy !== 'Always');
-    // A subject that keeps running needs its objects at the end, which Infinity stands for.
-    this.#fromMs = isGone || isHook || runsOnce ? createdAtMs : Infinity;
-    // Helm creates nothing else until a hook's Job or Pod has finished.
-    const blocksHelm = isHook && (type === 'Job' || type === 'Pod');
-    this.#untilMs = blocksHelm ? createdAtMs : isGone ? deletedAtMs : Infinity;
+    this.#lifetime = lifetimeOf(entry, this.pod);
   }
 
   /** Returns the object if it has this kind. */
@@ -79,30 +58,40 @@ export class Subject {
   }
 
   /** Whether the object existed at a time when the subject could use it. */
-  canUse({ isGone, createdAtMs, deletedAtMs = Number.MAX_VALUE }: Entry): boolean {
-    // A deletion without a time, as by a controller, is later than any time but `Infinity`.
-    return createdAtMs <= this.#untilMs && (!isGone || deletedAtMs >= this.#fromMs);
+  canUse({ isGone, createdAtMs, deletedAtMs }: Entry): boolean {
+    const { fromMs, untilMs } = this.#lifetime;
+    if (createdAtMs > untilMs) return false;
+    if (!isGone) return true;
+    // The time of a controller's deletion is not recorded, so it is taken to be just before now.
+    return deletedAtMs === undefined ? fromMs !== now : deletedAtMs >= fromMs;
   }
 
-  /** Returns the objects that the subject can use, as they were at the end of its interval. */
+  /** Returns the objects that the subject can use, in one namespace or in all of them. */
   list(type: string, namespace?: string): AnyObject[] {
     return this.#usable(this.history.list(type, namespace));
   }
 
+  names(type: string, namespace?: string): string[] {
+    return this.list(type, namespace).map(({ metadata }) => metadata.name);
+  }
+
+  /** Without a namespace, it finds a cluster-scoped object, or one in any namespace. */
   find(type: string, namespace: string | undefined, name: string): AnyObject | undefined {
     return this.#usable(this.history.named(type, namespace, name)).at(-1);
   }
 
   #usable(entries: readonly Entry[]): AnyObject[] {
-    return entries
-      .filter((entry) => this.canUse(entry))
-      .map(({ object, writes }) => {
-        if (this.#untilMs === Infinity) return object;
-        const firstLater = writes.findIndex(
-          ({ request }) => request.endedAtMs > this.#untilMs && isUserRequest(request),
-        );
-        return writes[firstLater - 1]?.object ?? object;
-      });
+    return entries.filter((entry) => this.canUse(entry)).map((entry) => this.#stateSeen(entry));
+  }
+
+  /** Returns the object without the changes that the user made after the subject's lifetime. */
+  #stateSeen({ object, writes }: Entry): AnyObject {
+    const { untilMs } = this.#lifetime;
+    if (untilMs === now) return object;
+    const firstLater = writes.findIndex(
+      ({ request }) => request.endedAtMs > untilMs && isUserRequest(request),
+    );
+    return writes[firstLater - 1]?.object ?? object;
   }
 
   /** Whether the controller of the workload with this UID has ever created a Pod. */
@@ -113,10 +102,11 @@ export class Subject {
       .some((pod) => history.rootOf(pod)?.object.metadata.uid === uid);
   }
 
+  /** Returns the custom resources of a namespace, and those that are cluster-scoped. */
   customResources(namespace: string | undefined): Entry[] {
     return this.history.customResources
       .filter((entry) => this.canUse(entry))
-      .filter(({ object }) => (object.metadata.namespace ?? namespace) === namespace);
+      .filter(({ object }) => isVisibleIn(namespace, object));
   }
 
   /**
@@ -124,24 +114,23 @@ export class Subject {
    * workload with no replicas has none yet. A custom resource such as a Rollout also counts.
    */
   pods(namespace: string | undefined): Pod[] {
-    // All subjects that keep running see the same Pods, so they share the list.
-    const isShared = this.#fromMs === Infinity && this.#untilMs === Infinity;
-    if (!isShared) return this.#listPods(namespace);
-    const lists = sharedPods.get(this.history) ?? new Map<string | undefined, Pod[]>();
-    const pods = lists.get(namespace) ?? this.#listPods(namespace);
-    sharedPods.set(this.history, lists.set(namespace, pods));
+    if (this.#lifetime.fromMs !== now) return this.#listPods(namespace);
+    const podsByNamespace = currentPods.get(this.history) ?? new Map<string | undefined, Pod[]>();
+    const pods = podsByNamespace.get(namespace) ?? this.#listPods(namespace);
+    podsByNamespace.set(namespace, pods);
+    currentPods.set(this.history, podsByNamespace);
     return pods;
   }
 
   #listPods(namespace: string | undefined): Pod[] {
-    const builtIn = [...Object.keys(templatePaths), 'Pod']
+    const builtIn = workloadKinds
       .flatMap((type) => this.history.list(type, namespace))
       .filter((entry) => entry.isUserCreated || entry.type === 'Pod')
       // A NetworkPolicy, for example, may be meant for a hook that has already finished.
       .filter((entry) => this.canUse(entry) || entry.isHook || entry.type === 'Job');
     // These are relabeled as Deployments, so that `podOf` reads their `spec.template`.
     const custom = this.customResources(namespace)
-      .filter(({ object }) => getObjects(object, 'spec', 'template', 'spec', 'containers').length)
+      .filter(({ object }) => hasPodTemplate(object))
       .map((entry) => ({ ...entry, type: 'Deployment' }));
     return [...builtIn, ...custom].flatMap((entry) => podOf(entry) ?? []);
   }

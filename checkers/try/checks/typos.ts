@@ -1,6 +1,5 @@
 // Finds topology keys, Namespace labels, subdomains and data sources that match nothing. The user's
 // cluster may provide them, so each problem says whether an existing value is close to it.
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   getObject,
   getObjects,
@@ -8,10 +7,12 @@ import {
   getStringMap,
   getStrings,
 } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { AnyObject } from '../history.js';
+import { affinityTermsOf } from '../pods.js';
 import type { TryProblem } from '../problem.js';
-import { namesIn } from './references.js';
-import { affinityTermsOf, peersOf } from './selectors.js';
+import { candidateNames } from './explain-absence.js';
+import { peersOf } from './pod-selectors.js';
 import type { Subject } from './subject.js';
 import { correctTypo, findNameToSuggest } from './suggest.js';
 
@@ -26,6 +27,7 @@ export const unknownValue = (
   advice: intended === undefined ? '' : `; did you mean "${intended}"?`,
 });
 
+/** See https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/. */
 export function* checkTopologyKeys(subject: Subject): Iterable<TryProblem> {
   const { pod } = subject;
   if (pod === undefined) return;
@@ -42,15 +44,21 @@ export function* checkTopologyKeys(subject: Subject): Iterable<TryProblem> {
   }
 }
 
+/** Returns each key and value that a label selector mentions. */
+function labelsIn(selector: JsonObject | undefined): [key: string, value: string][] {
+  const labels = Object.entries(getStringMap(selector, 'matchLabels'));
+  for (const expression of getObjects(selector, 'matchExpressions'))
+    for (const value of getStrings(expression, 'values'))
+      labels.push([getString(expression, 'key'), value]);
+  return labels;
+}
+
 export function* checkNamespaceSelectors(subject: Subject): Iterable<TryProblem> {
   if (subject.entry.type !== 'NetworkPolicy') return;
   const namespaces = subject.list('Namespace');
-  const wanted = peersOf(subject.object).flatMap((peer) => [
-    ...Object.entries(getStringMap(peer, 'namespaceSelector', 'matchLabels')),
-    ...getObjects(peer, 'namespaceSelector', 'matchExpressions').flatMap((each) =>
-      getStrings(each, 'values').map((value) => [getString(each, 'key'), value] as const),
-    ),
-  ]);
+  const wanted = peersOf(subject.object).flatMap((peer) =>
+    labelsIn(getObject(peer, 'namespaceSelector')),
+  );
   for (const [key, value] of wanted) {
     const values = namespaces.map((each) => getString(each, 'metadata', 'labels', key));
     if (values.includes(value)) continue;
@@ -60,28 +68,32 @@ export function* checkNamespaceSelectors(subject: Subject): Iterable<TryProblem>
   }
 }
 
+/** A Pod gets a DNS name in its `subdomain` only if a Service has that name. */
 export function* checkSubdomain(subject: Subject): Iterable<TryProblem> {
   const { pod, namespace } = subject;
   const name = pod?.spec.subdomain ?? '';
   if (name === '' || subject.find('Service', namespace, name) !== undefined) return;
   const target = { kind: 'Service', namespace, name } as const;
-  const intended = findNameToSuggest(name, namesIn(subject, target));
+  const intended = findNameToSuggest(name, candidateNames(subject, target));
   const message = `service "${name}" not found (subdomain)`;
   yield { rule: 'missing-service', target, message, ...unknownValue(intended) };
 }
 
+/** Returns the subject if it is a claim, and the claim templates in it. */
 const claimsOf = ({ entry, object, pod }: Subject): (JsonObject | undefined)[] => [
   ...(entry.type === 'PersistentVolumeClaim' ? [object] : []),
   ...getObjects(object, 'spec', 'volumeClaimTemplates'),
   ...(pod?.spec.volumes ?? []).map((each) => getObject(each, 'ephemeral', 'volumeClaimTemplate')),
 ];
 
+/** Checks the claim or snapshot from which a claim is cloned or restored. */
 export function* checkDataSources(subject: Subject): Iterable<TryProblem> {
   for (const claim of claimsOf(subject)) {
     const source =
       getObject(claim, 'spec', 'dataSourceRef') ?? getObject(claim, 'spec', 'dataSource');
     if (source === undefined) continue;
-    const [kind, name] = [getString(source, 'kind'), getString(source, 'name')];
+    const kind = getString(source, 'kind');
+    const name = getString(source, 'name');
     const group = getString(source, 'apiGroup');
     const namespace = getString(source, 'namespace') || subject.namespace;
     const names = subject

@@ -1,25 +1,28 @@
 // Finds requests that a real cluster would reject because a webhook's server is not running yet.
-// The order of the requests decides, and not their timing, so a pause is not a wait.
+// The order of the requests decides, and not their timing, so a sleep does not count as waiting.
+// https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#failure-policy
 import {
   isAdmissionConfigResource,
   matchedResource,
   parseMatchCriteria,
 } from '../../../apiserver/admission/matching.js';
+import {
+  getObject,
+  getObjects,
+  getOptionalString,
+  getString,
+} from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   labelSelectorFrom,
   parseLabelSelector,
 } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import { selectorOf } from '../../../controllers/framework/reconcile/object-cache.js';
-import {
-  getObject,
-  getObjects,
-  getString,
-} from '../../../apiserver/apimachinery/field-accessors.js';
+import { objectsInSpec } from '../../known-projects.js';
 import type { RecordedRequest } from '../../recorder.js';
-import { isRead, nameOf, type Entry } from '../history.js';
+import { isRead, labelOf, nameOf, type Entry, type History } from '../history.js';
 import type { TryProblem } from '../problem.js';
-import { labelOf, type Subject } from './subject.js';
+import type { Subject } from './subject.js';
 
 /** Whether the webhook is called when the object is created. */
 function intercepts(subject: Subject, webhook: JsonObject, { resource, object }: Entry): boolean {
@@ -27,12 +30,14 @@ function intercepts(subject: Subject, webhook: JsonObject, { resource, object }:
   const criteria = parseMatchCriteria(webhook, 'rules');
   const { name, namespace, labels } = object.metadata;
   const request = { resource, operation: 'CREATE', subresource: undefined, name } as const;
-  const scope =
+  // A namespaceSelector applies to a Namespace itself, and to no other cluster-scoped object.
+  const namespaceObject =
     object.kind === 'Namespace' ? object : subject.find('Namespace', undefined, namespace ?? '');
   return (
     matchedResource(criteria, request, () => []) !== undefined &&
     criteria.objectSelector.matches(labels) &&
-    (scope === undefined || criteria.namespaceSelector.matches(scope.metadata.labels))
+    (namespaceObject === undefined ||
+      criteria.namespaceSelector.matches(namespaceObject.metadata.labels))
   );
 }
 
@@ -47,21 +52,55 @@ function serversOf(subject: Subject, webhook: JsonObject): Entry[] {
     .filter((pod) => subject.canUse(pod) && selector.matches(pod.object.metadata.labels));
 }
 
-/** Whether a client can learn from the request whether the webhook's server is ready. */
-function readsServer({ history }: Subject, server: Entry, request: RecordedRequest): boolean {
-  const { resource, query } = request;
-  const { namespace } = server.object.metadata;
+/** Returns the name that a get, or a list or watch with a field selector, asks for. */
+function requestedName({ name, query }: RecordedRequest): string | undefined {
+  return name ?? /metadata\.name==?([^,]*)/.exec(query.get('fieldSelector') ?? '')?.[1];
+}
+
+/** Whether a client can learn from the request whether the webhook's Pod is ready. */
+function readsServer(request: RecordedRequest, server: Entry, history: History): boolean {
+  const { resource, namespace, query } = request;
   if (!isRead(request) || resource.isCustom === true) return false;
-  if ((request.namespace ?? namespace) !== namespace) return false;
+  if (namespace !== undefined && namespace !== server.object.metadata.namespace) return false;
   if (resource.kind === 'Endpoints' || resource.kind === 'EndpointSlice') return true;
-  const read = [server, history.rootOf(server)].find((it) => it?.type === resource.kind)?.object;
-  const name =
-    request.name ?? /metadata\.name==?([^,]*)/.exec(query.get('fieldSelector') ?? '')?.[1];
-  return (
-    read !== undefined &&
-    (name ?? read.metadata.name) === read.metadata.name &&
-    parseLabelSelector(query.get('labelSelector') ?? '').matches(read.metadata.labels)
-  );
+  const podOrWorkload = [server, history.rootOf(server)].find((it) => it?.type === resource.kind);
+  if (podOrWorkload === undefined) return false;
+  const { metadata } = podOrWorkload.object;
+  const name = requestedName(request);
+  if (name !== undefined && name !== metadata.name) return false;
+  return parseLabelSelector(query.get('labelSelector') ?? '').matches(metadata.labels);
+}
+
+/** What the installer has done to wait for a webhook's Pods. */
+interface Waits {
+  /** The time from which they are certainly ready, or Infinity if nothing has waited for them. */
+  readonly readyAtMs: number;
+  /** Describes what may have been a wait before the given time. */
+  readonly findPossibleWait: (beforeMs: number) => string | undefined;
+}
+
+function findWaits(
+  servers: readonly Entry[],
+  history: History,
+  waitTimesMs: readonly number[],
+): Waits {
+  const [firstServer] = servers;
+  const startMs = (history.rootOf(firstServer) ?? firstServer)?.createdAtMs ?? 0;
+  const reads = history.requests
+    .filter(({ startedAtMs, error }) => startedAtMs > startMs && error === undefined)
+    .filter((request) => servers.some((server) => readsServer(request, server, history)));
+  const hook = history.list('Job').find((job) => job.isHook && job.createdAtMs > startMs);
+  // A watch is a wait. A get or a list may be one, and so may a hook's Job, for which Helm waits.
+  return {
+    readyAtMs: Math.min(
+      reads.find(({ verb }) => verb === 'watch')?.endedAtMs ?? Infinity,
+      waitTimesMs.find((atMs) => atMs > startMs) ?? Infinity,
+    ),
+    findPossibleWait: (beforeMs) => {
+      if (reads.some((it) => it.endedAtMs < beforeMs)) return 'the earlier read of its status';
+      return hook && hook.createdAtMs < beforeMs ? `the hook ${labelOf(hook.object)}` : undefined;
+    },
+  };
 }
 
 /** `waitTimesMs` are the times at which the run itself had waited for the cluster. */
@@ -70,11 +109,11 @@ export function* checkWebhooks(
   waitTimesMs: readonly number[],
 ): Iterable<TryProblem> {
   const { entry, history } = subject;
-  if (!entry.type.endsWith('WebhookConfiguration')) return;
+  if (!isWebhookConfiguration(entry)) return;
   for (const webhook of getObjects(subject.object, 'webhooks')) {
     const servers = serversOf(subject, webhook);
-    const [first] = servers;
-    if (first === undefined || webhook['failurePolicy'] === 'Ignore') continue;
+    // Other rules report a Service that is missing or selects no Pod.
+    if (servers.length === 0 || webhook['failurePolicy'] === 'Ignore') continue;
     const name = getString(webhook, 'name');
     const hasMatchConditions = getObjects(webhook, 'matchConditions').length > 0;
     const cause = { type: 'webhook', hasMatchConditions } as const;
@@ -84,23 +123,10 @@ export function* checkWebhooks(
       yield { rule: 'webhook-blocks-own-pods', message, advice, cause };
     }
 
-    const startMs = (history.rootOf(first) ?? first).createdAtMs;
-    const reads = history.requests
-      .filter(({ startedAtMs, error }) => startedAtMs > startMs && error === undefined)
-      .filter((request) => servers.some((server) => readsServer(subject, server, request)));
-    // A watch is a wait. A get or a list may be one, and so may a hook's Job, for which Helm waits.
-    const readyMs = Math.min(
-      reads.find(({ verb }) => verb === 'watch')?.endedAtMs ?? Infinity,
-      waitTimesMs.find((atMs) => atMs > startMs) ?? Infinity,
-    );
-    const hook = history.list('Job').find((job) => job.isHook && job.createdAtMs > startMs);
-    const findPossibleWait = (atMs: number): string | undefined => {
-      if (reads.some(({ endedAtMs }) => endedAtMs < atMs)) return 'the earlier read of its status';
-      return hook && hook.createdAtMs < atMs ? `the hook ${labelOf(hook.object)}` : undefined;
-    };
+    const { readyAtMs, findPossibleWait } = findWaits(servers, history, waitTimesMs);
     for (const other of history.entries) {
       const { isUserCreated, createdAtMs } = other;
-      const isEarly = createdAtMs > entry.createdAtMs && createdAtMs < readyMs;
+      const isEarly = createdAtMs > entry.createdAtMs && createdAtMs < readyAtMs;
       if (!isUserCreated || !isEarly || !intercepts(subject, webhook, other)) continue;
       yield {
         rule: 'webhook-not-ready',
@@ -112,5 +138,25 @@ export function* checkWebhooks(
         cause: { ...cause, possibleWait: findPossibleWait(createdAtMs) },
       };
     }
+  }
+}
+
+export const isWebhookConfiguration = ({ type }: Entry): boolean =>
+  type.endsWith('WebhookConfiguration');
+
+/** Returns the admission webhooks of a configuration, or the conversion webhook of a CRD. */
+function webhooksOf(entry: Entry): readonly JsonObject[] {
+  if (isWebhookConfiguration(entry)) return getObjects(entry.object, 'webhooks');
+  const isCrd = entry.type === 'CustomResourceDefinition';
+  return isCrd ? objectsInSpec(entry.object, 'conversion.webhook') : [];
+}
+
+/** Reports the webhooks with a URL, for a cluster that calls none. The others run in simulated Pods. */
+export function* checkWebhookUrls({ entry }: Subject): Iterable<TryProblem> {
+  for (const webhook of webhooksOf(entry)) {
+    const url = getOptionalString(webhook, 'clientConfig', 'url');
+    if (url === undefined) continue;
+    const message = `the webhook at ${url} was not called`;
+    yield { rule: 'webhook-not-called', message, cause: { type: 'webhook-url' } };
   }
 }

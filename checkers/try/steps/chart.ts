@@ -10,7 +10,7 @@ import { Command } from '../../command.js';
 import { isRead, isUserRequest } from '../history.js';
 import type { TrySettings } from '../options.js';
 import type { Trial } from '../trial.js';
-import { drive, environmentOf } from './drive.js';
+import { commandEnvironment, drive } from './drive.js';
 import { chartPathOf, isArchive } from './sources.js';
 import { provideStandIns } from './stand-ins.js';
 import type { Project, StepResult } from './step.js';
@@ -170,7 +170,7 @@ class Release {
 
   async #helm(trial: Trial, args: readonly string[]) {
     const env = {
-      ...environmentOf(trial),
+      ...commandEnvironment(trial),
       HELM_NAMESPACE: trial.settings.namespace ?? 'default',
       HELM_CACHE_HOME: this.#temporary,
       HELM_DEBUG: 'false',

@@ -3,9 +3,10 @@ import { basename } from 'node:path';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { CommandOutput } from '../../command.js';
 import { nothingCreatedProblem } from '../checks/inputs.js';
+import type { TrySettings } from '../options.js';
 import type { Trial } from '../trial.js';
 import { findAwaitedObjects } from '../waiting-for.js';
-import { drive, environmentOf } from './drive.js';
+import { commandEnvironment, drive } from './drive.js';
 import { provideStandIns } from './stand-ins.js';
 import type { Project, ProjectStep } from './step.js';
 
@@ -14,34 +15,39 @@ const noKindMatch = /no matches for kind "(\w+)" in version "([^"]+)"/g;
 
 const stuckMessage = 'the command was stopped, because what Helm waited for could never happen';
 
+/** `onLine` gets the lines that may name an unknown kind, as far as they can be read. */
+function chooseOutput(
+  { terminal, onTerminalLine, hasPhases, patterns, log }: TrySettings,
+  program: string,
+  onLine: (line: string) => void,
+): CommandOutput {
+  const alsoTo = (listener: (line: string) => void) => (line: string) => {
+    onLine(line);
+    listener(line);
+  };
+  // Only a command outside the terminal can be stopped together with its children.
+  if (terminal === undefined || hasPhases) return { type: 'lines', onLine: alsoTo(log) };
+  const inTerminal = { type: 'terminal', stdout: terminal } as const;
+  if (onTerminalLine !== undefined)
+    return { ...inTerminal, onErrorLine: alsoTo(onTerminalLine), readsStdout: true };
+  // An interactive program, such as a shell, must keep the terminal as its stderr.
+  const mayBeInteractive = process.stderr.isTTY && !['helm', 'kubectl'].includes(basename(program));
+  const acceptsUnknownKinds = patterns.some(({ name }) => name === 'unknown-kind');
+  if (mayBeInteractive && !acceptsUnknownKinds) return inTerminal;
+  return { ...inTerminal, onErrorLine: onLine };
+}
+
 /** Resolves to the exit code. The command runs again if --ignore has provided a kind that it lacked. */
 async function run(trial: Trial, args: readonly string[]): Promise<number> {
-  const { log, terminal, onTerminalLine, hasPhases, patterns } = trial.settings;
+  const { log } = trial.settings;
+  const [program = ''] = args;
   const unknown: KubeObject[] = [];
-  const onErrorLine = (line: string): void => {
+  const output = chooseOutput(trial.settings, program, (line) => {
     for (const [, kind = '', apiVersion = ''] of line.matchAll(noKindMatch))
       unknown.push({ apiVersion, kind, metadata: {} });
-  };
-  const onLine = (line: string): void => {
-    onErrorLine(line);
-    (output.type === 'terminal' ? onTerminalLine : log)?.(line);
-  };
-  // An interactive program, such as a shell, must keep the terminal as its stderr.
-  const readsErrors =
-    !process.stderr.isTTY ||
-    ['helm', 'kubectl'].includes(basename(args[0] ?? '')) ||
-    patterns.some(({ text }) => text.startsWith('unknown-kind'));
-  const reading = onTerminalLine
-    ? { onErrorLine: onLine, readsStdout: true }
-    : readsErrors && { onErrorLine };
-  // Only a command outside the terminal can be stopped together with its children.
-  const output: CommandOutput =
-    terminal === undefined || hasPhases
-      ? { type: 'lines', onLine }
-      : { type: 'terminal', stdout: terminal, ...reading };
-  const { end, isStuck } = await drive(trial, args, { env: environmentOf(trial), output });
+  });
+  const { end, isStuck } = await drive(trial, args, { env: commandEnvironment(trial), output });
   if (end.type === 'not-started') {
-    const [program = ''] = args;
     const hint = /\s/.test(program) ? '; for a shell command, use -- sh -c "..."' : '';
     const reason = end.isMissing ? `command not found${hint}` : end.description;
     throw new Error(`cannot run ${JSON.stringify(program)}: ${reason}`);
@@ -54,7 +60,7 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
 
 export function commandProject(args: readonly string[]): Project {
   const step: ProjectStep = async (trial) => {
-    const startMs = performance.now();
+    const startMs = trial.clock.monotonic();
     const exitCode = await run(trial, args);
     if (exitCode !== 0) {
       // Work that the controllers finish at once cannot have kept the command waiting.
@@ -66,6 +72,7 @@ export function commandProject(args: readonly string[]): Project {
     trial.inputChecks.push(({ entries, requests }) => {
       const hasSentRequests = requests.some(({ startedAtMs }) => startedAtMs > startMs);
       const hasCreated = entries.some((it) => it.isUserCreated && it.createdAtMs > startMs);
+      // An upgrade may only change objects, and a command beside -f may only read them.
       const hasChecked =
         trial.phase === 'upgrade'
           ? hasSentRequests
@@ -77,10 +84,11 @@ export function commandProject(args: readonly string[]): Project {
   return { install: step, upgrade: step, isRepeatable: false };
 }
 
+/** Returns the step of --before, which must install something for the upgrade to start from. */
 export const shellCommand =
   (line: string): ProjectStep =>
   async (trial) => {
-    const startMs = performance.now();
+    const startMs = trial.clock.monotonic();
     const shell = process.platform === 'win32' ? ['cmd.exe', '/d', '/s', '/c'] : ['sh', '-c'];
     const exitCode = await run(trial, [...shell, line]);
     const { installed } = await trial.observe('workloads');

@@ -1,21 +1,21 @@
 // Runs a program against the cluster. In a run with phases, Pods take their realistic time, so this
 // file skips that time while the program waits, and ends a Helm command that can never finish.
-import { setTimeout as delay } from 'node:timers/promises';
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
+import { sleep } from '../../../runtime/clock.js';
 import { Command, type CommandEnd, type CommandOutput } from '../../command.js';
-import type { RecordedRequest } from '../../recorder.js';
-import { isHelmRequest, isRead, isUserRequest, type History } from '../history.js';
+import { isUserRequest, type History } from '../history.js';
 import type { Trial } from '../trial.js';
 import { hasPendingObjects } from '../waiting-for.js';
+import {
+  afterInspection,
+  afterPoll,
+  chooseAction,
+  initialWaitState,
+  pollIntervalMs,
+  type Inspection,
+} from './wait-detection.js';
 
-/** Time is counted in polls, so that a blocked event loop does not pass for a quiet client. */
-const pollMs = 20;
-/** A client that has opened a watch is waiting. Another one may only be throttling its requests. */
-const quietPolls = { afterWatch: 2, otherwise: 25 };
-/** This is longer than the two seconds between the polls of Helm 3. */
-const stuckPolls = 125;
-
-export function environmentOf({ kubeconfigPath, settings }: Trial): NodeJS.ProcessEnv {
+export function commandEnvironment({ kubeconfigPath, settings }: Trial): NodeJS.ProcessEnv {
   const env = isolatedEnvironment(kubeconfigPath);
   // Helm prefers this variable to the kubeconfig's namespace.
   if (settings.namespace !== undefined) delete env['HELM_NAMESPACE'];
@@ -33,50 +33,58 @@ export async function drive(
   const { signal, hasPhases } = trial.settings;
   const command = new Command(args, { ...options, signal });
   let isStuck = false;
-  try {
-    isStuck = hasPhases && (await skipWaits(trial, command));
-  } finally {
-    if (hasPhases) void command.kill();
-    await command.ended;
+  if (hasPhases) {
+    try {
+      isStuck = (await skipWaits(trial, command)) === 'stuck';
+    } finally {
+      await command.kill();
+    }
   }
+  const end = await command.ended;
   signal?.throwIfAborted();
-  return { end: await command.ended, isStuck };
+  return { end, isStuck };
 }
 
-/** Resolves to false when the command has ended, or to true if it is stuck. */
-async function skipWaits(trial: Trial, command: Command): Promise<boolean> {
+/** Polls the command until it has ended or is stuck. wait-detection.ts makes the decisions. */
+async function skipWaits(trial: Trial, command: Command): Promise<'ended' | 'stuck'> {
+  const { clock } = trial;
   const { requests } = trial.cluster.recorder;
-  const ended = command.ended.then(() => true);
-  let seen = requests.length;
-  let last: RecordedRequest | undefined;
-  let quiet = 0;
-  /** What has happened since the command's last write. */
-  let wait = { skippedMs: 0, stuckPolls: 0, isBlocked: false, checkedAt: 0 };
-  while (!(await Promise.race([ended, delay(pollMs, false)]))) {
-    const fresh = requests.slice(seen).filter(isUserRequest);
-    seen = requests.length;
-    last = fresh.at(-1) ?? last;
-    if (!fresh.every(isRead))
-      wait = { skippedMs: 0, stuckPolls: 0, isBlocked: false, checkedAt: 0 };
-    const isQuiet = last !== undefined && fresh.length === 0 && !command.isRunnable;
-    quiet = isQuiet ? quiet + 1 : 0;
-    if (isQuiet && wait.isBlocked && ++wait.stuckPolls >= stuckPolls) return true;
-    const neededPolls = last?.verb === 'watch' ? quietPolls.afterWatch : quietPolls.otherwise;
-    if (last === undefined || quiet < neededPolls || wait.checkedAt === seen) continue;
-
-    if (!(await trial.idle())) return true;
-    const history = await trial.observe('workloads');
-    const isPending = hasPendingObjects(history);
-    const stepMs = isPending ? await trial.skipAhead(wait.skippedMs) : 0;
-    wait.skippedMs += stepMs;
-    if (stepMs > 0) continue;
-    wait.isBlocked = isPending && isHelmRequest(last) && hasPendingRelease(history);
-    // Until the next request, another look would show the same.
-    wait.checkedAt = requests.length;
+  const ended = command.ended.then(() => 'ended' as const);
+  let state = initialWaitState(clock.monotonic());
+  let seenCount = requests.length;
+  while ((await Promise.race([ended, sleep(clock, pollIntervalMs)])) !== 'ended') {
+    const poll = {
+      nowMs: clock.monotonic(),
+      newRequests: requests.slice(seenCount).filter(isUserRequest),
+      requestCount: requests.length,
+      isRunnable: command.isRunnable,
+    };
+    seenCount = requests.length;
+    state = afterPoll(state, poll);
+    const action = chooseAction(state, poll);
+    if (action === 'stop') return 'stuck';
+    if (action === 'keep-polling') continue;
+    const isIdle = await trial.idle();
+    // The controllers have not come to rest within the timeout, which is an error of the run.
+    if (!isIdle) return 'stuck';
+    state = afterInspection(state, await inspect(trial, state.wait.skippedMs));
   }
-  return false;
+  return 'ended';
 }
 
+async function inspect(trial: Trial, alreadySkippedMs: number): Promise<Inspection> {
+  const history = await trial.observe('workloads');
+  const isPending = hasPendingObjects(history);
+  const skippedMs = isPending ? await trial.skipAhead(alreadySkippedMs) : 0;
+  if (skippedMs > 0) return { type: 'skipped-time', skippedMs };
+  return {
+    type: 'nothing-to-skip',
+    requestCount: trial.cluster.recorder.requests.length,
+    isReleaseWaiting: isPending && hasPendingRelease(history),
+  };
+}
+
+/** Helm stores each revision of a release in a Secret, and labels it with its status. */
 const hasPendingRelease = (history: History): boolean =>
   history.list('Secret').some(({ object: { metadata }, isGone }) => {
     const { owner, status = '' } = metadata.labels ?? {};

@@ -19,36 +19,63 @@ export interface Plan {
 
 /** `directory` is for temporary files. */
 export async function loadPlan(settings: TrySettings, directory: string): Promise<Plan> {
-  const { filename, kustomize, path = kustomize, upgradeFrom, before, command } = settings;
-  if (filename !== undefined) await rejectRawSources(filename, settings.recursive);
-  const set = filename === undefined ? undefined : await loadManifests(settings);
-  const [error] = set?.errors ?? [];
-  if (error !== undefined && path !== undefined && formatOf(path) === 'chart')
-    throw new UsageError(`${error.message}; -f takes manifests, and --values a chart's values`);
-  const files = set && manifestProject(set, filename);
-  const load = async (source: string): Promise<Project> => {
-    const format = source === kustomize ? 'kustomization' : formatOf(source);
-    if (format === 'chart') return loadChart(source, settings, directory);
-    if (format === 'manifests') {
-      await rejectProjectRoot(source);
-      return manifestProject(await loadManifests({ ...settings, filename: source }), source);
-    }
-    const manifests = await renderKustomization(source, settings.signal);
-    return manifestProject({ manifests, errors: [] });
-  };
-
+  const { kustomize, path = kustomize, command } = settings;
+  const files = await loadFiles(settings, path);
   let project = files;
-  if (path !== undefined) project = await load(path);
+  if (path !== undefined) project = await loadProject(path, settings, directory);
   else if (command.length > 0) project = commandProject(command);
   if (project === undefined) throw new UsageError('nothing to try');
-  let installOld = before === undefined ? undefined : shellCommand(before);
-  if (upgradeFrom !== undefined) {
-    // Both versions of a chart must be one release.
-    const releaseName = project.releaseName;
-    installOld =
-      releaseName === undefined
-        ? (await load(upgradeFrom)).install
-        : (await loadChart(upgradeFrom, { ...settings, releaseName }, directory)).install;
+  const isOnlyFiles = project === files;
+  return {
+    prepare: isOnlyFiles ? undefined : files?.install,
+    installOld: await loadOldVersion(project, settings, directory),
+    project,
+  };
+}
+
+/** Reads the manifests of `-f`. `path` is the project that they accompany, if there is one. */
+async function loadFiles(
+  settings: TrySettings,
+  path: string | undefined,
+): Promise<Project | undefined> {
+  const { filename, recursive } = settings;
+  if (filename === undefined) return undefined;
+  await rejectRawSources(filename, recursive);
+  const files = await loadManifests(settings);
+  const [error] = files.errors;
+  // Helm's own -f takes a values file, so that is the likely mistake.
+  if (error !== undefined && path !== undefined && formatOf(path) === 'chart')
+    throw new UsageError(`${error.message}; -f takes manifests, and --values a chart's values`);
+  return manifestProject(files, filename);
+}
+
+async function loadProject(
+  path: string,
+  settings: TrySettings,
+  directory: string,
+): Promise<Project> {
+  switch (path === settings.kustomize ? 'kustomization' : formatOf(path)) {
+    case 'chart':
+      return loadChart(path, settings, directory);
+    case 'kustomization': {
+      const manifests = await renderKustomization(path, settings.signal);
+      return manifestProject({ manifests, errors: [] });
+    }
+    case 'manifests':
+      await rejectProjectRoot(path);
+      return manifestProject(await loadManifests({ ...settings, filename: path }), path);
   }
-  return { prepare: project === files ? undefined : files?.install, installOld, project };
+}
+
+async function loadOldVersion(
+  { releaseName }: Project,
+  settings: TrySettings,
+  directory: string,
+): Promise<ProjectStep | undefined> {
+  const { before, upgradeFrom } = settings;
+  if (before !== undefined) return shellCommand(before);
+  if (upgradeFrom === undefined) return undefined;
+  // Both versions of a chart must be one release.
+  const old = await loadProject(upgradeFrom, { ...settings, releaseName }, directory);
+  return old.install;
 }

@@ -1,8 +1,9 @@
 // Provides the CRDs and Namespaces that a project expects to find in the user's cluster.
-import { setTimeout as delay } from 'node:timers/promises';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { keepProcessAlive } from '../../../cluster/keep-process-alive.js';
 import { isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
+import { sleep } from '../../../runtime/clock.js';
 import { groupKindOf, isKind } from '../../recorder.js';
 import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
 import { correctTypo } from '../checks/suggest.js';
@@ -16,6 +17,7 @@ export async function provideStandIns(
   objects: readonly KubeObject[],
 ): Promise<boolean> {
   const { cluster, settings, standIns } = trial;
+  // A group with a made-up CRD may have further kinds that are unknown.
   const served = cluster
     .resources()
     .filter((it) => !standIns.some(({ group }) => group === it.group));
@@ -44,9 +46,12 @@ export async function provideStandIns(
   return hasAdded;
 }
 
-const maxPolls = 1000;
+const discoveryTimeoutMs = 5000;
+const discoveryPollMs = 5;
 
-async function serve({ client, cluster, standIns }: Trial, unknown: UnknownKind): Promise<void> {
+/** Creates or extends the kind's CRD, and waits until the cluster serves all its versions. */
+async function serve(trial: Trial, unknown: UnknownKind): Promise<void> {
+  const { client, cluster, clock, standIns } = trial;
   standIns.push(unknown);
   try {
     await client.apply(standInCrd(unknown), { fieldManager: 'frontdesk', force: true });
@@ -56,8 +61,9 @@ async function serve({ client, cluster, standIns }: Trial, unknown: UnknownKind)
     throw error;
   }
   const countServed = (): number => cluster.resources().filter((it) => isKind(it, unknown)).length;
-  for (let poll = 0; poll < maxPolls && countServed() < unknown.versions.length; poll++)
-    await delay(5);
+  const deadlineMs = clock.monotonic() + discoveryTimeoutMs;
+  while (countServed() < unknown.versions.length && clock.monotonic() < deadlineMs)
+    await keepProcessAlive(sleep(clock, discoveryPollMs));
 }
 
 async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): Promise<boolean> {

@@ -14,6 +14,7 @@ export function findCelFeatures(text: string, schema?: Json): Map<string, string
   const source = new Source(text);
   const parsed = parse(source);
   const nodes = 'expression' in parsed ? [parsed.expression] : [];
+  // The loop also visits the children that it appends.
   for (const node of nodes) {
     for (const child of getAstChildren(node)) nodes.push(child);
     if (node.type === 'loop' && node.second !== undefined)
@@ -28,6 +29,7 @@ export function findCelFeatures(text: string, schema?: Json): Map<string, string
   return features;
 }
 
+/** Returns the names under which the table may list the function or macro that the node calls. */
 function functionNamesOf(node: Expression, { codePoints }: Source): string[] {
   if (node.type === 'loop' && node.second === undefined) {
     // The parser has replaced the macro by a loop at the position of its opening parenthesis.
@@ -42,6 +44,7 @@ function functionNamesOf(node: Expression, { codePoints }: Source): string[] {
   return target.type === 'identifier' ? [`${target.name}.${name}`, `.${name}`] : [`.${name}`];
 }
 
+/** Returns `b` for `a.b`, and for the optional selection `a.?b`. */
 function selectedFieldOf(node: Expression): string | undefined {
   if (node.type === 'select') return node.field;
   const name = node.type === 'call' && node.name === '_?._' ? node.args[1] : undefined;

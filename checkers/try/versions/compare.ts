@@ -21,47 +21,70 @@ export interface Difference {
   readonly message: string;
 }
 
-function effectOf({ feature, content }: Use, isStrict: boolean, release: string) {
+type Effect = Difference['effect'] | 'keeps';
+
+function effectOf({ feature, content }: Use, isStrict: boolean, release: string): Effect {
+  // Strict validation rejects an unknown field even if it is empty.
   if (isStrict && feature.unknown?.includes(release) === true) return 'rejects';
   if (content === 'empty') return 'keeps';
   if (feature.rejected?.includes(release) === true) return 'rejects';
   return feature.dropped?.includes(release) === true ? 'drops' : 'keeps';
 }
 
-/** Returns the release from which on the feature is kept, if there is one. */
-function firstKeeping({ rejected = [], dropped = [] }: Feature): string | undefined {
+/** Returns the release from which on the feature is kept, unless even the newest needs a gate. */
+function firstKeepingRelease({ rejected = [], dropped = [] }: Feature): string | undefined {
   const { releases } = loadTable();
-  return releases[releases.findLastIndex((it) => [...rejected, ...dropped].includes(it)) + 1];
+  const lastAffected = releases.findLastIndex(
+    (it) => rejected.includes(it) || dropped.includes(it),
+  );
+  return releases[lastAffected + 1];
 }
 
-const isWithin = (path: string, parent: string): boolean =>
-  path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
+/** A use that a release does not keep. */
+interface AffectedUse extends Use {
+  readonly effect: Difference['effect'];
+  readonly neededRelease: string | undefined;
+}
 
-/** Returns one difference for each feature of the write that the release does not keep. */
-export function findDifferences({ object, uses, isStrict }: Write, release: string): Difference[] {
-  const affected = uses.flatMap((use) => {
+function findAffectedUses({ uses, isStrict }: Write, release: string): AffectedUse[] {
+  const affected = uses.flatMap((use): AffectedUse[] => {
     const effect = effectOf(use, isStrict, release);
-    return effect === 'keeps'
-      ? []
-      : ({ ...use, effect, needs: firstKeeping(use.feature) } as const);
+    if (effect === 'keeps') return [];
+    return [{ ...use, effect, neededRelease: firstKeepingRelease(use.feature) }];
   });
   // The fields of an object whose kind is not served are of no interest.
-  const kind = affected.filter(({ path }) => path === '');
-  const groups = new Map<Feature, typeof affected>();
-  for (const use of kind.length > 0 ? kind : affected) append(groups, use.feature, use);
-  return [...groups.values()].flatMap((group) => {
-    const use = group.find(({ content }) => content === 'effective') ?? group[0];
-    if (use === undefined) return [];
-    const { effect, subject, path, needs, content, feature } = use;
-    const isCovered = affected.some(
-      (other) => other.effect === effect && other.needs === needs && isWithin(path, other.path),
-    );
-    if (isCovered) return [];
-    const unknown = effect === 'rejects' && feature.unknown?.includes(release) === true;
-    const others = group.length > 1 ? ` and ${group.length - 1} more like it` : '';
-    const remedy = needs === undefined ? 'it needs a feature gate' : `it needs ${needs}`;
-    const message = `${release} ${effect} ${unknown ? 'the unknown field ' : ''}${subject}${others}; ${remedy}`;
-    return { object, effect, isHarmless: effect === 'drops' && content === 'no-effect', message };
+  const ofKind = affected.filter(({ feature }) => feature.kind !== undefined);
+  return ofKind.length > 0 ? ofKind : affected;
+}
+
+/** Whether `parent` is an enclosing field with the same fate, so that reporting it is enough. */
+const isCoveredBy = (use: AffectedUse, parent: AffectedUse): boolean =>
+  use.effect === parent.effect &&
+  use.neededRelease === parent.neededRelease &&
+  (use.path.startsWith(`${parent.path}.`) || use.path.startsWith(`${parent.path}[`));
+
+function describeUse(use: AffectedUse, otherCount: number, release: string): string {
+  const { effect, subject, neededRelease, feature } = use;
+  const isUnknown = effect === 'rejects' && feature.unknown?.includes(release) === true;
+  const what = isUnknown ? `the unknown field ${subject}` : subject;
+  const others = otherCount > 0 ? ` and ${otherCount} more like it` : '';
+  return `${release} ${effect} ${what}${others}; it needs ${neededRelease ?? 'a feature gate'}`;
+}
+
+/** Returns one difference for each feature of the write that the release does not keep. */
+export function findDifferences(write: Write, release: string): Difference[] {
+  const affected = findAffectedUses(write, release);
+  const usesByFeature = new Map<Feature, AffectedUse[]>();
+  for (const use of affected) append(usesByFeature, use.feature, use);
+  return [...usesByFeature.values()].flatMap((uses) => {
+    const use = uses.find(({ content }) => content === 'effective') ?? uses[0];
+    if (use === undefined || affected.some((parent) => isCoveredBy(use, parent))) return [];
+    return {
+      object: write.object,
+      effect: use.effect,
+      isHarmless: use.effect === 'drops' && use.content === 'no-effect',
+      message: describeUse(use, uses.length - 1, release),
+    };
   });
 }
 

@@ -57,9 +57,11 @@ export function findUses({ apiVersion, kind }: KindRef, object: JsonObject): Use
     });
   // A write to the object itself does not set its status.
   visitStructs({ ...object, status: undefined }, refTo(schemaName), '', (type, struct, path) => {
-    for (const candidate of featuresOf(type))
-      if (candidate.kinds?.includes(kind) !== false)
-        uses.push(...findFieldUses(candidate, struct, candidate.field?.split('.') ?? [], path));
+    for (const candidate of featuresOf(type)) {
+      const appliesToKind = candidate.kinds?.includes(kind) ?? true;
+      const keys = candidate.field?.split('.') ?? [];
+      if (appliesToKind) uses.push(...findFieldUses(candidate, struct, keys, path));
+    }
     uses.push(...findCelUses(celFields[type] ?? [], struct, path));
     if (type !== 'apiextensions.v1.JSONSchemaProps') return;
     for (const [index, rule] of getObjects(struct, 'x-kubernetes-validations').entries()) {
@@ -107,6 +109,7 @@ function visitStructs(
   }
 }
 
+/** Follows `keys` from `value`, which is at `path`, through any lists to the feature's field. */
 function findFieldUses(
   feature: Feature,
   value: Json | undefined,
@@ -114,6 +117,7 @@ function findFieldUses(
   path: string,
 ): Use[] {
   const [key, ...rest] = keys;
+  // A list at the end of the path is itself the field, unless the feature is about its values.
   if (Array.isArray(value) && (key !== undefined || feature.value !== undefined))
     return value.flatMap((item, index) => findFieldUses(feature, item, keys, `${path}[${index}]`));
   if (key !== undefined)
@@ -129,6 +133,7 @@ function findFieldUses(
   return [{ feature, path, subject: `${JSON.stringify(value)} in ${path}`, content: 'effective' }];
 }
 
+/** `keys` are the fields of `struct` that hold CEL, and `schema` is that of `self` in a CRD's rule. */
 const findCelUses = (
   keys: readonly string[],
   struct: JsonObject,
@@ -136,7 +141,8 @@ const findCelUses = (
   schema?: JsonObject,
 ): Use[] =>
   keys.flatMap((key) => {
-    const [text, path] = [struct[key], childPath(structPath, key)];
+    const text = struct[key];
+    const path = childPath(structPath, key);
     if (typeof text !== 'string') return [];
     return [...findCelFeatures(text, schema)].flatMap(([name, description]) =>
       featuresOf(name).map((feature): Use => ({

@@ -2,13 +2,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { assumptions } from '../../../checkers/try/assumptions.js';
-import {
-  checkConfigChanges,
-  checkDataLoss,
-  checkOutages,
-} from '../../../checkers/try/checks/changes.js';
 import { checkObjects } from '../../../checkers/try/checks/check-objects.js';
-import { checkDeletions, checkRejections } from '../../../checkers/try/checks/failures.js';
+import { checkConfigChanges } from '../../../checkers/try/checks/config-changes.js';
+import { checkDataLoss } from '../../../checkers/try/checks/data-loss.js';
+import { checkDeletions } from '../../../checkers/try/checks/deletions.js';
+import { checkOutages } from '../../../checkers/try/checks/outages.js';
+import { checkRejections } from '../../../checkers/try/checks/rejections.js';
 import { parseIgnorePattern } from '../../../checkers/try/ignore.js';
 import { judge } from '../../../checkers/try/verdict.js';
 import { buildNode } from '../../../simulation/nodes.js';

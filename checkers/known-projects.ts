@@ -1,0 +1,313 @@
+// What the checkers know about other projects. None of their controllers runs here, so a check looks
+// up what they would do. To teach the checks about a project, add a row with its documentation.
+import { getString, getStringMap, isSet } from '../apiserver/apimachinery/field-accessors.js';
+import {
+  isJsonObject,
+  type JsonObject,
+  type KubeObject,
+} from '../apiserver/apimachinery/kube-object.js';
+
+/** An object that a controller creates from one of the user's objects, its input. */
+export interface CreatedObject {
+  readonly kind: 'ConfigMap' | 'Secret';
+  /** The type of the input: `Kind.group` for a custom resource, and `Kind` for a built-in one. */
+  readonly inputType: string;
+  readonly namesOf: (input: KubeObject) => readonly string[];
+  /** The keys that the created object may have, if they are known. */
+  readonly keysOf?: (input: KubeObject) => readonly string[];
+}
+
+/** A field of a custom resource that refers to another object. */
+export interface CustomReference {
+  /** The path from `spec` to the reference, through any lists. */
+  readonly path: string;
+  /** The kind and the group of the target, unless the reference names them. */
+  readonly kind: string;
+  readonly group?: string;
+  /** Whether the target usually belongs to the cluster, and is shared by many installations. */
+  readonly isShared?: boolean;
+  /** Whether `spec.selector` selects the targets. The path then leads to their port names. */
+  readonly usesSelector?: boolean;
+}
+
+type Annotations = Readonly<Record<string, string>>;
+
+export interface KnownProject {
+  readonly name: string;
+  /** The documentation that the row follows. */
+  readonly source: string;
+  readonly creates?: readonly CreatedObject[];
+  /** The references of each type of custom resource. */
+  readonly references?: Readonly<Record<string, readonly CustomReference[]>>;
+  /** The types whose `spec.rules[].backendRefs` name Services. */
+  readonly routeTypes?: readonly string[];
+  /** The kinds for which an operator runs servers, and creates objects that it names after them. */
+  readonly serverKinds?: readonly string[];
+  /** Whether it restarts a workload with these annotations when a ConfigMap or Secret changes. */
+  readonly restartsWorkload?: (annotations: Annotations, config: KubeObject) => boolean;
+  /** Whether it deletes an object with these labels and annotations before it applies a change. */
+  readonly replacesObject?: (annotations: Annotations) => boolean;
+  /** The name of an Ingress backend's port that means that the backend is not a Service. */
+  readonly placeholderPort?: string;
+  /** The start of the names of the ClusterRoles that it adds to a cluster. */
+  readonly clusterRolePrefix?: string;
+  /** The names of the objects that it has in kube-system. */
+  readonly systemObjects?: readonly string[];
+}
+
+/** Returns the objects at a path below `spec`, which may pass through lists. */
+export function objectsInSpec(object: JsonObject, path: string): JsonObject[] {
+  let found = [object];
+  for (const key of ['spec', ...path.split('.')])
+    found = found.flatMap((parent) => [parent[key]].flat().filter(isJsonObject));
+  return found;
+}
+
+const stringsInSpec = (object: JsonObject, path: string, field: string): string[] =>
+  objectsInSpec(object, path).map((parent) => getString(parent, field));
+
+const ownName = (input: KubeObject): string[] => [getString(input, 'metadata', 'name')];
+
+const secretAt = (path: string): CustomReference => ({ path, kind: 'Secret' });
+
+/** Whether an annotation asks cert-manager for the certificates of an Ingress or a Gateway. */
+function hasIssuer(input: KubeObject): boolean {
+  const annotations = getStringMap(input, 'metadata', 'annotations');
+  return (
+    annotations['kubernetes.io/tls-acme'] === 'true' ||
+    'cert-manager.io/issuer' in annotations ||
+    'cert-manager.io/cluster-issuer' in annotations
+  );
+}
+
+function certificateKeysOf(input: KubeObject): string[] {
+  const keys = ['tls.crt', 'tls.key', 'ca.crt'];
+  if (isSet(input, 'spec', 'keystores', 'jks')) keys.push('keystore.jks', 'truststore.jks');
+  if (isSet(input, 'spec', 'keystores', 'pkcs12')) keys.push('keystore.p12', 'truststore.p12');
+  for (const format of stringsInSpec(input, 'additionalOutputFormats', 'type'))
+    keys.push(format === 'DER' ? 'key.der' : 'tls-combined.pem');
+  return keys;
+}
+
+const monitorReferences = (kind: string, path: string): CustomReference[] => [
+  { path, kind, usesSelector: true },
+  secretAt(`${path}.basicAuth.username`),
+  secretAt(`${path}.basicAuth.password`),
+  secretAt(`${path}.authorization.credentials`),
+];
+
+const kedaTriggers: CustomReference = {
+  path: 'triggers.authenticationRef',
+  kind: 'TriggerAuthentication',
+  group: 'keda.sh',
+};
+
+const parentGateways: CustomReference = {
+  path: 'parentRefs',
+  kind: 'Gateway',
+  group: 'gateway.networking.k8s.io',
+  isShared: true,
+};
+
+function reloaderRestarts(annotations: Annotations, { kind, metadata }: KubeObject): boolean {
+  const isOn = (key: string): boolean => annotations[key] === 'true';
+  const kindPrefix = `${kind.toLowerCase()}.reloader.stakater.com`;
+  const listedNames = annotations[`${kindPrefix}/reload`]?.split(',') ?? [];
+  const isMarked = getString(metadata, 'annotations', 'reloader.stakater.com/match') === 'true';
+  return (
+    isOn('reloader.stakater.com/auto') ||
+    isOn(`${kindPrefix}/auto`) ||
+    (isOn('reloader.stakater.com/search') && isMarked) ||
+    listedNames.some((name) => name.trim() === metadata.name)
+  );
+}
+
+export const knownProjects: readonly KnownProject[] = [
+  {
+    name: 'Argo CD',
+    source: 'https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/',
+    replacesObject: (annotations) =>
+      'argocd.argoproj.io/hook' in annotations ||
+      annotations['argocd.argoproj.io/sync-options']?.includes('Force=true') === true,
+  },
+  {
+    name: 'AWS Load Balancer Controller',
+    source:
+      'https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/guide/ingress/annotations/',
+    placeholderPort: 'use-annotation',
+  },
+  {
+    name: 'cert-manager',
+    source: 'https://cert-manager.io/docs/usage/certificate/',
+    creates: [
+      {
+        kind: 'Secret',
+        inputType: 'Certificate.cert-manager.io',
+        namesOf: (input) => [getString(input, 'spec', 'secretName')],
+        keysOf: certificateKeysOf,
+      },
+      {
+        kind: 'Secret',
+        inputType: 'Ingress',
+        namesOf: (input) => (hasIssuer(input) ? stringsInSpec(input, 'tls', 'secretName') : []),
+        keysOf: certificateKeysOf,
+      },
+      {
+        kind: 'Secret',
+        inputType: 'Gateway.gateway.networking.k8s.io',
+        namesOf: (input) =>
+          hasIssuer(input) ? stringsInSpec(input, 'listeners.tls.certificateRefs', 'name') : [],
+      },
+    ],
+    references: {
+      'Certificate.cert-manager.io': [
+        { path: 'issuerRef', kind: 'Issuer', group: 'cert-manager.io', isShared: true },
+      ],
+      'Issuer.cert-manager.io': [secretAt('ca')],
+    },
+  },
+  {
+    name: 'Elastic Cloud on Kubernetes',
+    source: 'https://www.elastic.co/docs/deploy-manage/deploy/cloud-on-k8s/accessing-services',
+    serverKinds: ['Elasticsearch', 'Kibana'],
+  },
+  {
+    name: 'External Secrets Operator',
+    source: 'https://external-secrets.io/latest/api/externalsecret/',
+    creates: [
+      {
+        kind: 'Secret',
+        inputType: 'ExternalSecret.external-secrets.io',
+        namesOf: (input) => [
+          getString(input, 'spec', 'target', 'name') || getString(input, 'metadata', 'name'),
+        ],
+      },
+    ],
+  },
+  {
+    name: 'Flux',
+    source: 'https://fluxcd.io/flux/components/kustomize/kustomizations/#force',
+    replacesObject: (annotations) =>
+      annotations['kustomize.toolkit.fluxcd.io/force']?.toLowerCase() === 'enabled',
+  },
+  {
+    name: 'Gateway API',
+    source: 'https://gateway-api.sigs.k8s.io/reference/spec/',
+    references: {
+      'Gateway.gateway.networking.k8s.io': [secretAt('listeners.tls.certificateRefs')],
+      'GRPCRoute.gateway.networking.k8s.io': [parentGateways],
+      'HTTPRoute.gateway.networking.k8s.io': [parentGateways],
+    },
+    routeTypes: ['GRPCRoute.gateway.networking.k8s.io', 'HTTPRoute.gateway.networking.k8s.io'],
+  },
+  {
+    name: 'Grafana Operator',
+    source: 'https://grafana.github.io/grafana-operator/docs/',
+    serverKinds: ['Grafana'],
+  },
+  {
+    name: 'KEDA',
+    source: 'https://keda.sh/docs/latest/reference/scaledobject-spec/',
+    references: {
+      'ScaledObject.keda.sh': [{ path: 'scaleTargetRef', kind: 'Deployment' }, kedaTriggers],
+      'ScaledJob.keda.sh': [kedaTriggers],
+      'TriggerAuthentication.keda.sh': [secretAt('secretTargetRef')],
+    },
+  },
+  {
+    name: 'Keycloak Operator',
+    source: 'https://www.keycloak.org/operator/basic-deployment',
+    serverKinds: ['Keycloak'],
+  },
+  {
+    name: 'kubeadm',
+    source: 'https://kubernetes.io/docs/reference/setup-tools/kubeadm/implementation-details/',
+    systemObjects: ['coredns', 'kube-dns', 'kube-proxy'],
+  },
+  {
+    name: 'Postgres Operator',
+    source: 'https://postgres-operator.readthedocs.io/en/latest/user/',
+    serverKinds: ['Postgres', 'postgresql'],
+  },
+  {
+    name: 'OpenShift',
+    source: 'https://github.com/openshift/service-ca-operator',
+    creates: [
+      {
+        kind: 'Secret',
+        inputType: 'Service',
+        namesOf: ({ metadata }) => [
+          getString(metadata, 'annotations', 'service.beta.openshift.io/serving-cert-secret-name'),
+        ],
+      },
+    ],
+    clusterRolePrefix: 'system:openshift:',
+  },
+  {
+    name: 'Prometheus Operator',
+    source: 'https://prometheus-operator.dev/docs/api-reference/api/',
+    references: {
+      'ServiceMonitor.monitoring.coreos.com': monitorReferences('Service', 'endpoints'),
+      'PodMonitor.monitoring.coreos.com': monitorReferences('Pod', 'podMetricsEndpoints'),
+    },
+    serverKinds: ['Alertmanager', 'Prometheus'],
+  },
+  {
+    name: 'Redis Operator',
+    source: 'https://github.com/OT-CONTAINER-KIT/redis-operator',
+    serverKinds: ['Redis'],
+  },
+  {
+    name: 'Reloader',
+    source: 'https://github.com/stakater/Reloader',
+    restartsWorkload: reloaderRestarts,
+  },
+  {
+    name: 'Sealed Secrets',
+    source: 'https://github.com/bitnami-labs/sealed-secrets',
+    creates: [{ kind: 'Secret', inputType: 'SealedSecret.bitnami.com', namesOf: ownName }],
+  },
+  {
+    name: 'Secrets Store CSI Driver',
+    source: 'https://secrets-store-csi-driver.sigs.k8s.io/topics/sync-as-kubernetes-secret',
+    creates: [
+      {
+        kind: 'Secret',
+        inputType: 'SecretProviderClass.secrets-store.csi.x-k8s.io',
+        namesOf: (input) => stringsInSpec(input, 'secretObjects', 'secretName'),
+      },
+    ],
+  },
+  {
+    name: 'Strimzi',
+    source: 'https://strimzi.io/docs/operators/latest/deploying',
+    serverKinds: ['Kafka'],
+  },
+  {
+    name: 'trust-manager',
+    source: 'https://cert-manager.io/docs/trust/trust-manager/',
+    creates: [{ kind: 'ConfigMap', inputType: 'Bundle.trust.cert-manager.io', namesOf: ownName }],
+  },
+  {
+    name: 'Vault Secrets Operator',
+    source: 'https://developer.hashicorp.com/vault/docs/deploy/kubernetes/vso/api-reference',
+    creates: ['VaultDynamicSecret', 'VaultPKISecret', 'VaultStaticSecret'].map((inputKind) => ({
+      kind: 'Secret',
+      inputType: `${inputKind}.secrets.hashicorp.com`,
+      namesOf: (input) => stringsInSpec(input, 'destination', 'name'),
+    })),
+  },
+  {
+    name: 'Vertical Pod Autoscaler',
+    source: 'https://kubernetes.io/docs/concepts/workloads/autoscaling/vertical-pod-autoscale/',
+    references: {
+      'VerticalPodAutoscaler.autoscaling.k8s.io': [{ path: 'targetRef', kind: 'Deployment' }],
+    },
+  },
+  {
+    name: 'Wave',
+    source: 'https://github.com/wave-k8s/wave',
+    restartsWorkload: (annotations) =>
+      annotations['wave.pusher.com/update-on-config-change'] === 'true',
+  },
+];

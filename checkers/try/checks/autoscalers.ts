@@ -1,0 +1,100 @@
+// The rule `missing-scale-target`: an autoscaler names a workload or a container that does not exist.
+// https://kubernetes.io/docs/concepts/workloads/autoscaling/horizontal-pod-autoscale/
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { apiVersionOf, parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Objects } from '../../../apiserver/kinds/objects.js';
+import type { AnyObject } from '../history.js';
+import { hasPodTemplate } from '../pods.js';
+import type { TryProblem } from '../problem.js';
+import type { Subject } from './subject.js';
+import { suggest } from './suggest.js';
+
+type Autoscaler = Objects['HorizontalPodAutoscaler'];
+
+/** The API group of each built-in kind that has a scale subresource. */
+const scalableKinds: Readonly<Record<string, string>> = {
+  Deployment: 'apps',
+  ReplicaSet: 'apps',
+  ReplicationController: '',
+  StatefulSet: 'apps',
+};
+
+/** Returns the type under which a history lists the autoscaler's target. */
+function targetTypeOf({ spec }: Autoscaler): string {
+  const { apiVersion = '', kind } = spec.scaleTargetRef;
+  const { group } = parseApiVersion(apiVersion);
+  return scalableKinds[kind] === group ? kind : `${kind}.${group}`;
+}
+
+/** Returns undefined if the target does not exist, or if the subject is not an autoscaler. */
+export function findScaleTarget(subject: Subject): AnyObject | undefined {
+  const autoscaler = subject.as('HorizontalPodAutoscaler');
+  if (autoscaler === undefined) return undefined;
+  const { name } = autoscaler.spec.scaleTargetRef;
+  return subject.find(targetTypeOf(autoscaler), subject.namespace, name);
+}
+
+export function* checkScaleTarget(subject: Subject): Iterable<TryProblem> {
+  const autoscaler = subject.as('HorizontalPodAutoscaler');
+  if (autoscaler === undefined) return;
+  const workload = findScaleTarget(subject);
+  if (workload !== undefined) {
+    yield* checkMetricContainers(autoscaler, workload);
+    return;
+  }
+  const { apiVersion = '', kind, name } = autoscaler.spec.scaleTargetRef;
+  const isBuiltIn = targetTypeOf(autoscaler) === kind;
+  const label = `${kind} "${name}"${isBuiltIn ? '' : ` with apiVersion "${apiVersion}"`}`;
+  yield {
+    rule: 'missing-scale-target',
+    target: { kind, namespace: subject.namespace, name },
+    message: `no scalable ${label} (scaleTargetRef)${suggestTarget(subject, autoscaler)}`,
+  };
+}
+
+/** Returns a message suffix with the likely mistake: a wrong kind, or a wrong name. */
+function suggestTarget(subject: Subject, autoscaler: Autoscaler): string {
+  const { kind, name } = autoscaler.spec.scaleTargetRef;
+  for (const [otherKind, group] of Object.entries(scalableKinds))
+    if (subject.find(otherKind, subject.namespace, name) !== undefined)
+      return `; did you mean kind ${otherKind} with apiVersion ${apiVersionOf(group, 'v1')}?`;
+  if (kind === 'DaemonSet') return '; a DaemonSet cannot be scaled';
+  return suggest(name, subject.names(targetTypeOf(autoscaler), subject.namespace));
+}
+
+const containersIn = (workload: AnyObject | undefined, list: 'containers' | 'initContainers') =>
+  getObjects(workload, 'spec', 'template', 'spec', list);
+
+function* checkMetricContainers(autoscaler: Autoscaler, workload: AnyObject): Iterable<TryProblem> {
+  // The containers of a custom resource without a Pod template are unknown.
+  if (!hasPodTemplate(workload)) return;
+  const names = [
+    ...containersIn(workload, 'containers'),
+    ...containersIn(workload, 'initContainers'),
+  ].map((container) => getString(container, 'name'));
+  for (const { containerResource } of autoscaler.spec.metrics ?? []) {
+    const name = containerResource?.container;
+    if (name === undefined || names.includes(name)) continue;
+    const label = `${workload.kind} "${workload.metadata.name}"`;
+    const message = `${label} has no container "${name}" (metrics)${suggest(name, names, 'it has')}`;
+    yield { rule: 'missing-scale-target', message };
+  }
+}
+
+/** Utilization is a share of a request, so it cannot be measured for a container that has none. */
+export function measuresWithoutRequests(subject: Subject): boolean {
+  const workload = findScaleTarget(subject);
+  const sidecars = containersIn(workload, 'initContainers').filter(
+    ({ restartPolicy }) => restartPolicy === 'Always',
+  );
+  const containers = [...containersIn(workload, 'containers'), ...sidecars];
+  const metrics = subject.as('HorizontalPodAutoscaler')?.spec.metrics ?? [];
+  return metrics.some(({ resource, containerResource }) => {
+    const metric = resource ?? containerResource;
+    if (metric?.target.type !== 'Utilization') return false;
+    return containers
+      .filter(({ name }) => containerResource === undefined || name === containerResource.container)
+      .map((container) => getString(container, 'resources', 'requests', metric.name))
+      .some((request) => request === '' || request === '0');
+  });
+}

@@ -1,0 +1,59 @@
+// The rule `unused-behavior-rule`: a rule of --pod-behavior-file applies to no container, so the run
+// has not simulated what the user asked for.
+import { validateDns1123Label } from '../../../apiserver/apimachinery/validation/names.js';
+import type { Pod } from '../../../apiserver/kinds/objects.js';
+import type { Rule } from '../../../simulation/behaviors/parse.js';
+import { matchesRule } from '../../../simulation/behaviors/plan.js';
+import type { History } from '../history.js';
+import { allContainersOf, podOf } from '../pods.js';
+import type { TryProblem } from '../problem.js';
+import { formatLabels } from './labels.js';
+import { suggest } from './suggest.js';
+
+export function* checkBehaviorRules(
+  rules: readonly Rule[],
+  history: History,
+): Iterable<TryProblem> {
+  const entries = [...history.list('Pod'), ...history.list('CronJob')];
+  const pods = entries.flatMap((entry) => podOf(entry) ?? []);
+  for (const [index, rule] of rules.entries()) {
+    const reason = explainUnusedRule(rule, pods);
+    if (reason === undefined) continue;
+    const message = `behavior rule ${index + 1}${formatConditions(rule)} ${reason}`;
+    yield { rule: 'unused-behavior-rule', message };
+  }
+}
+
+/** Returns a text such as ` (image "nginx")`, which is empty for a rule that matches every Pod. */
+function formatConditions({ namespace, labels, image, command }: Rule): string {
+  const conditions = Object.entries({ namespace, labels: formatLabels(labels), image, command })
+    .flatMap(([field, value]) => (value ? [`${field} "${value}"`] : []))
+    .join(', ');
+  return conditions === '' ? '' : ` (${conditions})`;
+}
+
+/** Returns undefined if the rule matches a Pod, and each container that it names exists. */
+function explainUnusedRule(rule: Rule, pods: readonly Pod[]): string | undefined {
+  const matchedNames = pods
+    .flatMap((pod) => allContainersOf(pod).filter((it) => matchesRule(rule, pod, it)))
+    .map(({ name }) => name);
+  if (matchedNames.length === 0) return `matched no Pod${explainNoMatch(rule, pods)}`;
+  const unknown = rule.behaviors
+    .flatMap(({ container }) => container ?? [])
+    .find((name) => !matchedNames.includes(name));
+  if (unknown === undefined) return undefined;
+  return `matched no container named "${unknown}"${suggest(unknown, matchedNames, 'there are')}`;
+}
+
+/** Returns a message suffix with the likely mistake in the rule's namespace or image. */
+function explainNoMatch({ namespace, image }: Rule, pods: readonly Pod[]): string {
+  // A wildcard stands for valid characters.
+  if (namespace !== undefined && validateDns1123Label(namespace.replaceAll('*', 'a')).length > 0)
+    return `, because "${namespace}" is not a valid namespace name`;
+  const namespaces = pods.map(({ metadata }) => metadata.namespace ?? '');
+  const images = pods.flatMap(allContainersOf).map((container) => container.image ?? '');
+  return suggestIfAbsent(namespace, namespaces) || suggestIfAbsent(image, images);
+}
+
+const suggestIfAbsent = (value: string | undefined, values: readonly string[]): string =>
+  value === undefined || values.includes(value) ? '' : suggest(value, values);

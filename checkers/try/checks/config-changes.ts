@@ -1,0 +1,103 @@
+// The rules `secret-replaced` and `stale-config`: an upgrade changes a value that a Pod depends on.
+// Their messages name keys, and never values.
+// https://helm.sh/docs/howto/charts_tips_and_tricks/#automatically-roll-deployments
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
+import { isLive, labelOf, nameOf, type Entry, type History } from '../history.js';
+import { runningPods } from '../pods.js';
+import type { TryProblem } from '../problem.js';
+import type { Outcome } from '../trial.js';
+import { configUsesOf, dataOf, type ConfigUse } from './config-uses.js';
+
+/** Matches a certificate or its key, and a bcrypt hash, whose salt is random. */
+const reissuableValue = /-----BEGIN |\$2[aby]\$\d\d\$/;
+
+/** What an upgrade has done to the keys of a ConfigMap or Secret that one container reads. */
+interface ConfigChange {
+  readonly config: Entry;
+  /** The keys that were added, removed or given another value. */
+  readonly changedKeys: readonly string[];
+  /** The keys of a Secret that were given another value. */
+  readonly replacedKeys: readonly string[];
+  /** Whether a second, identical upgrade has replaced one of them again. */
+  readonly isRandom: boolean;
+}
+
+interface Histories {
+  readonly before: History;
+  readonly after: History;
+  readonly afterRepeat: History;
+}
+
+/** Returns undefined if the object is new or gone. The checks of references cover the latter. */
+function findChange(
+  { kind, name, keys }: ConfigUse,
+  namespace: string | undefined,
+  { before, after, afterRepeat }: Histories,
+): ConfigChange | undefined {
+  const oldConfig = before.latest(kind, namespace, name);
+  const config = after.latest(kind, namespace, name);
+  if (!isLive(oldConfig) || !isLive(config)) return undefined;
+  const oldData = dataOf(oldConfig.object);
+  const newData = dataOf(config.object);
+  const repeatedData = dataOf(afterRepeat.latest(kind, namespace, name)?.object);
+  const readKeys = keys === 'all' ? Object.keys({ ...oldData, ...newData }) : keys;
+  const changedKeys = readKeys.filter((key) => oldData[key] !== newData[key]);
+  const replacedKeys =
+    kind === 'Secret' ? changedKeys.filter((key) => key in oldData && key in newData) : [];
+  const isRandom = replacedKeys.some((key) => newData[key] !== repeatedData[key]);
+  return { config, changedKeys, replacedKeys, isRandom };
+}
+
+function secretReplaced(change: ConfigChange, workload: Entry, isStale: boolean): TryProblem {
+  const { config, replacedKeys, isRandom } = change;
+  const isReissuable = replacedKeys.every((key) =>
+    reissuableValue.test(atob(getString(config.object, 'data', key))),
+  );
+  const dependence = isStale ? 'keeps the old value' : 'has a persistent volume';
+  return {
+    rule: 'secret-replaced',
+    object: nameOf(config),
+    message: `the upgrade replaces ${replacedKeys.join(', ')}, used by ${labelOf(workload.object)}, which ${dependence}`,
+    advice: '; it changes although no input does: reuse the existing value with `lookup`',
+    cause: { type: 'secret-replaced', isRandom, isReissuable, isStale },
+  };
+}
+
+function staleConfig({ config, changedKeys }: ConfigChange, workload: Entry): TryProblem {
+  const { kind, namespace, name } = nameOf(config);
+  return {
+    rule: 'stale-config',
+    object: nameOf(workload),
+    target: { kind, namespace, name },
+    message: `its Pods keep the old ${changedKeys.join(', ')} of ${kind} ${name}, because nothing restarts them`,
+    advice: '; put a checksum of it in an annotation of the Pod template',
+    cause: { type: 'stale-config', workload: workload.object, config: config.object },
+  };
+}
+
+/** `afterRepeat` is the cluster after a second, identical upgrade, if there was one. */
+export function* checkConfigChanges(
+  before: History,
+  { history: after, readiness }: Outcome,
+  afterRepeat = after,
+): Iterable<TryProblem> {
+  for (const pod of runningPods(after)) {
+    const workload = after.ownerOf(pod);
+    if (workload === undefined) continue;
+    const isOldPod = before.get(pod.metadata.uid) !== undefined;
+    // Another rule reports the old Pods of a rollout that has not finished.
+    const isRollingOut = readiness.get(workload.object.metadata.uid)?.ready === false;
+    // A database stores its first password on its volume, so even a new Pod expects the old one.
+    const hasVolume = claimNamesOf(pod).length > 0;
+    for (const use of configUsesOf(pod)) {
+      const change = findChange(use, pod.metadata.namespace, { before, after, afterRepeat });
+      if (change === undefined || change.changedKeys.length === 0) continue;
+      const isStale = isOldPod && !isRollingOut && use.isReadOnce;
+      if (change.replacedKeys.length > 0 && (isStale || hasVolume))
+        yield secretReplaced(change, workload, isStale);
+      // A checksum is the wrong cure for a value that should not have changed.
+      if (isStale && !change.isRandom) yield staleConfig(change, workload);
+    }
+  }
+}

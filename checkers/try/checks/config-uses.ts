@@ -1,0 +1,87 @@
+// Lists the keys of ConfigMaps and Secrets that a Pod's containers read, and how they read them.
+import { posix } from 'node:path';
+import {
+  getObjects,
+  getOptionalString,
+  getString,
+  getStringMap,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Pod } from '../../../apiserver/kinds/objects.js';
+import type { Container } from '../../../simulation/behaviors/container-plan.js';
+import type { AnyObject } from '../history.js';
+import { allContainersOf } from '../pods.js';
+
+export interface ConfigUse {
+  readonly kind: 'ConfigMap' | 'Secret';
+  readonly name: string;
+  readonly keys: 'all' | readonly string[];
+  /**
+   * Whether the container gets the value only when it starts. A kubelet updates the files of a
+   * volume, but neither a variable nor a `subPath` mount:
+   * https://kubernetes.io/docs/concepts/configuration/configmap/#mounted-configmaps-are-updated-automatically
+   */
+  readonly isReadOnce: boolean;
+}
+
+/** Returns the ConfigMap or Secret of a variable, an `envFrom` item, a volume or a projection. */
+function targetOf(source: JsonObject | undefined) {
+  const configMap =
+    source?.['configMap'] ?? source?.['configMapRef'] ?? source?.['configMapKeyRef'];
+  const reference =
+    configMap ?? source?.['secret'] ?? source?.['secretRef'] ?? source?.['secretKeyRef'];
+  if (!isJsonObject(reference)) return undefined;
+  const kind = configMap === undefined ? 'Secret' : 'ConfigMap';
+  const name = getString(reference, 'name') || getString(reference, 'secretName');
+  return { kind, name, reference } as const;
+}
+
+function* variableUsesOf({ env = [], envFrom = [] }: Container): Iterable<ConfigUse> {
+  for (const source of [...env.map(({ valueFrom }) => valueFrom), ...envFrom]) {
+    const target = targetOf(source);
+    if (target === undefined) continue;
+    const key = getOptionalString(target.reference, 'key');
+    const keys = key === undefined ? 'all' : [key];
+    yield { kind: target.kind, name: target.name, keys, isReadOnce: true };
+  }
+}
+
+/** Without `items`, each key is a file of its own name. An empty `subPath` mounts the whole volume. */
+function mountedKeys(items: readonly JsonObject[], subPath: string): ConfigUse['keys'] {
+  const isWholeVolume = subPath === '';
+  if (items.length === 0) return isWholeVolume ? 'all' : [subPath];
+  return items
+    .filter((item) => isWholeVolume || isInSubPath(getString(item, 'path'), subPath))
+    .map((item) => getString(item, 'key'));
+}
+
+/** A `subPath` may name a file, or a directory that contains it. */
+export const isInSubPath = (file: string, subPath: string): boolean =>
+  posix.join(file, '/').startsWith(posix.join(subPath, '/'));
+
+function* volumeUsesOf(pod: Pod, { volumeMounts = [] }: Container): Iterable<ConfigUse> {
+  for (const { name, subPath = '' } of volumeMounts) {
+    const volume = pod.spec.volumes?.find((it) => it.name === name);
+    const hasSubPath = subPath !== '';
+    for (const source of volume?.projected?.sources ?? [volume]) {
+      const target = targetOf(source);
+      if (target === undefined) continue;
+      const keys = mountedKeys(getObjects(target.reference, 'items'), subPath);
+      yield { kind: target.kind, name: target.name, keys, isReadOnce: hasSubPath };
+    }
+  }
+}
+
+export const configUsesOf = (pod: Pod): ConfigUse[] =>
+  allContainersOf(pod).flatMap((container) => [
+    ...variableUsesOf(container),
+    ...volumeUsesOf(pod, container),
+  ]);
+
+/** Returns the `data` and the `binaryData` of a ConfigMap or Secret as one map. */
+export const dataOf = (config: AnyObject | undefined): Readonly<Record<string, string>> => ({
+  ...getStringMap(config, 'data'),
+  ...getStringMap(config, 'binaryData'),
+});
+
+export const dataKeysOf = (config: AnyObject | undefined): string[] => Object.keys(dataOf(config));

@@ -1,0 +1,124 @@
+// Predicts who would create a missing object in a real cluster: one of the project's containers, a
+// well-known controller, or an operator. None of them runs here, so the assumptions rely on this.
+import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { Pod } from '../../../apiserver/kinds/objects.js';
+import type { Container } from '../../../simulation/behaviors/container-plan.js';
+import { requiredReferences } from '../../../simulation/kubelet/references.js';
+import { knownProjects } from '../../known-projects.js';
+import { isVisibleIn, labelOf, type AnyObject, type Entry } from '../history.js';
+import { allContainersOf, hasPodTemplate, podOf, textsOf } from '../pods.js';
+import type { Target } from '../problem.js';
+import { allowsVerb, rulesOf } from './permissions.js';
+import type { Subject } from './subject.js';
+
+/** One of the user's workloads that may create a Secret or ConfigMap. */
+interface CreatingWorkload {
+  readonly label: string;
+  /** The words of its spec that may be the names of what it creates. */
+  readonly names: readonly string[];
+}
+
+/** Returns the workloads in the subject's namespace that may create objects of the target's kind. */
+export function findCreatingWorkloads(subject: Subject, target: Target): CreatingWorkload[] {
+  if (target.kind !== 'Secret' && target.kind !== 'ConfigMap') return [];
+  const { history, namespace = '' } = subject;
+  const plural = `${target.kind.toLowerCase()}s`;
+  // A post-install hook can create what the release's workloads wait for, but not the reverse.
+  const isInTime = ({ createdAtMs }: Entry): boolean =>
+    !subject.entry.isHook || createdAtMs <= subject.entry.createdAtMs;
+  return ['Job', 'Deployment', 'StatefulSet', 'DaemonSet']
+    .flatMap((type) => history.list(type, namespace))
+    .filter((entry) => entry.isUserCreated && isInTime(entry))
+    .flatMap((entry) => {
+      const pod = podOf(entry);
+      if (pod === undefined) return [];
+      const rules = rulesOf(pod, namespace, history);
+      const containers = containersStartingWithout(pod, target);
+      if (!allowsVerb(rules, 'create', plural) || containers.length === 0) return [];
+      const words = containers.flatMap(textsOf).flatMap((text) => text.split(/[^\w.-]+/));
+      return { label: labelOf(entry.object), names: words };
+    });
+}
+
+/** A container that waits for an object cannot create it. A missing volume blocks the whole Pod. */
+function containersStartingWithout(pod: Pod, target: Target): Container[] {
+  const uses = requiredReferences(pod).filter(
+    ({ kind, name }) => kind === target.kind && name === target.name,
+  );
+  if (uses.some(({ volume }) => volume !== undefined)) return [];
+  return allContainersOf(pod).filter(({ name }) => uses.every((use) => use.container !== name));
+}
+
+const createdObjects = knownProjects.flatMap(({ creates = [] }) => creates);
+
+/** An object that a well-known controller would create from `input`. */
+interface PredictedObject {
+  readonly name: string;
+  readonly input: AnyObject;
+  /** Empty if the keys are unknown. */
+  readonly keys: readonly string[];
+}
+
+/** Returns what well-known controllers would create of the target's kind, in its namespace. */
+export function predictObjects(subject: Subject, { kind, namespace }: Target): PredictedObject[] {
+  return createdObjects
+    .filter((created) => created.kind === kind)
+    .flatMap(({ inputType, namesOf, keysOf }) =>
+      subject
+        .list(inputType)
+        .filter((input) => isVisibleIn(namespace, input))
+        .flatMap((input) =>
+          namesOf(input).map((name) => ({ name, input, keys: keysOf?.(input) ?? [] })),
+        ),
+    );
+}
+
+/** Returns the keys that a well-known controller may write to the target, if they are known. */
+export const predictKeys = (subject: Subject, target: Target): string[] =>
+  predictObjects(subject, target)
+    .filter(({ name }) => name === target.name)
+    .flatMap(({ keys }) => keys);
+
+/** A custom resource whose kind ends in one of these words stands for servers. */
+const serverKindEndings = [
+  ...['Cluster', 'Database', 'DB', 'Instance', 'Server', 'SQL', 'Tenant'],
+  ...knownProjects.flatMap(({ serverKinds = [] }) => serverKinds),
+].map((ending) => ending.toLowerCase());
+/** So does one whose spec has such a field, unless it is a workload with a Pod template. */
+const serverFields = ['image', 'instances', 'replicas', 'storage'];
+/** A custom resource of such a kind stands for credentials. A PushSecret only reads them. */
+const credentialKind = /(Bucket|BucketClaim|Credentials?|Password|(?<!Push)Secret|User)$/;
+
+function standsForServers(resource: AnyObject): boolean {
+  if (serverKindEndings.some((ending) => resource.kind.toLowerCase().endsWith(ending))) return true;
+  const spec = getObject(resource, 'spec') ?? {};
+  return !hasPodTemplate(resource) && serverFields.some((field) => field in spec);
+}
+
+/** Whether the operator of a custom resource is likely to create objects of the kind for it. */
+function mayCreateKind({ type, object }: Entry, kind: string): boolean {
+  // A well-known controller creates exactly what `predictObjects` returns.
+  if (createdObjects.some((it) => it.kind === kind && it.inputType === type)) return false;
+  if (kind === 'Secret' || kind === 'ConfigMap')
+    return standsForServers(object) || credentialKind.test(object.kind);
+  // A Gateway can get a proxy, but nothing that the user's Pods would read.
+  const isPartOfServer = ['Deployment', 'Pod', 'Service', 'StatefulSet'].includes(kind);
+  return isPartOfServer && (standsForServers(object) || object.kind === 'Gateway');
+}
+
+/** Whether `part` is one or more whole words of the name, as `db` is of `owner.db-app`. */
+function containsWords(name: string, part: string): boolean {
+  const delimit = (text: string): string => `-${text.replaceAll('.', '-')}-`;
+  return delimit(name).includes(delimit(part));
+}
+
+/**
+ * Returns the custom resource for which an operator probably creates the target. Operators name what
+ * they create after their custom resource, as in `db-app` for `db`.
+ */
+export function findOperatorInput(subject: Subject, target: Target): AnyObject | undefined {
+  return subject
+    .customResources(target.namespace)
+    .filter(({ object }) => containsWords(target.name, object.metadata.name))
+    .find((entry) => mayCreateKind(entry, target.kind))?.object;
+}

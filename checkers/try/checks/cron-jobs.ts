@@ -1,0 +1,60 @@
+// A CronJob's schedule may be far away, so its Pod goes through admission in a dry run, and its
+// requests are compared with the Nodes.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import type { Node, Pod } from '../../../apiserver/kinds/objects.js';
+import { allocatableOf, desiredRequestsOf } from '../../../simulation/resources.js';
+import type { TryProblem } from '../problem.js';
+import type { Subject } from './subject.js';
+
+export async function checkCronJobPod(
+  subject: Subject,
+  client: LocalClient,
+): Promise<TryProblem[]> {
+  const { pod, entry, namespace } = subject;
+  if (pod === undefined || entry.type !== 'CronJob' || entry.isGone) return [];
+  const { name, labels, annotations } = pod.metadata;
+  const metadata = { generateName: `${name}-`, namespace, labels, annotations };
+  try {
+    // Safe because the response is the Pod, with the requests that default from its limits.
+    const admitted = (await client.create({ ...pod, metadata }, { dryRun: true })) as Pod;
+    return [...checkRequests(subject, admitted)];
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    return [podRejected(error)];
+  }
+}
+
+function podRejected({ code, message, details }: ApiError): TryProblem {
+  // Only the text of kube-apiserver's ResourceQuota plugin tells this rejection from others.
+  const isTemporary = code >= 500 || message.includes('exceeded quota');
+  // The Pod's generated name would differ in every run.
+  const reason = message.replace(`pods "${details?.name ?? ''}" is forbidden: `, '');
+  return {
+    rule: 'pod-rejected',
+    message: `its Jobs could not create Pods: ${reason}`,
+    cause: { type: 'pod-rejected', isTemporary },
+  };
+}
+
+/** CPU is counted in thousandths of a core, and memory and storage in bytes. */
+const formatAmount = (resource: string, amount: number): string =>
+  resource === 'cpu' ? `${amount / 1000}` : `${Number((amount / 2 ** 30).toFixed(2))}Gi`;
+
+function* checkRequests(subject: Subject, pod: Pod): Iterable<TryProblem> {
+  const rule = 'no-matching-node';
+  // Safe because the list holds Nodes.
+  const nodes = subject.list('Node') as Node[];
+  for (const [resource, amount] of desiredRequestsOf(pod)) {
+    const largest = Math.max(0, ...nodes.map((node) => allocatableOf(node).get(resource) ?? 0));
+    if (amount <= largest) continue;
+    if (largest === 0) {
+      // The user's cluster may have an extended resource, such as a GPU.
+      const cause = { type: 'unknown-value', intended: undefined } as const;
+      yield { rule, message: `its Pods request ${resource}, which no Node has`, cause };
+    } else {
+      const message = `its Pods request ${resource} ${formatAmount(resource, amount)}, but no Node has more than ${formatAmount(resource, largest)}`;
+      yield { rule, message };
+    }
+  }
+}

@@ -1,0 +1,62 @@
+// The rule `data-lost`: an upgrade deletes a CRD or a claim, or leaves a claim without a user.
+// https://helm.sh/docs/howto/charts_tips_and_tricks/#tell-helm-not-to-uninstall-a-resource
+import { getInt } from '../../../apiserver/apimachinery/field-accessors.js';
+import { controllerOf, keyFor, type Pod } from '../../../apiserver/kinds/objects.js';
+import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
+import { isLive, labelOf, nameOf, type Entry, type History } from '../history.js';
+import { livePods, podOf, runningPods } from '../pods.js';
+import type { TryProblem } from '../problem.js';
+
+const keepAdvice = '; keep its name, or annotate it with helm.sh/resource-policy: keep';
+
+export function* checkDataLoss(before: History, after: History): Iterable<TryProblem> {
+  yield* checkCrds(before, after);
+  yield* checkClaims(before, after);
+}
+
+function* checkCrds(before: History, after: History): Iterable<TryProblem> {
+  for (const crd of before.list('CustomResourceDefinition').filter(isLive)) {
+    if (isLive(after.get(crd.object.metadata.uid))) continue;
+    const message = 'the upgrade deletes this CRD, and with it every object of its kind';
+    yield { rule: 'data-lost', object: nameOf(crd), message, advice: keepAdvice };
+  }
+}
+
+/** Maps the namespace and name of each claim that the Pods use to one of those Pods. */
+function podsByClaim(pods: readonly Pod[]): Map<string, Pod> {
+  const users = new Map<string, Pod>();
+  for (const pod of pods)
+    for (const name of claimNamesOf(pod)) users.set(keyFor(pod.metadata.namespace, name), pod);
+  return users;
+}
+
+const replicasOf = (workload: Entry | undefined): number =>
+  getInt(workload?.object, 'spec', 'replicas');
+
+function* checkClaims(before: History, after: History): Iterable<TryProblem> {
+  const templates = after.installed.flatMap((entry) => podOf(entry) ?? []);
+  const oldUsers = podsByClaim(runningPods(before));
+  const newUsers = podsByClaim([...livePods(after), ...templates]);
+  for (const claim of before.list('PersistentVolumeClaim').filter(isLive)) {
+    // The claim of an ephemeral volume is meant to end with its Pod.
+    if (controllerOf(claim.object)?.kind === 'Pod') continue;
+    const { namespace, name, uid } = claim.object.metadata;
+    const key = keyFor(namespace, name);
+    const oldWorkload = before.ownerOf(oldUsers.get(key));
+    const newWorkload = after.ownerOf(oldUsers.get(key));
+    const isScaledDown = isLive(newWorkload) && replicasOf(newWorkload) < replicasOf(oldWorkload);
+    const problem = {
+      rule: 'data-lost',
+      object: nameOf(claim),
+      cause: { type: 'claim-released', isScaledDown },
+    } as const;
+    if (!isLive(after.get(uid))) {
+      const message = 'the upgrade deletes this claim, and with it the data';
+      yield { ...problem, message, advice: keepAdvice };
+    } else if (oldWorkload !== undefined && !newUsers.has(key)) {
+      const message = `${labelOf(oldWorkload.object)} used this claim, and after the upgrade nothing does`;
+      const advice = '; the data is left behind: keep the names of the workload and its claims';
+      yield { ...problem, message, advice };
+    }
+  }
+}

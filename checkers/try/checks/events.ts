@@ -1,0 +1,96 @@
+// The rule `warning-event`: a controller has reported a problem in an Event, and it still applies.
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { append } from '../../append.js';
+import { labelOf, nameOf, type AnyObject, type Entry, type History } from '../history.js';
+import type { TryProblem } from '../problem.js';
+import { findScaleTarget } from './autoscalers.js';
+import { conditionsOf } from './statuses.js';
+import { Subject } from './subject.js';
+
+const hasFalseCondition = (object: AnyObject, event: AnyObject): boolean =>
+  conditionsOf(object).some(
+    ({ status, reason }) => status === 'False' && reason === event['reason'],
+  );
+
+const coveredByReadiness = (): boolean => false;
+
+/**
+ * Decides from an object's state whether a Warning Event still applies. The Events of workloads and
+ * their Pods are left to the readiness check: they explain a failure, and are otherwise resolved.
+ */
+const appliesByType: Readonly<Record<string, (object: AnyObject, event: AnyObject) => boolean>> = {
+  DaemonSet: coveredByReadiness,
+  Deployment: coveredByReadiness,
+  HorizontalPodAutoscaler: hasFalseCondition,
+  Job: coveredByReadiness,
+  PersistentVolume: (volume) => getString(volume, 'status', 'phase') === 'Failed',
+  PersistentVolumeClaim: (claim) => getString(claim, 'status', 'phase') !== 'Bound',
+  Pod: (pod, { reason }) =>
+    conditionsOf(pod).some(({ type }) => type === 'PodResizePending') &&
+    reason === 'ResizeInfeasible',
+  PodDisruptionBudget: (budget, { reason }) =>
+    reason === 'UnmanagedPods' ||
+    conditionsOf(budget).some((each) => each['reason'] === 'SyncFailed'),
+  ReplicaSet: coveredByReadiness,
+  ReplicationController: coveredByReadiness,
+  Service: (service, { reason }) =>
+    reason === 'SyncLoadBalancerFailed' &&
+    getObjects(service, 'status', 'loadBalancer', 'ingress').length === 0,
+  StatefulSet: coveredByReadiness,
+};
+
+/** Returns the latest Warning Event of each reason that still applies to the object. */
+function currentWarnings({ type, object }: Entry, events: readonly AnyObject[]): AnyObject[] {
+  const isWarning = (event: AnyObject): boolean => event['type'] === 'Warning';
+  const ordered = events.toSorted(
+    (a, b) => Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion),
+  );
+  const applies = appliesByType[type];
+  // Without a rule for the kind, a later Normal Event is the only sign of recovery.
+  const afterLastNormal = ordered.slice(ordered.findLastIndex((event) => !isWarning(event)) + 1);
+  const current =
+    applies === undefined
+      ? afterLastNormal
+      : ordered.filter((event) => isWarning(event) && applies(object, event));
+  const latestByReason = new Map(current.map((event) => [event['reason'], event]));
+  return [...latestByReason.values()];
+}
+
+/** The checks of references report a missing class or scale target, with a better message. */
+function repeatsMissingReference(subject: Subject, { reason }: AnyObject): boolean {
+  if (reason === 'FailedGetScale') return findScaleTarget(subject) === undefined;
+  const className = getString(subject.object, 'spec', 'storageClassName');
+  return reason === 'ProvisioningFailed' && !subject.find('StorageClass', undefined, className);
+}
+
+/** Returns the object under which an entry's Events are reported, unless it is the cluster's own. */
+function reportedObjectOf(entry: Entry, history: History): Entry | undefined {
+  // The claims of a StatefulSet have no owner, because they outlive it.
+  return history.rootOf(entry) ?? (entry.type === 'PersistentVolumeClaim' ? entry : undefined);
+}
+
+export function* checkEvents(history: History): Iterable<TryProblem> {
+  const eventsByUid = new Map<string, AnyObject[]>();
+  for (const { object } of history.list('Event'))
+    append(eventsByUid, getString(object, 'involvedObject', 'uid'), object);
+  for (const [uid, events] of eventsByUid) {
+    const entry = history.get(uid);
+    if (entry === undefined || entry.isGone) continue;
+    const reported = reportedObjectOf(entry, history);
+    if (reported === undefined) continue;
+    const subject = new Subject(history, entry);
+    const prefix = reported === entry ? '' : `${labelOf(entry.object)}: `;
+    for (const event of currentWarnings(entry, events)) {
+      if (repeatsMissingReference(subject, event)) continue;
+      const reason = getString(event, 'reason');
+      const isAboutMetrics =
+        entry.type === 'HorizontalPodAutoscaler' && reason.startsWith('FailedGet');
+      yield {
+        rule: 'warning-event',
+        object: nameOf(reported),
+        message: `${prefix}${reason}: ${getString(event, 'message')}`,
+        cause: isAboutMetrics ? { type: 'no-metrics', subject, event } : undefined,
+      };
+    }
+  }
+}

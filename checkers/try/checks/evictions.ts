@@ -1,0 +1,71 @@
+// The rule `drain-blocked`: the server refuses to evict a Pod, so that a Node drain would hang.
+// https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { getInt, getObject } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import { isPodReady, type Pod } from '../../../apiserver/kinds/objects.js';
+import { pluralize } from '../../report.js';
+import { labelOf, nameOf, type Entry, type History } from '../history.js';
+import { livePods } from '../pods.js';
+import type { TryProblem } from '../problem.js';
+
+/** Chooses one ready Pod of each workload. A drain leaves the Pods of DaemonSets alone. */
+export function choosePodsToEvict(history: History): Map<Entry, Pod> {
+  const podByWorkload = new Map<Entry, Pod>();
+  for (const pod of livePods(history).filter(isPodReady)) {
+    const workload = history.ownerOf(pod);
+    if (workload === undefined || workload.type === 'DaemonSet') continue;
+    if (!podByWorkload.has(workload)) podByWorkload.set(workload, pod);
+  }
+  return podByWorkload;
+}
+
+/** Evicts the chosen Pods in a dry run. */
+export async function checkEvictions(history: History, client: LocalClient): Promise<TryProblem[]> {
+  const problems: TryProblem[] = [];
+  for (const [workload, pod] of choosePodsToEvict(history)) {
+    const { name, namespace } = pod.metadata;
+    try {
+      const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
+      await client.subresource(pod, 'eviction').create(eviction, { dryRun: true });
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      problems.push(explainRefusal(workload, budgetsOf(pod, history), error));
+    }
+  }
+  return problems;
+}
+
+const budgetsOf = ({ metadata }: Pod, history: History): Entry[] =>
+  history.list('PodDisruptionBudget', metadata.namespace).filter(({ isGone, object }) => {
+    const selector = labelSelectorFrom(getObject(object, 'spec', 'selector'));
+    return !isGone && selector.matches(metadata.labels);
+  });
+
+function explainRefusal(workload: Entry, budgets: readonly Entry[], error: ApiError): TryProblem {
+  const rule = 'drain-blocked';
+  if (budgets.length > 1) {
+    const names = budgets.map(({ object }) => object.metadata.name).join(', ');
+    return {
+      rule,
+      object: nameOf(workload),
+      message: `its Pods cannot be evicted, because several budgets select them: ${names}`,
+      advice: '; let only one select each Pod',
+    };
+  }
+  const [budget] = budgets;
+  // A budget refuses with 429. Any other code comes from elsewhere, such as an admission policy.
+  if (budget === undefined || error.code !== 429) {
+    const message = `its Pods cannot be evicted: ${error.message}`;
+    return { rule, object: nameOf(workload), message };
+  }
+  const needed = pluralize(getInt(budget.object, 'status', 'desiredHealthy'), 'healthy Pod');
+  const current = getInt(budget.object, 'status', 'currentHealthy');
+  return {
+    rule,
+    object: nameOf(budget),
+    message: `it needs ${needed} and has ${current}, so no Pod of ${labelOf(workload.object)} can be evicted, and a Node drain hangs`,
+    advice: '; add a replica, or use maxUnavailable: 1',
+  };
+}

@@ -1,0 +1,93 @@
+// Finds the likeliest reason why the target of a reference is missing. Each reason is a suffix for
+// the finding's message.
+import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import { selectorOf } from '../../../controllers/framework/reconcile/object-cache.js';
+import { closestTo } from '../../../runtime/suggest.js';
+import type { Target } from '../problem.js';
+import { findCreatingWorkloads, predictObjects } from './creators.js';
+import type { Subject } from './subject.js';
+import { findNameToSuggest, findSimilarName, suggest } from './suggest.js';
+
+/** Tries a wrong time, a wrong kind, a wrong namespace and a wrong name. The result may be empty. */
+export function explainAbsence(subject: Subject, target: Target): string {
+  const names = [
+    ...candidateNames(subject, target),
+    ...predictObjects(subject, target).map(({ name }) => name),
+  ];
+  return (
+    explainWrongTime(subject, target) ??
+    explainWrongKind(subject, target) ??
+    explainWrongNamespace(subject, target, names) ??
+    explainWrongName(subject, target, names)
+  );
+}
+
+/** Returns the names of the existing objects that the subject may have meant. */
+export function candidateNames(subject: Subject, { kind, namespace }: Target): string[] {
+  const { pod } = subject;
+  if (kind !== 'Service' || pod === undefined) return subject.names(kind, namespace);
+  // Only a Service that selects its Pods can be the one that a workload means.
+  return subject
+    .list(kind, namespace)
+    .filter((service) => labelSelectorFrom(selectorOf(service)).matches(pod.metadata.labels))
+    .map(({ metadata }) => metadata.name);
+}
+
+/** The history also has the objects that existed only while the subject could not use them. */
+function explainWrongTime({ history, entry }: Subject, target: Target): string | undefined {
+  const unusable = history.latest(target.kind, target.namespace, target.name);
+  if (unusable === undefined) return undefined;
+  const isOlder = unusable.createdAtMs < entry.createdAtMs;
+  if (isOlder || (unusable.isGone && !entry.isGone)) return '; it was deleted';
+  return entry.isHook
+    ? '; it is created only after this hook, for which Helm waits'
+    : `; it was created only after this ${entry.object.kind} was deleted`;
+}
+
+const confusableKinds: Partial<Record<string, string>> = {
+  Role: 'ClusterRole',
+  ClusterRole: 'Role',
+  Secret: 'ConfigMap',
+  ConfigMap: 'Secret',
+};
+
+function explainWrongKind(subject: Subject, { kind, name }: Target): string | undefined {
+  const otherKind = confusableKinds[kind];
+  if (otherKind === undefined) return undefined;
+  const namespace = otherKind === 'ClusterRole' ? undefined : subject.namespace;
+  if (subject.find(otherKind, namespace, name) === undefined) return undefined;
+  return `; there is a ${otherKind} of that name`;
+}
+
+function explainWrongNamespace(
+  subject: Subject,
+  { kind, namespace, name }: Target,
+  names: readonly string[],
+): string | undefined {
+  const namesake =
+    subject.find(kind, subject.namespace, name) ?? subject.find(kind, undefined, name);
+  // A similar name in the right namespace is a better hint than the same name in another one.
+  const hasSimilarName = findSimilarName(name, names) !== undefined;
+  // The name `default` is no hint at all, because every namespace has such a ServiceAccount.
+  if (namesake !== undefined && !hasSimilarName && name !== 'default')
+    return `; it is in namespace ${namesake.metadata.namespace ?? ''}`;
+  if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
+    return '; that namespace does not exist';
+  return undefined;
+}
+
+function explainWrongName(subject: Subject, target: Target, names: readonly string[]): string {
+  const { kind, name } = target;
+  if (kind.endsWith('Class') && names.length > 0) {
+    const suggestion = findSimilarName(name, names) === undefined ? '' : suggest(name, names);
+    return `; the classes are ${names.join(', ')}${suggestion}`;
+  }
+  if (findNameToSuggest(name, names) !== undefined) return suggest(name, names);
+
+  const creators = findCreatingWorkloads(subject, target);
+  const createdNames = creators.flatMap((creator) => creator.names);
+  const intended = closestTo(name, createdNames);
+  if (intended !== undefined) return `; did you mean "${intended}"?`;
+  const [creator] = creators;
+  return creator === undefined ? '' : `; ${creator.label} may create it at run time`;
+}

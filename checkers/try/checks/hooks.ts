@@ -1,0 +1,20 @@
+// The rule `hook-failed`. Helm waits until a hook's Job or Pod has succeeded, and fails otherwise.
+// https://helm.sh/docs/topics/charts_hooks/
+import { nameOf, type History } from '../history.js';
+import type { TryProblem } from '../problem.js';
+import { findUnfinishedHooks } from '../waiting-for.js';
+
+export function* checkHooks(history: History, sinceMs: number): Iterable<TryProblem> {
+  for (const { entry, reason } of findUnfinishedHooks(history)) {
+    if (entry.createdAtMs < sinceMs) continue;
+    const events = entry.object.metadata.annotations?.['helm.sh/hook'] ?? '';
+    yield {
+      rule: 'hook-failed',
+      severity: 'error',
+      object: nameOf(entry),
+      message: `this ${events} hook does not succeed: ${reason}`,
+      advice:
+        '; what a hook needs must exist already, or be a hook with a lower helm.sh/hook-weight',
+    };
+  }
+}

@@ -1,0 +1,204 @@
+// Lists the objects that one of the user's objects refers to by name. references.ts checks them.
+import {
+  getObject,
+  getObjects,
+  getOptionalInt,
+  getOptionalString,
+  getString,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Pod } from '../../../apiserver/kinds/objects.js';
+import { requiredReferences } from '../../../simulation/kubelet/references.js';
+import { knownProjects, objectsInSpec } from '../../known-projects.js';
+import type { AnyObject, Entry } from '../history.js';
+import { podOf } from '../pods.js';
+
+export interface Reference {
+  readonly kind:
+    | 'ClusterRole'
+    | 'ConfigMap'
+    | 'IngressClass'
+    | 'MutatingAdmissionPolicy'
+    | 'PersistentVolume'
+    | 'PersistentVolumeClaim'
+    | 'PriorityClass'
+    | 'Role'
+    | 'RuntimeClass'
+    | 'Secret'
+    | 'Service'
+    | 'ServiceAccount'
+    | 'StorageClass'
+    | 'ValidatingAdmissionPolicy';
+  /** An empty or undefined name refers to nothing. */
+  readonly name: string | undefined;
+  /** The default is the subject's namespace. */
+  readonly namespace?: string | undefined;
+  /** The part of the subject that holds the reference, for messages. */
+  readonly from: string;
+  /** The keys that a ConfigMap or Secret must have. */
+  readonly keys?: readonly string[];
+  /** The name or number of a port that a Service must have. */
+  readonly port?: string | number | undefined;
+  readonly isPullSecret?: boolean;
+}
+
+/** `workload` is the Pod itself, or the object that has its template. */
+function* fromPod(pod: Pod, workload: AnyObject): Iterable<Reference> {
+  const { spec } = pod;
+  const claimTemplates = getObjects(workload, 'spec', 'volumeClaimTemplates');
+  const claimedNames = claimTemplates.map((template) => getString(template, 'metadata', 'name'));
+  // A StatefulSet's claim template replaces the volume of the same name.
+  const volumes = (spec.volumes ?? []).filter(({ name }) => !claimedNames.includes(name));
+  const required = requiredReferences({ ...pod, spec: { ...spec, volumes } });
+  for (const { kind, name, keys, volume, container = '' } of required) {
+    const from = volume ? `volume ${volume}` : `environment of container ${container}`;
+    yield { kind, name, keys, from };
+  }
+  for (const { name, ephemeral, csi } of volumes) {
+    const from = `volume ${name}`;
+    const className = ephemeral?.volumeClaimTemplate?.spec.storageClassName;
+    yield { kind: 'StorageClass', name: className, from };
+    yield { kind: 'Secret', name: csi?.nodePublishSecretRef?.name, from };
+  }
+  for (const template of claimTemplates) {
+    const from = `claim template ${getString(template, 'metadata', 'name')}`;
+    yield { kind: 'StorageClass', name: getString(template, 'spec', 'storageClassName'), from };
+  }
+  yield* fromPullSecrets(spec);
+  // Every namespace gets the ServiceAccount `default`.
+  if (spec.serviceAccountName !== 'default')
+    yield { kind: 'ServiceAccount', name: spec.serviceAccountName, from: 'serviceAccountName' };
+  yield { kind: 'PriorityClass', name: spec.priorityClassName, from: 'priorityClassName' };
+  yield { kind: 'RuntimeClass', name: spec.runtimeClassName, from: 'runtimeClassName' };
+}
+
+const fromPullSecrets = (parent: JsonObject): Reference[] =>
+  getObjects(parent, 'imagePullSecrets').map((secret) => ({
+    kind: 'Secret',
+    name: getString(secret, 'name'),
+    from: 'imagePullSecrets',
+    isPullSecret: true,
+  }));
+
+function* fromIngressBackend(backend: JsonObject | undefined, from: string): Iterable<Reference> {
+  const service = getObject(backend, 'service');
+  const portName = getOptionalString(service, 'port', 'name');
+  const isPlaceholder =
+    portName !== undefined && knownProjects.some((it) => it.placeholderPort === portName);
+  if (isPlaceholder) return;
+  const port = portName ?? getOptionalInt(service, 'port', 'number');
+  yield { kind: 'Service', name: getString(service, 'name'), port, from };
+}
+
+function* fromIngress(ingress: AnyObject): Iterable<Reference> {
+  yield* fromIngressBackend(getObject(ingress, 'spec', 'defaultBackend'), 'defaultBackend');
+  for (const rule of getObjects(ingress, 'spec', 'rules'))
+    for (const path of getObjects(rule, 'http', 'paths')) {
+      const url = `${getString(rule, 'host')}${getString(path, 'path') || '/'}`;
+      yield* fromIngressBackend(getObject(path, 'backend'), `backend of ${url}`);
+    }
+  for (const tls of getObjects(ingress, 'spec', 'tls'))
+    yield {
+      kind: 'Secret',
+      name: getString(tls, 'secretName'),
+      keys: ['tls.crt', 'tls.key'],
+      from: 'tls',
+    };
+  const name = getString(ingress, 'spec', 'ingressClassName');
+  yield { kind: 'IngressClass', name, from: 'ingressClassName' };
+}
+
+function* fromRoute(route: AnyObject): Iterable<Reference> {
+  for (const backend of objectsInSpec(route, 'rules.backendRefs')) {
+    const { kind = 'Service', group = '' } = backend;
+    if (kind === 'Service' && group === '') yield fromServiceReference(backend, 'backendRefs');
+  }
+}
+
+function* fromBinding(binding: AnyObject): Iterable<Reference> {
+  const kind = getString(binding, 'roleRef', 'kind') === 'Role' ? 'Role' : 'ClusterRole';
+  yield { kind, name: getString(binding, 'roleRef', 'name'), from: 'roleRef' };
+  for (const subject of getObjects(binding, 'subjects')) {
+    // Users and groups are not objects.
+    if (subject['kind'] !== 'ServiceAccount') continue;
+    const namespace = getString(subject, 'namespace') || undefined;
+    yield { kind: 'ServiceAccount', name: getString(subject, 'name'), namespace, from: 'subjects' };
+  }
+}
+
+const fromServiceReference = (service: JsonObject | undefined, from: string): Reference => ({
+  kind: 'Service',
+  name: getString(service, 'name'),
+  namespace: getOptionalString(service, 'namespace'),
+  port: getOptionalInt(service, 'port'),
+  from,
+});
+
+const fromWebhooks = (configuration: AnyObject): Reference[] =>
+  getObjects(configuration, 'webhooks').map((webhook) =>
+    fromServiceReference(
+      getObject(webhook, 'clientConfig', 'service'),
+      `webhook ${getString(webhook, 'name')}`,
+    ),
+  );
+
+/** `from` is the field of `spec` that holds the name. */
+const fromField = (object: AnyObject, kind: Reference['kind'], from: string): Reference => ({
+  kind,
+  name: getString(object, 'spec', from),
+  from,
+});
+
+function* fromClaim(claim: AnyObject): Iterable<Reference> {
+  // A claim that is bound has found what it names.
+  if (getString(claim, 'status', 'phase') === 'Bound') return;
+  yield fromField(claim, 'StorageClass', 'storageClassName');
+  yield fromField(claim, 'PersistentVolume', 'volumeName');
+}
+
+/** Only a name in the cluster's own domain can be checked. */
+function* fromExternalName(service: AnyObject): Iterable<Reference> {
+  const host = getString(service, 'spec', 'externalName');
+  const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc\.cluster\.local\.?$/.exec(host) ?? [];
+  yield { kind: 'Service', name, namespace, from: 'externalName' };
+}
+
+function* fromTokenSecret({ type, metadata }: AnyObject): Iterable<Reference> {
+  const from = 'kubernetes.io/service-account.name';
+  if (type === 'kubernetes.io/service-account-token')
+    yield { kind: 'ServiceAccount', name: metadata.annotations?.[from], from };
+}
+
+const referencesByType: Readonly<Record<string, (object: AnyObject) => Iterable<Reference>>> = {
+  APIService: (object) => [fromServiceReference(getObject(object, 'spec', 'service'), 'service')],
+  ClusterRoleBinding: fromBinding,
+  CustomResourceDefinition: (crd) => [
+    fromServiceReference(
+      getObject(crd, 'spec', 'conversion', 'webhook', 'clientConfig', 'service'),
+      'conversion webhook',
+    ),
+  ],
+  Ingress: fromIngress,
+  MutatingAdmissionPolicyBinding: (it) => [fromField(it, 'MutatingAdmissionPolicy', 'policyName')],
+  MutatingWebhookConfiguration: fromWebhooks,
+  PersistentVolumeClaim: fromClaim,
+  RoleBinding: fromBinding,
+  Secret: fromTokenSecret,
+  Service: fromExternalName,
+  ServiceAccount: fromPullSecrets,
+  StatefulSet: (set) => [fromField(set, 'Service', 'serviceName')],
+  ValidatingAdmissionPolicyBinding: (it) => [
+    fromField(it, 'ValidatingAdmissionPolicy', 'policyName'),
+  ],
+  ValidatingWebhookConfiguration: fromWebhooks,
+};
+
+const routeTypes = knownProjects.flatMap((project) => project.routeTypes ?? []);
+
+export function* listReferences(entry: Entry): Iterable<Reference> {
+  const { type, object } = entry;
+  const pod = podOf(entry);
+  if (pod !== undefined) yield* fromPod(pod, object);
+  if (routeTypes.includes(type)) yield* fromRoute(object);
+  yield* referencesByType[type]?.(object) ?? [];
+}

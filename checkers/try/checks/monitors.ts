@@ -1,0 +1,85 @@
+// Checks that a ServiceMonitor or a PodMonitor selects something, and that the ports it names exist.
+// https://prometheus-operator.dev/docs/platform/troubleshooting/#troubleshooting-servicemonitor-changes
+import {
+  getBool,
+  getObject,
+  getOptionalString,
+  getString,
+  getStringMap,
+  getStrings,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import { objectsInSpec, type CustomReference } from '../../known-projects.js';
+import type { AnyObject } from '../history.js';
+import type { TryProblem } from '../problem.js';
+import { findNearMiss } from './labels.js';
+import { describeOwnerOf } from './pod-selectors.js';
+import type { Subject } from './subject.js';
+import { suggest } from './suggest.js';
+
+/** Returns the namespaces in which the monitor looks. The default is its own. */
+function namespacesOf({ object, namespace = '' }: Subject): 'any' | readonly string[] {
+  if (getBool(object, 'spec', 'namespaceSelector', 'any')) return 'any';
+  const names = getStrings(object, 'spec', 'namespaceSelector', 'matchNames');
+  return names.length > 0 ? names : [namespace];
+}
+
+function portNamesOf(target: AnyObject): string[] {
+  const paths = target.kind === 'Pod' ? ['containers.ports', 'initContainers.ports'] : ['ports'];
+  return paths
+    .flatMap((path) => objectsInSpec(target, path))
+    .flatMap((port) => getOptionalString(port, 'name') ?? []);
+}
+
+export function* checkMonitor(
+  subject: Subject,
+  { kind, path }: CustomReference,
+  endpoints: readonly JsonObject[],
+): Iterable<Omit<TryProblem, 'rule'>> {
+  const selector = getObject(subject.object, 'spec', 'selector');
+  // The monitor's CRD requires a selector.
+  if (selector === undefined) return;
+  const matcher = labelSelectorFrom(selector);
+  const namespaces = namespacesOf(subject);
+  const all: AnyObject[] = kind === 'Pod' ? subject.pods(undefined) : subject.list(kind);
+  const inScope = all.filter(
+    ({ metadata }) => namespaces === 'any' || namespaces.includes(metadata.namespace ?? ''),
+  );
+  const selected = inScope.filter(({ metadata }) => matcher.matches(metadata.labels));
+  if (selected.length === 0) {
+    const elsewhere = all.find(({ metadata }) => matcher.matches(metadata.labels));
+    const message = `selector ${matcher.text} matches no ${kind}`;
+    yield { message, ...diagnoseNoMatch(subject, inScope, elsewhere) };
+    return;
+  }
+  const portNames = selected.flatMap(portNamesOf);
+  for (const port of endpoints.map((endpoint) => getString(endpoint, 'port'))) {
+    if (port === '' || portNames.includes(port)) continue;
+    const message = `the selected ${kind}s have no port named "${port}" (${path})`;
+    yield { message, advice: suggest(port, portNames, 'they have') };
+  }
+}
+
+/** `elsewhere` is an object that the selector matches in a namespace where the monitor does not look. */
+function diagnoseNoMatch(
+  subject: Subject,
+  inScope: readonly AnyObject[],
+  elsewhere: AnyObject | undefined,
+): Pick<TryProblem, 'advice' | 'cause'> {
+  const { history, object, namespace = '' } = subject;
+  const wanted = getStringMap(object, 'spec', 'selector', 'matchLabels');
+  const ownTargets = inScope.filter((target) => history.ownerOf(target) !== undefined);
+  const nearMiss = findNearMiss(wanted, ownTargets);
+  const isTypo = elsewhere !== undefined || nearMiss?.isTypo === true;
+  const namespaces = namespacesOf(subject);
+  // A monitor that looks beyond its own namespace, or comes without a target, is for other software.
+  const isPeer = namespaces === 'any' || !namespaces.includes(namespace) || ownTargets.length === 0;
+  return {
+    advice:
+      elsewhere === undefined
+        ? describeOwnerOf(nearMiss, history)
+        : `; it matches one in namespace ${elsewhere.metadata.namespace ?? ''}`,
+    cause: { type: 'no-matching-pod', subject, wanted, isTypo, isPeer },
+  };
+}

@@ -1,0 +1,65 @@
+// The rule `service-outage`: a Service loses all its ready endpoints while Pods are replaced.
+// https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#strategy
+import {
+  getObjects,
+  getOptionalString,
+  getStringMap,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { pluralize } from '../../report.js';
+import { isLive, labelOf, nameOf, type AnyObject, type Entry, type History } from '../history.js';
+import type { TryProblem } from '../problem.js';
+import { formatLabels } from './labels.js';
+
+/** Returns the UIDs of the Pods that are ready endpoints. */
+function readyPodsOf(endpoints: AnyObject): string[] {
+  const uids = getObjects(endpoints, 'subsets')
+    .flatMap((subset) => getObjects(subset, 'addresses'))
+    .flatMap((address) => getOptionalString(address, 'targetRef', 'uid') ?? []);
+  return [...new Set(uids)];
+}
+
+/** Whether any write since `sinceMs` has left the Endpoints without a ready Pod. */
+const wasEmptySince = (endpoints: Entry | undefined, sinceMs: number): boolean =>
+  (endpoints?.writes ?? []).some(
+    ({ request, object }) => request.endedAtMs > sinceMs && readyPodsOf(object).length === 0,
+  );
+
+const formatSelector = (service: Entry | undefined): string =>
+  formatLabels(getStringMap(service?.object, 'spec', 'selector'));
+
+/** Compares the cluster before an upgrade or a restart, which began at `sinceMs`, with that after. */
+export function* checkOutages(
+  before: History,
+  after: History,
+  sinceMs: number,
+  during: 'upgrade' | 'restart',
+): Iterable<TryProblem> {
+  for (const { object: endpoints } of before.list('Endpoints').filter(isLive)) {
+    const { namespace, name, uid } = endpoints.metadata;
+    const podUids = readyPodsOf(endpoints);
+    if (podUids.length === 0 || !wasEmptySince(after.get(uid), sinceMs)) continue;
+    const service = after.latest('Service', namespace, name);
+    // The report lists a Service that the upgrade has deleted.
+    if (!isLive(service)) continue;
+
+    const oldSelector = formatSelector(before.latest('Service', namespace, name));
+    const newSelector = formatSelector(service);
+    const hasNewSelector = oldSelector !== newSelector;
+    const workloads = new Set(podUids.flatMap((podUid) => after.rootOf(after.get(podUid)) ?? []));
+    const labels = [...workloads].map(({ object }) => labelOf(object)).join(' and ');
+    yield {
+      rule: 'service-outage',
+      object: nameOf(service),
+      message: `it falls from ${pluralize(podUids.length, 'ready endpoint')} to none while Pods are replaced`,
+      advice: hasNewSelector
+        ? `; its selector changes from ${oldSelector} to ${newSelector}: select only labels that stay the same`
+        : `; the rollout of ${labels} must keep a Pod ready: use RollingUpdate with a lower maxUnavailable`,
+      cause: {
+        type: 'outage',
+        podCount: podUids.length,
+        hasNewSelector,
+        isJointRestart: during === 'restart' && workloads.size > 1,
+      },
+    };
+  }
+}

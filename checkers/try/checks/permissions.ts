@@ -1,0 +1,49 @@
+// Reads from the user's roles and bindings what a Pod may do through the API.
+// https://kubernetes.io/docs/reference/access-authn-authz/rbac/
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { PolicyRule } from '../../../apiserver/auth/authorization/authorizer.js';
+import { readRules, ruleAllows } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
+import type { Pod } from '../../../apiserver/kinds/objects.js';
+import { labelOf, type AnyObject, type History } from '../history.js';
+import type { Subject } from './subject.js';
+
+function bindsAccountOf({ metadata, spec }: Pod, binding: AnyObject): boolean {
+  return getObjects(binding, 'subjects').some(
+    (subject) =>
+      subject['kind'] === 'ServiceAccount' &&
+      subject['name'] === (spec.serviceAccountName ?? 'default') &&
+      (subject['namespace'] ?? binding.metadata.namespace) === metadata.namespace,
+  );
+}
+
+/** Returns the rules that apply to the Pod's ServiceAccount in a namespace. */
+export function rulesOf(pod: Pod, namespace: string, history: History): PolicyRule[] {
+  return [...history.list('RoleBinding', namespace), ...history.list('ClusterRoleBinding')]
+    .filter(({ object }) => bindsAccountOf(pod, object))
+    .flatMap(({ object }) => {
+      const kind = getString(object, 'roleRef', 'kind');
+      const roleNamespace = kind === 'Role' ? namespace : undefined;
+      return history.named(kind, roleNamespace, getString(object, 'roleRef', 'name'));
+    })
+    .flatMap(({ object }) => readRules(object));
+}
+
+/** Whether the rules allow the verb on every object of a resource in the core group. */
+export function allowsVerb(rules: readonly PolicyRule[], verb: string, plural: string): boolean {
+  const resource = { group: '', version: 'v1', plural, subresource: '', namespace: '', name: '' };
+  return rules.some((rule) => ruleAllows(rule, { verb, resource, path: '' }));
+}
+
+/** Returns the label of a workload whose Pod passes `test`, and may use one of the verbs on Pods. */
+export function findWorkloadThatManagesPods(
+  subject: Subject,
+  verbs: readonly string[],
+  test: (pod: Pod) => boolean,
+): string | undefined {
+  const { history, namespace = '' } = subject;
+  const hasPermission = (pod: Pod): boolean =>
+    verbs.some((verb) => allowsVerb(rulesOf(pod, namespace, history), verb, 'pods'));
+  const pod = subject.pods(subject.namespace).find((it) => test(it) && hasPermission(it));
+  const workload = history.ownerOf(pod);
+  return workload && labelOf(workload.object);
+}

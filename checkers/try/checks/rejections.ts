@@ -1,0 +1,93 @@
+// The rules `immutable-field`, `field-conflict` and `object-rejected`, which explain why the server
+// has rejected a write of an upgrade.
+import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
+import type { RecordedRequest } from '../../recorder.js';
+import { isRead, typeOf, type Entry, type History } from '../history.js';
+import type { TryProblem } from '../problem.js';
+
+const maxDetailLength = 300;
+/** The API has no reason for an immutable field, so its clients go by kube-apiserver's words. */
+const immutableText = /immutable|(may not|cannot) change|updates to .* are forbidden/;
+
+type Explanation = Pick<TryProblem, 'rule' | 'message' | 'advice' | 'cause'>;
+
+/** The path of a create request has no name, but its error does. */
+const targetNameOf = ({ name, error }: RecordedRequest): string =>
+  name ?? error?.details?.name ?? '';
+
+/** Returns the last create, update or patch of each object since `sinceMs`. */
+function lastWrites(history: History, sinceMs: number): RecordedRequest[] {
+  const byObject = new Map<string, RecordedRequest>();
+  for (const request of history.requests) {
+    if (request.startedAtMs < sinceMs || isRead(request) || request.verb === 'delete') continue;
+    const key = [typeOf(request.resource), request.namespace, targetNameOf(request)];
+    byObject.set(JSON.stringify(key), request);
+  }
+  return [...byObject.values()];
+}
+
+/** Reports the writes that the server has rejected since `sinceMs`, and never accepted later. */
+export function checkRejections(history: History, sinceMs: number): TryProblem[] {
+  return lastWrites(history, sinceMs).flatMap((request) => {
+    const { resource, namespace, error } = request;
+    // Tools try to create what may exist. If that is a failure, the tool's own error reports it.
+    if (error === undefined || error.reason === 'AlreadyExists') return [];
+    const name = targetNameOf(request);
+    const apiVersion = apiVersionOf(resource.group, resource.version);
+    const stored = history.latest(typeOf(resource), namespace, name);
+    const explanation =
+      explainConflict(error) ??
+      explainImmutableField(error, request, stored) ??
+      explainOtherRejection(error, request);
+    const object = { apiVersion, kind: resource.kind, namespace, name };
+    return { severity: 'error', object, ...explanation };
+  });
+}
+
+const causesOf = (error: ApiError) => error.details?.causes ?? [];
+
+const formatFields = (error: ApiError): string =>
+  causesOf(error)
+    .map(({ field = '' }) => field)
+    .join(', ');
+
+/** See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts. */
+function explainConflict(error: ApiError): Explanation | undefined {
+  const conflict = causesOf(error).find(({ reason }) => reason === 'FieldManagerConflict');
+  if (conflict === undefined) return undefined;
+  return {
+    rule: 'field-conflict',
+    message: `the upgrade sets ${formatFields(error)}, which another manager has changed: ${conflict.message}`,
+    advice: '; leave the field out of the manifest',
+  };
+}
+
+function explainImmutableField(
+  error: ApiError,
+  request: RecordedRequest,
+  stored: Entry | undefined,
+): Explanation | undefined {
+  const immutable = causesOf(error).find(({ message }) => immutableText.test(message));
+  const isInvalidUpdate = error.code === 422 && request.verb !== 'create';
+  if (!isInvalidUpdate || stored === undefined || immutable === undefined) return undefined;
+  // A Forbidden cause says which fields may change. An Invalid one only quotes the new value.
+  const [firstLine = ''] = immutable.message.split('\n');
+  const detail = immutable.reason === 'FieldValueForbidden' ? ` (${firstLine})` : '';
+  return {
+    rule: 'immutable-field',
+    message: `the upgrade changes ${formatFields(error)}, which cannot change${detail}`,
+    advice: '; keep versions and other changing values out of it, or give the object a new name',
+    cause: { type: 'immutable-field', object: stored.object },
+  };
+}
+
+function explainOtherRejection(error: ApiError, { resource }: RecordedRequest): Explanation {
+  // The message of an invalid patch quotes the patch, and with it the values of a Secret.
+  const detail =
+    resource.kind === 'Secret' ? `status ${error.code} ${formatFields(error)}` : error.message;
+  return {
+    rule: 'object-rejected',
+    message: `it was rejected: ${detail.slice(0, maxDetailLength)}`,
+  };
+}

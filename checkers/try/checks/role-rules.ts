@@ -1,0 +1,86 @@
+// The rule `rule-grants-nothing`: an RBAC rule names a resource in the wrong group, or misspells it.
+// The server accepts any name, because the resource may be added later.
+// https://kubernetes.io/docs/reference/access-authn-authz/rbac/#referring-to-resources
+import { getObjects, getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Resource } from '../../../apiserver/kinds/resource.js';
+import type { TryProblem } from '../problem.js';
+import type { Subject } from './subject.js';
+import { correctTypo } from './suggest.js';
+
+/** The resources that the group `extensions` served until Kubernetes 1.16 or 1.22. */
+const formerExtensions = [
+  'daemonsets',
+  'deployments',
+  'horizontalpodautoscalers',
+  'ingresses',
+  'jobs',
+  'networkpolicies',
+  'replicasets',
+  'replicationcontrollers',
+];
+
+/** The group of a CRD is a domain name with at least one dot. */
+const domainName = /^[\w-]+(\.[\w-]+)+$/;
+
+/** Whether the group may have resources in the user's cluster that this cluster does not serve. */
+function mayHaveUnknownResources(group: string, served: readonly Resource[]): boolean {
+  const isBuiltIn = served.some((it) => it.group === group && it.isCustom !== true);
+  return group === '*' || (domainName.test(group) && !isBuiltIn);
+}
+
+/** Returns `pods` for both `pods` and `pods/log`. */
+const resourcesOf = (rule: JsonObject): string[] =>
+  getStrings(rule, 'resources').map((name) => name.replace(/\/.*/s, ''));
+
+/** Whether one of the user's roles has a rule for the resource in its right group. */
+function isGranted({ group, plural }: Resource, { history, entry }: Subject): boolean {
+  return [...history.list('Role'), ...history.list('ClusterRole')]
+    .filter((role) => role.isUserCreated && (!role.isGone || role === entry))
+    .flatMap(({ object }) => getObjects(object, 'rules'))
+    .some(
+      (rule) =>
+        getStrings(rule, 'apiGroups').some((it) => it === group || it === '*') &&
+        resourcesOf(rule).some((it) => it === plural || it === '*'),
+    );
+}
+
+/** Returns the resources of that name in other groups, or else those that the name misspells. */
+function findIntended(name: string, groups: readonly string[], served: readonly Resource[]) {
+  const inOtherGroups = served.filter(({ plural }) => plural === name);
+  if (inOtherGroups.length > 0) return inOtherGroups;
+  return served
+    .filter(({ group }) => groups.includes(group))
+    .filter(
+      ({ plural, singular }) =>
+        name.toLowerCase() === singular || correctTypo(name, [plural]) !== undefined,
+    );
+}
+
+export function* checkRoleRules(
+  subject: Subject,
+  served: readonly Resource[],
+): Iterable<TryProblem> {
+  if (subject.entry.type !== 'Role' && subject.entry.type !== 'ClusterRole') return;
+  for (const rule of getObjects(subject.object, 'rules')) {
+    const groups = getStrings(rule, 'apiGroups');
+    if (groups.some((group) => mayHaveUnknownResources(group, served))) continue;
+    for (const name of resourcesOf(rule)) {
+      if (served.some(({ group, plural }) => groups.includes(group) && plural === name)) continue;
+      const intended = findIntended(name, groups, served);
+      const [suggestion] = intended;
+      // Some resources exist only for authorization, such as `users` and `signers`.
+      if (suggestion === undefined) continue;
+      // A chart that supports several releases lists a resource in its old and in its new group.
+      if (intended.some((resource) => isGranted(resource, subject))) continue;
+      const quotedGroups = groups.map((group) => `"${group}"`).join(' or ');
+      const isDeprecation = groups.includes('extensions') && formerExtensions.includes(name);
+      yield {
+        rule: 'rule-grants-nothing',
+        message: `the group ${quotedGroups} has no resource ${name}, and no other rule grants it`,
+        advice: `; did you mean ${suggestion.plural} in the group "${suggestion.group}"?`,
+        cause: { type: 'retired-api', isDeprecation },
+      };
+    }
+  }
+}

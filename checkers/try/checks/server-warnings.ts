@@ -1,0 +1,20 @@
+// The rule `server-warning`: the server has accepted a write, but with a Warning header.
+// https://kubernetes.io/blog/2020/09/03/warnings/
+import type { TryProblem } from '../problem.js';
+import type { Subject } from './subject.js';
+
+/** A Warning header has only text, and Kubernetes words its deprecations in these ways. */
+const deprecationText = /deprecated|non-functional|no longer supported/i;
+
+/** Reports the warnings of the subject's writes since `sinceMs`. */
+export function* checkServerWarnings({ entry }: Subject, sinceMs: number): Iterable<TryProblem> {
+  const warnings = entry.writes
+    .filter(({ request }) => request.startedAtMs > sinceMs)
+    .flatMap(({ request }) => request.warnings);
+  for (const text of new Set(warnings))
+    yield {
+      rule: 'server-warning',
+      message: `the server warned: ${text}`,
+      cause: { type: 'retired-api', isDeprecation: deprecationText.test(text) },
+    };
+}

@@ -1,0 +1,67 @@
+// The rules `service-selects-too-much` and `undeclared-port`: a Service sends traffic to Pods that do
+// not declare its port. A declaration is optional, so each problem says how likely it is a mistake.
+import type { Objects } from '../../../apiserver/kinds/objects.js';
+import { labelOf } from '../history.js';
+import { declaredPortsOf } from '../pods.js';
+import type { TryProblem } from '../problem.js';
+import {
+  backendsOf,
+  findDeclaredPort,
+  formatPorts,
+  numberedPortsOf,
+  targetOf,
+  type Backend,
+  type Port,
+} from './ports.js';
+import type { Subject } from './subject.js';
+
+export function* checkServicePorts(subject: Subject): Iterable<TryProblem> {
+  const service = subject.as('Service');
+  if (service === undefined) return;
+  const backends = backendsOf(subject, service);
+  const targets = (service.spec.ports ?? []).map(targetOf);
+  yield* checkUnintendedBackends(service, targets, backends);
+  yield* checkUndeclaredPorts(targets, backends);
+}
+
+/** If one workload declares the port, the Service is meant for it, and not for the others. */
+function* checkUnintendedBackends(
+  service: Objects['Service'],
+  targets: readonly Port[],
+  backends: readonly Backend[],
+): Iterable<TryProblem> {
+  const intended = backends.find(({ declaresTarget }) => declaresTarget);
+  if (intended === undefined) return;
+  // A Pod is an endpoint of a named port only if it declares that name.
+  const getsTraffic =
+    service.spec.clusterIP !== 'None' && targets.some(({ port }) => typeof port === 'number');
+  for (const { workload, pod, declaresTarget } of backends) {
+    if (declaresTarget) continue;
+    const hasSameImage = pod.spec.containers[0]?.image === intended.pod.spec.containers[0]?.image;
+    const keepsRunning = (pod.spec.restartPolicy ?? 'Always') === 'Always';
+    const mayListen = hasSameImage && keepsRunning && declaredPortsOf(pod).length === 0;
+    yield {
+      rule: 'service-selects-too-much',
+      message: `it also selects the Pods of ${labelOf(workload)}, which lack its port ${formatPorts(targets)}`,
+      advice: '; select a label that only the intended Pods have',
+      cause: { type: 'undeclared-port', mayListen, getsTraffic },
+    };
+  }
+}
+
+/** `missing-port` covers named ports. Pods that declare no port give nothing to compare with. */
+function* checkUndeclaredPorts(
+  targets: readonly Port[],
+  backends: readonly Backend[],
+): Iterable<TryProblem> {
+  const declared = backends.flatMap(({ pod }) => numberedPortsOf(pod));
+  const undeclared = targets
+    .filter(({ port }) => typeof port === 'number')
+    .filter((target) => backends.every(({ pod }) => findDeclaredPort(pod, target) === undefined));
+  if (declared.length === 0 || undeclared.length === 0) return;
+  yield {
+    rule: 'undeclared-port',
+    message: `it targets ${formatPorts(undeclared)}, but its Pods declare only ${formatPorts(declared)}`,
+    cause: { type: 'undeclared-port', mayListen: true, getsTraffic: true },
+  };
+}

@@ -1,0 +1,91 @@
+// Finds volumes that a Pod would not get as its author meant: a `subPath` that names no file, and a
+// ReadWriteOnce claim that several Nodes need.
+import { posix } from 'node:path';
+import {
+  getBool,
+  getInt,
+  getObject,
+  getObjects,
+  getString,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { isPodFinished, type Pod } from '../../../apiserver/kinds/objects.js';
+import { claimNamesOf, isSingleAttach } from '../../../simulation/kubelet/attachment.js';
+import { labelOf, type AnyObject, type History } from '../history.js';
+import { allContainersOf } from '../pods.js';
+import type { TryProblem } from '../problem.js';
+import { dataKeysOf, isInSubPath } from './config-uses.js';
+import { predictKeys } from './creators.js';
+import type { Subject } from './subject.js';
+import { suggest } from './suggest.js';
+
+/** Returns the files that a volume or one of its projections has, or undefined if they are unknown. */
+function filesOfSource(subject: Subject, source: JsonObject): string[] | undefined {
+  const token = getObject(source, 'serviceAccountToken');
+  if (token !== undefined) return [getString(token, 'path')];
+  const configMap = getObject(source, 'configMap');
+  const reference = configMap ?? getObject(source, 'secret') ?? getObject(source, 'downwardAPI');
+  // The files of any other kind of volume are written at run time.
+  if (reference === undefined) return undefined;
+  const items = getObjects(reference, 'items');
+  if (items.length > 0) return items.map((item) => getString(item, 'path'));
+  if (getBool(reference, 'optional')) return undefined;
+
+  const { namespace } = subject;
+  const kind = configMap === undefined ? 'Secret' : 'ConfigMap';
+  const name = getString(reference, 'name') || getString(reference, 'secretName');
+  const config = subject.find(kind, namespace, name);
+  const predictedKeys = predictKeys(subject, { kind, namespace, name });
+  // The checks of references report the missing object.
+  if (config === undefined && predictedKeys.length === 0) return undefined;
+  return [...dataKeysOf(config), ...predictedKeys];
+}
+
+function filesOfVolume(subject: Subject, name: string): string[] | undefined {
+  const volume = subject.pod?.spec.volumes?.find((it) => it.name === name);
+  // The volume of a StatefulSet's claim template is not in the Pod template.
+  if (volume === undefined) return undefined;
+  const lists = (volume.projected?.sources ?? [volume]).map((it) => filesOfSource(subject, it));
+  return lists.every((files) => files !== undefined) ? lists.flat() : undefined;
+}
+
+/** See https://kubernetes.io/docs/concepts/storage/volumes/#using-subpath. */
+export function* checkSubPaths(subject: Subject): Iterable<TryProblem> {
+  for (const container of allContainersOf(subject.pod))
+    for (const { name, subPath = '', mountPath } of container.volumeMounts ?? []) {
+      const isWholeVolume = posix.join('.', subPath, '.') === '.';
+      if (isWholeVolume) continue;
+      const files = filesOfVolume(subject, name);
+      if (files === undefined || files.some((file) => isInSubPath(file, subPath))) continue;
+      const message =
+        `volume ${name} has no key "${subPath}" (subPath in container ${container.name}), so an ` +
+        `empty directory is mounted at ${mountPath}${suggest(subPath, files, 'it has')}`;
+      yield { rule: 'missing-key', message };
+    }
+}
+
+/** Whether the claim is bound to a volume that only one Node can attach. */
+export function isSingleNodeClaim(claim: AnyObject | undefined, history: History): boolean {
+  const volumeName = getString(claim, 'spec', 'volumeName');
+  return isSingleAttach(history.latest('PersistentVolume', undefined, volumeName)?.object);
+}
+
+/** See https://kubernetes.io/docs/concepts/storage/persistent-volumes/#access-modes. */
+export function* checkMultiAttach(subject: Subject): Iterable<TryProblem> {
+  const { history } = subject;
+  const claim = subject.as('PersistentVolumeClaim');
+  if (claim === undefined || subject.entry.isGone || !isSingleNodeClaim(claim, history)) return;
+  // Safe because the list holds Pods.
+  const pods = (subject.list('Pod', subject.namespace) as Pod[]).filter(
+    (pod) => !isPodFinished(pod) && claimNamesOf(pod).includes(claim.metadata.name),
+  );
+  const nodes = new Set(pods.flatMap(({ spec }) => spec.nodeName ?? []));
+  if (nodes.size < 2) return;
+  const workloads = [...new Set(pods.flatMap((pod) => history.ownerOf(pod)?.object ?? []))];
+  // A single replica has two Pods only during a rollout, which `rollout-stuck` covers.
+  if (workloads.length === 1 && getInt(workloads[0], 'spec', 'replicas') === 1) return;
+  const message =
+    `the claim is ReadWriteOnce, but ${workloads.map(labelOf).join(' and ')} would use it on ` +
+    `${nodes.size} Nodes; a real volume attaches to only one`;
+  yield { rule: 'volume-multi-attach', message };
+}

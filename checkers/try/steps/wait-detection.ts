@@ -1,0 +1,101 @@
+// Decides when a command is waiting for the cluster, and when Helm waits for something that can never
+// happen. These are pure functions: drive.ts polls the command, and passes in what it has seen.
+import type { RecordedRequest } from '../../recorder.js';
+import { isHelmRequest, isRead } from '../history.js';
+
+export const pollIntervalMs = 20;
+/** A longer gap between two polls means that the event loop was blocked, not that the client was quiet. */
+const maxGapMs = 2 * pollIntervalMs;
+/** A client that has opened a watch is waiting. Another one may only be throttling its requests. */
+const minQuietMs = { afterWatch: 40, otherwise: 500 };
+/** This is longer than the two seconds between the polls of Helm 3. */
+const maxBlockedMs = 2500;
+
+type Request = Pick<RecordedRequest, 'verb' | 'userAgent'>;
+
+/** What is known about the wait that began with the command's last write. */
+interface Wait {
+  /** The simulated time that has been skipped for it. */
+  readonly skippedMs: number;
+  /** The cluster's request count at the last inspection that found no time to skip. */
+  readonly inspectedAtCount: number | undefined;
+  /** Whether that inspection found Helm waiting for something that time does not change. */
+  readonly isBlocked: boolean;
+  /** The quiet time while it was blocked. Reads do not reset it, because Helm 3 keeps polling. */
+  readonly blockedMs: number;
+}
+
+export interface WaitState {
+  readonly polledAtMs: number;
+  readonly lastRequest: Request | undefined;
+  /** How long the command has neither sent a request nor used a core. */
+  readonly quietMs: number;
+  readonly wait: Wait;
+}
+
+export interface Poll {
+  /** The time of a monotonic clock. */
+  readonly nowMs: number;
+  /** The command's requests since the previous poll. */
+  readonly newRequests: readonly Request[];
+  /** The number of all requests so far, including those of the cluster's controllers. */
+  readonly requestCount: number;
+  /** Whether the command is using a core, or waiting for one. */
+  readonly isRunnable: boolean;
+}
+
+export type WaitAction =
+  | 'keep-polling'
+  /** Look for objects that are not ready, skip time for them, and call `afterInspection`. */
+  | 'inspect'
+  /** End the command, which is stuck. */
+  | 'stop';
+
+export type Inspection =
+  | { readonly type: 'skipped-time'; readonly skippedMs: number }
+  | {
+      readonly type: 'nothing-to-skip';
+      readonly requestCount: number;
+      /** Whether a Helm release is in progress, and an object is not ready or not yet deleted. */
+      readonly isReleaseWaiting: boolean;
+    };
+
+const newWait: Wait = { skippedMs: 0, inspectedAtCount: undefined, isBlocked: false, blockedMs: 0 };
+
+export const initialWaitState = (nowMs: number): WaitState => ({
+  polledAtMs: nowMs,
+  lastRequest: undefined,
+  quietMs: 0,
+  wait: newWait,
+});
+
+export function afterPoll(previous: WaitState, poll: Poll): WaitState {
+  const { nowMs, newRequests, isRunnable } = poll;
+  const elapsedMs = Math.min(nowMs - previous.polledAtMs, maxGapMs);
+  const lastRequest = newRequests.at(-1) ?? previous.lastRequest;
+  // A command that has not used the cluster yet cannot be waiting for it.
+  const isQuiet = lastRequest !== undefined && newRequests.length === 0 && !isRunnable;
+  const hasWritten = newRequests.some((request) => !isRead(request));
+  let wait = hasWritten ? newWait : previous.wait;
+  if (isQuiet && wait.isBlocked) wait = { ...wait, blockedMs: wait.blockedMs + elapsedMs };
+  const quietMs = isQuiet ? previous.quietMs + elapsedMs : 0;
+  return { polledAtMs: nowMs, lastRequest, quietMs, wait };
+}
+
+export function chooseAction({ lastRequest, quietMs, wait }: WaitState, poll: Poll): WaitAction {
+  if (wait.blockedMs >= maxBlockedMs) return 'stop';
+  const neededMs = lastRequest?.verb === 'watch' ? minQuietMs.afterWatch : minQuietMs.otherwise;
+  // Until the next request, another inspection would show the same.
+  const isInspected = wait.inspectedAtCount === poll.requestCount;
+  return quietMs >= neededMs && !isInspected ? 'inspect' : 'keep-polling';
+}
+
+export function afterInspection(state: WaitState, inspection: Inspection): WaitState {
+  const { wait, lastRequest } = state;
+  if (inspection.type === 'skipped-time')
+    return { ...state, wait: { ...wait, skippedMs: wait.skippedMs + inspection.skippedMs } };
+  // Only Helm is known to do nothing but wait. Any other program is left to its own timeout.
+  const isHelm = lastRequest !== undefined && isHelmRequest(lastRequest);
+  const isBlocked = isHelm && inspection.isReleaseWaiting;
+  return { ...state, wait: { ...wait, isBlocked, inspectedAtCount: inspection.requestCount } };
+}
