@@ -8,7 +8,7 @@ import { layers } from './scripts/project.mjs';
 const root = dirname(fileURLToPath(import.meta.url));
 
 const storeBase = ['runtime', 'store/kv', 'store/errors', 'store/trace', 'store/fault-injection'];
-const apiBase = ['apiserver/apimachinery', 'apiserver/paths', 'runtime'];
+const apiBase = ['apiserver/apimachinery', 'apiserver/paths', 'apiserver/releases', 'runtime'];
 
 /**
  * Maps each unit (a directory, or a file without its extension) to the units that it may import.
@@ -70,6 +70,7 @@ export const mayImport = {
   'apiserver/paths': [],
   'apiserver/patch': ['apiserver/apimachinery', 'runtime/compare'],
   'apiserver/schema': apiBase,
+  'apiserver/releases': [...apiBase, 'apiserver/schema', 'apiserver/cel'],
   'apiserver/pki': [...apiBase, 'store/index'],
   'apiserver/storage': [...apiBase, 'apiserver/schema', 'store/index'],
   'cluster/flags': [...apiBase, 'store/index'],
@@ -268,7 +269,6 @@ export const mayImport = {
     'cluster',
     'console',
     'apiserver/pki/self-signed',
-    'apiserver/http/endpoints/version',
     'apiserver/kinds/objects',
     'apiserver/kubeconfig',
     'apiserver/crd/json-path',
@@ -283,7 +283,6 @@ export const mayImport = {
     'cluster/client',
     'cluster/describe-failure',
     'console/events',
-    'apiserver/http/endpoints/version',
   ],
   'playground/node': [],
   'playground/cluster': [

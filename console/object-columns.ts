@@ -5,12 +5,14 @@ import { builtInResources } from '../apiserver/kinds/built-in-resources.js';
 import { defaultColumns } from '../apiserver/kinds/columns/cells.js';
 import { builtInKinds } from '../apiserver/kinds/built-in-kinds.js';
 import type { Column } from '../apiserver/kinds/resource.js';
+import { defaultRelease } from '../apiserver/releases/release.js';
 
 /** The IP and port ranges are placeholders, because no objects are created here. */
 const kinds = builtInKinds({
   serviceIpRanges: ['10.0.0.0/24'],
   nodePortRange: [30_000, 32_767],
   customResourceDefinition,
+  release: defaultRelease,
   storageMigration: true,
 });
 

@@ -3,8 +3,9 @@ import type { JsonObject, KubeObject } from '../apiserver/apimachinery/kube-obje
 import { authenticatedGroup } from '../apiserver/apimachinery/user-info.js';
 import type { Node } from '../apiserver/kinds/objects.js';
 import type { Identity } from '../controllers/framework/reconcile/reconciler.js';
-import { versionInfo } from '../apiserver/http/endpoints/version.js';
+import { gitVersionOf } from '../apiserver/http/endpoints/version.js';
 import { kubeletGroup } from '../apiserver/bootstrap/simulated-kubelet-binding.js';
+import { defaultRelease } from '../apiserver/releases/release.js';
 
 /** The simulated kubelet manages every Node on which this label is "true". */
 export const simulatedLabel = 'frontdesk.test/simulated';
@@ -91,7 +92,7 @@ export function initialNodeStatus(name: string, index: number, now: string): Jso
       kernelVersion: 'simulated',
       osImage: 'frontdesk',
       containerRuntimeVersion: 'simulated://1.0.0',
-      kubeletVersion: versionInfo()['gitVersion'],
+      kubeletVersion: gitVersionOf(defaultRelease),
       kubeProxyVersion: '',
       operatingSystem: 'linux',
       architecture: 'amd64',

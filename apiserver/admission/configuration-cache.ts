@@ -1,7 +1,6 @@
 // Caches compiled webhook configurations, policies and bindings, once per stored revision. They are
 // read from the watch cache, so admission costs nothing when there are none, and a new one takes
 // effect as soon as this server observes it.
-import assert from 'node:assert/strict';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import type { ResourceRegistry } from '../kinds/resource-registry.js';
@@ -33,8 +32,13 @@ export class ConfigurationCache<T> {
 
   /** Returns all compiled objects, sorted by name. */
   all(): readonly T[] | Promise<readonly T[]> {
-    const resource = this.#resources.find('admissionregistration.k8s.io', 'v1', this.#plural);
-    assert(resource !== undefined, `${this.#plural} are served`);
+    const resource = this.#resources.served.find(
+      'admissionregistration.k8s.io',
+      'v1',
+      this.#plural,
+    );
+    // A configuration that no client can see or delete must not take effect.
+    if (resource === undefined) return none;
     const cache = this.#caches.for(resource);
     const loading = cache.ready({ type: 'any' });
     if (loading === undefined && cache.count(undefined, 1) === 0) return none;

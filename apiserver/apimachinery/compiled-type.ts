@@ -1,6 +1,6 @@
 // The compiled form of a schema, used for decoding, pruning, defaulting, validation, field
 // ownership and patching. compile-type.ts builds it, compiling struct fields on first use.
-import type { Json } from './kube-object.js';
+import type { Json, JsonObject } from './kube-object.js';
 
 /** The types that Go decodes as a single value. */
 export type LeafKind =
@@ -35,6 +35,9 @@ export interface Type {
    */
   readonly objectsAs?: Type;
 }
+
+/** The fields, by the object that has them, that count as unknown although their type has them. */
+export type UnknownFields = ReadonlyMap<JsonObject, readonly string[]>;
 
 export type ScalarType = 'numeric' | 'string' | 'boolean' | 'untyped';
 

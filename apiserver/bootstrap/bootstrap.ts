@@ -19,7 +19,7 @@ export async function bootstrap(
 ): Promise<void> {
   commonObjects ??= buildCommonObjects().map(asSeedTemplate);
   const now = formatTime(deps.clock.now());
-  const services = localApiServices(deps.resources, now);
+  const services = localApiServices(deps.resources.served, now);
   await seed(deps, [
     ...commonObjects,
     ...services,

@@ -42,6 +42,7 @@ import { pod } from './core/pod/pod.js';
 import { priorityClass } from './scheduling/priority-class.js';
 import { priorityLevel } from './flowcontrol/priority-level-configuration.js';
 import { forbidPrivileged } from './core/pod/privileged.js';
+import type { Release } from '../releases/release.js';
 import { replicaSet } from './apps/replica-set.js';
 import { replicationController } from './core/replication-controller.js';
 import { resourceQuota } from './core/resource-quota.js';
@@ -68,6 +69,7 @@ export interface BuiltInKindsOptions extends ServiceKindOptions {
    * The CRD strategy. It is injected because it lives in crd/, which depends on this directory.
    */
   readonly customResourceDefinition: Kind;
+  readonly release: Release;
   readonly storageMigration?: boolean;
   /** Whether containers may be privileged. The default is true. */
   readonly allowPrivileged?: boolean;

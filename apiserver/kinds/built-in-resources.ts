@@ -14,7 +14,6 @@ import { readPackageFile } from '../paths.js';
 import { defaultColumns, stringCell } from './columns/cells.js';
 import type { Kind } from './kind.js';
 import type { Resource, SchemaName, Subresource, Verb } from './resource.js';
-import { withDisabledFieldsDropped } from './drop-disabled-fields.js';
 
 /** One entry of schemas/resources.json. */
 interface ResourceEntry {
@@ -143,7 +142,7 @@ function buildResource(
     subresources: Object.fromEntries(subresources),
     columns,
     selectableFields: compileSelectableFields(kind.selectableFields ?? {}),
-    strategy: withDisabledFieldsDropped(entry.kind, kind),
+    strategy: kind,
     hasGeneration: kind.hasGeneration ?? false,
     returnsDeletedObject: kind.returnsDeletedObject ?? false,
     ...(kind.orphansByDefault === undefined ? {} : { orphansByDefault: kind.orphansByDefault }),

@@ -1,4 +1,4 @@
-// A registry of all served resources, indexed by URL path and by kind. CRDs add and remove entries
+// A registry of all resources, indexed by URL path and by kind. CRDs add and remove entries
 // at run time. Every change increments `generation`, which invalidates derived documents.
 import { compareAscending } from '../../runtime/compare.js';
 import type { Resource } from './resource.js';
@@ -20,7 +20,18 @@ export class ResourceRegistry {
   #groups: readonly RegisteredGroup[] = [];
   #generation = 0;
 
-  constructor(resources: readonly Resource[]) {
+  /**
+   * The resources that clients see. The others belong to another release or are switched off, and
+   * controllers still see their stored objects, for example to delete a namespace.
+   */
+  readonly served: ResourceRegistry;
+
+  constructor(
+    resources: readonly Resource[],
+    isServed: (resource: Resource) => boolean = () => true,
+  ) {
+    const served = resources.filter(isServed);
+    this.served = served.length === resources.length ? this : new ResourceRegistry(served);
     const groups = [...new Set(resources.map(({ group }) => group))];
     this.#groupOrder = new Map(groups.map((name, index) => [name, index]));
     this.#reindex([...resources]);
@@ -55,7 +66,8 @@ export class ResourceRegistry {
   }
 
   /** Adds resources, replacing any with the same group, version and plural name. */
-  put(resources: Iterable<Resource>): void {
+  put(resources: readonly Resource[]): void {
+    if (this.served !== this) this.served.put(resources);
     const merged = new Map(this.#resources.map((resource) => [resourceKey(resource), resource]));
     for (const resource of resources) merged.set(resourceKey(resource), resource);
     this.#reindex([...merged.values()]);
@@ -63,6 +75,7 @@ export class ResourceRegistry {
 
   /** Removes every version of a custom resource. Keeps a built-in resource of the same name. */
   remove(group: string, plural: string): void {
+    if (this.served !== this) this.served.remove(group, plural);
     const remaining = this.#resources.filter(
       (resource) =>
         resource.isCustom !== true || resource.group !== group || resource.plural !== plural,
@@ -74,6 +87,7 @@ export class ResourceRegistry {
    * Invalidates derived documents after a CRD's state changed without a change to its descriptors.
    */
   bumpGeneration(): void {
+    if (this.served !== this) this.served.bumpGeneration();
     this.#generation += 1;
   }
 

@@ -10,6 +10,7 @@ import type { Mutation } from '../storage/index.js';
 import { WriteAdmissionRequest } from './admission-request.js';
 import { recordWrite } from './managed-fields.js';
 import { ensureNamespaceMatches } from './read-body.js';
+import { dropDisabledFields, findRejectedValues } from './release-rules.js';
 import { ruleErrors, structuralErrors, throwIfTooManyErrors } from './validate.js';
 import type { WriteContext } from './write-context.js';
 import {
@@ -116,6 +117,7 @@ function setServerFields({ write, object, names }: CreateAttempt): void {
   const { name = '', generateName = '' } = metadata;
   if (name === '' && generateName !== '') metadata.name = names.generate(generateName);
   ensureNamespaceMatches(request, object);
+  dropDisabledFields(deps, resource.schema, object);
   resource.strategy.prepareForCreate?.(object, context);
   restoreStatusZeros(write, object);
   if (resource.hasGeneration) object.metadata.generation = 1;
@@ -134,6 +136,7 @@ function validateKind(attempt: CreateAttempt): void {
   attempt.errors = errors.concat(
     strategy.validate?.(object) ?? [],
     strategy.validateCreate?.(object) ?? [],
+    findRejectedValues(write.deps, write.resource.schema, object),
   );
 }
 

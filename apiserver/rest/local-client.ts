@@ -50,6 +50,7 @@ import type { RestDeps } from './rest-deps.js';
 import { RestHandler } from './rest-handler.js';
 import { warnAboutUnknownOptions, type ClientMethod } from './unknown-options.js';
 import { mediaTypes } from './verbs/patch-body.js';
+import type { ResourceRegistry } from '../kinds/resource-registry.js';
 
 export interface ClientOptions {
   /** The default field manager. Defaults to the user name. */
@@ -61,6 +62,8 @@ export interface ClientOptions {
   readonly onRejectedWrite?: (request: RestRequest, error: unknown) => void;
   /** Returns only the `metadata` of single objects, for a caller that would discard the rest. */
   readonly returnsOnlyMetadata?: boolean;
+  /** Sees only the served resources, as an HTTP client does. */
+  readonly isExternal?: boolean;
 }
 
 export const localClient = (
@@ -86,6 +89,7 @@ const selectorsOf = ({ options, parameters }: RequestInput): Selectors =>
 
 class Client implements LocalClient {
   readonly #deps: RestDeps;
+  readonly #resources: ResourceRegistry;
   readonly #handler: RestHandler;
   readonly #user: UserInfo;
   readonly #manager: string;
@@ -93,6 +97,7 @@ class Client implements LocalClient {
 
   constructor(deps: RestDeps, user: UserInfo, options: ClientOptions) {
     this.#deps = deps;
+    this.#resources = options.isExternal === true ? deps.resources.served : deps.resources;
     this.#handler = new RestHandler(deps);
     this.#user = user;
     this.#manager = options.manager ?? user.name;
@@ -324,12 +329,12 @@ class Client implements LocalClient {
   }
 
   #objectTarget(ref: ObjectRef, { subresource = '' }: SubresourceOptions = {}): Target {
-    const target = resolveObjectTarget(this.#deps.resources, ref);
+    const target = resolveObjectTarget(this.#resources, ref);
     return subresource === '' ? target : { ...target, subresource };
   }
 
   #collectionTarget(kind: KindRef, defaultNamespace?: string): Target {
-    return resolveCollectionTarget(this.#deps.resources, kind, defaultNamespace);
+    return resolveCollectionTarget(this.#resources, kind, defaultNamespace);
   }
 }
 

@@ -14,6 +14,7 @@ import { decodeBody, requireObjectBody, type Decoded } from '../schema/decode.js
 import { readObjectInSteps, type ReadOptions } from '../schema/read-object.js';
 import { parseLargeYaml } from './yaml-worker-client.js';
 import type { FieldValidation } from './query-options.js';
+import { findUnknownFields } from './release-rules.js';
 import type { RestDeps } from './rest-deps.js';
 import { sizeOf, type RestRequest } from './rest-request.js';
 import { rejectOversizedObject, rejectOversizedBody } from './size-limits.js';
@@ -48,13 +49,31 @@ export async function readBody(
 
   if (yielder.isLarge) await yielder.next();
   rejectOversizedObject(value, request.body.length);
-  const untyped = { value, duplicates, wholeFloats, fieldValidation, yielder };
+  const needsStored =
+    request.verb === 'update' && findUnknownFields(deps, kind.schemaName, value) !== undefined;
+  const stored = needsStored ? await readStored(deps, request) : undefined;
+  const untyped: Untyped = {
+    value,
+    duplicates,
+    wholeFloats,
+    // A protobuf decoder skips unknown fields silently.
+    fieldValidation: request.contentType.endsWith('protobuf') ? 'Ignore' : fieldValidation,
+    stored,
+    yielder,
+  };
   const typed = yielder.run(toTypedObject(deps, request, kind, untyped));
   const object = typed instanceof Promise ? await typed : typed;
 
   if (yielder.isLarge) await yielder.next();
   request.auditRequestObject?.(object);
   return object;
+}
+
+async function readStored(
+  { storage }: RestDeps,
+  { resource, namespace, name = '' }: RestRequest,
+): Promise<KubeObject | undefined> {
+  return (await storage.for(resource).get(namespace, name, { type: 'fresh' }))?.read();
 }
 
 /** Decodes the body into an object that the caller may mutate. */
@@ -78,17 +97,22 @@ export interface Untyped extends Pick<
   readonly value: JsonObject;
   readonly duplicates: readonly string[];
   readonly yielder?: WriteYielder;
+  /** The object that is updated. The fields that it has are not unknown. */
+  readonly stored?: KubeObject | undefined;
   /** Replaces the spec after decoding and before defaulting, because status defaults may read it. */
   readonly storedSpec?: JsonObject | undefined;
 }
 
 /** Converts JSON to a defaulted object of the kind. Mutates `value`. */
 export function* toTypedObject(
-  { types, validator }: RestDeps,
+  deps: RestDeps,
   { warn, resource }: RestRequest,
   { gvk, schemaName, olderVersion }: BodyKind,
-  { value, duplicates, fieldValidation, keepsNulls, wholeFloats, storedSpec, yielder }: Untyped,
+  untyped: Untyped,
 ): Incremental<KubeObject> {
+  const { types, validator } = deps;
+  const { value, duplicates, fieldValidation, keepsNulls, wholeFloats, storedSpec, yielder } =
+    untyped;
   const object = yield* readObjectInSteps(value, duplicates, {
     gvk,
     schemaName,
@@ -96,6 +120,7 @@ export function* toTypedObject(
     fieldValidation,
     keepsNulls,
     wholeFloats,
+    unknownFields: findUnknownFields(deps, schemaName, value, untyped.stored),
     yielder,
     warn,
     types,

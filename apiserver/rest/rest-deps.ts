@@ -7,6 +7,7 @@ import type { ServiceAccountTokens } from '../auth/authentication/service-accoun
 import type { Authorizer, RuleResolver } from '../auth/authorization/authorizer.js';
 import type { ResourceRegistry } from '../kinds/resource-registry.js';
 import type { Resource } from '../kinds/resource.js';
+import type { Release } from '../releases/release.js';
 import type { TypeRegistry } from '../schema/type-registry.js';
 import type { Validator } from '../schema/validator.js';
 import type { StorageProvider } from '../storage/index.js';
@@ -14,6 +15,7 @@ import type { ServiceLookup } from '../webhook-client/service-resolver.js';
 import type { RestReply, RestRequest } from './rest-request.js';
 
 export interface RestDeps {
+  readonly release: Release;
   readonly storage: StorageProvider<Resource>;
   readonly resources: ResourceRegistry;
   readonly types: TypeRegistry;

@@ -20,6 +20,7 @@ import { recordWrite } from './managed-fields.js';
 import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
 import { updateOtherVersionManagers } from './conversion/managed-fields.js';
 import { Ratcheting } from './ratcheting.js';
+import { dropDisabledFields, findRejectedValues } from './release-rules.js';
 import type { WriteContext } from './write-context.js';
 import {
   addPreconditions,
@@ -171,6 +172,7 @@ function setServerFields({ write, object, old, rules, view }: UpdateAttempt): vo
   // Reset again, because webhooks that mutate the spec are also called for /status.
   resetProtectedFields(write, object, old, rules);
   copyField(object.metadata, old.metadata, 'creationTimestamp');
+  dropDisabledFields(write.deps, write.resource.schema, object, old);
   rules.prepare?.(write, object, old);
   restoreStatusZeros(write, object);
   if (rules.hasFixedGeneration !== true) updateGeneration(write, object, old, rules.isMain);
@@ -199,6 +201,8 @@ function* validateKind(attempt: UpdateAttempt): Incremental<void> {
     rules.validate(write, object, before),
   );
   if (found.length > 0) yield* addErrors(attempt, found);
+  const rejected = findRejectedValues(write.deps, write.resource.schema, object, old);
+  if (rejected.length > 0) attempt.errors = attempt.errors.concat(rejected);
 }
 
 function validateRules(attempt: UpdateAttempt): MaybePromise<void> {

@@ -5,7 +5,13 @@ import { keyPath } from '../apimachinery/json/util.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
 import { canonicalQuantity, trimQuantity } from '../apimachinery/quantity.js';
 import { formatMicroTime, formatTime, isCanonicalTime, parseTime } from '../apimachinery/time.js';
-import type { Field, LeafKind, MapType, Type } from '../apimachinery/compiled-type.js';
+import type {
+  Field,
+  LeafKind,
+  MapType,
+  Type,
+  UnknownFields,
+} from '../apimachinery/compiled-type.js';
 import { findDecodeError } from './decode-error.js';
 import { fillStructZeros, fillZeros } from './zero-values.js';
 
@@ -23,6 +29,7 @@ export interface PruneOptions {
   readonly repeated?: ReadonlySet<string> | undefined;
   /** Preserves a custom resource's nulls even in fields that are not nullable. */
   readonly keepsNulls?: boolean | undefined;
+  readonly unknownFields?: UnknownFields | undefined;
 }
 
 export interface Pruned {
@@ -52,10 +59,13 @@ class PruneWalk implements Pruned {
   #isBuiltIn: boolean;
   readonly #duplicateMessages: ReadonlySet<string>;
   readonly #keepsNulls: boolean;
+  readonly #unknownFields: UnknownFields | undefined;
   #unknownFieldCount = 0;
   #reportedLength = 0;
 
-  constructor({ isBuiltIn = false, repeated = noDuplicates, keepsNulls = false }: PruneOptions) {
+  constructor(options: PruneOptions) {
+    const { isBuiltIn = false, repeated = noDuplicates, keepsNulls = false } = options;
+    this.#unknownFields = options.unknownFields;
     this.#isBuiltIn = isBuiltIn;
     this.#duplicateMessages = repeated;
     this.#keepsNulls = keepsNulls;
@@ -124,8 +134,9 @@ class PruneWalk implements Pruned {
   #pruneFields(object: JsonObject, map: MapType): void {
     const { fields } = map;
     const isBuiltIn = this.#isBuiltIn;
+    const unknown = this.#unknownFields?.get(object);
     for (const key in object) {
-      const field = fields.get(key);
+      const field = unknown?.includes(key) === true ? undefined : fields.get(key);
       const value = object[key];
       if (field === undefined) {
         if (map.keepsUnknown) continue;

@@ -12,6 +12,7 @@ import {
   jsonKind,
 } from '../apimachinery/kube-object.js';
 import { stringifyJson, type WholeFloat } from '../apimachinery/json/json.js';
+import type { UnknownFields } from '../apimachinery/compiled-type.js';
 import type { Incremental } from '../apimachinery/incremental.js';
 import { typeOf } from './compile-type.js';
 import { fillDefaults, maxDefaultBytes, smallDefaultBytes } from './defaults.js';
@@ -30,6 +31,7 @@ export interface ReadOptions {
   /** Preserves a custom resource's non-nullable nulls, so that validation rejects them. */
   readonly keepsNulls?: boolean | undefined;
   readonly wholeFloats?: readonly WholeFloat[] | undefined;
+  readonly unknownFields?: UnknownFields | undefined;
   /** Is told when defaults make a small body large. */
   readonly yielder?: { expect(bytes: number): void } | undefined;
   /** Becomes a Warning header. */
@@ -112,6 +114,7 @@ function pruneAndReport(
     isBuiltIn,
     repeated: reportsDuplicatesInOrder && duplicates.length > 0 ? new Set(duplicates) : undefined,
     keepsNulls: options.keepsNulls === true && !isBuiltIn,
+    unknownFields: options.unknownFields,
   });
   if (hasMismatch) throwDecodeError(value, options);
   reportProblems(problems, reportsDuplicatesInOrder ? [] : duplicates, options);

@@ -16,7 +16,7 @@ import { didYouMean } from '../../runtime/suggest.js';
 import { parseIgnorePattern, type IgnorePattern } from './ignore.js';
 import { formatOf } from './steps/sources.js';
 import type { TryOptions, TryPhase } from './types.js';
-import { parseRelease } from './versions/features.js';
+import { parseRelease } from '../../apiserver/releases/release.js';
 
 export const allPhases: readonly TryPhase[] = [
   'install',

@@ -1,13 +1,12 @@
 // `frontdesk version` prints the package version, the Kubernetes API version and the commit.
 import { readFileSync } from 'node:fs';
-import { kubernetesVersion } from '../../apiserver/http/endpoints/version.js';
+import { defaultRelease } from '../../apiserver/releases/release.js';
 import { bundlePath, packagePath } from '../../apiserver/paths.js';
 
 export function version(): Promise<number> {
-  const { major, minor, patch } = kubernetesVersion;
   const commit = readFileSync(bundlePath('commit.txt'), 'utf8');
   process.stdout.write(
-    `frontdesk ${packageVersion()}\nKubernetes API v${major}.${minor}.${patch}\nCommit ${commit}\n`,
+    `frontdesk ${packageVersion()}\nKubernetes API v${defaultRelease.name}.0\nCommit ${commit}\n`,
   );
   return Promise.resolve(0);
 }

@@ -3,13 +3,12 @@
 // `envtest-assets` writes, can replace kube-apiserver in test harnesses.
 import { UsageError } from '../../cluster/flags/config.js';
 import { fillCertDir } from '../../cluster/server/certs/cert-dir.js';
-import { kubernetesVersion } from '../../apiserver/http/endpoints/version.js';
+import { defaultRelease } from '../../apiserver/releases/release.js';
 import { readConfig } from './flags.js';
 
 export async function kubeApiserver(argv: readonly string[]): Promise<number> {
   if (argv.some((word) => word === '--version' || word === '--version=true')) {
-    const { major, minor, patch } = kubernetesVersion;
-    process.stdout.write(`Kubernetes v${major}.${minor}.${patch}\n`);
+    process.stdout.write(`Kubernetes v${defaultRelease.name}.0\n`);
     return 0;
   }
   try {

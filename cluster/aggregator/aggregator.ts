@@ -63,7 +63,7 @@ export class Aggregator implements AggregatedApis {
 
   constructor(deps: AggregatorDeps) {
     this.#deps = deps;
-    const builtIn = deps.api.resources.all().filter(({ isCustom }) => isCustom !== true);
+    const builtIn = deps.api.resources.served.all().filter(({ isCustom }) => isCustom !== true);
     this.#builtIn = new Set(builtIn.map(({ group, version }) => `${version}.${group}`));
   }
 

@@ -25,6 +25,7 @@ import {
 import { flags } from './server-flags.js';
 import { memberConfig, type MemberConfig } from './member-config.js';
 import { authenticationConfig, type AuthenticationConfig } from './authentication-config.js';
+import { defaultRelease, type Release } from '../../apiserver/releases/release.js';
 
 export { flags } from './server-flags.js';
 export type { MemberConfig } from './member-config.js';
@@ -85,6 +86,8 @@ export interface Config {
   readonly aggregation: AggregationConfig | undefined;
   /** The items of --feature-gates. */
   readonly featureGates: readonly string[];
+  /** The Kubernetes release, with its feature gates. */
+  readonly release: Release;
   /** Whether constrained impersonation (KEP-5284) is enabled. */
   readonly constrainedImpersonation: boolean;
   /** Whether StorageVersionMigrations are served and executed. */
@@ -250,6 +253,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     kubelet: kubeletConfig(values),
     aggregation: aggregationConfig(values),
     featureGates: values['feature-gates'] ?? [],
+    release: defaultRelease,
     constrainedImpersonation: isGateEnabled('ConstrainedImpersonation', values['feature-gates']),
     storageMigration: servesStorageMigration(values['runtime-config'], values['feature-gates']),
     allowPrivileged: requireFlag(values, 'allow-privileged'),

@@ -31,6 +31,9 @@ import type { ServerContext } from './server-context.js';
 import { createStorage } from './storage-backend/create-storage.js';
 import type { Authenticators } from './auth/authenticators.js';
 import { createSimulationHooks } from './create-controller-api.js';
+import { apiVersionOf } from '../../apiserver/apimachinery/kube-object.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import type { Release } from '../../apiserver/releases/release.js';
 
 export interface AccessControl {
   readonly authenticator: Authenticator;
@@ -49,7 +52,8 @@ export function createApi(
 ): ApiDeps {
   const { clock, random } = context;
   const layout = new KeyLayout(config.storageLayout, config.keyRoot);
-  const resources = createResourceRegistry(config);
+  const release = context.reportedRelease ?? config.release;
+  const resources = createResourceRegistry({ ...config, release });
   const types = loadBuiltInTypes();
   context.simulation?.registerMetricsApi({ resources, types });
   const { storage, caches, store } = createStorage(context, resources, layout);
@@ -69,6 +73,7 @@ export function createApi(
     client,
   };
   const deps: ApiDeps = {
+    release,
     store,
     storage,
     caches,
@@ -117,7 +122,22 @@ const conversionDeps = (
 
 function createResourceRegistry(config: Config): ResourceRegistry {
   const kinds = builtInKinds({ ...config, customResourceDefinition });
-  return new ResourceRegistry(builtInResources(kinds));
+  const { release } = config;
+  const resources = builtInResources(kinds).map((resource) =>
+    withSubresourcesOf(release, resource),
+  );
+  return new ResourceRegistry(resources, ({ group, version, kind }) =>
+    release.serves(apiVersionOf(group, version), kind),
+  );
+}
+
+function withSubresourcesOf(release: Release, resource: Resource): Resource {
+  const apiVersion = apiVersionOf(resource.group, resource.version);
+  const all = Object.entries(resource.subresources);
+  const served = all.filter(([name]) => release.serves(apiVersion, resource.kind, name));
+  return served.length === all.length
+    ? resource
+    : { ...resource, subresources: Object.fromEntries(served) };
 }
 
 /** Records each new revision on the timeline, and logs when a restored etcd moves it back. */

@@ -36,6 +36,7 @@ export function createControllerApi(deps: ApiDeps): ControllerApi {
   const { clock, store, caches } = deps;
   return {
     clock,
+    release: deps.release,
     resources: deps.resources,
     types: deps.types,
     authorizer: deps.authorizer,

@@ -45,7 +45,7 @@ export interface RunningServer extends TestSupport, ConsoleHost {
   observeWrites(observer: WriteObserver): void;
   /** Calls `observer` for each get, list and watch from now on. */
   observeReads(observer: WriteObserver): void;
-  /** Returns the built-in and custom resources that are served now. */
+  /** Returns the custom resources that are served now, and the built-in ones of every release. */
   resources(): readonly Resource[];
   /** Rejects when the store has failed and the process must exit. */
   readonly failed: Promise<never>;
@@ -103,7 +103,8 @@ export function createRunningServer(
     url: served.url,
     kubeconfigPath,
     kubeconfigs,
-    client: (user) => localClient(deps, user, { onAnyWarning: context.onWarning }),
+    client: (user) =>
+      localClient(deps, user, { onAnyWarning: context.onWarning, isExternal: true }),
     simulation,
     settled: (options) => settle(deps, simulation, options),
     idle: async (options) => simulation && waitUntilIdle(deps, simulation, options),

@@ -3,7 +3,7 @@ import type { Clock } from '../../runtime/clock.js';
 import type { ClusterEvent, FaultInjector, Trace } from '../../store/index.js';
 import type { PodBehaviorFunction, PodBehaviorRule } from '../../simulation/behaviors/types.js';
 import type { Simulation } from '../../simulation/simulation.js';
-import type { ReportedRelease } from '../../apiserver/http/endpoints/version.js';
+import type { Release } from '../../apiserver/releases/release.js';
 import type { Timeline } from '../../apiserver/storage/revision-timeline.js';
 import type { Rules } from '../test-controls/rules-file.js';
 import type { InitialObjects } from './initial-objects/initial-objects.js';
@@ -39,7 +39,8 @@ export interface ServerDeps {
   readonly neverProxies?: boolean | undefined;
   /** Calls no webhook, not even one that has a URL. */
   readonly skipsWebhooks?: boolean | undefined;
-  readonly reportedRelease?: ReportedRelease | undefined;
+  /** Replaces the release of the flags. */
+  readonly reportedRelease?: Release | undefined;
 }
 
 export interface ServerContext extends OpenStore, ServerDeps {

@@ -19,9 +19,11 @@ import type { KeyLayout } from '../../apiserver/storage/keys.js';
 import type { WritePrecondition } from '../../apiserver/storage/preconditions.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { CacheListener } from '../../apiserver/storage/cache/watch-cache.js';
+import type { Release } from '../../apiserver/releases/release.js';
 
 export interface ControllerApi {
   readonly clock: Clock;
+  readonly release: Release;
   readonly resources: ResourceRegistry;
   readonly types: TypeRegistry;
   readonly authorizer: Authorizer;

@@ -1,6 +1,6 @@
 // The `frontdesk` and `kubectl` commands of the shell. They run the real client commands, with the
 // shell's files and streams and the page's cluster as their host.
-import { kubernetesVersion } from '../../apiserver/http/endpoints/version.js';
+import { defaultRelease } from '../../apiserver/releases/release.js';
 import { clientCommands } from '../../cli/client-commands.js';
 import { reportError, reportWarning, type ClientHost } from '../../cli/client/host.js';
 import { KubectlOnlyError } from '../../cli/client/kubectl-advice.js';
@@ -178,9 +178,8 @@ async function showHelp(name: string | undefined, { stdout, screen }: ClientHost
 }
 
 function showVersion({ name, stdout }: ClientHost): number {
-  const { major, minor, patch } = kubernetesVersion;
   if (name === 'kubectl')
     stdout("This is not the real kubectl. Here, it is another name for frontdesk's own client.\n");
-  stdout(`frontdesk playground\nKubernetes API v${major}.${minor}.${patch}\n`);
+  stdout(`frontdesk playground\nKubernetes API v${defaultRelease.name}.0\n`);
   return 0;
 }

@@ -27,6 +27,7 @@ import type { KeyValueStore } from '../../store/index.js';
 import { openInMemoryStore } from './in-memory-store.js';
 import { SteppedClock } from './stepped-clock.js';
 import { kindsOver } from './kinds.js';
+import { defaultRelease } from '../../apiserver/releases/release.js';
 
 /** A request in a test. Omitted fields get defaults. */
 export interface TestRequest {
@@ -80,6 +81,7 @@ export class RestFixture {
     let uid = 0;
     let seed = 1;
     this.deps = {
+      release: defaultRelease,
       store: this.store,
       storage,
       caches,

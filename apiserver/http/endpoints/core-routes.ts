@@ -8,6 +8,7 @@ import { notFoundReply } from '../response/util.js';
 import { methodNotAllowedError } from './resource-routes.js';
 import { versionInfo } from './version.js';
 import { loadOnDemand } from '../../../runtime/file-descriptors.js';
+import type { Release } from '../../releases/release.js';
 
 /** Returns undefined if the path does not exist. */
 export type DiscoveryHandler = (context: RequestContext) => Reply | undefined;
@@ -15,7 +16,7 @@ export type DiscoveryHandler = (context: RequestContext) => Reply | undefined;
 export interface CoreRoutesDeps {
   readonly health: HealthChecks;
   readonly discovery: DiscoveryHandler;
-  readonly reportedMinor?: string | undefined;
+  readonly release: Release;
   readonly app: NonResourceDeps;
 }
 
@@ -36,7 +37,7 @@ export class CoreRoutes {
       return (await healthReply(context, this.#deps.health)) ?? notFoundReply();
     if (path === '/version' || path === '/version/') {
       if (!isRead) throw methodNotAllowedError();
-      return jsonReply(context, versionInfo(this.#deps.reportedMinor));
+      return jsonReply(context, versionInfo(this.#deps.release));
     }
     if (path === '/api' || path === '/apis' || /^\/apis?\//.test(path)) {
       if (!isRead) throw methodNotAllowedError();

@@ -28,7 +28,6 @@ import {
 } from '../proxy/aggregated-documents.js';
 import { encodeJson } from '../response/protobuf-cache.js';
 import { parseAccept, negotiateStatus, type Format } from '../response/negotiate.js';
-import type { ReportedRelease } from './version.js';
 import { stringifyYaml } from '../../apimachinery/yaml/writer.js';
 
 type DiscoveryVersion = 'v2' | 'v2beta1';
@@ -39,7 +38,6 @@ const jsonMediaType = 'application/json';
 export class Discovery {
   readonly #resources: ResourceRegistry;
   readonly #serverAddress: string;
-  readonly #release: ReportedRelease | undefined;
   #generation = -1;
   readonly #findAggregated: AggregatedVersions;
   #aggregated: readonly AggregatedVersion[] = [];
@@ -50,9 +48,7 @@ export class Discovery {
     resources: ResourceRegistry,
     serverAddress: string,
     aggregated = noAggregatedVersions,
-    release?: ReportedRelease,
   ) {
-    this.#release = release;
     this.#findAggregated = aggregated;
     this.#resources = resources;
     this.#serverAddress = serverAddress;
@@ -129,21 +125,7 @@ export class Discovery {
   }
 
   #groups(): readonly RegisteredGroup[] {
-    const groups = servedGroups(this.#resources, this.#aggregated);
-    if (this.#release === undefined) return groups;
-    const isHidden = (group: string, version: string): boolean =>
-      this.#resources.version(group, version).length > 0 &&
-      this.#listed(group, version).length === 0;
-    return groups.filter(
-      ({ name, versions }) => !versions.every((version) => isHidden(name, version)),
-    );
-  }
-
-  #listed(group: string, version: string): readonly Resource[] {
-    const apiVersion = apiVersionOf(group, version);
-    return this.#resources
-      .version(group, version)
-      .filter(({ kind }) => this.#release?.serves(apiVersion, kind) ?? true);
+    return servedGroups(this.#resources, this.#aggregated);
   }
 
   #versionDiscovery(group: string, version: string): JsonObject {
@@ -151,7 +133,8 @@ export class Discovery {
       (remoteVersion) => remoteVersion.group === group && remoteVersion.version === version,
     );
     if (remote?.isAvailable === false) return { version, freshness: 'Stale' };
-    const resources = remote?.resources ?? this.#listed(group, version).map(aggregatedEntry);
+    const resources =
+      remote?.resources ?? this.#resources.version(group, version).map(aggregatedEntry);
     return { version, resources: [...resources], freshness: 'Current' };
   }
 
@@ -172,7 +155,7 @@ export class Discovery {
   }
 
   #resourceList(group: string, version: string): JsonObject | undefined {
-    const served = this.#listed(group, version);
+    const served = this.#resources.version(group, version);
     if (served.length === 0) return undefined;
     const resources = served.flatMap((resource) => [
       resourceEntry(resource),

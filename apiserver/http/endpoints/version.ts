@@ -1,27 +1,24 @@
 // The /version response, which clients use to check version skew. It reports the Kubernetes API
 // version, with `frontdesk` as build metadata.
-
-export const kubernetesVersion = { major: '1', minor: '36', patch: '0' } as const;
-
-/** An older release that /version and discovery report. The API still behaves as the current one. */
-export interface ReportedRelease {
-  /** For example, `31` for 1.31. */
-  readonly minor: string;
-  readonly serves: (apiVersion: string, kind: string) => boolean;
-}
+import type { Release } from '../../releases/release.js';
 
 const platforms: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386' };
 
-export function versionInfo(minor: string = kubernetesVersion.minor): Record<string, string> {
-  const { major, patch } = kubernetesVersion;
-  return {
-    major,
-    minor,
-    emulationMajor: major,
+export const gitVersionOf = ({ name }: Release): string => `v${name}.0+frontdesk`;
+
+export function versionInfo(release: Release): Record<string, string> {
+  const minor = String(release.minor);
+  const emulation = {
+    emulationMajor: '1',
     emulationMinor: minor,
-    minCompatibilityMajor: major,
-    minCompatibilityMinor: String(Number(minor) - 1),
-    gitVersion: `v${major}.${minor}.${patch}+frontdesk`,
+    minCompatibilityMajor: '1',
+    minCompatibilityMinor: String(release.minor - 1),
+  };
+  return {
+    major: '1',
+    minor,
+    ...(release.minor >= 33 ? emulation : {}),
+    gitVersion: gitVersionOf(release),
     gitCommit: '',
     gitTreeState: 'clean',
     buildDate: '1970-01-01T00:00:00Z',

@@ -1,13 +1,21 @@
 // Prepares CRD schemas for OpenAPI by adding the implicit apiVersion, kind and metadata properties,
 // at the root and in embedded resources.
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
+import type { Release } from '../../releases/release.js';
+import { schemaInRelease } from '../../releases/schema-in-release.js';
 import { refTo, type SchemaName, type TypeRegistry } from '../../schema/type-registry.js';
 
 const objectMeta = refTo('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta');
 
-/** Returns the schema to publish. The result keeps its identity for as long as the type does. */
-export const publishedType = (name: SchemaName, types: TypeRegistry): SchemaNode =>
-  types.isBuiltIn(name) ? types.get(name) : types.derived(buildPublishedType, name);
+/** Returns the schema to publish. That of a CRD keeps its identity for as long as the type does. */
+export const publishedType = (
+  name: SchemaName,
+  types: TypeRegistry,
+  release: Release,
+): SchemaNode =>
+  types.isBuiltIn(name)
+    ? schemaInRelease(release, name, types.get(name))
+    : types.derived(buildPublishedType, name);
 
 const buildPublishedType = (name: SchemaName, types: TypeRegistry): SchemaNode =>
   withTypeAndObjectMeta(expandEmbeddedResources(types.get(name)));

@@ -3,6 +3,7 @@
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { listDescriptions, type Descriptions } from '../../schema/field-descriptions.js';
 import type { Resource, SchemaName } from '../../kinds/resource.js';
+import type { Release } from '../../releases/release.js';
 import { refName, refTo, type TypeRegistry } from '../../schema/type-registry.js';
 import type { ByteBudget } from './document-builder.js';
 import { publishedType } from './openapi-crd.js';
@@ -32,13 +33,14 @@ const commonDefinitions: readonly SchemaName[] = [
 export async function definitionsFor(
   resources: readonly Resource[],
   types: TypeRegistry,
+  release: Release,
   budget: ByteBudget,
 ): Promise<ReadonlyMap<SchemaName, SchemaNode>> {
   const definitions = new Map<SchemaName, SchemaNode>();
   let visited = 0;
   const visitName = (name: SchemaName): void => {
     if (definitions.has(name) || !types.has(name)) return;
-    const node = publishedType(name, types);
+    const node = publishedType(name, types, release);
     definitions.set(name, node);
     visit(node);
   };

@@ -37,6 +37,7 @@ import type {
   SwaggerParameter,
   SwaggerPath,
 } from './swagger-document.js';
+import { defaultRelease, type Release } from '../../releases/release.js';
 
 const json = 'application/json';
 const protobufV1 = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
@@ -45,6 +46,7 @@ const protobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 export class OpenApiV2 {
   readonly #resources: ResourceRegistry;
   readonly #types: TypeRegistry;
+  readonly #release: Release;
   readonly #writer: TypeWriter;
   readonly #head: SwaggerHead;
   readonly #parameters = new Map<Parameter, SwaggerParameter>();
@@ -61,7 +63,9 @@ export class OpenApiV2 {
     descriptions: Descriptions,
     version: string,
     aggregated = noAggregatedVersions,
+    release = defaultRelease,
   ) {
+    this.#release = release;
     this.#findAggregated = aggregated;
     this.#resources = resources;
     this.#types = types;
@@ -95,7 +99,7 @@ export class OpenApiV2 {
   async #buildJson(): Promise<CachedDocument> {
     const budget = new ByteBudget();
     const resources = this.#resources.all();
-    const definitions = await definitionsFor(resources, this.#types, budget);
+    const definitions = await definitionsFor(resources, this.#types, this.#release, budget);
     const builder = new DocumentBuilder(budget);
     await builder.add(`${JSON.stringify(this.#head).slice(0, -1)},"paths":{`);
     await builder.addProperties(this.#paths(resources));
@@ -108,7 +112,7 @@ export class OpenApiV2 {
   async #buildProtobuf(): Promise<CachedDocument> {
     const budget = new ByteBudget();
     const resources = this.#resources.all();
-    const definitions = await definitionsFor(resources, this.#types, budget);
+    const definitions = await definitionsFor(resources, this.#types, this.#release, budget);
     const encoder = new SwaggerEncoder();
     const parts = {
       paths: await encodeEntries(this.#paths(resources), encoder.path, budget),

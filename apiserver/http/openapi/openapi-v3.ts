@@ -29,6 +29,7 @@ import {
 } from './openapi-operations.js';
 import type { Parameter } from './openapi-parameters.js';
 import { definitionsFor, TypeWriter } from './openapi-types.js';
+import { defaultRelease, type Release } from '../../releases/release.js';
 
 const json = 'application/json';
 
@@ -52,6 +53,7 @@ interface CachedOpenApi {
 export class OpenApiV3 {
   readonly #resources: ResourceRegistry;
   readonly #types: TypeRegistry;
+  readonly #release: Release;
   readonly #writer: TypeWriter;
   readonly #version: string;
   readonly #documents = new Map<string, CachedOpenApi>();
@@ -69,7 +71,9 @@ export class OpenApiV3 {
     descriptions: Descriptions,
     version: string,
     aggregated = noAggregatedVersions,
+    release = defaultRelease,
   ) {
+    this.#release = release;
     this.#findAggregated = aggregated;
     this.#resources = resources;
     this.#types = types;
@@ -164,7 +168,7 @@ export class OpenApiV3 {
   ): Promise<VersionDocument> {
     const budget = new ByteBudget();
     const cached = await previous?.catch(() => undefined);
-    const definitions = await definitionsFor(resources, this.#types, budget);
+    const definitions = await definitionsFor(resources, this.#types, this.#release, budget);
     const isUnchanged = cached !== undefined && hasSameInputs(cached, resources, definitions);
     const document = isUnchanged
       ? cached.document

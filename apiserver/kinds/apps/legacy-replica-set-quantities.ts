@@ -4,12 +4,12 @@
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { getObject, getObjects } from '../../apimachinery/field-accessors.js';
 
-export const isOwnedByDeployment = ({
-  kind,
-  metadata: { ownerReferences = [] },
-}: KubeObject): boolean =>
-  kind === 'ReplicaSet' &&
-  ownerReferences.some((owner) => owner.kind === 'Deployment' && owner.controller === true);
+/** The object need not be valid. */
+export const isOwnedByDeployment = (object: JsonObject): boolean =>
+  object['kind'] === 'ReplicaSet' &&
+  getObjects(object, 'metadata', 'ownerReferences').some(
+    ({ kind, controller }) => kind === 'Deployment' && controller === true,
+  );
 
 /** Wraps a defaulter that rounds quantities to milli precision, and restores the finer values. */
 export const preservingSubMilliQuantities =

@@ -43,6 +43,7 @@ import { reconcileFields } from './reconcile-fields.js';
 import { typeErrors } from './type-errors.js';
 import { asMap } from './typed-value.js';
 import { setManagedFields } from './update.js';
+import type { UnknownFields } from '../../apimachinery/compiled-type.js';
 
 export { restoreTimestampsIfNoOp, recordUpdate, type UpdateInput } from './update.js';
 
@@ -50,6 +51,7 @@ export interface ApplyInput extends WriteInput {
   readonly applied: KubeObject;
   /** Takes ownership of conflicting fields instead of failing. */
   readonly force: boolean;
+  readonly unknownFields?: UnknownFields | undefined;
 }
 
 /**
@@ -66,7 +68,7 @@ export function* applyConfiguration(input: ApplyInput): Incremental<KubeObject> 
     throw badRequest('metadata.managedFields must be nil');
   checkFieldLimit(input, applied);
   yield;
-  const errors = typeErrors(type, applied);
+  const errors = typeErrors(type, applied, input.unknownFields);
   if (errors.length > 0) throw typedPatchError(applied, errors);
   yield;
   const result = yield* new ApplyOperation(input).run();

@@ -4,14 +4,24 @@ import { maxErrorCharacters } from '../../apimachinery/api-error.js';
 import { maxFieldErrors } from '../../apimachinery/validation/field-error.js';
 import { isJsonObject, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { redactIfSecret } from '../../apimachinery/redacted.js';
-import type { ListType, MapType, ScalarType, Type } from '../../apimachinery/compiled-type.js';
+import type {
+  ListType,
+  MapType,
+  ScalarType,
+  Type,
+  UnknownFields,
+} from '../../apimachinery/compiled-type.js';
 import { goKind, goValue } from './go-format.js';
 import { displayElement } from './path-element.js';
 import { resolveValueKind, ListItemError, itemElement } from './typed-value.js';
 
 /** Returns the type errors, up to the same limits as other validation errors. */
-export function typeErrors(type: Type, value: Json): readonly string[] {
-  const check = new TypeCheck(isJsonObject(value) ? value : {});
+export function typeErrors(
+  type: Type,
+  value: Json,
+  unknownFields?: UnknownFields,
+): readonly string[] {
+  const check = new TypeCheck(isJsonObject(value) ? value : {}, unknownFields);
   check.value(type, value, () => '');
   return check.errors;
 }
@@ -22,10 +32,12 @@ type LazyPath = () => string;
 class TypeCheck {
   readonly errors: string[] = [];
   readonly #formatValue: (value: Json) => string;
+  readonly #unknownFields: UnknownFields | undefined;
   #characters = 0;
 
   /** Redacts the values of a Secret in messages. An unquoted numeric password is a type error. */
-  constructor(configuration: JsonObject) {
+  constructor(configuration: JsonObject, unknownFields: UnknownFields | undefined) {
+    this.#unknownFields = unknownFields;
     this.#formatValue = (value) => redactIfSecret(configuration, () => goValue(value));
   }
 
@@ -66,7 +78,7 @@ class TypeCheck {
       const fieldValue = value[name];
       if (fieldValue === undefined) continue;
       const type = map.fields.get(name)?.type ?? map.valueType;
-      if (type === undefined)
+      if (type === undefined || this.#unknownFields?.get(value)?.includes(name) === true)
         this.#report(() => `${path()}.${name}`, 'field not declared in schema');
       else this.value(type, fieldValue, () => `${path()}.${name}`);
     }

@@ -5,7 +5,6 @@ import { equalJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { isMirrorPod } from '../../kinds/core/pod/annotations.js';
 import { validatePodResize, resizedSpec } from '../../kinds/core/pod/resize.js';
-import { dropDisabledFields } from '../../kinds/drop-disabled-fields.js';
 import { formatDiff } from '../../kinds/validation/diff.js';
 import type { UpdateRules } from '../update-pipeline.js';
 import { resetAllExcept, resetMetadata } from './status.js';
@@ -18,7 +17,6 @@ export const ephemeralContainersRules: UpdateRules = {
     resetAllExcept(next, old, []);
     resetMetadata(next, old);
     next['spec'] = spec;
-    dropDisabledFields('Pod', next, old);
   },
   validate: ({ resource }, next, old) =>
     isMirrorPod(old)

@@ -24,6 +24,7 @@ import {
   toTypedObject,
   type BodyKind,
 } from '../read-body.js';
+import { findUnknownFields } from '../release-rules.js';
 import type { RestReply, RestRequest } from '../rest-request.js';
 import type { WriteContext } from '../write-context.js';
 import { rejectOversizedObject } from '../size-limits.js';
@@ -81,6 +82,7 @@ export function* applyTo(
     type: typeOf(kind.schemaName, deps.types),
     manager,
     force: parameters.force,
+    unknownFields: findUnknownFields(deps, kind.schemaName, configuration, live),
     now,
     apiVersions: managerApiVersions(write),
     isLarge: write.yielder.isLarge,
@@ -96,6 +98,7 @@ export function* applyTo(
     duplicates: [],
     fieldValidation,
     keepsNulls: true,
+    stored: live,
     yielder: write.yielder,
   };
   return yield* toTypedObject(deps, request, kind, untyped);

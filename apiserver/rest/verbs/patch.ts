@@ -102,7 +102,7 @@ function* decodeResult(
   const value = cloneJson<JsonObject>(changed);
   yield;
   const storedSpec = keepsSpec ? spec : undefined;
-  const untyped = { value, duplicates, fieldValidation, storedSpec, yielder };
+  const untyped = { value, duplicates, fieldValidation, stored, storedSpec, yielder };
   const object = yield* toTypedObject(deps, request, ownKind(resource), untyped);
   if (keepsManagedFields) object.metadata.managedFields = managedFields;
   return object;

@@ -1,8 +1,16 @@
 // Decides what a release would do with the user's writes. These are pure functions.
+import type { Feature } from '../../../apiserver/releases/features.js';
+import {
+  defaultMinor,
+  defaultRelease,
+  minorOf,
+  newestMinor,
+  oldestMinor,
+  Release,
+} from '../../../apiserver/releases/release.js';
 import { append } from '../../append.js';
 import { describeObject, type ObjectName } from '../../report.js';
 import type { LowestRelease } from '../types.js';
-import { loadTable, type Feature } from './features.js';
 import type { Use } from './find-uses.js';
 
 export interface Write {
@@ -23,21 +31,34 @@ export interface Difference {
 
 type Effect = Difference['effect'] | 'keeps';
 
-function effectOf({ feature, content }: Use, isStrict: boolean, release: string): Effect {
+/** Every release with its default gates, from the oldest on. */
+const releases = Array.from(
+  { length: newestMinor - oldestMinor + 1 },
+  (_, index) => new Release({ minor: oldestMinor + index }),
+);
+
+const isWithin = (path: string, parent: string): boolean =>
+  path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
+
+function effectOf(use: Use, { uses, isStrict }: Write, release: Release): Effect {
+  const effect = release.effectOf(use.feature);
+  if (effect === 'keeps') return 'keeps';
+  const enclosingEffects = uses
+    .filter((other) => other !== use && other.feature.value === undefined)
+    .filter(({ path }) => path === use.path || isWithin(use.path, path))
+    .map(({ feature }) => release.effectOf(feature));
+  const isInUnknown = enclosingEffects.includes('unknown');
   // Strict validation rejects an unknown field even if it is empty.
-  if (isStrict && feature.unknown?.includes(release) === true) return 'rejects';
-  if (content === 'empty') return 'keeps';
-  if (feature.rejected?.includes(release) === true) return 'rejects';
-  return feature.dropped?.includes(release) === true ? 'drops' : 'keeps';
+  if (effect === 'unknown' && isStrict && !isInUnknown) return 'rejects';
+  if (use.content === 'empty') return 'keeps';
+  if (isInUnknown || enclosingEffects.includes('drops')) return 'drops';
+  return effect === 'rejects' || use.feature.isNeeded === true ? 'rejects' : 'drops';
 }
 
 /** Returns the release from which on the feature is kept, unless even the newest needs a gate. */
-function firstKeepingRelease({ rejected = [], dropped = [] }: Feature): string | undefined {
-  const { releases } = loadTable();
-  const lastAffected = releases.findLastIndex(
-    (it) => rejected.includes(it) || dropped.includes(it),
-  );
-  return releases[lastAffected + 1];
+function firstKeepingRelease(feature: Feature): string | undefined {
+  const lastAffected = releases.findLastIndex((release) => release.effectOf(feature) !== 'keeps');
+  return releases[lastAffected + 1]?.name;
 }
 
 /** A use that a release does not keep. */
@@ -46,9 +67,9 @@ interface AffectedUse extends Use {
   readonly neededRelease: string | undefined;
 }
 
-function findAffectedUses({ uses, isStrict }: Write, release: string): AffectedUse[] {
-  const affected = uses.flatMap((use): AffectedUse[] => {
-    const effect = effectOf(use, isStrict, release);
+function findAffectedUses(write: Write, release: Release): AffectedUse[] {
+  const affected = write.uses.flatMap((use): AffectedUse[] => {
+    const effect = effectOf(use, write, release);
     if (effect === 'keeps') return [];
     return [{ ...use, effect, neededRelease: firstKeepingRelease(use.feature) }];
   });
@@ -59,20 +80,21 @@ function findAffectedUses({ uses, isStrict }: Write, release: string): AffectedU
 
 /** Whether `parent` is an enclosing field with the same fate, so that reporting it is enough. */
 const isCoveredBy = (use: AffectedUse, parent: AffectedUse): boolean =>
-  use.effect === parent.effect &&
+  (use.effect === parent.effect || parent.effect === 'rejects') &&
   use.neededRelease === parent.neededRelease &&
-  (use.path.startsWith(`${parent.path}.`) || use.path.startsWith(`${parent.path}[`));
+  isWithin(use.path, parent.path);
 
-function describeUse(use: AffectedUse, otherCount: number, release: string): string {
+function describeUse(use: AffectedUse, otherCount: number, release: Release): string {
   const { effect, subject, neededRelease, feature } = use;
-  const isUnknown = effect === 'rejects' && feature.unknown?.includes(release) === true;
+  const isUnknown = effect === 'rejects' && release.effectOf(feature) === 'unknown';
   const what = isUnknown ? `the unknown field ${subject}` : subject;
   const others = otherCount > 0 ? ` and ${otherCount} more like it` : '';
-  return `${release} ${effect} ${what}${others}; it needs ${neededRelease ?? 'a feature gate'}`;
+  return `${release.name} ${effect} ${what}${others}; it needs ${neededRelease ?? 'a feature gate'}`;
 }
 
 /** Returns one difference for each feature of the write that the release does not keep. */
-export function findDifferences(write: Write, release: string): Difference[] {
+export function findDifferences(write: Write, name: string): Difference[] {
+  const release = new Release({ minor: minorOf(name) });
   const affected = findAffectedUses(write, release);
   const usesByFeature = new Map<Feature, AffectedUse[]>();
   for (const use of affected) append(usesByFeature, use.feature, use);
@@ -88,21 +110,20 @@ export function findDifferences(write: Write, release: string): Difference[] {
   });
 }
 
-/** Returns the oldest release from which on each one treats the writes as the newest does. */
+/** Returns the oldest release from which on each one treats the writes as the default one does. */
 export function findLowestRelease(writes: readonly Write[]): LowestRelease {
-  const [newest = '', ...older] = loadTable().releases.toReversed();
-  let lowest = newest;
+  const older = releases.filter(({ minor }) => minor < defaultMinor).reverse();
+  let lowest = defaultRelease.name;
   for (const release of older) {
     for (const write of writes) {
-      const { isStrict } = write;
       const uses = write.uses.filter(
-        (use) => effectOf(use, isStrict, release) !== effectOf(use, isStrict, newest),
+        (use) => effectOf(use, write, release) !== effectOf(use, write, defaultRelease),
       );
-      const cause = findDifferences({ ...write, uses }, release).find((it) => !it.isHarmless);
+      const cause = findDifferences({ ...write, uses }, release.name).find((it) => !it.isHarmless);
       if (cause !== undefined)
         return { release: lowest, reason: `${describeObject(cause.object)}: ${cause.message}` };
     }
-    lowest = release;
+    lowest = release.name;
   }
   return { release: lowest, reason: undefined };
 }

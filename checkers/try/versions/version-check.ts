@@ -1,27 +1,26 @@
 // The rule `kubernetes-version`. It checks the user's writes against an older release, and does not
-// emulate it: the server accepts and stores what the current release would.
+// emulate it: the server accepts and stores what the default release would.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ReportedRelease } from '../../../apiserver/http/endpoints/version.js';
+import {
+  defaultMinor,
+  defaultRelease,
+  minorOf,
+  Release,
+} from '../../../apiserver/releases/release.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
 import { isUserRequest } from '../history.js';
 import type { TryProblem } from '../problem.js';
 import type { LowestRelease } from '../types.js';
 import { findDifferences, findLowestRelease, type Write } from './compare.js';
-import { findKindFeature } from './features.js';
 import { findUses } from './find-uses.js';
 import { readWrite } from './read-write.js';
 
-const isServed = (release: string, apiVersion: string, kind: string): boolean =>
-  findKindFeature(apiVersion, kind)?.rejected?.includes(release) !== true;
-
 /** Helm takes `.Capabilities` from /version and discovery, and compares `kubeVersion` with them. */
-export const reportedRelease = (release: string | undefined): ReportedRelease | undefined =>
-  release === undefined
-    ? undefined
-    : {
-        minor: release.slice('1.'.length),
-        serves: (apiVersion, kind) => isServed(release, apiVersion, kind),
-      };
+export function reportedRelease(release: string | undefined): Release {
+  if (release === undefined) return defaultRelease;
+  const minor = minorOf(release);
+  return new Release({ minor, isNominal: minor < defaultMinor });
+}
 
 export class VersionCheck {
   readonly #release: string | undefined;
@@ -38,7 +37,7 @@ export class VersionCheck {
     this.#onProblem = onProblem;
     cluster.observeWrites((request, reply) => {
       if (!isUserRequest({ user: request.user.name })) return;
-      // The client reports a write that the current release rejects too.
+      // The client reports a write that the server rejects too.
       reply.then(
         () => {
           this.#add(readWrite(request));
@@ -55,7 +54,8 @@ export class VersionCheck {
   /** Returns false, and reports the manifest, if discovery hides its kind. */
   checkKind(manifest: KubeObject): boolean {
     const { apiVersion, kind, metadata } = manifest;
-    if (this.#release === undefined || isServed(this.#release, apiVersion, kind)) return true;
+    if (this.#release === undefined || reportedRelease(this.#release).serves(apiVersion, kind))
+      return true;
     const object = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
     this.#add({ object, uses: findUses(object, manifest), isStrict: true });
     return false;

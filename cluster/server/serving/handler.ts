@@ -17,7 +17,7 @@ import { noAggregatedVersions } from '../../../apiserver/http/proxy/aggregated-d
 import type { SubresourceProxyDeps } from '../../../apiserver/http/proxy/subresource-proxy.js';
 import { openApiDocuments } from './openapi-documents.js';
 import { jwksPath } from '../../../apiserver/http/endpoints/oidc-discovery.js';
-import { versionInfo, type ReportedRelease } from '../../../apiserver/http/endpoints/version.js';
+import { versionInfo } from '../../../apiserver/http/endpoints/version.js';
 import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.js';
 import { createFilterChain, type TestHooks } from '../../../apiserver/http/filter-chain.js';
 import { rejectWriteToBackup } from '../../../apiserver/http/filters/time-travel.js';
@@ -70,7 +70,6 @@ export interface HandlerDeps {
   readonly onWarning: (text: string) => void;
   readonly trace: Trace;
   readonly testHooks: TestHooks;
-  readonly reportedRelease?: ReportedRelease | undefined;
   readonly faultInjector?: FaultInjector | undefined;
   readonly lifetime: { readonly signal: AbortSignal };
   /** This server's member of the embedded store, not a Node. Undefined with an external etcd. */
@@ -109,7 +108,7 @@ const isRevisionIndependent = ({ type, path }: RequestInfo): boolean =>
 export function createRoutes(handlerDeps: HandlerDeps): Handler {
   const { deps: apiDeps, metrics, aggregator } = handlerDeps;
   const resourceRoutes = new ResourceRoutes(
-    apiDeps.resources,
+    apiDeps.resources.served,
     handlerDeps.rest,
     {
       metrics,
@@ -133,15 +132,16 @@ export function createRoutes(handlerDeps: HandlerDeps): Handler {
 
 function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
   const { config, deps: apiDeps, authorizer, timeline, health, address } = handlerDeps;
-  const { reportedRelease } = handlerDeps;
+  const { release, types } = apiDeps;
+  const resources = apiDeps.resources.served;
   let discovery: Discovery | undefined;
   const aggregated = handlerDeps.aggregator?.versions ?? noAggregatedVersions;
-  const loadOpenApi = openApiDocuments(apiDeps.resources, apiDeps.types, aggregated);
+  const loadOpenApi = openApiDocuments(resources, types, release, aggregated);
   return new CoreRoutes({
     health,
-    reportedMinor: reportedRelease?.minor,
+    release,
     discovery: (context) => {
-      discovery ??= new Discovery(apiDeps.resources, address(), aggregated, reportedRelease);
+      discovery ??= new Discovery(resources, address(), aggregated);
       const { acceptEncoding, ...request } = documentRequest(context);
       // Pretty-printed responses are not compressed.
       const discoveryRequest = prefersPretty(context) ? request : { ...request, acceptEncoding };
@@ -168,7 +168,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
           ...handlerDeps.authenticators.metrics(),
           ...handlerDeps.authorizationMetrics(),
         ],
-        version: versionInfo(reportedRelease?.minor),
+        version: versionInfo(release),
         featureGates: () => gateStates(config.featureGates),
         node: handlerDeps.node,
         lifetime: handlerDeps.lifetime.signal,
@@ -187,7 +187,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       store: handlerDeps.store,
       keyRoot: apiDeps.layout.root,
       apiPaths: () =>
-        servedGroups(apiDeps.resources, aggregated()).flatMap(({ name, versions }) =>
+        servedGroups(resources, aggregated()).flatMap(({ name, versions }) =>
           name === ''
             ? versions.map((version) => `/api/${version}`)
             : [`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`)],
@@ -218,7 +218,7 @@ async function countObjects({
   store,
 }: Pick<ApiDeps, 'resources' | 'layout' | 'store'>): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
-  for (const resource of resources.all()) {
+  for (const resource of resources.served.all()) {
     const name = resource.group === '' ? resource.plural : `${resource.plural}.${resource.group}`;
     if (resource.virtual || counts.has(name)) continue;
     const key = encodeUtf8(layout.prefix(resource));

@@ -100,7 +100,7 @@ async function startTestControls(
   const { TestControls } = await import('../../test-controls/test-controls.js');
   const controls = new TestControls({
     api: deps,
-    createClient: (user, options) => localClient(deps, user, options),
+    createClient: (user, options) => localClient(deps, user, { ...options, isExternal: true }),
     requestLog,
     client,
     simulation,

@@ -3,6 +3,9 @@
 import { expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
+import { defaultRelease } from '../../../../apiserver/releases/release.js';
+import { dropDisabledFields } from '../../../../apiserver/rest/release-rules.js';
+import { kubernetesTypes } from '../../../../apiserver/schema/type-registry.js';
 import { kinds } from '../../../support/kinds.js';
 import { created, objectOf } from '../support.js';
 
@@ -22,6 +25,8 @@ const replicaSetOwnedBy = (kind: string): KubeObject => {
   set.metadata.ownerReferences = [
     { apiVersion: 'apps/v1', kind, name: 'd', uid: 'u', controller: true },
   ];
+  const deps = { release: defaultRelease, types: kubernetesTypes };
+  dropDisabledFields(deps, 'io.k8s.api.apps.v1.ReplicaSet', set);
   return created(sets, set);
 };
 const path = 'spec.template.spec.containers.0';

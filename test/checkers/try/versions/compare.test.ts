@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { findDifferences, findLowestRelease } from '../../../../checkers/try/versions/compare.js';
-import { parseRelease } from '../../../../checkers/try/versions/features.js';
+import { parseRelease } from '../../../../apiserver/releases/release.js';
 import { findUses } from '../../../../checkers/try/versions/find-uses.js';
 import { caseName, probes } from './cases.js';
-import { answersFile, formatTable, tableFile } from './derive-table.js';
+import { root } from '../../../docs/pages.js';
 
+const answersFile = `${root}/test/checkers/try/versions/answers.json`;
 const { answers } = JSON.parse(readFileSync(answersFile, 'utf8'));
 
 const writeOf = (object, isStrict = true) => ({
@@ -19,9 +20,8 @@ describe('the recorded answers', () => {
     probe.objects.map((object, index) => ({ name: caseName(probe, index), object })),
   );
 
-  it('cover each case, and give the table that ships', () => {
+  it('cover each case', () => {
     expect(Object.keys(answers)).toEqual(cases.map(({ name }) => name));
-    expect(readFileSync(tableFile, 'utf8')).toBe(formatTable(answers));
   });
 
   function predict(object, release, isStrict) {

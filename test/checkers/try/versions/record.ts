@@ -1,5 +1,4 @@
-// Sends the objects of cases.ts to real API servers, and writes their answers to answers.json and
-// the table that follows from them to schemas/kubernetes-versions.json:
+// Sends the objects of cases.ts to real API servers, and writes their answers to answers.json:
 //
 //   npm run build && node dist/test/checkers/try/versions/record.js KUBE_APISERVER ...
 //
@@ -15,7 +14,8 @@ import { EnvtestCertificates } from '../../../support/envtest-certificates.js';
 import { EtcdProcess } from '../../../support/etcd-process.js';
 import { withRealApiServer } from '../../../support/real-apiserver.js';
 import { caseName, probes } from './cases.js';
-import { answersFile, formatTable, tableFile } from './derive-table.js';
+
+const answersFile = join(root, 'test/checkers/try/versions/answers.json');
 
 const resources = JSON.parse(readFileSync(join(root, 'schemas/resources.json'), 'utf8'));
 
@@ -81,7 +81,6 @@ try {
   const lines = Object.entries(answers).map((entry) => entry.map((part) => JSON.stringify(part)));
   const body = lines.map((line) => line.join(': ')).join(',\n');
   writeFileSync(answersFile, `{"servers": ${JSON.stringify(servers)}, "answers": {\n${body}\n}}\n`);
-  writeFileSync(tableFile, formatTable(answers));
 } finally {
   await Promise.all([cluster.stop(), etcd.stop()]);
   rmSync(directory, { recursive: true });

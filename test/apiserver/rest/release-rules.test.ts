@@ -2,10 +2,11 @@
 // already uses them.
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
+import { defaultRelease } from '../../../apiserver/releases/release.js';
+import { dropDisabledFields } from '../../../apiserver/rest/release-rules.js';
+import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
 import { testCluster } from '../../../cluster/testing/index.js';
-import { kinds } from '../../support/kinds.js';
-import { contextOf, objectOf } from './support.js';
+import { objectOf } from '../kinds/support.js';
 
 const cluster = testCluster({}, { afterAll, beforeAll, beforeEach });
 const sources = [{ clusterTrustBundle: { name: 'a', path: 'b' } }, { configMap: { name: 'c' } }];
@@ -135,8 +136,8 @@ it('drops configSource from a Node', async () => {
 });
 
 it('keeps disabled fields that the old object already has', () => {
-  const strategy = builtInResources(kinds).find(({ kind }) => kind === 'Pod')?.strategy;
-  const next = objectOf('Pod', 'p', { spec });
-  strategy?.prepareForUpdate?.(next, objectOf('Pod', 'p', { spec }), contextOf());
+  const deps = { release: defaultRelease, types: kubernetesTypes };
+  const next = objectOf('Pod', 'p', { spec: structuredClone(spec) });
+  dropDisabledFields(deps, 'io.k8s.api.core.v1.Pod', next, objectOf('Pod', 'p', { spec }));
   expect(next['spec']).toEqual(spec);
 });

@@ -1,0 +1,86 @@
+// The feature gates that switch something in this server, with their history. A number is a minor
+// release: 33 is Kubernetes 1.33. The facts come from the real servers and from
+// https://kubernetes.io/docs/reference/command-line-tools-reference/feature-gates/.
+
+export interface Gate {
+  /** The first release that has the gate. Omitted if the oldest release has it. */
+  readonly since?: number;
+  /** The first release in which it is on by default. Omitted if it is off in all of them. */
+  readonly enabled?: number;
+  /** A later release in which it was off by default again. */
+  readonly reverted?: number;
+  /** The first release in which it cannot be disabled. */
+  readonly locked?: number;
+  /** The first release that no longer has the gate. */
+  readonly removed?: number;
+  /** False if the feature does not exist here, so that the gate cannot be enabled. */
+  readonly isImplemented?: false;
+}
+
+const table = {
+  CRDObservedGenerationTracking: { since: 35, enabled: 36 },
+  CSIServiceAccountTokenSecrets: { since: 35, enabled: 35, locked: 36 },
+  ClusterTrustBundleProjection: { isImplemented: false },
+  ConstrainedImpersonation: { since: 35, enabled: 36 },
+  ContainerRestartRules: { since: 34, enabled: 35 },
+  ContainerStopSignals: { since: 33, isImplemented: false },
+  CoordinatedLeaderElection: { since: 31, isImplemented: false },
+  CrossNamespaceVolumeDataSource: { isImplemented: false },
+  CustomResourceFieldSelectors: { enabled: 31, locked: 32 },
+  DRAAdminAccess: { since: 32, enabled: 34, locked: 36 },
+  DRAConsumableCapacity: { since: 34, enabled: 36 },
+  DRADeviceBindingConditions: { since: 34, enabled: 36 },
+  DRADeviceTaints: { since: 33, enabled: 36 },
+  DRAExtendedResource: { since: 34, enabled: 36 },
+  DRAListTypeAttributes: { since: 36, isImplemented: false },
+  DRANodeAllocatableResources: { since: 36, isImplemented: false },
+  DRAPartitionableDevices: { since: 33, enabled: 36 },
+  DRAPrioritizedList: { since: 33, enabled: 34 },
+  DeploymentReplicaSetTerminatingReplicas: { since: 33, enabled: 35 },
+  DynamicKubeletConfig: { removed: 26, isImplemented: false },
+  DynamicResourceAllocation: { enabled: 34, locked: 35 },
+  EnvFiles: { since: 34, enabled: 35 },
+  GenericWorkload: { since: 35, isImplemented: false },
+  HPAConfigurableTolerance: { since: 33, enabled: 35 },
+  HPAScaleToZero: { isImplemented: false },
+  HostnameOverride: { since: 34, enabled: 35 },
+  ImageVolume: { since: 31, enabled: 35, locked: 36 },
+  ImageVolumeWithDigest: { since: 35, isImplemented: false },
+  InPlacePodLevelResourcesVerticalScaling: { since: 35, enabled: 36 },
+  InPlacePodVerticalScaling: { enabled: 33, locked: 35 },
+  JobManagedBy: { enabled: 32, locked: 35 },
+  JobSuccessPolicy: { enabled: 31, locked: 33 },
+  MatchLabelKeysInPodAffinity: { enabled: 31, locked: 33 },
+  MaxUnavailableStatefulSet: { isImplemented: false },
+  MultiCIDRServiceAllocator: { enabled: 33, locked: 34 },
+  MutableCSINodeAllocatableCount: { since: 33, enabled: 35, locked: 36 },
+  MutatingAdmissionPolicy: { enabled: 36 },
+  NodeDeclaredFeatures: { since: 35, enabled: 36 },
+  PodCertificateRequest: { since: 34, isImplemented: false },
+  PodLevelResources: { since: 32, enabled: 34 },
+  PodLifecycleSleepActionAllowZero: { since: 32, enabled: 33, locked: 34 },
+  PodObservedGenerationTracking: { since: 33, enabled: 34, locked: 35 },
+  PreferSameTrafficDistribution: { since: 33, enabled: 34, locked: 35 },
+  ProcMountType: { enabled: 33, locked: 36 },
+  RecursiveReadOnlyMounts: { enabled: 31, locked: 33 },
+  RelaxedDNSSearchValidation: { since: 32, enabled: 33, locked: 34 },
+  RelaxedEnvironmentVariableValidation: { enabled: 32, locked: 34 },
+  RelaxedServiceNameValidation: { since: 34, enabled: 36 },
+  ResourceHealthStatus: { since: 31, enabled: 36 },
+  ResourceHealthStatusMessage: { since: 36, enabled: 36 },
+  RestartAllContainersOnContainerExits: { since: 35, enabled: 36 },
+  SELinuxChangePolicy: { since: 32, enabled: 33, locked: 36 },
+  ServiceTrafficDistribution: { enabled: 31, locked: 33, removed: 36 },
+  StorageVersionMigrator: {},
+  SupplementalGroupsPolicy: { since: 31, enabled: 33, locked: 35 },
+  UserNamespacesSupport: { enabled: 33, locked: 36 },
+  VolumeAttributesClass: { enabled: 34, locked: 36 },
+  VolumeLimitScaling: { since: 35, isImplemented: false },
+  WatchList: { enabled: 32, reverted: 33 },
+} as const satisfies Record<string, Gate>;
+
+export type GateName = keyof typeof table;
+
+export const gates: Readonly<Record<GateName, Gate>> = table;
+
+export const isGateName = (name: string): name is GateName => Object.hasOwn(gates, name);

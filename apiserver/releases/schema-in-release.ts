@@ -1,0 +1,25 @@
+// A built-in type as OpenAPI publishes it: without the fields and enum values that the release lacks.
+import type { SchemaNode } from '../apimachinery/schema-node.js';
+import type { SchemaName } from '../schema/type-registry.js';
+import { shortTypeName } from './feature-finder.js';
+import { features } from './features.js';
+import type { Release } from './release.js';
+
+export function schemaInRelease(release: Release, name: SchemaName, node: SchemaNode): SchemaNode {
+  const type = shortTypeName(name);
+  const missing = features.filter((feature) => feature.type === type && !release.knows(feature));
+  if (missing.length === 0) return node;
+  const properties = { ...node.properties };
+  for (const { field = '', value } of missing) {
+    const property = properties[field];
+    if (value === undefined) Reflect.deleteProperty(properties, field);
+    else if (property !== undefined) properties[field] = withoutValues(property, value);
+  }
+  return { ...node, properties };
+}
+
+function withoutValues(node: SchemaNode, pattern: RegExp): SchemaNode {
+  if (node.items !== undefined) return { ...node, items: withoutValues(node.items, pattern) };
+  const values = node.enum?.filter((value) => typeof value !== 'string' || !pattern.test(value));
+  return values === undefined ? node : { ...node, enum: values };
+}

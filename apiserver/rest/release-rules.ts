@@ -1,0 +1,101 @@
+// Applies the server's release to a write: which fields are unknown, which are dropped and which
+// values are rejected. As in kube-apiserver, an update keeps a feature that the stored object already
+// uses, so an older release loses nothing that a newer one wrote.
+import type { UnknownFields } from '../apimachinery/compiled-type.js';
+import type { JsonObject } from '../apimachinery/kube-object.js';
+import { invalid, type FieldError } from '../apimachinery/validation/field-error.js';
+import { isOwnedByDeployment } from '../kinds/apps/legacy-replica-set-quantities.js';
+import { FeatureFinder, type Use } from '../releases/feature-finder.js';
+import { features, type Feature } from '../releases/features.js';
+import { gates } from '../releases/gates.js';
+import type { Effect, Release } from '../releases/release.js';
+import type { SchemaName } from '../schema/type-registry.js';
+import type { RestDeps } from './rest-deps.js';
+
+type Deps = Pick<RestDeps, 'release' | 'types'>;
+type Finders = Readonly<Record<Exclude<Effect, 'keeps'>, FeatureFinder>>;
+
+const findersByRelease = new WeakMap<Release, Finders>();
+
+function findersOf(release: Release): Finders {
+  let finders = findersByRelease.get(release);
+  if (finders === undefined) {
+    const finderFor = (...effects: Effect[]): FeatureFinder =>
+      new FeatureFinder(features.filter((feature) => effects.includes(release.effectOf(feature))));
+    finders = {
+      unknown: finderFor('unknown'),
+      // Defaulting and mutating admission can add a field after decoding.
+      drops: finderFor('drops', 'unknown'),
+      rejects: finderFor('rejects'),
+    };
+    findersByRelease.set(release, finders);
+  }
+  return finders;
+}
+
+/** Returns the uses of features that have the effect, and that `stored` does not use. */
+function findNewUses(
+  { release, types }: Deps,
+  effect: keyof Finders,
+  schemaName: SchemaName,
+  [object, stored]: readonly [JsonObject, JsonObject | undefined],
+): readonly Use[] {
+  if (!types.isBuiltIn(schemaName)) return [];
+  const finder = findersOf(release)[effect];
+  const uses = finder.find(schemaName, object, stored);
+  if (uses.length === 0) return uses;
+  // A ReplicaSet must keep its Deployment's template, or the controller creates new ones endlessly.
+  if (stored === undefined) return isOwnedByDeployment(object) ? [] : uses;
+  const keyOf = ({ feature }: Use): unknown => feature.gate ?? feature;
+  const inUse = new Set(finder.find(schemaName, stored).map(keyOf));
+  return uses.filter((use) => !inUse.has(keyOf(use)));
+}
+
+/** Returns the fields of a request's body that the schema has, but the release does not know. */
+export function findUnknownFields(
+  deps: Deps,
+  schemaName: SchemaName,
+  body: JsonObject,
+  stored?: JsonObject,
+): UnknownFields | undefined {
+  const uses = findNewUses(deps, 'unknown', schemaName, [body, stored]);
+  if (uses.length === 0) return undefined;
+  const fields = new Map<JsonObject, string[]>();
+  for (const { parent, key } of uses) fields.set(parent, [...(fields.get(parent) ?? []), key]);
+  return fields;
+}
+
+/** Silently drops the fields whose feature gate is off. */
+export function dropDisabledFields(
+  deps: Deps,
+  schemaName: SchemaName,
+  object: JsonObject,
+  stored?: JsonObject,
+): void {
+  for (const use of findNewUses(deps, 'drops', schemaName, [object, stored])) {
+    const { feature, parent, key, ancestors } = use;
+    if (feature.drop === undefined) Reflect.deleteProperty(parent, key);
+    else feature.drop(parent, ...ancestors);
+  }
+}
+
+/** Returns an error for each value and CEL expression that the release rejects. */
+export const findRejectedValues = (
+  deps: Deps,
+  schemaName: SchemaName,
+  object: JsonObject,
+  stored?: JsonObject,
+): FieldError[] =>
+  findNewUses(deps, 'rejects', schemaName, [object, stored]).map(
+    ({ feature, path, value, description = 'this value' }) =>
+      invalid(path, value, feature.message ?? `${description} ${remedy(feature, deps.release)}`),
+  );
+
+function remedy(feature: Feature, release: Release): string {
+  const { gate, since } = feature;
+  if (gate === undefined) return `requires Kubernetes 1.${since}`;
+  const { since: introduced = 0, enabled } = gates[gate];
+  return release.minor >= introduced || enabled === undefined
+    ? `requires the feature gate ${gate}`
+    : `requires Kubernetes 1.${enabled}`;
+}
