@@ -45,7 +45,8 @@ export const onePodOneKey: Lesson = {
       instruction: 'Delete the Pod.',
       command: 'kubectl delete pod web',
       completesOn: { type: 'delete', plural: 'pods' },
-      explanation: 'The key was deleted immediately, because the Pod was not assigned to a node.',
+      explanation:
+        'The Pod was marked with a `deletionTimestamp`. No node was running it, so the next revision deleted its key.',
     },
   ],
   recap:

@@ -45,8 +45,11 @@ function claimWrites(request: RequestRecord, unclaimed: UnclaimedWrites): Record
     if (isUpperBound && !writes.some((write) => matchesRequest(write, request))) continue;
     unclaimed.delete(revision);
     claimed.unshift(...writes);
-    // Only this verb can write at more than one revision.
-    if (verb !== 'deletecollection') break;
+    // The deletion of a Pod can take two revisions, and that of a collection any number.
+    const mayHaveEarlierWrite =
+      verb === 'deletecollection' ||
+      writes.some(({ type, resource }) => type === 'deleted' && resource.kind === 'Pod');
+    if (!isUpperBound || !mayHaveEarlierWrite) break;
   }
   return claimed;
 }

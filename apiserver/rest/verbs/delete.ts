@@ -1,13 +1,19 @@
 // Handles DELETE. The object is removed immediately, or marked as terminating if it has finalizers
 // or a grace period, or is a namespace with content to clean up.
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { conflict, forbidden, type Status, isNamespaces } from '../../apimachinery/api-error.js';
+import {
+  ApiError,
+  conflict,
+  forbidden,
+  type Status,
+  isNamespaces,
+} from '../../apimachinery/api-error.js';
 import { getObject } from '../../apimachinery/field-accessors.js';
 import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import { formatTime, parseTime } from '../../apimachinery/time.js';
 import type { Resource } from '../../kinds/resource.js';
-import type { Mutation, StoredObject, WriteResult } from '../../storage/index.js';
+import type { Mutation, Outcome, StoredObject, WriteResult } from '../../storage/index.js';
 import { admissionRequestOf } from '../admission-request.js';
 import { crdPreconditions } from '../crd-precondition.js';
 import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
@@ -59,7 +65,8 @@ export async function removeObject(
   const { resource } = request;
   const storage = deps.storage.for(resource);
   const location = storage.locate(namespace, name);
-  return storage.delete(location, writeOptions(request, options), async (current) => {
+  const storageOptions = writeOptions(request, options);
+  const written = await storage.delete(location, storageOptions, async (current) => {
     const preconditions = [...((await request.preconditions?.(current.object)) ?? [])];
     const admission = admissionRequestOf(request, {
       operation: 'DELETE',
@@ -86,6 +93,21 @@ export async function removeObject(
     if (removal.type === 'put') preconditions.push(...crdPreconditions(deps, resource));
     return { type: removal.type, object: removal.object, preconditions };
   });
+  if (written.type !== 'updated' || !isReadyForRemoval(written.object)) return written;
+
+  // This is the second write of an immediate, graceful deletion. The first has passed admission.
+  const removeMarked = ({ object }: StoredObject): Outcome =>
+    object.metadata.uid === written.object.metadata.uid && isReadyForRemoval(object)
+      ? { type: 'delete', object, preconditions: [] }
+      : { type: 'unchanged', preconditions: [] };
+  try {
+    const removed = await storage.delete(location, storageOptions, removeMarked);
+    return removed.type === 'deleted' ? removed : written;
+  } catch (error) {
+    // A controller that saw the first write may have been faster.
+    if (error instanceof ApiError && error.code === 404) return written;
+    throw error;
+  }
 }
 
 /** Returns undefined if the object is already terminating and the request changes nothing. */
@@ -105,9 +127,10 @@ function decideRemoval(
   else delete object.metadata.finalizers;
   if (isNamespaces(resource)) markTerminating(object);
   if (isReadyForRemoval(object)) {
-    // Kinds with graceful deletion are returned with a deletionTimestamp even if removed at once.
-    const isMarked = wasMarked || resource.strategy.graceSeconds !== undefined;
-    return { type: 'delete', object: isMarked ? object : old };
+    if (wasMarked) return { type: 'delete', object };
+    if (resource.strategy.graceSeconds === undefined) return { type: 'delete', object: old };
+    // A Pod is first stored with its deletionTimestamp, which watchers rely on, and then removed.
+    return { type: options.isDryRun ? 'delete' : 'put', object };
   }
   // A repeated delete that changes nothing is a no-op, because controllers retry deletes.
   return wasMarked && equalJson(object, old) ? undefined : { type: 'put', object };
