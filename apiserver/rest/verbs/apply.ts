@@ -115,6 +115,8 @@ export async function createByApply(
     ensureNamespaceMatches(request, object);
     checkName(request, object);
     rejectUid(resource.plural, object);
+    // An exported manifest has the resourceVersion of the cluster that it came from.
+    delete object.metadata.resourceVersion;
     return object;
   };
   try {
