@@ -91,6 +91,8 @@ export interface Field {
   readonly isRequired: boolean;
   /** Whether '', 0 and false are omitted, as Go does for non-pointer omitempty fields. */
   readonly omitsZero?: boolean;
+  /** Whether an empty list differs from a missing one, which gets a default. */
+  readonly keepsEmpty?: boolean;
   /** Whether null is a valid value. Only CRD schemas set this. */
   readonly isNullable: boolean;
   /** How a strategic merge patch treats it: 'merge', 'replace' or '' (maps merge, lists are replaced). */

@@ -48,6 +48,8 @@ const builtinTypes: Readonly<Record<string, Type>> = {
 export interface CelDeclarations {
   readonly variables: Readonly<Record<string, Type>>;
   readonly resolveTypeName?: (name: string) => Type | undefined;
+  /** Whether the macro `cel.bind` exists. In Kubernetes, only device selectors have it. */
+  readonly allowsBindings?: boolean;
 }
 
 export class CompileError extends Error {
@@ -103,7 +105,7 @@ export function* evaluate(evaluation: Evaluation): Incremental<EvaluationResult 
  */
 export function compile(text: string, declarations: CelDeclarations): CompiledExpression {
   const source = new Source(text);
-  const parsed = parse(source);
+  const parsed = parse(source, undefined, declarations);
   if ('issues' in parsed) throw new CompileError(source.formatIssues(parsed.issues));
   const environment: Environment = {
     variables: new Map(Object.entries(declarations.variables)),

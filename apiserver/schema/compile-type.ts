@@ -171,6 +171,9 @@ function classifyObject(node: SchemaNode): ObjectShape {
 }
 
 /** Fields are compiled lazily, because most of a large type is never used and types may recurse. */
+/** These lists get their default only if they are missing, and are invalid if they are empty. */
+const listsWithDefault: ReadonlySet<string> = new Set(['v2.HPAScalingRules.policies']);
+
 class CompiledMap implements MapType {
   readonly isStruct: boolean;
   readonly isAtomic: boolean;
@@ -270,6 +273,7 @@ class CompiledMap implements MapType {
         zero: this.zeros.find((zero) => zero.name === name)?.value,
         isRequired: required.has(name),
         omitsZero: omitted.has(name),
+        keepsEmpty: listsWithDefault.has(`${goPath}.${name}`),
         isNullable: node['nullable'] === true,
         patchStrategy: strategies?.split(',').find((strategy) => strategy !== 'retainKeys') ?? '',
         retainsKeys: strategies?.includes('retainKeys') === true,

@@ -163,7 +163,8 @@ class PruneWalk implements Pruned {
     const { type } = field;
     if (type.leaf === undefined) {
       const isEmpty = this.#pruneChild(value, type, key);
-      if (isEmpty && this.#isBuiltIn && !field.isRequired) Reflect.deleteProperty(object, key);
+      const isOptional = !field.isRequired && field.keepsEmpty !== true;
+      if (isEmpty && this.#isBuiltIn && isOptional) Reflect.deleteProperty(object, key);
     } else if (typeof value === 'object' && type.objectsAs && isJsonObject(value)) {
       // Go's nested decoder is not strict, so it drops unknown fields silently.
       const { hasMismatch } = prune(value, type.objectsAs, { isBuiltIn: this.#isBuiltIn });

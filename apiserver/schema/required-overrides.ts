@@ -143,7 +143,6 @@ const uniqueKeyFields: Readonly<Record<string, string>> = {
   'MutatingWebhook.matchConditions': 'name',
   'ValidatingWebhook.matchConditions': 'name',
   'ValidatingAdmissionPolicySpec.matchConditions': 'name',
-  'ValidatingAdmissionPolicySpec.variables': 'name',
   'ValidatingAdmissionPolicyBindingSpec.validationActions': '',
   'CSINodeSpec.drivers': 'name',
 };

@@ -296,8 +296,29 @@ const macros: ReadonlyMap<string, readonly Macro[]> = new Map([
   ],
 ]);
 
+export interface MacroOptions {
+  readonly allowsBindings?: boolean;
+}
+
+/** Expands `cel.bind(name, value, result)`. Returns undefined for any other call. */
+function expandBinding({ name, target, args, offset }: Call): Expression | MacroIssue | undefined {
+  if (name !== 'bind' || target?.type !== 'identifier' || target.name !== 'cel') return undefined;
+  const [variable, value, result, extra] = args;
+  if (!variable || !value || !result || extra) return undefined;
+  if (variable.type === 'identifier') return new Builder(offset).bind(variable.name, value, result);
+  return {
+    offset: variable.offset,
+    message: 'cel.bind() variable names must be simple identifiers',
+  };
+}
+
 /** Returns the expansion or an error, or undefined if the call is not a macro. */
-export function expandMacro(call: Call): Expression | MacroIssue | undefined {
+export function expandMacro(
+  call: Call,
+  { allowsBindings = false }: MacroOptions,
+): Expression | MacroIssue | undefined {
+  const binding = allowsBindings ? expandBinding(call) : undefined;
+  if (binding !== undefined) return binding;
   const { name, target, args, offset } = call;
   const found = macros
     .get(name)

@@ -4,6 +4,7 @@ import type { Expression } from './ast.js';
 import { Cursor, ParseAborted } from './cursor.js';
 import { PrimaryParser } from './primary-parser.js';
 import type { CelIssue, Source } from './source.js';
+import type { MacroOptions } from './macros.js';
 
 export interface ParserLimits {
   readonly maxDepth: number;
@@ -15,13 +16,17 @@ const defaultLimits: ParserLimits = { maxDepth: 250, maxCodePoints: 100_000 };
 export type ParseResult =
   { readonly expression: Expression } | { readonly issues: readonly CelIssue[] };
 
-export function parse(source: Source, limits = defaultLimits): ParseResult {
+export function parse(
+  source: Source,
+  limits = defaultLimits,
+  macros: MacroOptions = {},
+): ParseResult {
   const { length } = source.codePoints;
   if (length > limits.maxCodePoints) {
     const message = `expression code point size exceeds limit: size: ${length}, limit ${limits.maxCodePoints}`;
     return { issues: [{ offset: -1, message }] };
   }
-  return new Parser(source, limits).read();
+  return new Parser(source, limits, macros).read();
 }
 
 const relations: ReadonlySet<string> = new Set(['<', '<=', '>=', '>', '==', '!=', 'in']);
@@ -35,13 +40,17 @@ class Parser {
   #depth = 0;
   readonly #depths = { relation: 0, sum: 0 };
 
-  constructor(source: Source, limits: ParserLimits) {
+  constructor(source: Source, limits: ParserLimits, macros: MacroOptions) {
     this.#cursor = new Cursor(source);
     this.#limits = limits;
-    this.#primary = new PrimaryParser(this.#cursor, {
-      expression: () => this.#expression(),
-      unary: () => this.#unary(),
-    });
+    this.#primary = new PrimaryParser(
+      this.#cursor,
+      {
+        expression: () => this.#expression(),
+        unary: () => this.#unary(),
+      },
+      macros,
+    );
   }
 
   read(): ParseResult {

@@ -3,7 +3,7 @@ import type { Cursor } from './cursor.js';
 import type { Entry, Expression, Field } from './ast.js';
 import type { Token } from './lexer.js';
 import { readNumber, readStringLiteral, type LiteralResult } from './literals.js';
-import { expandMacro } from './macros.js';
+import { expandMacro, type MacroOptions } from './macros.js';
 
 const reserved: ReadonlySet<string> = new Set(
   'as break const continue else for function if import let loop package namespace return var void while'.split(
@@ -40,10 +40,12 @@ interface ParentParser {
 export class PrimaryParser {
   readonly #cursor: Cursor;
   readonly #parent: ParentParser;
+  readonly #macros: MacroOptions;
 
-  constructor(cursor: Cursor, parent: ParentParser) {
+  constructor(cursor: Cursor, parent: ParentParser, macros: MacroOptions) {
     this.#cursor = cursor;
     this.#parent = parent;
+    this.#macros = macros;
   }
 
   /** Consumes a plain or backquoted field name. Returns undefined if there is none. */
@@ -73,7 +75,7 @@ export class PrimaryParser {
 
   /** Expands the call if it is a macro. */
   call(call: Extract<Expression, { type: 'call' }>): Expression {
-    const expansion = expandMacro(call);
+    const expansion = expandMacro(call, this.#macros);
     if (expansion === undefined) return call;
     if (!('message' in expansion)) return expansion;
     this.#cursor.reportError(expansion.offset, expansion.message);

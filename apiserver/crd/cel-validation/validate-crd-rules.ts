@@ -1,18 +1,20 @@
 // Validates the CEL rules of a CRD. Each must compile and may use `oldSelf` only where values can
-// be correlated. Estimated costs must stay within the per-rule and per-schema limits.
+// be correlated. Estimated costs must stay within the per-rule and per-schema limits, and
+// the schema's defaults must satisfy the rules.
 import { CompileBudget } from '../../cel/compile-budget.js';
 import {
   forbiddenField,
   invalid,
   type FieldError,
 } from '../../apimachinery/validation/field-error.js';
-import type { JsonObject } from '../../apimachinery/kube-object.js';
+import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { type SchemaNode, isEmbeddedResource } from '../../apimachinery/schema-node.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import type { CompileResult } from '../../cel/policy-expressions.js';
 import { propertyPath } from '../../schema/structural/schema-path.js';
 import { getCompiledRules, hasRules, type CompiledRule } from './compiled-rules.js';
 import { resolveRuleFieldPath } from './field-path.js';
+import { validateDefault } from './validate-object.js';
 
 const maxRuleCost = 10_000_000;
 const maxSchemaCost = 100_000_000;
@@ -35,11 +37,18 @@ interface ValidationState {
   readonly errors: FieldError[];
   readonly costs: { readonly path: string; readonly cost: number }[];
   readonly compileBudget: CompileBudget;
+  /** The nodes that have a default, and rules of their own or below them. */
+  readonly withDefault: SchemaPosition[];
 }
 
 /** Validates the rules in one schema, which must be structural. */
 export function* validateSchemaRules(schema: SchemaNode, path: string): Incremental<FieldError[]> {
-  const state: ValidationState = { errors: [], costs: [], compileBudget: new CompileBudget() };
+  const state: ValidationState = {
+    errors: [],
+    costs: [],
+    compileBudget: new CompileBudget(),
+    withDefault: [],
+  };
   yield* visit(
     { node: schema, path, isResource: true, maxCardinality: 1, uncorrelatedListPath: undefined },
     state,
@@ -56,6 +65,13 @@ export function* validateSchemaRules(schema: SchemaNode, path: string): Incremen
       'x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema';
     state.errors.push(forbiddenField(path, costMessage(subject, total, maxSchemaCost)));
   }
+  // Only rules that compile and have a bounded cost are evaluated.
+  if (state.errors.length > 0) return state.errors;
+  for (const { node, path: nodePath, isResource } of state.withDefault) {
+    const position = { node, path: `${nodePath}.default`, isResource };
+    // Safe because the schema was decoded from JSON.
+    state.errors.push(...(yield* validateDefault(node['default'] as Json, position)));
+  }
   return state.errors;
 }
 
@@ -65,6 +81,7 @@ const multiplyCardinality = (count: number | undefined, limit: unknown): number 
 function* visit(position: SchemaPosition, state: ValidationState): Incremental<void> {
   const { node, path, maxCardinality } = position;
   if (!hasRules(node)) return;
+  if (node['default'] !== undefined) state.withDefault.push(position);
   const { additionalProperties, items, properties = {} } = node;
   const visitChild = (child: SchemaNode, changes: Partial<SchemaPosition>): Incremental<void> =>
     visit({ ...position, node: child, isResource: isEmbeddedResource(child), ...changes }, state);

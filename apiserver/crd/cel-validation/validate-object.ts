@@ -46,9 +46,28 @@ export function* validateCelRules(
   return state.errors;
 }
 
+/**
+ * Returns the rule violations of a schema's default. As in kube-apiserver, it must be valid both in
+ * an update that keeps it and in a create.
+ */
+export function* validateDefault(
+  value: Json,
+  position: Pick<VisitedValue, 'node' | 'path' | 'isResource'>,
+): Incremental<FieldError[]> {
+  const errors: FieldError[] = [];
+  const state = { errors, warn: undefined, remainingBudget: perObjectCostLimit };
+  for (const old of [value, undefined]) {
+    const isCorrelated = old !== undefined;
+    yield* visit({ value, old, isCorrelated, isUnchangedValue: undefined, ...position }, state);
+    if (errors.length > 0) break;
+  }
+  return errors;
+}
+
 interface ValidationState {
   readonly errors: FieldError[];
-  readonly warn: (text: string) => void;
+  /** Gets the violations in unchanged values. Without it, they are errors too. */
+  readonly warn: ((text: string) => void) | undefined;
   /** The remaining cost budget. Evaluation stops once it is negative. */
   remainingBudget: number;
 }
@@ -276,7 +295,12 @@ function reportViolation(
     rule.path === '' ? '' : path === '' || rule.path.startsWith('[') ? rule.path : `.${rule.path}`;
   const field = path + suffix === '' ? '<nil>' : path + suffix;
   const error = buildFieldError(field, isContainer(node) ? undefined : value, detail, rule.reason);
-  if (!rule.usesOldSelf && !neverRatcheted.has(path) && visited.isUnchangedValue?.() === true)
+  if (
+    state.warn &&
+    !rule.usesOldSelf &&
+    !neverRatcheted.has(path) &&
+    visited.isUnchangedValue?.() === true
+  )
     state.warn(`${error.field}: ${error.message}`);
   else state.errors.push(error);
 }

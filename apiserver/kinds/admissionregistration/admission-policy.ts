@@ -44,6 +44,7 @@ import {
   labelSelector,
   listWhere,
   oneOf,
+  pathSegment,
   subdomain,
   stringWhere,
 } from '../validation/value-validators.js';
@@ -59,7 +60,7 @@ const matchDefaults = defaults({
   excludeResourceRules: resourceRules,
 });
 
-const namedRule = allOf(matchRule, { resourceNames: eachItem(unique) });
+const namedRule = allOf(matchRule, { resourceNames: eachItem([pathSegment, unique]) });
 
 /** Validates MatchResources, which selects the requests that a policy or binding applies to. */
 const matchResourcesFields = {

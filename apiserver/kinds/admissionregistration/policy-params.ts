@@ -13,6 +13,7 @@ import {
   dns1035Label,
   stringFormat,
   oneOf,
+  pathSegment,
   subdomain,
   stringWhere,
 } from '../validation/value-validators.js';
@@ -62,6 +63,7 @@ export const paramRef = objectValidator((reference, ctx) => {
       ctx.forbidden(field, 'name and selector are mutually exclusive');
   else if (!isNamed && !isSet(reference, 'selector'))
     ctx.required('', 'one of name or selector must be specified');
+  if (isNamed) ctx.check('name', reference['name'], pathSegment);
   ctx.check(
     'parameterNotFoundAction',
     reference['parameterNotFoundAction'],

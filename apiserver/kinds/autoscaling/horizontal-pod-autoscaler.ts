@@ -29,14 +29,17 @@ import { clearStatus, keepStatus } from '../validation/status.js';
 import {
   atLeast,
   atMost,
+  dnsLabel,
   notNegative,
   oneOf,
   pathSegment,
   positiveQuantity,
   quantityNotNegative,
+  stringFormat,
   stringWhere,
 } from '../validation/value-validators.js';
 import type { FieldError } from '../../apimachinery/validation/field-error.js';
+import { validateContainerResourceName } from '../validation/resource-names.js';
 
 // Defaults and validates autoscaling/v1 HPAs as v2, like kube-apiserver. v1 carries the v2-only
 // fields in annotations, which would otherwise go unchecked.
@@ -128,8 +131,11 @@ const metricSources = {
   }),
   external: objectValidator({ metric, target: evenIfUnset(externalTarget) }),
   containerResource: objectValidator({
-    name: mustBeNonEmpty('must specify a resource name'),
-    container: mustBeNonEmpty('must specify a container'),
+    name: mustBeNonEmpty(
+      'must specify a resource name',
+      stringFormat(validateContainerResourceName),
+    ),
+    container: mustBeNonEmpty('must specify a container', dnsLabel),
     target: evenIfUnset(resourceTarget),
   }),
 };

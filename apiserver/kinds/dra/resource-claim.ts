@@ -10,6 +10,11 @@ import {
   deviceRequestNames,
 } from './resource-claim-status.js';
 import { deviceAttributeName } from './device-attributes.js';
+import {
+  claimSelectorErrors,
+  deviceClassSelectorErrors,
+  maxSelectorBytes,
+} from './device-selectors.js';
 import type { Kind } from '../kind.js';
 import { dependingOn } from '../validation/union-validators.js';
 import { defaults, itemDefaults, defaultIf, whenEmpty } from '../validation/defaults.js';
@@ -26,11 +31,18 @@ import {
   type ObjectValidator,
   unique,
 } from '../validation/validators.js';
-import { getObjects, getInt, isSet, getString } from '../../apimachinery/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getInt,
+  isSet,
+  getString,
+} from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { isExtendedResource } from '../validation/resource-names.js';
 import {
   dnsLabel,
+  maxBytes,
   maxItems,
   labelValue,
   oneOf,
@@ -73,7 +85,10 @@ const checkCount: ObjectValidator = (request, ctx) => {
   if (mode === 'All' && count !== 0)
     ctx.invalid('count', count, "must not be specified when allocationMode is 'All'");
 };
-const selectors = allOf(maxItems(32), eachItem({ cel: mustBeSet() }));
+const selectors = allOf(
+  maxItems(32),
+  eachItem({ cel: mustBeSet(objectValidator({ expression: maxBytes(maxSelectorBytes) })) }),
+);
 const effects = oneOf('NoExecute', 'NoSchedule', 'None');
 const deviceToleration = objectValidator(
   { key: ifNonEmpty(qualifiedName), effect: ifNonEmpty(effects) },
@@ -174,6 +189,7 @@ export const deviceClass: Kind = {
       ),
     },
   }),
+  validateCel: deviceClassSelectorErrors,
 };
 
 export const resourceClaim: Kind = {
@@ -184,6 +200,7 @@ export const resourceClaim: Kind = {
 
   ...withStatus(),
   validate: createValidator({ spec: claimSpec }),
+  validateCel: claimSelectorErrors('spec', (claim) => getObject(claim, 'spec')),
   // The spec is immutable, because admission checks it only when the claim is created.
   validateUpdate: immutable('spec'),
   prepareForStatusUpdate: dropDeallocatedDeviceStatus,
@@ -201,6 +218,7 @@ export const resourceClaimTemplate: Kind = {
   columns: withNameAndAge(),
 
   validate: createValidator({ spec: { spec: claimSpec } }),
+  validateCel: claimSelectorErrors('spec.spec', (template) => getObject(template, 'spec', 'spec')),
   validateUpdate: immutable('spec'),
   applyDefaults: defaults({ spec: defaults({ spec: claimDefaults }) }),
 };

@@ -125,8 +125,10 @@ const subjectKinds: Readonly<Record<string, readonly [field: string, type: Field
   ServiceAccount: [
     'serviceAccount',
     objectValidator({
-      name: mustBeNonEmpty(),
-      namespace: mustBeNonEmpty('must specify namespace for service account'),
+      name: mustBeNonEmpty((name, ctx) => {
+        if (name !== '*') subdomain(name, ctx);
+      }),
+      namespace: mustBeNonEmpty('must specify namespace for service account', dnsLabel),
     }),
   ],
   User: ['user', objectValidator({ name: mustBeNonEmpty() })],

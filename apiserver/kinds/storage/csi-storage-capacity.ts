@@ -9,7 +9,6 @@ const capacity = objectValidator({
   storageClassName: subdomain,
   nodeTopology: labelSelector,
   capacity: quantityNotNegative,
-  maximumVolumeSize: quantityNotNegative,
 });
 
 export const csiStorageCapacity: Kind = {

@@ -75,8 +75,12 @@ const uniqueTerms: FieldValidator = (value, ctx) => {
   });
 };
 
+export const provisionerName = mustBeNonEmpty(
+  stringFormat((name) => validateQualifiedName(name.toLowerCase())),
+);
+
 const storageClassFields = objectValidator({
-  provisioner: mustBeNonEmpty(stringFormat((name) => validateQualifiedName(name.toLowerCase()))),
+  provisioner: provisionerName,
   parameters: storageParameters,
   allowedTopologies: [eachItem(topology), uniqueTerms],
 });

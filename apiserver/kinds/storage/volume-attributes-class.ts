@@ -7,11 +7,15 @@ import {
   objectValidator,
 } from '../validation/validators.js';
 import { isEmpty } from '../../apimachinery/field-accessors.js';
-import { csiDriverName } from '../validation/value-validators.js';
-import { classNameColumn, storageParameters, updatesForbidden } from './storage-class.js';
+import {
+  classNameColumn,
+  provisionerName,
+  storageParameters,
+  updatesForbidden,
+} from './storage-class.js';
 
 const attributesClass = objectValidator({
-  driverName: csiDriverName,
+  driverName: provisionerName,
   parameters: (value, ctx) => {
     if (isEmpty(value)) ctx.required('', 'must contain at least one key/value pair');
     storageParameters(value, ctx);

@@ -53,7 +53,13 @@ const webhookRatchets: readonly Ratchet[] = [
   previouslyInvalid(/^webhooks\[\d+\]\.(sideEffects|admissionReviewVersions)$/),
   previouslyInvalid(/^webhooks\[\d+\]\.name$/, /^Duplicate/),
 ];
-const policyRatchets: readonly Ratchet[] = [untouched(/^(spec\.matchConditions)\b/)];
+// frontdesk 0.2.0 did not check these names, or any device selector.
+const resourceNames = previouslyInvalid(/\.resourceNames\[\d+\]$/);
+const bindingRatchets: readonly Ratchet[] = [resourceNames, untouched(/^(spec\.paramRef\.name)$/)];
+const selectorRatchets: readonly Ratchet[] = [
+  untouched(/^(.*\.selectors\[\d+\]\.cel\.expression)$/),
+];
+const policyRatchets: readonly Ratchet[] = [untouched(/^(spec\.matchConditions)\b/), resourceNames];
 
 const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
   Pod: [sameValue(/^status\.(podIPs|hostIPs)\b/)],
@@ -93,6 +99,7 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
     previouslyInvalid(/^spec\.minReplicas$/),
     untouched(/^(spec\.scaleTargetRef\.apiVersion)$/),
     previouslyInvalid(/^spec\.metrics\[\d+\]\.object\.describedObject\b/),
+    previouslyInvalid(/^spec\.metrics\[\d+\]\.containerResource\.(name|container)$/),
   ],
   CertificateSigningRequest: [
     previouslyInvalid(/^spec\.usages\[\d+\]$/),
@@ -104,6 +111,14 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
   MutatingWebhookConfiguration: webhookRatchets,
   ValidatingAdmissionPolicy: policyRatchets,
   MutatingAdmissionPolicy: policyRatchets,
+  ValidatingAdmissionPolicyBinding: bindingRatchets,
+  MutatingAdmissionPolicyBinding: bindingRatchets,
+  DeviceClass: selectorRatchets,
+  ResourceClaim: selectorRatchets,
+  ResourceClaimTemplate: selectorRatchets,
+  // frontdesk 0.2.0 accepted these.
+  FlowSchema: [sameValue(/\.serviceAccount\.(name|namespace)$/)],
+  CustomResourceDefinition: [untouched(/^(spec)\..*\.default\b/)],
 };
 
 /**

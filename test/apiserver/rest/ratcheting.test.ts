@@ -2,6 +2,7 @@
 // allows it.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { cases } from '../../differential/validation-cases.js';
 import { RestFixture, type TestRequest } from '../../support/rest-fixture.js';
 import { storeAsIs } from './store-as-is.js';
 
@@ -65,6 +66,20 @@ const hooks = {
   resource: 'validatingwebhookconfigurations',
 };
 const budgets = { group: 'policy', resource: 'poddisruptionbudgets' };
+
+const invalidLabel = { metadata: { labels: { a: bad } } };
+/** Objects that frontdesk 0.2.0 stored, each with an update that must still be rejected. */
+const newRules = [
+  ['an HPA for the resource CPU', { spec: { maxReplicas: 0 } }],
+  ['a FlowSchema for an invalid ServiceAccount', invalidLabel],
+  ['a policy for a name with a slash', invalidLabel],
+  ['a binding for a name with a slash', invalidLabel],
+  ['a binding whose parameters have a slash', { spec: { paramRef: { name: 'c/d' } } }],
+  ['the device selector "device."', { spec: { selectors: [{ cel: { expression: '1' } }] } }],
+  ["a claim's invalid selector", invalidLabel],
+  ["a claim template's invalid selector", invalidLabel],
+  ['a default that violates its rule', invalidLabel],
+];
 
 describe('an update may keep an existing invalid value in', () => {
   it.each<[string, TestRequest, JsonObject, JsonObject]>([
@@ -171,6 +186,18 @@ describe('an update may keep an existing invalid value in', () => {
       { webhooks: [hook, hook] },
       { webhooks: [{ ...hook, matchConditions: [{ name: 'a', expression: 'other' }] }] },
     ],
+    ...newRules.map(([title, worse]) => {
+      const [, group, version, resource] = /^\/apis\/([^/]+)\/(\w+).*\/(\w+)$/.exec(
+        cases[title].path,
+      );
+      const { spec, metadata } = cases[title].object;
+      return [
+        title,
+        { group, version, resource },
+        { spec, ...(metadata.name && { metadata }) },
+        worse,
+      ];
+    }),
   ])('%s', async (_what, target, body, worse) => {
     // Safe because the test table defines these bodies.
     const name = (body['metadata'] as KubeObject['metadata'] | undefined)?.name ?? 'old';

@@ -1,6 +1,7 @@
 // Strategies for Event in core/v1 and events.k8s.io/v1. Legacy events are barely validated. New
 // ones must specify the reporting controller, action, reason and time.
-import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
+import { equalJson } from '../../../apimachinery/json/json.js';
+import { stringOrEmpty, type KubeObject } from '../../../apimachinery/kube-object.js';
 import type { Kind } from '../../kind.js';
 import {
   createValidator,
@@ -8,6 +9,7 @@ import {
   allOf,
   type FieldValidator,
   objectValidator,
+  type ObjectValidator,
   ifSet,
   ifNonEmpty,
   mustBeSet,
@@ -69,6 +71,18 @@ const mustBeUnset: FieldValidator = (_value, ctx) => {
   ctx.invalid('', '', 'needs to be unset');
 };
 
+const series = objectValidator({
+  count: (count, ctx) => {
+    if (Number(count ?? 0) < 2) ctx.invalid('', '', 'should be at least 2');
+  },
+  lastObservedTime: mustBeNonEmpty(),
+});
+
+/** An unchanged series is not checked, because core/v1 accepts any. */
+const checkChangedSeries: ObjectValidator<KubeObject> = (event, ctx) => {
+  if (!equalJson(event['series'], ctx.old['series'])) ctx.check('series', event['series'], series);
+};
+
 /** Additional checks for creating an event through events.k8s.io/v1. */
 const newEvent = objectValidator({
   eventTime: mustBeSet(),
@@ -86,12 +100,7 @@ const newEvent = objectValidator({
         mustBeUnset(source, ctx);
     }),
   ),
-  series: {
-    count: (count, ctx) => {
-      if (Number(count ?? 0) < 2) ctx.invalid('', '', 'should be at least 2');
-    },
-    lastObservedTime: mustBeNonEmpty(),
-  },
+  series,
 });
 
 export const event: Kind = {
@@ -125,6 +134,7 @@ export const eventsV1Event: Kind = {
   }),
   validateCreate: createValidator(newEvent),
   validateUpdate: createUpdateValidator(
+    checkChangedSeries,
     immutableFields(
       ['regarding', 'involvedObject'],
       'reason',
