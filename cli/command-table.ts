@@ -106,7 +106,7 @@ export const commands: Readonly<Record<string, Command>> = {
       const { envtestAssets } = await import('./envtest/assets.js');
       return (argv) => envtestAssets(commands, argv);
     },
-    flags: () => Promise.resolve({}),
+    flags: async () => (await import('./envtest/assets.js')).envtestAssetsFlags,
   },
   kubeconfig: {
     group: 'Set up other tools',

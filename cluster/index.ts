@@ -17,6 +17,7 @@ import { debuggingConsole } from './server/serving/console.js';
 import { keepProcessAlive } from './keep-process-alive.js';
 import { startServer, type RunningServer } from './server/server.js';
 import { configFromOptions, type FlagOptions } from './flags/library-options.js';
+import { releaseFromEnvironment } from './flags/runtime-config.js';
 import { bindMethods } from '../apiserver/apimachinery/bind-methods.js';
 import type {
   UntypedObject,
@@ -343,7 +344,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const logger = createLogger(write, clock);
   let server: RunningServer | undefined;
   try {
-    const starting = startServer(configFromOptions(flags), signal, {
+    const kubernetesVersion = flags.kubernetesVersion ?? releaseFromEnvironment(process.env);
+    const starting = startServer(configFromOptions({ ...flags, kubernetesVersion }), signal, {
       clock,
       ...(random && { random }),
       podBehavior,

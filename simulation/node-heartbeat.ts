@@ -18,19 +18,25 @@ import {
   kubeletIdentity,
   nodeNameAt,
 } from './nodes.js';
+import type { Release } from '../apiserver/releases/release.js';
 
 export const leaseNamespace = 'kube-node-lease';
 const leaseDurationSeconds = 40;
 const renewIntervalMs = 10_000;
 
 /** Completes the status of a new Node, and restores the conditions after an outage. */
-export function reportNodeStatus(node: Node, { now }: ReconcileContext): Result {
+function reportNodeStatus(node: Node, { now }: ReconcileContext, release: Release): Result {
   const { name, uid } = node.metadata;
   const ready = findCondition(node.status.conditions, 'Ready');
   // Any other condition was set by a test, and stays until the test changes it.
   if (ready !== undefined && ready.status !== 'Unknown') return {};
   // The upper half of the node network is for Nodes that users create.
-  const initial = initialNodeStatus(name, 0x8000 | Number.parseInt(uid.slice(0, 4), 16), now);
+  const initial = initialNodeStatus(
+    name,
+    0x8000 | Number.parseInt(uid.slice(0, 4), 16),
+    now,
+    release,
+  );
   const conditions = healthyConditions.reduce(
     (all, condition) => withCondition(all, { ...condition, lastHeartbeatTime: now }, now),
     node.status.conditions ?? [],
@@ -63,7 +69,11 @@ export function renewLease(node: Node, { cluster, nowMs }: ReconcileContext): Re
 
 const asKubelet = { kind: 'Node', identity: kubeletIdentity, filter: isKubeletRunning } as const;
 
-export const nodeStatusReporter = reconcilerFor({ ...asKubelet, reconcile: reportNodeStatus });
+export const createNodeStatusReporter = (release: Release): Reconciler =>
+  reconcilerFor({
+    ...asKubelet,
+    reconcile: (node, context) => reportNodeStatus(node, context, release),
+  });
 
 export const nodeLeaseRenewer = reconcilerFor({
   ...asKubelet,

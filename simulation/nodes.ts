@@ -5,7 +5,7 @@ import type { Node } from '../apiserver/kinds/objects.js';
 import type { Identity } from '../controllers/framework/reconcile/reconciler.js';
 import { gitVersionOf } from '../apiserver/http/endpoints/version.js';
 import { kubeletGroup } from '../apiserver/bootstrap/simulated-kubelet-binding.js';
-import { defaultRelease } from '../apiserver/releases/release.js';
+import { defaultRelease, type Release } from '../apiserver/releases/release.js';
 
 /** The simulated kubelet manages every Node on which this label is "true". */
 export const simulatedLabel = 'frontdesk.test/simulated';
@@ -42,7 +42,7 @@ const zones = ['a', 'b', 'c'];
 
 export const nodeNameAt = (index: number): string => `node-${index}`;
 
-export function buildNode(index: number, now: string): KubeObject {
+export function buildNode(index: number, now: string, release = defaultRelease): KubeObject {
   const name = nodeNameAt(index);
   const podCIDR = `${formatIpv4(podNetwork.start + index * addressesPerNode)}/22`;
   return {
@@ -66,11 +66,16 @@ export function buildNode(index: number, now: string): KubeObject {
       annotations: { [indexAnnotation]: String(index) },
     },
     spec: { podCIDR, podCIDRs: [podCIDR] },
-    status: initialNodeStatus(name, index, now),
+    status: initialNodeStatus(name, index, now, release),
   };
 }
 
-export function initialNodeStatus(name: string, index: number, now: string): JsonObject {
+export function initialNodeStatus(
+  name: string,
+  index: number,
+  now: string,
+  release: Release,
+): JsonObject {
   const capacity = { cpu: '32', 'ephemeral-storage': '1Ti', memory: '128Gi', pods: '1k' };
   return {
     capacity,
@@ -92,7 +97,7 @@ export function initialNodeStatus(name: string, index: number, now: string): Jso
       kernelVersion: 'simulated',
       osImage: 'frontdesk',
       containerRuntimeVersion: 'simulated://1.0.0',
-      kubeletVersion: gitVersionOf(defaultRelease),
+      kubeletVersion: gitVersionOf(release),
       kubeProxyVersion: '',
       operatingSystem: 'linux',
       architecture: 'amd64',

@@ -26,7 +26,7 @@ import { createKubelet } from './kubelet/kubelet.js';
 import {
   createSurplusNodeRemover,
   nodeLeaseRenewer,
-  nodeStatusReporter,
+  createNodeStatusReporter,
 } from './node-heartbeat.js';
 import { nodeLifecycleController } from './node-lifecycle.js';
 import {
@@ -49,7 +49,7 @@ export interface SimulatedController {
 export const simulatedControllers: readonly SimulatedController[] = [
   { name: 'kube-scheduler', reconciler: createScheduler },
   { name: 'kubelet', reconciler: createKubelet },
-  { name: 'node-heartbeat', reconciler: nodeStatusReporter },
+  { name: 'node-heartbeat', reconciler: ({ release }) => createNodeStatusReporter(release) },
   { name: 'node-heartbeat', reconciler: nodeLeaseRenewer },
   { name: 'node-heartbeat', reconciler: ({ nodeCount }) => createSurplusNodeRemover(nodeCount) },
   { name: 'node-lifecycle-controller', reconciler: nodeLifecycleController },

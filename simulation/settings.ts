@@ -3,9 +3,12 @@ import type { Pod } from '../apiserver/kinds/objects.js';
 import type { BehaviorSources } from './behaviors/plan.js';
 import type { PodMemory } from './kubelet/sync-context.js';
 import type { ContainerUsage } from './kubelet/usage.js';
+import type { Release } from '../apiserver/releases/release.js';
 
 export interface SimulationSettings {
   readonly nodeCount: number;
+  /** The release that the kubelets report. */
+  readonly release: Release;
   /** Whether work that no container does, such as creating a Secret, blocks as in a cluster. */
   readonly isStrict: boolean;
   /** Whether a Pod waits for a ReadWriteOnce volume that another Node holds. `try` switches it on. */

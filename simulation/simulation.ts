@@ -69,7 +69,9 @@ export class Simulation {
     const now = formatTime(this.clock.now());
     return [
       kubeletRoleBinding,
-      ...Array.from({ length: this.settings.nodeCount }, (_, index) => buildNode(index + 1, now)),
+      ...Array.from({ length: this.settings.nodeCount }, (_, index) =>
+        buildNode(index + 1, now, this.settings.release),
+      ),
       ...this.#controllers.flatMap(({ seeds = [] }) => seeds),
     ];
   }

@@ -29,8 +29,8 @@ interface ResourceEntry {
 }
 
 /** Lists the built-in kinds without the cost of building their descriptors. */
-export function listBuiltInKinds(): { group: string; kind: string }[] {
-  return readResourcesFile().map(({ group = '', kind }) => ({ group, kind }));
+export function listBuiltInKinds(): GroupVersionKind[] {
+  return readResourcesFile().map(({ group = '', version, kind }) => ({ group, version, kind }));
 }
 
 // Safe because the file ships with the package and tests check its shape.

@@ -141,6 +141,15 @@ export function listParameters(query: URLSearchParams, isWatch: boolean): ListPa
   return parameters;
 }
 
+/** The error with which a server refuses a streaming list. Clients then fall back to a list. */
+export const watchListDisabled = (): ApiError =>
+  invalidObject({ group, kind: 'ListOptions' }, '', [
+    forbiddenField(
+      'sendInitialEvents',
+      'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled',
+    ),
+  ]);
+
 const forbiddenMatch = (detail: string): FieldError =>
   forbiddenField('resourceVersionMatch', detail);
 const forbiddenWithContinue = 'resourceVersionMatch is forbidden when continue is provided';

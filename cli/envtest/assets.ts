@@ -4,8 +4,13 @@
 import { createHash } from 'node:crypto';
 import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
+import { parseArguments, UsageError, type FlagTable } from '../../runtime/flag-parser.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import {
+  kubernetesVersionFlag,
+  releaseFromEnvironment,
+  releaseVariable,
+} from '../../cluster/flags/runtime-config.js';
 import { ensureDirectory } from '../../store/index.js';
 import type { Command } from '../command.js';
 import { describeCommand } from '../commands/describe-command.js';
@@ -21,29 +26,45 @@ import { startNodeScript } from './start-node.js';
  */
 const wrappedCommands = ['kube-apiserver', 'etcd'];
 
+export const envtestAssetsFlags = {
+  'kubernetes-version': {
+    ...kubernetesVersionFlag,
+    default: undefined,
+    help: `${kubernetesVersionFlag.help} Without it, ${releaseVariable} chooses when the tests run.`,
+  },
+} as const satisfies FlagTable;
+
 export async function envtestAssets(
   commands: Readonly<Record<string, Command>>,
   argv: readonly string[],
 ): Promise<number> {
-  const { positionals } = parseArguments({}, argv);
+  const { flags, positionals } = parseArguments(envtestAssetsFlags, argv);
+  const pinned = flags['kubernetes-version'];
   const [dirArgument, ...more] = positionals;
   if (more.length > 0) throw new UsageError(`unexpected argument: ${JSON.stringify(more[0])}`);
   // On Windows, envtest looks for .exe files.
   if (process.platform === 'win32') throw new Error('envtest cannot start scripts on Windows');
   const [, ...script] = frontdeskCommand();
   const dir = resolve(
-    dirArgument ?? join(userCacheDir(), 'frontdesk', 'envtest', installationName()),
+    dirArgument ??
+      join(
+        userCacheDir(),
+        'frontdesk',
+        'envtest',
+        directoryName(pinned ?? releaseFromEnvironment(process.env)),
+      ),
   );
   ensureDirectory(dir, 0o777);
   // The compile cache lives next to the scripts and is filled by the first start.
   const exportCacheDir = `export NODE_COMPILE_CACHE=${shellQuote(join(dir, 'compiled'))}`;
+  const exportRelease = pinned === undefined ? '' : `export ${releaseVariable}=${pinned}\n`;
   await Promise.all([
     ...Object.entries(commands)
       .filter(([name]) => wrappedCommands.includes(name))
       .map(async ([name, command]) => {
         const help = shellQuote(await describeCommand(name, command));
         const helpShortcut = `case "$*" in --help) printf %s ${help}; exit;; esac`;
-        const launch = `${exportCacheDir}\n${startNodeScript([...script, name])}`;
+        const launch = `${exportRelease}${exportCacheDir}\n${startNodeScript([...script, name])}`;
         await ensureScript(join(dir, name), `${helpShortcut}\n${launch}`);
       }),
     ensureKubectlScript(dir),
@@ -53,12 +74,12 @@ export async function envtestAssets(
 }
 
 /**
- * Names a directory per installation, so that two installations do not overwrite each other's
- * scripts.
+ * Names a directory per installation and release, so that they do not overwrite each other's
+ * scripts, and `go test` does not reuse the cached result of another release.
  */
-function installationName(): string {
+function directoryName(release: string | undefined): string {
   const digest = createHash('sha256').update(frontdeskCommand().join(' ')).digest('hex');
-  return `${packageVersion()}-${digest.slice(0, 8)}`;
+  return `${packageVersion()}-${digest.slice(0, 8)}${release === undefined ? '' : `-${release}`}`;
 }
 
 /** Writes a wrapper for the installed kubectl, which runs from its original location. */

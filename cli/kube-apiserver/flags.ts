@@ -11,6 +11,8 @@ import { parseArguments, valuesOf, type Flag, type FlagTable } from '../../runti
 import { processFlags } from '../../cluster/flags/process-flags.js';
 import { clusterFlags, etcdApiFlags, storeFlags } from '../../cluster/flags/store-flags.js';
 import { unsupportedFlags } from './unsupported-flags.js';
+import { parseRelease } from '../../apiserver/releases/release.js';
+import { kubernetesVersionFlag } from '../../cluster/flags/runtime-config.js';
 
 /**
  * Flags of `serve` that kube-apiserver lacks: store, data directory, console and webhook routing.
@@ -54,12 +56,19 @@ export const kubeApiserverFlags: FlagTable = {
   ...sharedFlags,
   'advertise-address': lenient(flags['advertise-address'], '0.0.0.0'),
   'shutdown-delay-duration': lenient(flags['shutdown-delay-duration'], 0),
+  'emulated-version': {
+    ...kubernetesVersionFlag,
+    default: undefined,
+    help: 'The same as --kubernetes-version, as RELEASE or kube=RELEASE.',
+    parse: (text) => parseRelease(text.replace(/^kube=/, '')),
+  },
   controllers: { ...flags.controllers, default: defaultControllers },
   'tracing-config-file': processFlags['tracing-config-file'],
 };
 
-/** The only variables that are read, so that an unchanged test suite gets nodes and faults. */
-const testVariables = /^FRONTDESK_(?:SIMULAT|POD_BEHAVIOR_|WATCH_LAG|TEST_RULES_|ENABLE_TEST_)/;
+/** The only variables that are read, so that an unchanged test suite gets nodes, faults and a release. */
+const testVariables =
+  /^FRONTDESK_(?:SIMULAT|POD_BEHAVIOR_|WATCH_LAG|TEST_RULES_|ENABLE_TEST_|KUBERNETES_VERSION$)/;
 
 /** Throws a UsageError, with kube-apiserver's message where that is short. */
 export function readConfig(
@@ -80,7 +89,9 @@ export function readConfig(
       `"kube-apiserver" does not take any arguments, got ${JSON.stringify(positionals)}`,
     );
   const defaultValues = valuesOf(flags, new Map(defaults));
-  const config = buildProcessConfig({ ...defaultValues, ...provided });
+  const emulated = provided['emulated-version'];
+  const release = typeof emulated === 'string' ? { 'kubernetes-version': emulated } : {};
+  const config = buildProcessConfig({ ...defaultValues, ...provided, ...release });
   if (config.etcd === undefined) throw new UsageError('--etcd-servers must be specified');
   return config;
 }

@@ -5,13 +5,15 @@ import { UsageError } from '../../cluster/flags/config.js';
 import { fillCertDir } from '../../cluster/server/certs/cert-dir.js';
 import { defaultRelease } from '../../apiserver/releases/release.js';
 import { readConfig } from './flags.js';
+import { releaseFromEnvironment } from '../../cluster/flags/runtime-config.js';
 
 export async function kubeApiserver(argv: readonly string[]): Promise<number> {
-  if (argv.some((word) => word === '--version' || word === '--version=true')) {
-    process.stdout.write(`Kubernetes v${defaultRelease.name}.0\n`);
-    return 0;
-  }
   try {
+    if (argv.some((word) => word === '--version' || word === '--version=true')) {
+      const release = releaseFromEnvironment(process.env) ?? defaultRelease.name;
+      process.stdout.write(`Kubernetes v${release}.0\n`);
+      return 0;
+    }
     const config = readConfig(argv, process.env);
     // The import is deferred so that flag errors are reported without loading the server.
     const { run } = await import('../commands/serve.js');

@@ -29,7 +29,7 @@ const rejectedSwitches = `
   emulation-forward-compatible runtime-config-emulation-forward-compatible`;
 
 const rejectedValueFlags = `
-  cors-allowed-origins emulated-version strict-transport-security-directives etcd-servers-overrides
+  cors-allowed-origins strict-transport-security-directives etcd-servers-overrides
   tls-cipher-suites tls-sni-cert-key audit-webhook-config-file egress-selector-config-file
   admission-control service-account-signing-endpoint tls-curve-preferences min-compatibility-version`;
 

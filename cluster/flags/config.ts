@@ -1,7 +1,7 @@
 // Builds the validated server configuration from flags, environment variables or library options.
 // The flags are defined in server-flags.ts.
 import { join } from 'node:path';
-import { isGateEnabled } from './feature-gates.js';
+import { releaseWithGates } from './feature-gates.js';
 import { servesHttp2ByDefault } from './http2-default.js';
 import {
   envVariableName,
@@ -25,7 +25,7 @@ import {
 import { flags } from './server-flags.js';
 import { memberConfig, type MemberConfig } from './member-config.js';
 import { authenticationConfig, type AuthenticationConfig } from './authentication-config.js';
-import { defaultRelease, type Release } from '../../apiserver/releases/release.js';
+import type { Release } from '../../apiserver/releases/release.js';
 
 export { flags } from './server-flags.js';
 export type { MemberConfig } from './member-config.js';
@@ -84,10 +84,10 @@ export interface Config {
   readonly kubelet: KubeletConfig;
   /** Undefined if aggregation is off. */
   readonly aggregation: AggregationConfig | undefined;
-  /** The items of --feature-gates. */
-  readonly featureGates: readonly string[];
   /** The Kubernetes release, with its feature gates. */
   readonly release: Release;
+  /** The items of --runtime-config. */
+  readonly runtimeConfig: readonly string[];
   /** Whether constrained impersonation (KEP-5284) is enabled. */
   readonly constrainedImpersonation: boolean;
   /** Whether StorageVersionMigrations are served and executed. */
@@ -206,6 +206,11 @@ export function buildProcessConfig(values: FlagValues<typeof flags>): Config & P
 export function buildConfig(values: FlagValues<typeof flags>): Config {
   const dataDir = values['data-dir'];
   const store = memberConfig(values);
+  const release = releaseWithGates(
+    requireFlag(values, 'kubernetes-version'),
+    values['feature-gates'],
+  );
+  const runtimeConfig = values['runtime-config'] ?? [];
   if (requireFlag(values, 'in-memory') && store.peers.listenUrls.length > 0) {
     // After a restart, the member would have lost its Raft votes.
     throw new UsageError(
@@ -252,10 +257,10 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     webhookServiceUrls: parseServiceUrls(values['webhook-service-url']),
     kubelet: kubeletConfig(values),
     aggregation: aggregationConfig(values),
-    featureGates: values['feature-gates'] ?? [],
-    release: defaultRelease,
-    constrainedImpersonation: isGateEnabled('ConstrainedImpersonation', values['feature-gates']),
-    storageMigration: servesStorageMigration(values['runtime-config'], values['feature-gates']),
+    release,
+    runtimeConfig,
+    constrainedImpersonation: release.isEnabled('ConstrainedImpersonation'),
+    storageMigration: servesStorageMigration(runtimeConfig, release),
     allowPrivileged: requireFlag(values, 'allow-privileged'),
     controllers: requireFlag(values, 'controllers'),
     simulation: simulationConfig(values),

@@ -1,11 +1,10 @@
-// Validates --feature-gates against the gates of kube-apiserver 1.36. Most gates can only be set to
-// their default. Gates that do not affect the API accept either value. Any other setting is
-// rejected, because it would not have the effect that the user expects.
+// Validates --feature-gates for a release. The gates of apiserver/releases/gates.ts take effect, and
+// this file lists the others. Those that do not affect the API accept either value. Any other setting
+// is rejected if it would not have the effect that the user expects.
+import { gates, isGateName, type Gate, type GateName } from '../../apiserver/releases/gates.js';
+import { defaultRelease, minorOf, Release } from '../../apiserver/releases/release.js';
+import { withUsageError } from '../../runtime/flag-parser.js';
 import { boolean, list } from './parser/value-parsers.js';
-
-/** The gates that can be toggled, with their defaults. */
-const configurableGates = { StorageVersionMigrator: false, ConstrainedImpersonation: true };
-type ConfigurableGate = keyof typeof configurableGates;
 
 const namesOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 
@@ -14,46 +13,34 @@ const alwaysEnabled = namesOf(`
   APIResponseCompression APIServerIdentity APIServerTracing AggregatedDiscoveryRemoveBetaType
   AllowParsingUserUIDFromCertAuth AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AuthorizeNodeWithSelectors
   AuthorizePodWebsocketUpgradeCreatePermission AuthorizeWithSelectors BtreeWatchCache CPUManagerPolicyOptions
-  CRDObservedGenerationTracking CRDValidationRatcheting CSIServiceAccountTokenSecrets
-  ClearingNominatedNodeNameAfterBinding ComponentFlagz ComponentStatusz ConsistentListFromCache
-  ContainerRestartRules CustomResourceFieldSelectors DRAAdminAccess DRAConsumableCapacity
-  DRADeviceBindingConditions DRADeviceTaints DRAExtendedResource DRAPartitionableDevices DRAPrioritizedList
-  DRAResourceClaimDeviceStatus DRAResourceClaimGranularStatusAuthorization DeclarativeValidation
-  DeploymentReplicaSetTerminatingReplicas DisableAllocatorDualWrite DisableNodeKubeProxyVersion
-  DynamicResourceAllocation EnvFiles ExecProbeTimeout ExtendWebSocketsToKubelet ExternalServiceAccountTokenSigner
-  HPAConfigurableTolerance HostnameOverride ImageMaximumGCAge ImageVolume InOrderInformers
-  InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScaling InPlacePodVerticalScalingInitContainers
-  JobBackoffLimitPerIndex JobManagedBy JobPodReplacementPolicy JobSuccessPolicy KubeletCgroupDriverFromCRI
+  CRDValidationRatcheting ClearingNominatedNodeNameAfterBinding ComponentFlagz ComponentStatusz
+  ConsistentListFromCache DRAResourceClaimDeviceStatus DRAResourceClaimGranularStatusAuthorization
+  DeclarativeValidation DisableAllocatorDualWrite DisableNodeKubeProxyVersion ExecProbeTimeout
+  ExtendWebSocketsToKubelet ExternalServiceAccountTokenSigner ImageMaximumGCAge InOrderInformers
+  InPlacePodVerticalScalingInitContainers JobBackoffLimitPerIndex JobPodReplacementPolicy KubeletCgroupDriverFromCRI
   KubeletFineGrainedAuthz KubeletPSI KubeletPodResourcesDynamicResources KubeletPodResourcesGet
-  KubeletServiceAccountTokenForCredentialProviders KubeletTracing LogarithmicScaleDown MatchLabelKeysInPodAffinity
-  MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge MultiCIDRServiceAllocator
-  MutableCSINodeAllocatableCount MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs
-  MutatingAdmissionPolicy NFTablesProxyMode NodeDeclaredFeatures NodeInclusionPolicyInPodTopologySpread NodeLogQuery
-  NodeSwap OpenAPIEnums OrderedNamespaceDeletion PodDeletionCost PodLevelResources PodLifecycleSleepAction
-  PodLifecycleSleepActionAllowZero PodObservedGenerationTracking PodSchedulingReadiness PodTopologyLabelsAdmission
-  PortForwardWebsockets PreferSameTrafficDistribution ProcMountType RecoverVolumeExpansionFailure
-  RecursiveReadOnlyMounts RelaxedDNSSearchValidation RelaxedEnvironmentVariableValidation
-  RelaxedServiceNameValidation RemoteRequestHeaderUID ResilientWatchCacheInitialization ResourceHealthStatus
-  ResourceHealthStatusMessage RestartAllContainersOnContainerExits RetryGenerateName SELinuxChangePolicy
-  SELinuxMountReadWriteOncePod SchedulerQueueingHints SeparateTaintEvictionController
-  ServiceAccountNodeAudienceRestriction ServiceAccountTokenJTI ServiceAccountTokenNodeBinding
-  ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo ServiceCIDRStatusFieldWiping
-  SidecarContainers StorageVersionHash StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf
-  StrictIPCIDRValidation StructuredAuthenticationConfiguration StructuredAuthenticationConfigurationEgressSelector
-  SupplementalGroupsPolicy SystemdWatchdog TokenRequestServiceAccountUIDValidation TopologyManagerPolicyOptions
-  TranslateStreamCloseWebsocketRequests UnknownVersionInteroperabilityProxy UserNamespacesSupport
-  VolumeAttributesClass WatchList WinDSR WinOverlay`);
+  KubeletServiceAccountTokenForCredentialProviders KubeletTracing LogarithmicScaleDown
+  MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge MutablePodResourcesForSuspendedJobs
+  MutableSchedulingDirectivesForSuspendedJobs NFTablesProxyMode NodeInclusionPolicyInPodTopologySpread NodeLogQuery
+  NodeSwap OpenAPIEnums OrderedNamespaceDeletion PodDeletionCost PodLifecycleSleepAction PodSchedulingReadiness
+  PodTopologyLabelsAdmission PortForwardWebsockets RecoverVolumeExpansionFailure RemoteRequestHeaderUID
+  ResilientWatchCacheInitialization RetryGenerateName SELinuxMountReadWriteOncePod SchedulerQueueingHints
+  SeparateTaintEvictionController ServiceAccountNodeAudienceRestriction ServiceAccountTokenJTI
+  ServiceAccountTokenNodeBinding ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo
+  ServiceCIDRStatusFieldWiping SidecarContainers StorageVersionHash StreamingCollectionEncodingToJSON
+  StreamingCollectionEncodingToProtobuf StrictIPCIDRValidation StructuredAuthenticationConfiguration
+  StructuredAuthenticationConfigurationEgressSelector SystemdWatchdog TokenRequestServiceAccountUIDValidation
+  TopologyManagerPolicyOptions TranslateStreamCloseWebsocketRequests UnknownVersionInteroperabilityProxy WinDSR
+  WinOverlay`);
 
 /** Gates that are off by default in 1.36 and not implemented here. */
 const alwaysDisabled = namesOf(`
   AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowOverwriteTerminationGracePeriodSeconds
-  AllowUnsafeMalformedObjectDeletion CBORServingAndStorage ClusterTrustBundle ClusterTrustBundleProjection
-  ContainerStopSignals CoordinatedLeaderElection CrossNamespaceVolumeDataSource DRADeviceTaintRules
-  DRAListTypeAttributes DRANodeAllocatableResources DRAResourcePoolStatus DRAWorkloadResourceClaims GenericWorkload
-  GitRepoVolumeDriver HPAScaleToZero ImageVolumeWithDigest KMSv1 ManifestBasedAdmissionControlConfig
-  MaxUnavailableStatefulSet MutablePVNodeAffinity PodCertificateRequest PodLogsQuerySplitStreams SELinuxMount
-  ShardedListAndWatch StorageVersionAPI TaintTolerationComparisonOperators TopologyAwareWorkloadScheduling
-  UserNamespacesHostNetworkSupport VolumeLimitScaling WorkloadAwarePreemption WorkloadWithJob`);
+  AllowUnsafeMalformedObjectDeletion CBORServingAndStorage ClusterTrustBundle DRADeviceTaintRules
+  DRAResourcePoolStatus DRAWorkloadResourceClaims GitRepoVolumeDriver KMSv1 ManifestBasedAdmissionControlConfig
+  MutablePVNodeAffinity PodLogsQuerySplitStreams SELinuxMount ShardedListAndWatch StorageVersionAPI
+  TaintTolerationComparisonOperators TopologyAwareWorkloadScheduling UserNamespacesHostNetworkSupport
+  WorkloadAwarePreemption WorkloadWithJob`);
 
 /** Gates of the scheduler, the kubelet and clients, or of internals such as caches. */
 const withoutEffect = namesOf(`
@@ -81,43 +68,126 @@ const withoutEffect = namesOf(`
   WatchCacheInitializationPostStartHook WatchListClient WindowsCPUAndMemoryAffinity WindowsGracefulNodeShutdown
   WindowsHostNetwork`);
 
-/**
- * Parses comma-separated `NAME=BOOL` pairs. A name may have the prefix `kube:`.
- * @throws Error for an unknown gate or an unsupported value.
- */
+/** Gates that only some releases have. `removed` is the first minor release without them. */
+interface GateGroup {
+  readonly since?: number;
+  readonly removed?: number;
+  readonly enabled?: ReadonlySet<string>;
+  readonly disabled?: ReadonlySet<string>;
+  readonly withoutEffect?: ReadonlySet<string>;
+}
+
+const gateGroups: readonly GateGroup[] = [
+  { enabled: alwaysEnabled, disabled: alwaysDisabled, withoutEffect },
+  {
+    removed: 31,
+    enabled: namesOf(`APIPriorityAndFairness CSINodeExpandSecret ConsistentHTTPGetHandlers
+      CustomResourceValidationExpressions JobReadyPods ReadWriteOncePod ServiceNodePortStaticSubrange
+      SkipReadOnlyValidationGCE`),
+    disabled:
+      namesOf(`CSIMigrationRBD DefaultHostNetworkHostPortsInPodTemplates InTreePluginAWSUnregister
+      InTreePluginAzureDiskUnregister InTreePluginAzureFileUnregister InTreePluginGCEUnregister
+      InTreePluginOpenStackUnregister InTreePluginRBDUnregister InTreePluginvSphereUnregister`),
+  },
+  {
+    removed: 32,
+    enabled:
+      namesOf(`CloudDualStackNodeIPs HPAContainerMetrics KMSv2 KMSv2KDF LegacyServiceAccountTokenCleanUp
+      MinDomainsInPodTopologySpread NewVolumeManagerReconstruction NodeOutOfServiceVolumeDetach PodHostIPs
+      ServerSideApply ServerSideFieldValidation StableLoadBalancerNodeSet ValidatingAdmissionPolicy
+      ZeroLimitedNominalConcurrencyShares`),
+    disabled: namesOf(`DRAControlPlaneController`),
+  },
+  {
+    removed: 33,
+    enabled:
+      namesOf(`APIListChunking AdmissionWebhookMatchConditions AggregatedDiscoveryEndpoint AppArmor
+      AppArmorFields CPUManager DisableCloudProviders DisableKubeletCloudCredentialProviders EfficientWatchResumption
+      JobPodFailurePolicy KubeProxyDrainingTerminatingNodes PDBUnhealthyPodEvictionPolicy
+      PersistentVolumeLastPhaseTransitionTime RemainingItemCount WatchBookmark`),
+    disabled: namesOf(`VolumeCapacityPriority`),
+  },
+  {
+    removed: 34,
+    enabled: namesOf(
+      `DevicePluginCDIDevices ElasticIndexedJob PodDisruptionConditions StatefulSetStartOrdinal`,
+    ),
+    disabled: namesOf(`LegacySidecarContainers`),
+  },
+  {
+    removed: 36,
+    enabled:
+      namesOf(`CSIMigrationPortworx ComponentSLIs CronJobsScheduledAnnotation HonorPVReclaimPolicy
+      LoadBalancerIPMode MemoryManager PodIndexLabel ProbeHostPodSecurityStandards SizeMemoryBackedVolumes
+      StatefulSetAutoDeletePVC StrictCostEnforcementForVAP StrictCostEnforcementForWebhooks
+      StructuredAuthorizationConfiguration TopologyAwareHints`),
+    disabled: namesOf(`AllowServiceLBStatusOnNonLB InPlacePodVerticalScalingAllocatedStatus
+      InTreePluginPortworxUnregister UserNamespacesPodSecurityStandards WatchFromStorageWithoutResourceVersion`),
+  },
+];
+
+/** Parses comma-separated `NAME=BOOL` pairs. A name may have the prefix `kube:`. */
 export function featureGates(text: string): readonly string[] {
   const items = list(text).map((item) => item.replace(/^kube:/, ''));
   for (const item of items) {
     const [name = '', value] = item.split('=');
     if (value === undefined) throw new Error(`missing bool value for ${name}`);
-    validateGate(name, boolean(value));
+    boolean(value);
   }
   return items;
 }
 
-function validateGate(name: string, isEnabled: boolean): void {
-  if (Object.hasOwn(configurableGates, name) || withoutEffect.has(name)) return;
-  if (name === 'AllBeta') throw new Error('AllBeta is not implemented');
-  if (!alwaysEnabled.has(name) && !alwaysDisabled.has(name))
-    throw new Error(`unrecognized feature gate: ${name}`);
-  if (isEnabled && alwaysDisabled.has(name)) throw new Error(`${name} is not implemented`);
-  if (!isEnabled && alwaysEnabled.has(name)) throw new Error(`${name} cannot be disabled`);
+/**
+ * Returns the release of --kubernetes-version, with the items of --feature-gates.
+ * @throws UsageError for an unknown gate or an unsupported value.
+ */
+export function releaseWithGates(name: string, items: readonly string[] = []): Release {
+  if (name === defaultRelease.name && items.length === 0) return defaultRelease;
+  const minor = minorOf(name);
+  const settings: Partial<Record<GateName, boolean>> = {};
+  for (const item of items) {
+    const [gate = '', value = ''] = item.split('=');
+    withUsageError(`invalid value ${JSON.stringify(item)} for --feature-gates`, () => {
+      validateGate(gate, boolean(value), minor);
+    });
+    if (isGateName(gate)) settings[gate] = boolean(value);
+  }
+  return new Release({ minor, gates: settings });
 }
 
-export const isGateEnabled = (
-  name: ConfigurableGate,
-  gates: readonly string[] | undefined,
-): boolean => lastBooleanSetting(name, gates) ?? configurableGates[name];
+const existsIn = (minor: number, { since = 0, removed = Infinity }: Gate | GateGroup): boolean =>
+  minor >= since && minor < removed;
 
-/** Returns whether each gate that affects the API is enabled. */
-export const gateStates = (gates: readonly string[]): ReadonlyMap<string, boolean> =>
-  new Map([
-    ...[...alwaysEnabled].map((name) => [name, true] as const),
-    ...[...alwaysDisabled].map((name) => [name, false] as const),
-    ...Object.entries(configurableGates).map(
-      ([name, byDefault]) => [name, lastBooleanSetting(name, gates) ?? byDefault] as const,
-    ),
-  ]);
+function validateGate(name: string, isEnabled: boolean, minor: number): void {
+  if (name === 'AllBeta') throw new Error('AllBeta is not implemented');
+  const groups = gateGroups.filter((group) => existsIn(minor, group));
+  const isListed = (key: 'enabled' | 'disabled' | 'withoutEffect'): boolean =>
+    groups.some((group) => group[key]?.has(name) === true);
+  if (isGateName(name)) {
+    const { locked = Infinity, isImplemented } = gates[name];
+    if (!existsIn(minor, gates[name]))
+      throw new Error(`unrecognized feature gate: ${name} is not in Kubernetes 1.${minor}`);
+    if (isEnabled && isImplemented === false) throw new Error(`${name} is not implemented`);
+    if (!isEnabled && minor >= locked)
+      throw new Error(`${name} cannot be disabled since Kubernetes 1.${locked}`);
+  } else if (isListed('enabled')) {
+    if (!isEnabled) throw new Error(`${name} cannot be disabled`);
+  } else if (isListed('disabled')) {
+    if (isEnabled) throw new Error(`${name} is not implemented`);
+  } else if (!isListed('withoutEffect')) throw new Error(`unrecognized feature gate: ${name}`);
+}
+
+/** Returns whether each of the release's gates that affect the API is enabled. */
+export function gateStates(release: Release): ReadonlyMap<string, boolean> {
+  const states = new Map<string, boolean>();
+  for (const group of gateGroups.filter((it) => existsIn(release.minor, it))) {
+    for (const name of group.enabled ?? []) states.set(name, true);
+    for (const name of group.disabled ?? []) states.set(name, false);
+  }
+  for (const name of Object.keys(gates).filter(isGateName))
+    if (existsIn(release.minor, gates[name])) states.set(name, release.isEnabled(name));
+  return states;
+}
 
 /** Returns the last value set for `name`, or undefined. A bare `NAME` means true. */
 export function lastBooleanSetting(

@@ -1,15 +1,25 @@
-// Defines --runtime-config and --feature-gates. Only StorageVersionMigration and constrained
-// impersonation can be toggled. Settings that match the current behavior are accepted, and settings
-// that would have to change it are rejected.
-import { featureGates, isGateEnabled, lastBooleanSetting } from './feature-gates.js';
-import { UsageError, type FlagTable } from '../../runtime/flag-parser.js';
+// Defines --kubernetes-version, --runtime-config and --feature-gates, which choose what is served.
+import {
+  defaultRelease,
+  newestMinor,
+  oldestMinor,
+  parseRelease,
+  type Release,
+} from '../../apiserver/releases/release.js';
+import { featureGates, lastBooleanSetting } from './feature-gates.js';
+import {
+  UsageError,
+  withUsageError,
+  type Flag,
+  type FlagTable,
+} from '../../runtime/flag-parser.js';
 import { boolean, list } from './parser/value-parsers.js';
 import { listFlag } from './parser/flag-builders.js';
 
 const migrationVersion = 'storagemigration.k8s.io/v1beta1';
 const migrationGate = 'StorageVersionMigrator';
 
-/** The stable API versions of 1.36, which are all served. A test compares them with the schemas. */
+/** The stable API versions of all releases. A test compares them with the schemas. */
 export const stableVersions: ReadonlySet<string> = new Set(
   `v1 admissionregistration.k8s.io/v1 apiextensions.k8s.io/v1 apiregistration.k8s.io/v1 apps/v1
   authentication.k8s.io/v1 authorization.k8s.io/v1 autoscaling/v1 autoscaling/v2 batch/v1 certificates.k8s.io/v1
@@ -18,9 +28,9 @@ export const stableVersions: ReadonlySet<string> = new Set(
   storage.k8s.io/v1`.split(/\s+/),
 );
 
-/** Keys for whole stability levels. `api/all` is in neither list, because it is partly served. */
-const servedLevels = ['api/ga', 'api/legacy'];
-const disabledLevels = ['api/beta', 'api/alpha'];
+/** Keys for whole stability levels. `api/legacy` and `api/v1` are other names of the core `v1`. */
+const stableKeys = ['api/ga', 'api/legacy', 'api/v1'];
+const unstableLevels = ['api/all', 'api/beta', 'api/alpha'];
 
 /**
  * Parses comma-separated `VERSION=BOOL` pairs, where a bare `VERSION` means true. A key may name a
@@ -35,40 +45,82 @@ function parseRuntimeConfig(text: string): readonly string[] {
   return items;
 }
 
+/** Drops the resource from a key such as `apps/v1/deployments`. */
+export const versionOfKey = (key: string): string =>
+  /^(.*\/)?v\d+[a-z0-9]*(?=\/|$)/.exec(key)?.[0] ?? key;
+
 function checkVersion(name: string, isEnabled: boolean): void {
-  if (name === migrationVersion) return;
-  // Drops the resource from a key such as `apps/v1/deployments`.
-  const version = /^(.*\/)?v\d+[a-z0-9]*(?=\/|$)/.exec(name)?.[0] ?? name;
-  const isServed = stableVersions.has(version) || servedLevels.includes(name);
-  const isDisabled = /\/v\d+(alpha|beta)\d+$/.test(version) || disabledLevels.includes(name);
-  if (isEnabled && !isServed)
+  const version = versionOfKey(name);
+  if (stableVersions.has(version) || name === migrationVersion) return;
+  if (stableKeys.includes(name) || unstableLevels.includes(name)) return;
+  if (!/\/v\d+(alpha|beta)\d+$/.test(version)) throw new Error(`${name} is not an API version`);
+  if (isEnabled)
     throw new Error(
       `${name} is not served; of the versions that are disabled by default, only ${migrationVersion} can be enabled`,
     );
-  if (!isEnabled && !isDisabled) throw new Error(`${name} cannot be disabled`);
+}
+
+export const kubernetesVersionFlag = {
+  value: 'RELEASE',
+  default: defaultRelease.name,
+  help: `Kubernetes release whose API is served, from 1.${oldestMinor} to 1.${newestMinor}.`,
+  parse: parseRelease,
+} as const satisfies Flag<string>;
+
+export const releaseVariable = 'FRONTDESK_KUBERNETES_VERSION';
+
+/**
+ * Returns the release with which a CI matrix runs the tests that name none.
+ * @throws UsageError if the release is not supported.
+ */
+export function releaseFromEnvironment(env: NodeJS.ProcessEnv): string | undefined {
+  const text = env[releaseVariable];
+  if (text === undefined) return undefined;
+  const source = `invalid value ${JSON.stringify(text)} for ${releaseVariable}`;
+  return withUsageError(source, () => parseRelease(text));
 }
 
 export const runtimeConfigFlags = {
+  'kubernetes-version': kubernetesVersionFlag,
   'runtime-config': listFlag(
     parseRuntimeConfig,
-    `API versions to enable that are disabled by default. Only ${migrationVersion}=true is supported, and it requires the ${migrationGate} feature gate.`,
+    `API versions or resources to switch off, such as batch/v1=false or batch/v1/cronjobs=false. Of the alpha and beta versions, only ${migrationVersion} can be enabled, together with the ${migrationGate} feature gate.`,
   ),
   'feature-gates': listFlag(
     featureGates,
-    `Feature gates as NAME=BOOL pairs. ${migrationGate}=true and ConstrainedImpersonation=false take effect. Other gates are accepted if they have their default value or do not affect the API.`,
+    'Feature gates as NAME=BOOL pairs, such as WatchList=false. A value that would need behavior that frontdesk lacks is an error.',
   ),
 } as const satisfies FlagTable;
 
-/**
- * If the gate is off, kube-apiserver logs that and starts without the kind. Here it is an error.
- */
-export function servesStorageMigration(
-  runtimeConfig: readonly string[] | undefined,
-  gates: readonly string[] | undefined,
+/** Returns the setting of the first key that has one. Keys go from the most to the least specific. */
+const firstSetting = (keys: readonly string[], items: readonly string[]): boolean | undefined =>
+  keys.map((key) => lastBooleanSetting(key, items)).find((setting) => setting !== undefined);
+
+/** Whether the items of --runtime-config leave a resource of a stable version switched on. */
+export function isResourceEnabled(
+  items: readonly string[],
+  apiVersion: string,
+  plural: string,
 ): boolean {
-  if (lastBooleanSetting(migrationVersion, runtimeConfig) !== true) return false;
-  if (isGateEnabled(migrationGate, gates)) return true;
-  throw new UsageError(
-    `--runtime-config: ${migrationVersion} needs --feature-gates=${migrationGate}=true`,
-  );
+  if (items.length === 0 || !stableVersions.has(apiVersion)) return true;
+  const aliases = apiVersion === 'v1' ? ['api/v1', 'api/legacy'] : [];
+  const keys = [`${apiVersion}/${plural}`, apiVersion, ...aliases, 'api/ga', 'api/all'];
+  return firstSetting(keys, items) ?? true;
+}
+
+/** Whether the items ask for all versions of a level, `alpha` or `beta`. */
+export const enablesLevel = (items: readonly string[], level: string): boolean =>
+  firstSetting([`api/${level}`, 'api/all'], items) === true;
+
+/**
+ * If the version is named and its gate is off, kube-apiserver logs that and starts without the kind.
+ * Here it is an error.
+ */
+export function servesStorageMigration(items: readonly string[], release: Release): boolean {
+  const setting = lastBooleanSetting(migrationVersion, items);
+  if (setting === true && !release.isEnabled(migrationGate))
+    throw new UsageError(
+      `--runtime-config: ${migrationVersion} needs --feature-gates=${migrationGate}=true`,
+    );
+  return setting ?? (enablesLevel(items, 'beta') && release.isEnabled(migrationGate));
 }

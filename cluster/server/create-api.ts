@@ -5,13 +5,9 @@ import type { Authenticator } from '../../apiserver/auth/authentication/authenti
 import type { Authorizer, RuleResolver } from '../../apiserver/auth/authorization/authorizer.js';
 import type { ServiceAccountTokens } from '../../apiserver/auth/authentication/service-account/token-authenticator.js';
 import type { RbacAuthorizer } from '../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
-import { customResourceDefinition } from '../../apiserver/crd/crd-strategy.js';
 import type { Config } from '../flags/config.js';
 import type { AuditLog } from '../../apiserver/http/audit/audit-log.js';
 import { auditLoopbackWrites } from '../../apiserver/http/audit/loopback-writes.js';
-import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
-import { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
-import { builtInKinds } from '../../apiserver/kinds/built-in-kinds.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { apiServer } from '../../apiserver/apimachinery/user-info.js';
 import { localClient } from '../../apiserver/rest/local-client.js';
@@ -31,9 +27,7 @@ import type { ServerContext } from './server-context.js';
 import { createStorage } from './storage-backend/create-storage.js';
 import type { Authenticators } from './auth/authenticators.js';
 import { createSimulationHooks } from './create-controller-api.js';
-import { apiVersionOf } from '../../apiserver/apimachinery/kube-object.js';
-import type { Resource } from '../../apiserver/kinds/resource.js';
-import type { Release } from '../../apiserver/releases/release.js';
+import { createResourceRegistry } from './create-resource-registry.js';
 
 export interface AccessControl {
   readonly authenticator: Authenticator;
@@ -119,26 +113,6 @@ const conversionDeps = (
   findConversionWarning: simulation && ((config) => findConversionWarning(config, services)),
   skipsConversionWebhooks: isBackup === true,
 });
-
-function createResourceRegistry(config: Config): ResourceRegistry {
-  const kinds = builtInKinds({ ...config, customResourceDefinition });
-  const { release } = config;
-  const resources = builtInResources(kinds).map((resource) =>
-    withSubresourcesOf(release, resource),
-  );
-  return new ResourceRegistry(resources, ({ group, version, kind }) =>
-    release.serves(apiVersionOf(group, version), kind),
-  );
-}
-
-function withSubresourcesOf(release: Release, resource: Resource): Resource {
-  const apiVersion = apiVersionOf(resource.group, resource.version);
-  const all = Object.entries(resource.subresources);
-  const served = all.filter(([name]) => release.serves(apiVersion, resource.kind, name));
-  return served.length === all.length
-    ? resource
-    : { ...resource, subresources: Object.fromEntries(served) };
-}
 
 /** Records each new revision on the timeline, and logs when a restored etcd moves it back. */
 function recordRevisions(caches: WatchCacheManager, { timeline, log }: ServerContext): void {

@@ -18,7 +18,7 @@ export const isControllerEnabled = (list: readonly string[], name: string): bool
 
 /** @throws UsageError if a name is unknown or a Pod behavior rule is invalid. */
 export async function selectControllers(
-  { controllers: list, simulation: config }: Config,
+  { controllers: list, simulation: config, release }: Config,
   { clock, podBehavior, podBehaviorRules = [] }: ServerDeps,
 ): Promise<SelectedControllers> {
   const isEnabled = ({ name }: { readonly name: string }): boolean =>
@@ -54,7 +54,7 @@ export async function selectControllers(
     const read = (text: string) => parseBehaviorFile(text, behaviorFile);
     rules.push(...(await readFlagFile('pod-behavior-file', behaviorFile, read)));
   }
-  const settings = { ...config, behaviors: { podBehavior, rules } };
+  const settings = { ...config, release, behaviors: { podBehavior, rules } };
   const simulation = new Simulation(settings, simulatedControllers.filter(isEnabled), clock);
   return { controllers, simulation };
 }

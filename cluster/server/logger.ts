@@ -7,6 +7,7 @@ import type { Clock } from '../../runtime/clock.js';
 /** Every log message and its level. docs/guides/monitor-a-server.md tells operators how to respond. */
 export const logMessages = {
   'admission plugin is not implemented': 'warn',
+  'API versions of --runtime-config are not served': 'warn',
   'audit policy has errors': 'warn',
   'users of --token-auth-file have no role': 'warn',
   'test controls are enabled': 'warn',

@@ -18,6 +18,7 @@ import { loadAdmissionSetup } from './admission/enabled-plugins.js';
 import type { Aggregation } from './aggregation.js';
 import { openAccessControl } from './auth/access-control.js';
 import { createObjectFinder } from './auth/service-account-keys.js';
+import { warnOfUnservedVersions } from './create-resource-registry.js';
 import { warnAboutUnboundUsers } from './auth/unbound-token-users.js';
 import type { CaBundle } from './certs/ca-bundle.js';
 import { resolveKubeconfigPath, saveKubeconfig } from './certs/kubeconfig-file.js';
@@ -155,6 +156,7 @@ async function serve(
   const options = { ...controllerDeps, ...settings };
   await startControllers(options, coreControllers);
   await serveEtcdClients(config, context, pki, caBundle);
+  warnOfUnservedVersions(config, deps.resources, context.log);
   void warnAboutUnboundUsers(config, context, access.rbac);
   void startControllers(options, controllers.concat(aggregation?.controller ?? []));
   if (simulation === undefined) hintAtSimulation(deps, context.log);

@@ -9,7 +9,7 @@ import {
   timeout,
 } from '../../apiserver/apimachinery/api-error.js';
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
-import { readBoolean } from '../../apiserver/rest/query-options.js';
+import { readBoolean, watchListDisabled } from '../../apiserver/rest/query-options.js';
 import { decodeRequest } from '../../apiserver/rest/read-body.js';
 import {
   withRequestChanges,
@@ -73,7 +73,7 @@ export class FaultSet {
   readonly intercept = async (logged: LoggedRequest): Promise<RestReply> => {
     const { request, record, context } = logged;
     if (this.refusesStreamingLists && readBoolean(request.query, 'sendInitialEvents'))
-      throw new ApiError(422, 'Invalid', streamingListMessage);
+      throw watchListDisabled();
     if (this.#faults.some(({ isActive }) => isActive)) await readBodyEarly(logged);
     const faultBefore = this.#findFault(record, (fault) => appliesBefore(fault.action, request));
     if (faultBefore !== undefined) {
@@ -174,9 +174,6 @@ export class FaultSet {
     }
   }
 }
-
-const streamingListMessage =
-  'ListOptions.meta.k8s.io "" is invalid: sendInitialEvents: Forbidden: sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled';
 
 type StartWatch = Extract<RestReply, { type: 'watch' }>['start'];
 

@@ -21,7 +21,9 @@ REQUEST_TIMEOUT_SECONDS = 120
 MAX_WAIT_SECONDS = 24 * 3600
 MAX_LOG_LINES = 20
 # Other FRONTDESK_ variables are meant for the user's own server, and can name its store or files.
-IGNORED_VARIABLE = re.compile("FRONTDESK_(?!SIMULAT|POD_BEHAVIOR_|WATCH_LAG|TEST_RULES_)")
+IGNORED_VARIABLE = re.compile(
+    "FRONTDESK_(?!SIMULAT|POD_BEHAVIOR_|WATCH_LAG|TEST_RULES_|KUBERNETES_VERSION$)"
+)
 
 
 class ClusterError(Exception):

@@ -28,6 +28,7 @@ SETTINGS = {
     "crds": "files, directories or globs of the CRDs to install, one per line",
     "objects": "files, directories or globs of the objects to create, one per line",
     "simulated_nodes": "the number of simulated Nodes",
+    "kubernetes_version": "the Kubernetes release to serve, such as 1.32",
     "flags": "further flags of `frontdesk serve`",
 }
 MANIFEST_SETTINGS = ("crds", "objects")
@@ -106,6 +107,8 @@ def _to_flags(settings: Mapping[str, Any], directory: Path) -> list[str]:
             flags.append(f"--{name}={path}")
     if settings["simulated_nodes"]:
         flags.append(f"--simulated-nodes={settings['simulated_nodes']}")
+    if settings["kubernetes_version"]:
+        flags.append(f"--kubernetes-version={settings['kubernetes_version']}")
     further = settings["flags"]
     return [*flags, *(shlex.split(further) if isinstance(further, str) else further)]
 

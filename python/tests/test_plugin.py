@@ -215,3 +215,21 @@ def test_each_worker_has_its_own_server_with_the_configured_objects(pytester, ru
     )
     result.assert_outcomes(passed=4)
     assert len(list(pytester.path.glob("port-*"))) == 2
+
+
+def test_the_variable_chooses_the_release_of_tests_that_name_none(run, monkeypatch):
+    monkeypatch.setenv("FRONTDESK_KUBERNETES_VERSION", "1.31")
+    result = run(
+        """
+        import pytest
+        from kubernetes import client
+
+        def test_variable(cluster):
+            assert client.VersionApi().get_code().minor == "31"
+
+        @pytest.mark.frontdesk(kubernetes_version="1.33")
+        def test_marker(cluster):
+            assert client.VersionApi().get_code().minor == "33"
+        """
+    )
+    result.assert_outcomes(passed=2)

@@ -1,7 +1,12 @@
 // Prepares a watch, which the caller then starts (see PreparedWatch). Invalid requests are rejected
 // here, and later failures are sent as an ERROR event.
 import type { WatchStart } from '../../storage/index.js';
-import { listParameters, parseResourceVersion, type ListParameters } from '../query-options.js';
+import {
+  listParameters,
+  parseResourceVersion,
+  watchListDisabled,
+  type ListParameters,
+} from '../query-options.js';
 import type { RestRequest, RestReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import { selectionOf } from '../selector-predicate.js';
@@ -9,6 +14,8 @@ import { selectionOf } from '../selector-predicate.js';
 export async function watch(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const { resource, namespace, name, query } = request;
   const parameters = listParameters(query, true);
+  if (parameters.sendInitialEvents !== undefined && !deps.release.isEnabled('WatchList'))
+    throw watchListDisabled();
   // The legacy path /watch/<resource>/<name> selects one object.
   const selectors =
     name === undefined

@@ -66,6 +66,7 @@ export const flagGroups: readonly FlagGroup[] = [
       'default-*',
       'allow-privileged',
       'controllers',
+      'kubernetes-version',
       'runtime-config',
       'feature-gates',
       'encryption-provider-config*',

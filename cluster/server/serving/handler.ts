@@ -169,7 +169,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
           ...handlerDeps.authorizationMetrics(),
         ],
         version: versionInfo(release),
-        featureGates: () => gateStates(config.featureGates),
+        featureGates: () => gateStates(release),
         node: handlerDeps.node,
         lifetime: handlerDeps.lifetime.signal,
       },

@@ -191,17 +191,24 @@ describe('server flags', () => {
   it.each([
     ['--feature-gates=WatchList=true,kube:HPAScaleToZero=false,KubeletPSI=true', 'no error'],
     ['--feature-gates=GracefulNodeShutdown=false,ContextualLogging=true', 'no error'],
-    ['--feature-gates=HPAScaleToZero=true', 'HPAScaleToZero is not implemented'],
-    ['--feature-gates=WatchList=false', 'WatchList cannot be disabled'],
+    ['--feature-gates=GenericWorkload=true', 'GenericWorkload is not implemented'],
+    ['--feature-gates=WatchList=false', 'no error'],
+    ['--feature-gates=SidecarContainers=false', 'SidecarContainers cannot be disabled'],
+    ['--feature-gates=JobManagedBy=false', 'JobManagedBy cannot be disabled since Kubernetes 1.35'],
+    ['--kubernetes-version=1.34 --feature-gates=JobManagedBy=false', 'no error'],
+    ['--kubernetes-version=1.33 --feature-gates=EnvFiles=true', 'is not in Kubernetes 1.33'],
+    ['--kubernetes-version=1.31 --feature-gates=ValidatingAdmissionPolicy=true', 'no error'],
+    ['--kubernetes-version=1.29', 'expected a release from 1.30 to'],
     ['--feature-gates=AllBeta=false', 'AllBeta is not implemented'],
     ['--feature-gates=AggregatedDiscoveryEndpoint=false', 'unrecognized feature gate'],
     ['--feature-gates=WatchList', 'missing bool value for WatchList'],
     ['--runtime-config=apps/v1,v1/pods=true,api/beta=false,resource.k8s.io/v1beta1=0', 'no error'],
-    ['--runtime-config=api/all=true', 'api/all is not served'],
+    ['--runtime-config=api/all=true', 'no error'],
     ['--runtime-config=resource.k8s.io/v1beta1=true', 'resource.k8s.io/v1beta1 is not served'],
-    ['--runtime-config=apps/v1/deployments=false', 'apps/v1/deployments cannot be disabled'],
+    ['--runtime-config=apps/v1/deployments=false', 'no error'],
+    ['--runtime-config=bach/v1=false', 'bach/v1 is not an API version'],
   ])('accept only supported feature gate and runtime config values: %s', (flag, expected) => {
-    expect(getUsageError([flag])).toContain(expected);
+    expect(getUsageError(flag.split(' '))).toContain(expected);
   });
 
   it('recognize every stable API version in --runtime-config', async () => {
