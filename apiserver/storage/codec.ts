@@ -50,6 +50,11 @@ export class Codec {
     this.#isSameForm = form.conversion === undefined && this.#storedHead.equals(this.#servedHead);
   }
 
+  /** True if served bytes differ from stored ones only in ways that `decode` does not mind. */
+  get decodesServedBytes(): boolean {
+    return this.#isSameForm;
+  }
+
   /** Returns the offset of the first metadata field in served bytes. */
   metadataStart(bytes: Uint8Array): number {
     return this.isServedForm(bytes)

@@ -8,7 +8,12 @@
 //   Any other precondition               The caller decides again.
 //
 // Before any of this, each failed precondition can reject the write through its `onFailure`.
+//
+// On an external etcd, the first attempt takes the object from the watch cache, as kube-apiserver
+// does, which saves one of two calls. The transaction's comparison confirms that object. An attempt
+// that ends without a transaction, in an error or a no-op, confirms it with a read.
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import { largeObjectBytes, yieldIfOverBudget } from '../../runtime/scheduler/yield.js';
 import { encodeUnpooled } from '../../runtime/unpooled.js';
 import {
   requestIdKey,
@@ -21,6 +26,7 @@ import {
   type TxnResult,
 } from '../../store/index.js';
 import { alreadyExists, tooManyRequests } from '../apimachinery/api-error.js';
+import type { StoredEntry } from './cache/entry.js';
 import type { WatchCache, WatchCacheManager } from './cache/watch-cache-manager.js';
 import { isStaleEncryption } from './decryption-state.js';
 import type { Fence } from './fence.js';
@@ -56,6 +62,8 @@ export interface WriteDeps {
   readonly caches: Pick<WatchCacheManager, 'reached'>;
   /** server/storage-backend/create-storage.ts lists the layers behind it. */
   readonly store: KeyValueStore;
+  /** Set if reading the store costs more than an occasional attempt on a stale object. */
+  readonly startsFromCache?: boolean | undefined;
   readonly locks: KeyLocks;
   /** Set for the writes of controllers. */
   readonly fence: Fence | undefined;
@@ -66,6 +74,8 @@ export interface WriteDeps {
 
 /** Like an UpdateFunction, but it is also called if the object does not exist. */
 type Decide = (current: StoredObject | undefined, isRetry: boolean) => MaybePromise<Outcome>;
+
+type CachedValue = Pick<KeyValue, 'value' | 'modRevision'>;
 
 /** A mutation that is ready to be committed. */
 interface Attempt {
@@ -87,6 +97,8 @@ export class ObjectWrite {
   readonly #lock: LockHandle;
   /** The object as it was last read. A create assumes that there is none, and does not read. */
   #current: StoredObject | undefined;
+  /** True while `#current` comes from the cache, and nothing has compared it with the store. */
+  #isUnconfirmed = false;
   /** The number of attempts in which a precondition has failed. */
   #failures = 0;
 
@@ -99,17 +111,63 @@ export class ObjectWrite {
   }
 
   /** A create passes `creation`, its new object, which is tried before `decide` is called. */
-  async run(creation?: Mutation): Promise<WriteResult> {
+  run(creation?: Mutation): Promise<WriteResult> {
+    const cached = creation === undefined ? this.#findCached() : undefined;
+    return cached === undefined ? this.#run(creation, false) : this.#runFromCache(cached);
+  }
+
+  /** Returns the object's cache entry, if an attempt on it is likely to succeed. */
+  #findCached(): CachedValue | undefined {
+    const { isDryRun, expectedRevision } = this.#options;
+    const { startsFromCache, storageVersion } = this.#deps;
+    if (startsFromCache !== true || isDryRun || storageVersion.usesWebhook) return undefined;
+    const entry = this.#cacheEntry();
+    const value = entry?.decodableBytes;
+    if (entry === undefined || value === undefined || value.length > largeObjectBytes)
+      return undefined;
+    const isStale = entry.isSuperseded || entry.revision !== (expectedRevision ?? entry.revision);
+    if (isStale || this.#lock.isHeldByOthers(this.#location.lockKey)) return undefined;
+    return { value, modRevision: entry.revision };
+  }
+
+  #cacheEntry(): StoredEntry | undefined {
+    const { cache } = this.#deps;
+    return cache.at(this.#location.key.slice(cache.kind.prefix.length));
+  }
+
+  async #runFromCache(cached: CachedValue): Promise<WriteResult> {
+    const { storageVersion } = this.#deps;
+    this.#isUnconfirmed = true;
+    try {
+      await yieldIfOverBudget(cached.value.length);
+      this.#current = await storageVersion.decode(this.#location.key, cached, this.#options.user);
+      return await this.#run(undefined, false);
+    } catch (error) {
+      if (!this.#isUnconfirmed || (await this.#confirm())) throw error;
+      return this.#run(undefined, true);
+    }
+  }
+
+  /** Reads the object, and returns true if the cached one was current. */
+  async #confirm(): Promise<boolean> {
+    const cachedRevision = this.#current?.revision;
+    await this.#read();
+    return cachedRevision !== undefined && this.#current?.revision === cachedRevision;
+  }
+
+  /** `hasDecided` says that `decide` has already been called, with a stale object. */
+  async #run(creation: Mutation | undefined, hasDecided: boolean): Promise<WriteResult> {
     const isCreate = creation !== undefined;
     try {
-      if (!isCreate) await this.#readInOrder();
+      if (!isCreate && this.#current === undefined) await this.#readInOrder();
       // While this is set, `decide` is skipped. It is cleared if a conflict invalidates it.
       let validMutation = creation;
       for (let count = 0; count < maxAttempts; count++) {
-        const pending = validMutation ?? this.#decide(this.#current, count > 0);
-        const outcome = this.#rewriteIfOutdated(
-          pending instanceof Promise ? await pending : pending,
-        );
+        const pending = validMutation ?? this.#decide(this.#current, hasDecided || count > 0);
+        const decided = pending instanceof Promise ? await pending : pending;
+        if (decided.type === 'unchanged' && this.#isUnconfirmed && !(await this.#confirm()))
+          continue;
+        const outcome = this.#rewriteIfOutdated(decided);
         if (outcome.type === 'unchanged') return unchangedResult(this.#deps, this.#current);
         if (this.#options.isDryRun) return await this.#finishDryRun(outcome);
 
@@ -144,6 +202,7 @@ export class ObjectWrite {
   /** Refreshes `#current`, and returns the store's revision. */
   async #read(): Promise<number> {
     const { store, storageVersion } = this.#deps;
+    this.#isUnconfirmed = false;
     const state = await storageVersion.read(store, this.#location.key, this.#options.user);
     this.#current = state.current;
     return state.storeRevision;
@@ -205,6 +264,8 @@ export class ObjectWrite {
     // WatchCache.apply looks the object up while the transaction is applied.
     const { committing } = cache.kind.codec;
     if (value !== undefined && !storageVersion.usesWebhook) committing.set(value, mutation.object);
+    // From here on an error is final, because the write may have been applied.
+    this.#isUnconfirmed = false;
     try {
       return await this.#submit(txn);
     } catch (error) {
@@ -281,6 +342,8 @@ export class ObjectWrite {
       timeline?.written(revision, user.name);
       trace?.mark?.('written', { revision, key, user: user.name, request: requestId });
     }
+    const entry = this.#deps.startsFromCache === true ? this.#cacheEntry() : undefined;
+    if (entry !== undefined && entry.revision < revision) entry.isSuperseded = true;
     const { object } = mutation;
     if (value === undefined) return new CommittedResult(cache, 'deleted', object, revision);
     const type = this.#current === undefined ? 'created' : 'updated';

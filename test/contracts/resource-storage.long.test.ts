@@ -27,5 +27,5 @@ describeWithEtcd('a real etcd', () => {
     etcd = await EtcdProcess.start();
   });
   afterAll(() => etcd.stop());
-  resourceStorageContract('its client', () => connectEtcd({ endpoints: [etcd.endpoint] }));
+  resourceStorageContract('its client', () => connectEtcd({ endpoints: [etcd.endpoint] }), true);
 });

@@ -42,14 +42,15 @@ function create(object, storage = configMaps, options = commit) {
   return storage.create(location, putOf(object), options, () => putOf(object));
 }
 
-export function resourceStorageContract(name: string, open: OpenStore): void {
+export function resourceStorageContract(name: string, open: OpenStore, isExternal?: true): void {
   describe(`ResourceStorage on ${name}`, () => {
     beforeEach(async () => {
       store = await open();
       root = `/case-${++caseCount}`;
       stop = new AbortController();
       const layout = new KeyLayout('kubernetes', root);
-      const { storage, caches } = createStorage({ store, clock: systemClock }, resources, layout);
+      const context = { store, clock: systemClock, isExternal };
+      const { storage, caches } = createStorage(context, resources, layout);
       await caches.start(stop.signal);
       provider = storage;
       configMaps = storageOf('configmaps');

@@ -48,7 +48,10 @@ function replace(
   const { resourceVersion = '' } = object.metadata;
   // A conditional update fails after any other write of the object, so it does not queue for it.
   const isConditional = resourceVersion !== '' && resourceVersion !== '0';
-  const options = writeOptions(request, parameters, isConditional || request.skipLock);
+  const options = {
+    ...writeOptions(request, parameters, isConditional || request.skipLock),
+    expectedRevision: isConditional ? Number(resourceVersion) : undefined,
+  };
   // It can still succeed on a retry if the conflict was over an allocation or the CRD.
   const mayRetry =
     !isConditional ||

@@ -31,6 +31,8 @@ export class StoredEntry implements CacheEntry {
   readonly revision: number;
   /** See `ListedEntry.decoded`. It is set only while the entry's event is delivered. */
   decoded: KubeObject | undefined;
+  /** True once this server has written the object again, until that write's event replaces it. */
+  isSuperseded = false;
   readonly #reader: EntryReader;
   /** See `Codec.toServedBytes`. */
   readonly #isRecent: boolean;
@@ -63,6 +65,11 @@ export class StoredEntry implements CacheEntry {
   /** The served bytes, if they have been computed. */
   get computedBytes(): Uint8Array | undefined {
     return this.#served;
+  }
+
+  /** Bytes that `Codec.decode` turns into the stored object, if the entry still has any. */
+  get decodableBytes(): Uint8Array | undefined {
+    return this.#value ?? (this.#reader.codec.decodesServedBytes ? this.#served : undefined);
   }
 
   /** The size of the served bytes, or of the stored bytes until those are computed. */

@@ -1,5 +1,6 @@
 // Fetches the store's current revision, batching concurrent callers. A caller never joins a request
 // that is already in flight, so the result covers every write acknowledged before the call.
+import { setImmediate } from 'node:timers/promises';
 import { encodeKey } from '../keys.js';
 import { mapStoreErrors } from '../store-errors.js';
 import type { KeyValueStore } from '../../../store/index.js';
@@ -7,7 +8,9 @@ import type { KeyValueStore } from '../../../store/index.js';
 export class RevisionFetcher {
   readonly #store: KeyValueStore;
   readonly #probe: Uint8Array;
-  #inFlight: Promise<number> | undefined;
+  /** Resolves when the latest request has ended. It never rejects. */
+  #previous: Promise<unknown> | undefined;
+  /** The request that has not been sent yet, which callers can still join. */
   #next: Promise<number> | undefined;
 
   constructor(store: KeyValueStore, root: string) {
@@ -17,24 +20,19 @@ export class RevisionFetcher {
   }
 
   revision(): Promise<number> {
-    if (this.#inFlight === undefined) return this.#fetchRevision();
-    this.#next ??= this.#inFlight.then(
-      () => this.#fetchRevision(),
-      () => this.#fetchRevision(),
-    );
+    if (this.#next === undefined) {
+      this.#next = this.#fetchAfter(this.#previous);
+      this.#previous = this.#next.catch(() => undefined);
+    }
     return this.#next;
   }
 
-  #fetchRevision(): Promise<number> {
+  async #fetchAfter(previous: Promise<unknown> | undefined): Promise<number> {
+    await previous;
+    // Requests start in batches. Without this wait, the first of each would get a read to itself.
+    if (this.#store.currentRevision === undefined) await setImmediate();
     this.#next = undefined;
-    const request = mapStoreErrors(
-      this.#store.range({ key: this.#probe, countOnly: true, linearizable: true }),
-    ).then(({ revision }) => revision);
-    this.#inFlight = request;
-    const clear = (): void => {
-      if (this.#inFlight === request) this.#inFlight = undefined;
-    };
-    request.then(clear, clear);
-    return request;
+    const query = { key: this.#probe, countOnly: true, linearizable: true };
+    return (await mapStoreErrors(this.#store.range(query))).revision;
   }
 }

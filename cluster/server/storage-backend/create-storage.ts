@@ -22,7 +22,7 @@ import type { ServerContext } from '../server-context.js';
 import { createKeyToResource } from '../serving/key-to-resource.js';
 
 type StorageContext = Pick<ServerContext, 'store' | 'clock'> &
-  Partial<Pick<ServerContext, 'encrypted' | 'trace' | 'timeline' | 'faultInjector'>>;
+  Partial<Pick<ServerContext, 'encrypted' | 'trace' | 'timeline' | 'faultInjector' | 'isExternal'>>;
 
 export interface StorageLayers {
   readonly storage: StorageProvider<Resource>;
@@ -32,7 +32,7 @@ export interface StorageLayers {
 }
 
 export function createStorage(
-  { store: backend, encrypted, clock, trace, timeline, faultInjector }: StorageContext,
+  { store: backend, encrypted, clock, trace, timeline, faultInjector, isExternal }: StorageContext,
   resources: ResourceRegistry,
   layout: KeyLayout,
 ): StorageLayers {
@@ -49,6 +49,15 @@ export function createStorage(
     // any other lock, a write of the quota itself would keep losing to them.
     locksPerNamespace: isResourceQuota(resource),
   });
-  const deps = { store, layout, caches, writeRulesOf, timeline, trace, faultInjector };
+  const deps = {
+    store,
+    layout,
+    caches,
+    writeRulesOf,
+    timeline,
+    trace,
+    faultInjector,
+    startsFromCache: isExternal,
+  };
   return { storage: new StorageProvider(deps), caches, store };
 }

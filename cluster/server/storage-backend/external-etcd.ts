@@ -75,6 +75,7 @@ export async function openEtcdStore(
   };
   return {
     store,
+    isExternal: true,
     node: undefined,
     inMemory: undefined,
     leadership,

@@ -14,6 +14,8 @@ import type {
 
 export interface OpenStore {
   readonly store: KeyValueStore;
+  /** True for an external etcd, where each read is a gRPC call. */
+  readonly isExternal?: true;
   /** Undefined if the store is an external etcd. */
   readonly node: MemberApi | undefined;
   /** Set only for an in-memory store, because persistent data must never be reset. */
