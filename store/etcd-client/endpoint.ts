@@ -14,6 +14,8 @@ export interface EtcdClientTls {
   readonly key?: Uint8Array;
 }
 
+export type CallEffect = 'reads' | 'writes';
+
 const keepaliveMs = 30_000;
 const keepaliveTimeoutMs = 10_000;
 const reconnectMs = { min: 100, max: 1_000 };
@@ -23,7 +25,7 @@ const connectTimeoutMs = 2_000;
 export class Endpoint {
   readonly url: string;
   /** The unary calls in flight. `reset` and `close` cancel them. */
-  readonly calls = new Set<{ cancel(): void }>();
+  readonly calls = new Map<{ cancel(): void }, CallEffect>();
   readonly #clock: Clock;
   readonly #createClient: () => Client;
   #client: Client;
@@ -79,6 +81,11 @@ export class Endpoint {
     }
   }
 
+  /** Cancels the reads in flight, which are then retried on the current endpoint. */
+  cancelReads(): void {
+    for (const [call, effect] of this.calls) if (effect === 'reads') call.cancel();
+  }
+
   /** Gives up a connection that hangs, with its calls. The next call opens a new one. */
   reset(): void {
     if (this.#isClosed) return;
@@ -92,7 +99,7 @@ export class Endpoint {
   }
 
   #disconnect(): void {
-    for (const call of this.calls) call.cancel();
+    for (const call of this.calls.keys()) call.cancel();
     this.#client.close();
   }
 }

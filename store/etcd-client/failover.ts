@@ -13,6 +13,8 @@ import type { RetryingClient } from './retrying-client.js';
 const rangeMethod = methodType('etcdserverpb.KV/Range');
 const probeIntervalMs = 1_000;
 const probeTimeoutMs = 1_000;
+/** A member that is only slow gets this long to finish its writes, which cannot be retried. */
+const writeGraceMs = 3_000;
 /** Any other error, such as a denied permission, comes from a working member. */
 const unavailableCodes: readonly StoreErrorCode[] = [
   'stopped',
@@ -33,9 +35,13 @@ export async function monitorEndpoints(
 ): Promise<void> {
   const { endpoints } = client;
   const request = { key: probeKey, count_only: true };
-  const probe = async (endpoint: Endpoint): Promise<boolean> => {
-    const result = await client.callAt(endpoint, rangeMethod, request, probeTimeoutMs);
+  const probe = async (endpoint: Endpoint, timeoutMs = probeTimeoutMs): Promise<boolean> => {
+    const result = await client.callAt(endpoint, rangeMethod, request, timeoutMs);
     return 'response' in result || !unavailableCodes.includes(result.failure.error.code);
+  };
+  const leave = async (endpoint: Endpoint): Promise<void> => {
+    endpoint.cancelReads();
+    if (!(await probe(endpoint, writeGraceMs)) && endpoint !== endpoints.current) endpoint.reset();
   };
   let interval = client.pause(probeIntervalMs);
   for (;;) {
@@ -49,7 +55,7 @@ export async function monitorEndpoints(
     if (healthy === undefined) continue;
     endpoints.use(healthy);
     onHealthy(healthy);
-    if (healthy !== current) current.reset();
+    if (healthy !== current) void leave(current);
   }
 }
 

@@ -7,7 +7,7 @@ import { sleep, type Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
 import type { MethodType, PartialMessage } from '../etcd-server/codec.js';
 import { callUnary, type UnaryResult } from './unary-call.js';
-import type { Endpoint } from './endpoint.js';
+import type { CallEffect, Endpoint } from './endpoint.js';
 import type { Endpoints } from './endpoints.js';
 import type { Failure } from './error-mapping.js';
 import type { AuthTokenCache } from './token.js';
@@ -23,8 +23,6 @@ export interface CallLimits {
 const retryDelayMs = 50;
 /** No attempt starts with less than this time left. */
 const minAttemptMs = 20;
-
-export type CallEffect = 'reads' | 'writes';
 
 export class RetryingClient {
   readonly endpoints: Endpoints;
@@ -67,7 +65,7 @@ export class RetryingClient {
       const remainingMs = this.#limits.requestTimeoutMs - (this.#clock.monotonic() - start);
       // The first read attempt gets half of the time, so that another endpoint can still be tried.
       const deadlineMs = effect === 'reads' && attempt === 1 ? remainingMs / 2 : remainingMs;
-      const result = await this.#attempt(endpoint, method, bytes, deadlineMs);
+      const result = await this.#attempt(endpoint, method, bytes, deadlineMs, effect);
       if ('response' in result) return result.response;
       const { failure } = result;
       if (this.closed.aborted) throw new StoreError('stopped', { cause: failure.error });
@@ -89,14 +87,14 @@ export class RetryingClient {
     }
   }
 
-  /** Makes a single attempt on one endpoint. */
+  /** Makes a single attempt at a read on one endpoint. */
   callAt<Request, Response>(
     endpoint: Endpoint,
     method: MethodType<Request, Response>,
     request: PartialMessage<Request>,
     deadlineMs: number,
   ): Promise<UnaryResult<Response>> {
-    return this.#attempt(endpoint, method, method.request.encode(request), deadlineMs);
+    return this.#attempt(endpoint, method, method.request.encode(request), deadlineMs, 'reads');
   }
 
   /** Returns the request metadata, including the auth token if a user is configured. */
@@ -122,6 +120,7 @@ export class RetryingClient {
     method: MethodType<Request, Response>,
     bytes: Buffer,
     deadlineMs: number,
+    effect: CallEffect,
   ): Promise<UnaryResult<Response>> {
     if (this.closed.aborted || !(await endpoint.settled())) {
       const cause = new Error(`no connection to ${endpoint.url} in time`);
@@ -136,7 +135,7 @@ export class RetryingClient {
       return { failure: { error: error as StoreError, mayHaveRun: false, isTransient: false } };
     }
     const deadline = this.#clock.now() + Math.max(1, deadlineMs);
-    return callUnary(endpoint, method, bytes, { metadata, deadline });
+    return callUnary(endpoint, method, bytes, { metadata, deadline, effect });
   }
 
   async #resetRejectedToken({ error }: Failure, attempt: number): Promise<boolean> {

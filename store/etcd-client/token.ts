@@ -46,7 +46,7 @@ export class AuthTokenCache {
     const endpoint = this.#endpoints.current;
     const bytes = authenticate.request.encode(this.#user);
     const deadline = this.#clock.now() + authenticateTimeoutMs;
-    const options = { metadata: new Metadata(), deadline };
+    const options = { metadata: new Metadata(), deadline, effect: 'reads' } as const;
     const result = await callUnary(endpoint, authenticate, bytes, options);
     if ('response' in result) return result.response.token;
     if (result.failure.isTransient) this.#endpoints.markFailed(endpoint);

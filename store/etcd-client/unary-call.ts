@@ -1,13 +1,9 @@
 // Sends one request to one endpoint and waits for one response, without retries. It also works for
 // streaming methods.
-import {
-  status,
-  type ClientDuplexStream,
-  type ClientUnaryCall,
-  type Metadata,
-} from '@grpc/grpc-js';
+import { status, type ClientDuplexStream, type Metadata } from '@grpc/grpc-js';
+import { errorMessage } from '../../runtime/error-message.js';
 import type { MethodType } from '../etcd-server/codec.js';
-import type { Endpoint } from './endpoint.js';
+import type { CallEffect, Endpoint } from './endpoint.js';
 import { classifyFailure, type CallStatus, type Failure } from './error-mapping.js';
 
 export type UnaryResult<Response> = { readonly response: Response } | { readonly failure: Failure };
@@ -16,6 +12,7 @@ export interface UnaryCallOptions {
   readonly metadata: Metadata;
   /** Milliseconds since the epoch. */
   readonly deadline: number;
+  readonly effect: CallEffect;
 }
 
 export function callUnary<Request, Response>(
@@ -34,7 +31,7 @@ export function callUnary<Request, Response>(
     try {
       const make = method.requestStream ? startStream : startUnary;
       call = make(endpoint, method, bytes, options, settle);
-      endpoint.calls.add(call);
+      endpoint.calls.set(call, options.effect);
     } catch {
       // grpc-js throws when the client was closed.
       settle(notSent);
@@ -44,15 +41,43 @@ export function callUnary<Request, Response>(
 
 type Settle<Response> = (error: CallStatus | null, response?: Response) => void;
 
+/**
+ * Calls the channel directly. `Client.makeUnaryRequest` would capture a stack trace and build a chain
+ * of interceptors for every call.
+ */
 function startUnary<Request, Response>(
   { client }: Endpoint,
   { path, response }: MethodType<Request, Response>,
   bytes: Buffer,
   { metadata, deadline }: UnaryCallOptions,
   settle: Settle<Response>,
-): ClientUnaryCall {
-  const decode = (message: Buffer): Response => response.decode(message);
-  return client.makeUnaryRequest(path, identity, decode, bytes, metadata, { deadline }, settle);
+): { cancel(): void } {
+  const call = client.getChannel().createCall(path, deadline, undefined, null, undefined);
+  let received: Buffer | undefined;
+  call.start(metadata, {
+    onReceiveMetadata: () => undefined,
+    onReceiveMessage: (message: Buffer) => {
+      received = message;
+      // The status is delivered only to a call that is reading.
+      call.startRead();
+    },
+    onReceiveStatus: (result) => {
+      try {
+        if (result.code !== status.OK) settle(result);
+        else settle(null, received && response.decode(received));
+      } catch (error) {
+        settle({ code: status.INTERNAL, details: errorMessage(error) });
+      }
+    },
+  });
+  call.startRead();
+  call.sendMessageWithContext({}, bytes);
+  call.halfClose();
+  return {
+    cancel: () => {
+      call.cancelWithStatus(status.CANCELLED, 'Cancelled on client');
+    },
+  };
 }
 
 function startStream<Request, Response>(
