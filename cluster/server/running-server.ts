@@ -128,7 +128,7 @@ export function createRunningServer(
 }
 
 async function drainServer(
-  { shutdownDelayMs, requestTimeoutMs }: Config,
+  { shutdownDelayMs }: Config,
   { clock, log, resign }: ServerContext,
   { state, listener }: ServedApi,
 ): Promise<void> {
@@ -138,5 +138,5 @@ async function drainServer(
   listener.disableKeepAlive();
   // The next leader points the `kubernetes` Service at itself while this server still responds.
   await Promise.all([resign?.(), sleep(clock, shutdownDelayMs)]);
-  await listener.close(requestTimeoutMs);
+  await listener.drain();
 }

@@ -11,7 +11,7 @@ import { enableTcpKeepalive } from '../../../runtime/net/tcp-keepalive.js';
 import { HandshakeQueue } from '../../../runtime/net/handshake-queue.js';
 import { RequestGate } from '../../../runtime/scheduler/request-gate.js';
 import { activeResponse, withPipelining } from '../../../runtime/net/http1-pipelining.js';
-import type { Clock } from '../../../runtime/clock.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
 import { serverTlsOptions, trustIntermediateCas } from '../../../runtime/net/tls-options.js';
 import type { KeyPair } from '../../pki/certificates.js';
 import { handleClientError, withHeaderLimit } from './client-error.js';
@@ -52,6 +52,8 @@ const maxWatchQueueBytes = 1024 * 1024;
 const closeGraceMs = 300;
 /** Additional time while responses are still being sent, because a busy client reads them late. */
 const sendingGraceMs = 2_000;
+/** A client whose watch has ended often sends its next request on the same connection. */
+const drainLingerMs = 1_000;
 const closeRetryMs = 50;
 
 const tlsOptionsOf = ({ key, certificate }: KeyPair, ca: readonly string[]): SecureContextOptions =>
@@ -173,11 +175,16 @@ export class Listener {
    * The server is closed last, because Node.js destroys connections whose response has ended but is
    * not yet flushed.
    */
-  close(graceMs = closeGraceMs): Promise<void> {
-    return (this.#closing ??= this.#close(graceMs));
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close(closeGraceMs, 0));
   }
 
-  async #close(graceMs: number): Promise<void> {
+  /** Like `close`, but takes the time to fail no request. */
+  drain(): Promise<void> {
+    return (this.#closing ??= this.#close(this.#writeTimeoutMs, drainLingerMs));
+  }
+
+  async #close(graceMs: number, lingerMs: number): Promise<void> {
     this.disableKeepAlive();
     this.#server.on('connection', (socket: Socket) => socket.destroy());
     this.#handshakes?.close();
@@ -186,6 +193,7 @@ export class Listener {
     await setImmediate();
     for (const response of this.#responses.items())
       if (response.headersSent && this.#streams.has(response)) response.end();
+    if (lingerMs > 0) await sleep(this.#clock, lingerMs);
     await this.#responsesDone(graceMs);
     await new Promise<void>((resolve) => {
       let cancel = (): void => undefined;

@@ -198,7 +198,10 @@ it('--shutdown-delay-duration keeps serving while /readyz fails, and lets reques
 
   // Watches end after the delay. The request outlasts the grace period of a stop without a delay.
   await once(watch.resume(), 'end');
-  await once(AbortSignal.timeout(500), 'abort');
+  // The watch's connection still takes a request.
+  await new Promise(setImmediate);
+  expect((await api.get(pods)).code).toBe(200);
+  await once(AbortSignal.timeout(1500), 'abort');
   slow.write(body);
   expect(String((await once(slow, 'data'))[0])).toMatch(/^HTTP\/1.1 201 /);
   await stopped;
