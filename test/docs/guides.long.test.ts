@@ -5,6 +5,7 @@ import { pageTimeoutMs, runPage } from './run-page.js';
 
 const commandsOf = (path: string) => blocksOf(path).filter(isCommandBlock);
 const usesEtcd = (path: string) => commandsOf(path).some(({ code }) => code.includes('etcdctl'));
+const usesHaproxy = (path: string) => commandsOf(path).some(({ code }) => code.includes('haproxy'));
 
 // test/e2e/readme.test.ts runs the README.
 const guides = handwrittenPages.filter(
@@ -16,5 +17,14 @@ describe('guides', () => {
 });
 
 describeWithEtcd('guides that use etcd', () => {
-  it.each(guides.filter(usesEtcd))('%s works as written', runPage, pageTimeoutMs);
+  const paths = guides.filter((path) => usesEtcd(path) && !usesHaproxy(path));
+  it.each(paths)('%s works as written', runPage, pageTimeoutMs);
 });
+
+describeWithEtcd(
+  'guides that use etcd and HAProxy',
+  () => {
+    it.each(guides.filter(usesHaproxy))('%s works as written', runPage, pageTimeoutMs);
+  },
+  ['haproxy', 'openssl'],
+);

@@ -35,7 +35,7 @@ export async function createProject(): Promise<string> {
 export async function runScript(script: string, directory: string): Promise<void> {
   const free = await freePorts(documentedPorts.length);
   const withFreePorts = (text: string): string =>
-    text.replace(/(?<=127\.0\.0\.1:|port=)\d+/gi, (port) =>
+    text.replace(/(?<=127\.0\.0\.\d+:|\$ip:|port=)\d+/gi, (port) =>
       String(free[documentedPorts.indexOf(Number(port))] ?? port),
     );
   const defaults = `export FRONTDESK_SECURE_PORT=6443 ETCD_LISTEN_PEER_URLS=http://127.0.0.1:2380

@@ -4,15 +4,21 @@ import { describe, it } from '@jest/globals';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-/** Returns which of `etcd` and `etcdctl` are missing from the PATH. */
-export function missingEtcdPrograms(): readonly string[] {
+/** Returns which of `etcd`, `etcdctl` and `others` are missing from the PATH. */
+export function missingEtcdPrograms(others: readonly string[] = []): readonly string[] {
   const dirs = (process.env['PATH'] ?? '').split(delimiter).filter((dir) => dir !== '');
-  return ['etcd', 'etcdctl'].filter((name) => !dirs.some((dir) => isExecutable(dir, name)));
+  return ['etcd', 'etcdctl', ...others].filter(
+    (name) => !dirs.some((dir) => isExecutable(dir, name)),
+  );
 }
 
-/** `describe` for tests that need a real etcd. */
-export function describeWithEtcd(name: string, register: () => void): void {
-  const missing = missingEtcdPrograms();
+/** `describe` for tests that need a real etcd, and perhaps other programs. */
+export function describeWithEtcd(
+  name: string,
+  register: () => void,
+  others: readonly string[] = [],
+): void {
+  const missing = missingEtcdPrograms(others);
   if (missing.length === 0) {
     describe(name, register);
   } else if (process.env['CI'] === 'true') {
