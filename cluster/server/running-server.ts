@@ -1,7 +1,6 @@
 // The handle that `startServer` returns, through which the CLI and the library use a server.
 import type { MemberLink } from '../../console/member-link.js';
 import type { RecorderSource } from '../../console/recorder.js';
-import { sleep } from '../../runtime/clock.js';
 import type { Trace } from '../../store/index.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
@@ -129,14 +128,12 @@ export function createRunningServer(
 
 async function drainServer(
   { shutdownDelayMs }: Config,
-  { clock, log, resign }: ServerContext,
+  { log, resign }: ServerContext,
   { state, listener }: ServedApi,
 ): Promise<void> {
   if (shutdownDelayMs === 0) return;
   log('shutdown delay started', { delayMs: String(shutdownDelayMs) });
   state.isStopping = true;
-  listener.disableKeepAlive();
   // The next leader points the `kubernetes` Service at itself while this server still responds.
-  await Promise.all([resign?.(), sleep(clock, shutdownDelayMs)]);
-  await listener.drain();
+  await Promise.all([resign?.(), listener.drain(shutdownDelayMs)]);
 }

@@ -11,7 +11,7 @@ import { readCredentials } from './certs/credential-files.js';
 import { RenewablePki, startCertificateRotation, type RotationDeps } from './certs/rotation.js';
 import { openTransport } from './storage-backend/peer-transport.js';
 
-export type ApiListener = Pick<Listener, 'port' | 'reloadTls' | 'disableKeepAlive' | 'close'>;
+export type ApiListener = Pick<Listener, 'port' | 'reloadTls' | 'drain' | 'close'>;
 
 export interface ServerHost {
   /** Starts to pass requests to the handler. */

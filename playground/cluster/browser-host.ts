@@ -66,7 +66,7 @@ export const browserHost = ({ transport, storage, onListening }: BrowserHostDeps
     return Promise.resolve({
       port,
       reloadTls: () => undefined,
-      disableKeepAlive: () => undefined,
+      drain: () => Promise.resolve(),
       close: () => Promise.resolve(),
     });
   },

@@ -163,14 +163,6 @@ export class Listener {
   }
 
   /**
-   * Closes each HTTP/1 connection after its next response. A client that is still using a connection
-   * when it is closed as idle would lose a request. HTTP/2 has GOAWAY for that.
-   */
-  disableKeepAlive(): void {
-    this.#allowsKeepAlive = false;
-  }
-
-  /**
    * Ends open streams, gives in-flight requests a grace period, and then closes all connections.
    * The server is closed last, because Node.js destroys connections whose response has ended but is
    * not yet flushed.
@@ -179,13 +171,19 @@ export class Listener {
     return (this.#closing ??= this.#close(closeGraceMs, 0));
   }
 
-  /** Like `close`, but takes the time to fail no request. */
-  drain(): Promise<void> {
+  /**
+   * Keeps serving for `delayMs`, and then closes slowly enough to fail no request. Meanwhile each
+   * HTTP/1 connection is closed after its next response, because a client that is still using one
+   * when it is closed as idle would lose a request. HTTP/2 has GOAWAY for that.
+   */
+  async drain(delayMs: number): Promise<void> {
+    this.#allowsKeepAlive = false;
+    await sleep(this.#clock, delayMs);
     return (this.#closing ??= this.#close(this.#writeTimeoutMs, drainLingerMs));
   }
 
   async #close(graceMs: number, lingerMs: number): Promise<void> {
-    this.disableKeepAlive();
+    this.#allowsKeepAlive = false;
     this.#server.on('connection', (socket: Socket) => socket.destroy());
     this.#handshakes?.close();
     this.#http2?.sendGoAway();
