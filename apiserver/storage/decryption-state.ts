@@ -29,6 +29,8 @@ export const markUndecryptable = (value: Uint8Array, note: DecryptionFailure): v
   failures.set(value, note);
 };
 
+export const isUndecryptable = (value: Uint8Array): boolean => failures.has(value);
+
 /** Retries a failed decryption, because the keys may have been reloaded since. */
 export const retryDecryption = (value: Uint8Array): Uint8Array =>
   failures.get(value)?.retry() ?? value;

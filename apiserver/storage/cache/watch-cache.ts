@@ -7,6 +7,7 @@ import type { CachedKind, CacheLimits, CacheSource } from './cache-source.js';
 import { StoredEntry, type EntryReader } from './entry.js';
 import { EntryTable } from './entry-table.js';
 import { Change } from './event-history.js';
+import { isUndecryptable } from '../decryption-state.js';
 import { mapStoreErrors } from '../store-errors.js';
 import { decodeKey, encodeKey } from '../keys.js';
 import { loadKind } from './initial-list.js';
@@ -189,7 +190,9 @@ export class WatchCache {
     if (type === 'put') {
       const key = this.kind.prefix + path;
       const isRecent = true;
-      after = new StoredEntry(this.#reader, key, kv.modRevision, unpooled(kv.value), isRecent);
+      // A copy would lose the note through which decryption is retried after a reload of the keys.
+      const value = isUndecryptable(kv.value) ? kv.value : unpooled(kv.value);
+      after = new StoredEntry(this.#reader, key, kv.modRevision, value, isRecent);
       const { codec } = this.kind;
       // ObjectWrite has registered the object if this server is writing it.
       const written = codec.committing.get(kv.value);

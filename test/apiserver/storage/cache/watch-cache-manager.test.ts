@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { markUndecryptable } from '../../../../apiserver/storage/decryption-state.js';
 import { KeyLayout } from '../../../../apiserver/storage/keys.js';
 import { listPage, type ListQuery } from '../../../../apiserver/storage/cache/lists.js';
 import {
@@ -98,6 +99,20 @@ describe.each(['frontdesk', 'kubernetes'] as const)(
       await connection.store.txn({ compare: [], success, failure: [] });
       await caches.for(services).ready({ type: 'fresh' });
       slab.fill(0);
+      expect(await names()).toEqual(['a']);
+    });
+
+    it('retries the decryption of an event whose value is part of a shared buffer', async () => {
+      await names();
+      const value = Buffer.alloc(65_536).subarray(0, 100);
+      const plaintext = Buffer.from('{"kind":"Service","apiVersion":"v1","metadata":{"name":"a"}}');
+      markUndecryptable(value, { why: 'no key', retry: () => plaintext });
+      const key = Buffer.from(caches.layout.key(services, 'default', 'a'));
+      await connection.store.txn({
+        compare: [],
+        success: [{ type: 'put', key, value }],
+        failure: [],
+      });
       expect(await names()).toEqual(['a']);
     });
 
