@@ -106,7 +106,7 @@ export const commandHelp = {
         'List the keys of Pods with their revisions.',
         'frontdesk inspect /registry/pods/ --keys-only',
       ],
-      ['Read a stored value.', 'frontdesk inspect /registry/pods/default/my-pod -o pretty'],
+      ['Read a stored value.', 'frontdesk inspect pod/my-pod -o pretty'],
       ['List its earlier values.', 'frontdesk inspect --history /registry/pods/default/my-pod'],
     ],
   },

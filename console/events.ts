@@ -125,6 +125,8 @@ export type ConsoleEvent = EventBase &
         readonly lines: readonly SourcedLine[];
       }
     | ({ readonly type: 'message' } & RaftMessage)
+    /** A message arrived during or soon after an election. Its sender may not report yet. */
+    | ({ readonly type: 'received'; readonly from: string } & Omit<RaftMessage, 'to'>)
     /**
      * The request submits its store transaction. `expected` is the required mod revision, or 0 if
      * the key must not exist.

@@ -67,13 +67,17 @@ export class LocalMemberLink implements MemberLink {
   }
 }
 
+/** frontdesk's own commands count as kubectl's, so that the lessons work with either. */
+const isClient = (agent: string, client: string): boolean =>
+  agent.startsWith(client) || (client === 'kubectl' && agent.startsWith('frontdesk/'));
+
 function applyFaultCommand(
   faultInjector: FaultInjector,
   command: Exclude<MemberControlCommand, { type: 'controllers' | 'compacted' | 'lag' }>,
 ): void {
   switch (command.type) {
     case 'arm':
-      faultInjector.arm(command.breakpoint, (agent) => agent.startsWith(command.client));
+      faultInjector.arm(command.breakpoint, (agent) => isClient(agent, command.client));
       return;
     case 'disarm':
       faultInjector.disarm(command.breakpoint);

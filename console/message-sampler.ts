@@ -17,7 +17,7 @@ export class MessageSampler {
   #count = 0;
 
   /** Returns the message in the console's terms, if it should be reported. */
-  sample(sent: SentMessage, to: string, nowMs: number): RaftMessage | undefined {
+  sample(sent: Omit<SentMessage, 'to'>, to: string, nowMs: number): RaftMessage | undefined {
     const { type: kind, term, index, isRefusal } = sent;
     const second = Math.floor(nowMs / heartbeatIntervalMs);
     if (kind === 'heartbeat') {

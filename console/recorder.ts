@@ -3,7 +3,13 @@
 import { parseRequestInfo, type RequestInfo } from '../apiserver/http/filters/request-info.js';
 import { parseRevisionPrefix } from '../apiserver/http/filters/time-travel.js';
 import type { Clock } from '../runtime/clock.js';
-import type { FaultInjector, MemberApi, Trace, TraceMark } from '../store/index.js';
+import type {
+  FaultInjector,
+  MemberApi,
+  ReceivedMessage,
+  Trace,
+  TraceMark,
+} from '../store/index.js';
 import { mastersGroup } from '../apiserver/apimachinery/user-info.js';
 import { EventBatcher } from './event-batcher.js';
 import { RequestSampler } from './request-sampler.js';
@@ -57,16 +63,21 @@ interface RecordedRequest extends Pick<ReceivedMark, 'method' | 'parent'> {
  */
 const tracingGroups: readonly string[] = [mastersGroup, 'system:monitoring'];
 
+/** How long a member that is starting may take part in an election before it is ready. */
+const electionWindowMs = 30_000;
+
 export class Recorder {
   readonly #source: RecorderSource;
   readonly #batcher: EventBatcher;
   readonly #stops: (() => void)[] = [];
   /** The offset from the cluster's monotonic clock to Unix time. */
-  readonly #epochMs: number;
+  #epochMs: number;
   readonly #requests = new Map<string, RecordedRequest>();
   /** Undefined when recording for the UI. */
   readonly #filter: ((received: ReceivedMark) => boolean) | undefined;
   readonly #messages = new MessageSampler();
+  readonly #receivedMessages = new MessageSampler();
+  #lastVoteAtMs = -Infinity;
   readonly #sampler = new RequestSampler((rate, atMs) => {
     this.#emit({ type: 'rate', ...rate }, atMs);
   });
@@ -93,7 +104,11 @@ export class Recorder {
             this.#emit(raftStatus);
           })
         : undefined;
-    if (status) this.#stops.push(status.stop);
+    if (status) {
+      this.#stops.push(status.stop);
+      for (const vote of faultInjector?.recentVotes ?? [])
+        if (clock.monotonic() - vote.atMs < electionWindowMs) this.#onMessageReceived(vote);
+    }
     if (faultInjector)
       this.#stops.push(
         faultInjector.listen({
@@ -102,6 +117,9 @@ export class Recorder {
           },
           released: ({ id, breakpoint }) => {
             this.#emit({ type: 'released', id, breakpoint });
+          },
+          received: (message) => {
+            if (status) this.#onMessageReceived(message);
           },
           sent: (sent) => {
             if (status === undefined) return;
@@ -124,6 +142,7 @@ export class Recorder {
   }
 
   #emit(payload: EventPayload, atMs = this.#source.clock.monotonic()): void {
+    this.#refineEpoch();
     // Safe because this only restores the fields that Omit removed, which TypeScript cannot verify
     // for a union.
     const event = {
@@ -132,6 +151,26 @@ export class Recorder {
       at: this.#epochMs + atMs,
     } as ConsoleEvent;
     this.#batcher.add(event);
+  }
+
+  /**
+   * Unix time has whole milliseconds, so one reading makes the offset up to 1 ms too small. Between
+   * two members, that is enough to put a reply before its request.
+   */
+  #refineEpoch(): void {
+    const { clock } = this.#source;
+    const errorMs = clock.now() - clock.monotonic() - this.#epochMs;
+    if (errorMs > 0 && errorMs <= 1) this.#epochMs += errorMs;
+  }
+
+  /** Senders report their messages, but one that is starting cannot, and an election needs it. */
+  #onMessageReceived(received: ReceivedMessage): void {
+    const { type: kind, term, index, isRefusal, atMs } = received;
+    if (kind.includes('vote')) this.#lastVoteAtMs = atMs;
+    if (kind === 'heartbeat' || atMs - this.#lastVoteAtMs > electionWindowMs) return;
+    const from = this.#source.nameOf(received.from);
+    if (this.#receivedMessages.sample(received, from, atMs) !== undefined)
+      this.#emit({ type: 'received', from, kind, term, index, isRefusal }, atMs);
   }
 
   /** Returns false for a new request that is not recorded. */

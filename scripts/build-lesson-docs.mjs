@@ -28,6 +28,10 @@ function fileNameOf(lesson) {
   return `${lessons.indexOf(lesson) + 1}-${slug}.md`;
 }
 
+const { secondTerminalHint } = /** @type {typeof import('../console/lessons/lesson.js')} */ (
+  await importString(bundleToString('console/lessons/lesson.ts'))
+);
+
 /** @param {Lesson} lesson */
 const linkTo = (lesson) => `[${lesson.title}](${fileNameOf(lesson)})`;
 
@@ -44,9 +48,8 @@ function formatLesson(lesson) {
     `**Goal:** ${goal}`,
     introduction,
     '## Steps',
-    'Use the terminal in which you ran the `export` line of `frontdesk learn`. In any other, kubectl acts on your own cluster.',
-    ...steps.flatMap(({ instruction, prediction, command, explanation, etcdctl }) => [
-      instruction,
+    ...steps.flatMap(({ instruction, prediction, command, explanation, etcdctl, keepsRunning }) => [
+      keepsRunning ? `${instruction} ${secondTerminalHint}` : instruction,
       ...(prediction
         ? [
             `**Predict:** ${prediction.question}`,
@@ -73,10 +76,10 @@ function formatLesson(lesson) {
 
 const overview = [
   '# Lessons',
-  'Learn how a Kubernetes cluster is stored by running commands against one. You need `kubectl`, but no knowledge of etcd.',
+  'Learn how a Kubernetes cluster is stored by running commands against one. You need no knowledge of etcd.',
   'Start a local cluster and open the URL that it prints:',
   codeBlock('frontdesk learn'),
-  'In a clone of this repository, run `npm run learn` instead. Paste the other lines that it prints into a second terminal, and run the commands of the lessons there.',
+  'In a clone of this repository, run `npm run learn` instead. Paste the other lines that it prints into a second terminal, and run the commands of the lessons there. In any other terminal, kubectl acts on your own cluster. If you have no kubectl, type `frontdesk` in its place.',
   lessons.map((lesson, i) => `${i + 1}. ${linkTo(lesson)}, ${lesson.minutes} minutes`).join('\n'),
   'The console has the same lessons under *Lessons*, where it detects each step that you complete. The [glossary](glossary.md) defines the terms that the lessons introduce.',
 ].join('\n\n');

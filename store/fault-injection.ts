@@ -35,9 +35,20 @@ export interface SentMessage {
   readonly isRefusal: boolean;
 }
 
+/** A message that arrived from a peer. */
+export interface ReceivedMessage extends Omit<SentMessage, 'to'> {
+  readonly from: bigint;
+  /** On the monotonic clock. */
+  readonly atMs: number;
+}
+
+/** Enough for the pre-votes and votes of one election among seven members. */
+const maxRecentVotes = 24;
+
 export interface FaultListener {
   /** Called for each message to a peer, also if a partition drops it. */
   sent?(message: SentMessage): void;
+  received?(message: ReceivedMessage): void;
   held?(write: HeldWrite): void;
   /** Called when a write is released explicitly, by a client disconnect or by the hold timeout. */
   released?(write: HeldWrite): void;
@@ -127,6 +138,7 @@ export class FaultInjector {
   readonly #listeners = new Set<FaultListener>();
   /** Armed breakpoints, each with a User-Agent predicate that selects the next write to hold. */
   readonly #armed = new Map<Breakpoint, (userAgent: string) => boolean>();
+  readonly #recentVotes: ReceivedMessage[] = [];
   readonly #writes = new Map<string, TrackedWrite>();
   #isPartitioned = false;
   readonly #replyHold: ExpiringSwitch;
@@ -156,6 +168,18 @@ export class FaultInjector {
 
   reportSent(message: SentMessage): void {
     this.#notify((listener) => listener.sent?.(message));
+  }
+
+  reportReceived(message: Omit<ReceivedMessage, 'atMs'>): void {
+    const received = { ...message, atMs: this.#clock.monotonic() };
+    if (message.type.includes('vote') && this.#recentVotes.push(received) > maxRecentVotes)
+      this.#recentVotes.shift();
+    this.#notify((listener) => listener.received?.(received));
+  }
+
+  /** The last messages of elections. A member can be elected before a listener is attached. */
+  get recentVotes(): readonly ReceivedMessage[] {
+    return this.#recentVotes;
   }
 
   /** True if this member is partitioned from its peers in both directions. */

@@ -152,6 +152,7 @@ function formatInstructions(link: string, kubeconfig: string, etcdUrl: string, c
     `  export KUBECONFIG=${shellQuote(kubeconfig)} ETCDCTL_ENDPOINTS=${etcdUrl}`,
     ...aliasFor(process.argv[1] ?? ''),
     '  kubectl create configmap hello --from-literal=greeting=hello',
+    'If you have no kubectl, type frontdesk in its place.',
     'The link works once. `frontdesk learn link` prints another. Press Ctrl-C to stop the cluster.',
     '',
   ].join('\n');

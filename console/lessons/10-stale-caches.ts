@@ -16,7 +16,7 @@ export const staleCaches: Lesson = {
   steps: [
     {
       instruction:
-        'Open another terminal in the same directory, and paste the `export` line there too. Delay all watch events by four seconds, and start the cache. Leave the command running.',
+        'In a second terminal, delay all watch events by four seconds, and start the cache. Leave the command running.',
       command:
         'frontdesk learn stop-controllers && frontdesk learn lag-watches && kubectl get pods --watch -o name | tee cache.txt',
       keepsRunning: true,
@@ -35,7 +35,7 @@ export const staleCaches: Lesson = {
       command: controllerLoop('naive', 'naive-$i'),
       completesOn: [{ type: 'put', plural: 'pods', version: 1, times: 2 }, { type: 'late' }],
       explanation:
-        'The row `kubectl` is your controller. Point at each column to compare the store with the cache at that time. The first Pod was stored at once, but its watch event arrived four seconds later. Until then, the cache was stale: the controller saw no Pod, and created another each time it looked.',
+        'The first row, named after your client, is your controller. Point at each column to compare the store with the cache at that time. The first Pod was stored at once, but its watch event arrived four seconds later. Until then, the cache was stale: the controller saw no Pod, and created another each time it looked.',
     },
     {
       instruction:
@@ -46,7 +46,7 @@ export const staleCaches: Lesson = {
         { type: 'late' },
       ],
       explanation:
-        'The controller still tried more than once, but a key can be created only once. The API server rejected each repeat with `409 Conflict` (AlreadyExists), so there is exactly one Pod. Press Ctrl-C in the other terminal to stop the watch.',
+        'The controller still tried more than once, but a key can be created only once. The API server rejected each repeat with `409 Conflict` (AlreadyExists), so there is exactly one Pod. Press Ctrl-C in the second terminal to stop the watch.',
     },
   ],
   recap:

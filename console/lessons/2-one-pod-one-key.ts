@@ -10,7 +10,7 @@ export const onePodOneKey: Lesson = {
   steps: [
     {
       instruction: `Create a Pod with only a name and an image. The API server fills in defaults, runs [admission](${links.admission}) (plugins that can change or reject the object), and checks the fields (validation).`,
-      command: 'kubectl run web --image=nginx',
+      command: 'kubectl run demo --image=nginx',
       completesOn: { type: 'put', plural: 'pods', version: 1 },
       explanation: `Click the Pod’s row to see the stored value, and then close it. Its colors show which step added each field. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
     },
@@ -25,7 +25,7 @@ export const onePodOneKey: Lesson = {
         ],
         answer: 2,
       },
-      command: 'kubectl label pod web color=blue',
+      command: 'kubectl label pod demo color=blue',
       completesOn: { type: 'put', plural: 'pods', version: { atLeast: 2 } },
       explanation:
         'The store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history: the Pod’s row now has two dots. Click the second to see what changed.',
@@ -43,7 +43,7 @@ export const onePodOneKey: Lesson = {
     },
     {
       instruction: 'Delete the Pod.',
-      command: 'kubectl delete pod web',
+      command: 'kubectl delete pod demo',
       completesOn: { type: 'delete', plural: 'pods' },
       explanation:
         'The Pod was marked with a `deletionTimestamp`. No node was running it, so the next revision deleted its key.',

@@ -66,14 +66,14 @@ export const revisionsAndConflicts: Lesson = {
       instruction:
         'Point this terminal at the revision in `price.yaml`, and read the object as it was then.',
       command:
-        'eval "$(frontdesk at $(grep resourceVersion price.yaml | tr -dc 0-9))" && kubectl get configmap price -o yaml',
+        'eval "$(frontdesk at $(grep resourceVersion price.yaml | tr -dc 0-9))" && kubectl get configmap price -o yaml | grep apple',
       completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
       explanation:
         '`kubectl` prints the old price, 1, from the key’s first dot. The current value, which the console shows, is unchanged: this view of the past is read-only.',
     },
     {
       instruction: 'Return to the present.',
-      command: 'eval "$(frontdesk at now)" && kubectl get configmap price -o yaml',
+      command: 'eval "$(frontdesk at now)" && kubectl get configmap price -o yaml | grep apple',
       completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
       explanation: 'The price is 3. Reading the history changed nothing.',
     },

@@ -12,8 +12,7 @@ export const watchAndCompaction: Lesson = {
   introduction: `A [controller](${links.controller}) must react when objects change. Instead of asking repeatedly, it opens a [watch](${links.watch}): a request that stays open, on which the API server sends an event for each change.`,
   steps: [
     {
-      instruction:
-        'Open another terminal, paste the `export` line there too, and watch the ConfigMaps. Leave the command running.',
+      instruction: 'In a second terminal, watch the ConfigMaps. Leave the command running.',
       command: 'kubectl get configmaps --watch --output-watch-events',
       keepsRunning: true,
       completesOn: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
@@ -58,7 +57,7 @@ export const watchAndCompaction: Lesson = {
       command: watchFrom('$rv'),
       completesOn: { type: 'response', verb: 'watch', plural: 'configmaps', code: 410 },
       explanation:
-        'The watch receives an error with the code 410 (Gone), because a change that it needs was compacted, and a watch never skips one. The message names your revision and, in parentheses, that of the compaction. Press Ctrl-C in the other terminal to stop the first watch.',
+        'The watch receives an error with the code 410 (Gone), because a change that it needs was compacted, and a watch never skips one. The message names your revision and, in parentheses, that of the compaction. Press Ctrl-C in the second terminal to stop the first watch.',
     },
   ],
   recap:

@@ -19,7 +19,7 @@ export const replicationAndQuorum: Lesson = {
         'Nothing is held yet. The console shows the three members, and the heartbeats that the leader sends to the followers.',
     },
     {
-      instruction: 'Create a ConfigMap. The command will wait.',
+      instruction: 'In a second terminal, create a ConfigMap. The command will wait.',
       command: 'kubectl create configmap three-disks',
       keepsRunning: true,
       completesOn: { type: 'held' },
@@ -27,7 +27,7 @@ export const replicationAndQuorum: Lesson = {
         'The leader sent the new entry to both followers. Each square is an entry in one member’s log, numbered by its index. All three members have it, but the followers’ acknowledgments (`ack`) are held, so the leader knows only of its own copy: 1 of 3. The entry is not committed, and the revision has not changed.',
     },
     {
-      instruction: 'Release the write, with the button in the console or from another terminal.',
+      instruction: 'Back in your first terminal, release the write.',
       command: 'frontdesk learn release',
       control: { type: 'release', id: '' },
       completesOn: { type: 'put', plural: 'configmaps' },
@@ -43,7 +43,8 @@ export const replicationAndQuorum: Lesson = {
       command: 'frontdesk learn kill follower',
       control: { type: 'fault', member: 'follower', fault: 'kill' },
       completesOn: { type: 'member', state: 'down', unhealthy: 1 },
-      explanation: 'Two of the three members are up. The leader’s messages to the third are lost.',
+      explanation:
+        'Two of the three members are up. The leader’s heartbeats to the third are lost, as the console shows with a cross.',
     },
     {
       instruction: 'Write again.',
@@ -84,7 +85,7 @@ export const replicationAndQuorum: Lesson = {
       control: { type: 'heal', member: 'all' },
       completesOn: { type: 'member', state: 'running', unhealthy: 0 },
       explanation:
-        'With a quorum, the members elect a leader again (`elected`), and it replicates the entries that a member missed. The console cannot see the messages of a member that is still starting, so the votes may be missing.',
+        'As soon as a second member answers (`yes`), there is a quorum. The members elect a leader again (`elected`), and it replicates the entries that a member missed.',
     },
     {
       instruction:
@@ -98,6 +99,6 @@ export const replicationAndQuorum: Lesson = {
   recap:
     'A write needs a quorum. Three members tolerate one failure, and five tolerate two. Four tolerate only one, which is why clusters have an odd number of members.',
   realCluster:
-    'etcd follows the same rules. Its members run on separate machines, so that the cluster survives the loss of one (high availability). Here they are three processes that share your machine and its disk.',
+    'etcd follows the same rules. Its members run on separate machines, so that the cluster survives the loss of one (high availability). Here all three share your machine.',
   cleanup: 'kubectl delete configmap three-disks two-disks one-disk --ignore-not-found',
 };

@@ -28,7 +28,7 @@ export const leaderElection: Lesson = {
         { type: 'put', plural: 'configmaps' },
       ],
       explanation:
-        'Read the messages from left to right. The candidate first asked whether it could win (`pre-vote?`). After a `yes`, it raised its term and asked for the real vote (`vote?`). With its own vote and one more, it became the leader, and started its term with an empty entry. A write that arrives during the election waits for it. If there is no leader for three seconds, as when the quorum is lost, the write fails with 503.',
+        'Read the messages from left to right. After the `crash`, one follower reached its `timeout`. It first asked whether it could win (`pre-vote?`). After a `yes`, it raised its term and asked for the real vote (`vote?`). With its own vote and one more, it became the leader, and started its term with an empty entry. Your write waited for the election, and then got `201 Created`, the HTTP status for a new object. If there is no leader for three seconds, as when the quorum is lost, a write fails with 503.',
     },
     {
       instruction: 'Restart the old leader.',

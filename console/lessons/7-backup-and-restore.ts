@@ -21,7 +21,7 @@ export const backupAndRestore: Lesson = {
       completesOn: { type: 'snapshot' },
       explanation: '`backup.db` contains the whole store as it is now, in etcd’s snapshot format.',
       etcdctl: {
-        purpose: 'On a real cluster, you will use etcdctl for this. It works here too:',
+        purpose: 'On a real cluster, you will use etcdctl for this. It also works with frontdesk:',
         command: 'etcdctl snapshot save backup.db',
       },
     },
@@ -46,11 +46,11 @@ export const backupAndRestore: Lesson = {
       command: 'frontdesk learn restore backup.db',
       completesOn: { type: 'restored' },
       explanation:
-        'The cluster runs with the data from the snapshot, so the deletion is undone. The revision jumps ahead on purpose, so that clients never see a revision number reused for different data.',
+        'The cluster runs with the data from the snapshot, so the deletion is undone. The revision jumps ahead on purpose, so that clients never see a revision number reused for different data. The Raft log and its term start again from low numbers, because the restored members form a new cluster.',
     },
     {
       instruction: 'Check that the object is back.',
-      command: 'kubectl get configmap treasure -o yaml',
+      command: 'kubectl get configmap treasure -o yaml | grep gold',
       completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 200 },
       explanation: 'It is back. Any write that was made after the snapshot is lost.',
     },

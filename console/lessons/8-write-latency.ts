@@ -57,13 +57,13 @@ export const writeLatency: Lesson = {
     },
     {
       instruction: 'Create five objects, one after another.',
-      command: 'seq 5 | xargs -I N kubectl create configmap serial-N',
+      command: 'for i in 1 2 3 4 5; do kubectl create configmap serial-$i; done',
       completesOn: { type: 'put', plural: 'configmaps', times: 5 },
       explanation: 'Each command waited for the previous one, so each write needed its own commit.',
     },
     {
       instruction: 'Create five more, all at the same time.',
-      command: 'seq 5 | xargs -P 5 -I N kubectl create configmap parallel-N',
+      command: 'for i in 1 2 3 4 5; do kubectl create configmap parallel-$i & done; wait',
       completesOn: { type: 'put', plural: 'configmaps', times: 5 },
       explanation:
         'Together they took less time, because concurrent writes share a disk write (batching). Many clients therefore achieve more writes per second than one.',
@@ -76,9 +76,9 @@ export const writeLatency: Lesson = {
       explanation: 'The added delay is gone.',
     },
     {
-      instruction: 'Create a large object, with 1 MB of data.',
+      instruction: 'Create a large object, with about 1 MB of data.',
       command:
-        "head -c 1000000 /dev/zero | tr '\\0' x > big.txt && kubectl create configmap big --from-file=big.txt",
+        "seq 180000 | tr -d '\\n' > big.txt && kubectl create configmap big --from-file=big.txt",
       completesOn: { type: 'put', plural: 'configmaps', bytes: { atLeast: 900_000 } },
       explanation: `The whole value is replicated to each member, written to each log, and sent to each client that watches it. By default, etcd [rejects](${links.limits}) requests larger than 1.5 MiB.`,
     },

@@ -9,13 +9,14 @@ export const deploymentToPods: Lesson = {
   introduction: `A [Deployment](${links.deployment}) asks for a number of identical Pods. This cluster has one [node](${links.node}) for them. It is simulated, so no container runs. The [controllers](${links.controller}) that manage Pods have been stopped so far.`,
   steps: [
     {
-      instruction: 'Create a Deployment with two replicas, and list the Pods.',
+      instruction: 'Create a Deployment with two replicas, and list its Pods.',
       prediction: {
         question: 'How many Pods will there be?',
         choices: ['None.', 'Two that are pending.', 'Two that are running.'],
         answer: 0,
       },
-      command: 'kubectl create deployment shop --image=nginx --replicas=2 && kubectl get pods',
+      command:
+        'kubectl create deployment shop --image=nginx --replicas=2 && kubectl get pods -l app=shop',
       completesOn: { type: 'put', plural: 'deployments', version: 1 },
       explanation:
         'The API server stored one key, and did nothing else. Acting on an object is the work of controllers.',
@@ -56,5 +57,5 @@ export const deploymentToPods: Lesson = {
   realCluster:
     'kube-controller-manager, kube-scheduler and each kubelet are separate processes. The kubelet pulls the image and starts the containers, and writes the Pod’s status several times on the way.',
   cleanup:
-    'kubectl delete deployment shop --cascade=foreground && frontdesk learn stop-controllers',
+    'kubectl delete deployment shop --cascade=foreground --wait && frontdesk learn stop-controllers',
 };

@@ -42,7 +42,7 @@ export interface LessonStep {
   readonly command: string;
   /** The equivalent control command, which the UI offers as a button. */
   readonly control?: ControlCommand;
-  /** Set if the command keeps running, so that the next step needs another terminal. */
+  /** Set if the command keeps running, so that it needs a terminal of its own. */
   readonly keepsRunning?: true;
   /** The action that completes the step, or several that must happen in order. */
   readonly completesOn: ActionMatcher | readonly ActionMatcher[];
@@ -51,6 +51,10 @@ export interface LessonStep {
   /** Explains the result. It must be true however the step was completed. */
   readonly explanation: string;
 }
+
+/** What a step that keeps running needs on the learner's own machine. */
+export const secondTerminalHint =
+  'Open that terminal in the same directory, and paste the lines of `frontdesk learn` there too.';
 
 export interface Prediction {
   readonly question: string;

@@ -16,6 +16,8 @@ import { Legend } from './components/legend.js';
 import { CaptionArea } from './components/caption.js';
 import { createTimelineContext } from './components/context.js';
 import { inPixels } from './components/shapes.js';
+import { embedder, requestedLesson } from './state/embedder.js';
+import { lessons as allLessons } from '../lessons/lessons.js';
 
 export interface ConsoleState {
   readonly app: AppState;
@@ -23,12 +25,13 @@ export interface ConsoleState {
 }
 
 export function Page({ app, lessons }: ConsoleState) {
-  const { width, height, scale } = app.layout.value;
+  const { width, height, scale, isNarrow } = app.layout.value;
   const style = { width: `${width}px`, height: `${height}px`, transform: `scale(${scale})` };
   return (
     <main style={style}>
       <CurrentView app={app} lessons={lessons} />
       <CaptionArea app={app} />
+      {embedder.value === undefined && !isNarrow && <span id="product-name">frontdesk</span>}
       <KeyFilter app={app} />
       <ErrorBanner app={app} />
       <Legend app={app} />
@@ -138,6 +141,11 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
     // The Raft view does not fit on a phone.
     const hasView = focus === 'controllers' || (focus === 'raft' && !app.layout.peek().isNarrow);
     app.view.value = hasView ? focus : 'timeline';
+  });
+  requestedLesson.subscribe((number) => {
+    if (number === undefined) return;
+    lessons.select(allLessons[number - 1]?.title);
+    requestedLesson.value = undefined;
   });
   // A new lesson does not wait for the rest of the previous one to be played.
   app.chartSince.subscribe(app.goLive);

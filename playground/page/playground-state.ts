@@ -41,6 +41,8 @@ export class PlaygroundState {
         const terminals = this.terminals.value;
         const tab = terminals[terminal];
         terminals.show(tab);
+        // A lesson's output gets the whole pane, until a step needs both terminals.
+        terminals.isSplit.value = terminal === 'second' || terminals.second.session.isBusy;
         if (terminal === 'second') tab.session.interrupt();
         void tab.session.run(command);
       },

@@ -84,6 +84,9 @@ function faultInjectingHandlers(
     ...handlers,
     messages(messages) {
       if (faults.isPartitioned) return;
+      for (const message of messages)
+        for (const { type, term, index, isRefusal } of summarize(message))
+          faults.reportReceived({ type, from: message.from, term, index, isRefusal });
       if (!faults.holdsReplies) {
         handlers.messages(messages);
         return;

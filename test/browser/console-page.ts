@@ -65,6 +65,14 @@ export class ConsolePage {
   }
 }
 
+/** Checks that the Raft view draws a vote that the leader received, and the leader's election. */
+export async function expectVoteForLeader(page: Page): Promise<void> {
+  const leader = await page.locator('.member.leader').getAttribute('data-member');
+  await page.locator('.history .elected').last().waitFor();
+  const vote = page.locator(`.history .vote-reply[aria-label$="to ${leader}: delivered"]`);
+  expect(await vote.last().getAttribute('aria-label')).toMatch(/^yes from /);
+}
+
 /** Starts a browser for the calling suite, and fails each test in which the page logs an error. */
 export function useBrowser(executablePath: string): ConsolePage {
   const ui = new ConsolePage();

@@ -3,7 +3,7 @@
 import { expect } from '@jest/globals';
 import { lessons } from '../../console/lessons/lessons.js';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
-import { it, useConsolePage } from './console-page.js';
+import { expectVoteForLeader, it, useConsolePage } from './console-page.js';
 
 describeWithBrowser('the lessons in the console', (executablePath) => {
   const ui = useConsolePage(executablePath);
@@ -65,7 +65,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await open(2);
     await runThrough(1);
     expect(await ui.page.getByRole('group', { name: 'Raft log' }).count()).toBe(0);
-    await ui.row('web').click();
+    await ui.row('demo').click();
     const fields = {
       client: 'image:',
       default: 'schedulerName:',
@@ -140,6 +140,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     expect(await textOf('#caption')).toContain(message);
     await runThrough(10);
     await ui.page.locator('.history .elected').last().waitFor();
+    await ui.screenshot('lesson-5-healed');
+    await expectVoteForLeader(ui.page);
   });
 
   it('lesson 6 shows the votes of the election, and the request that the old leader missed', async () => {
@@ -174,7 +176,7 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
 
   it('lesson 8 reports at least the injected delay for each slow disk', async () => {
     await runThrough(5);
-    await ui.expectHeadline(/^Committed when [23] of 3/);
+    await ui.expectHeadline(/^Committed when 2 of 3/);
     const lines = ui.page.locator('.log').getByText('on disk after');
     await lines.nth(2).waitFor();
     const times = (await lines.allTextContents()).map((line) => {
@@ -243,12 +245,28 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.screenshot('lesson-10-fixed');
   });
 
+  it('shows the commands with frontdesk for a learner without kubectl, whose write it holds', async () => {
+    ui.learn.interrupt();
+    await ui.learn.run(lessons[9].cleanup);
+    await ui.page.getByRole('button', { name: 'All lessons' }).click();
+    await ui.page.getByLabel('I have no kubectl').check();
+    await ui.page.getByRole('button', { name: `5. ${lessons[4].title}` }).click();
+    await ui.page.getByRole('button', { name: 'Run it from here' }).click();
+    await ui.page.locator('#lessons .done').waitFor();
+    const command = await textOf('#lessons .command pre');
+    expect(command).toBe('frontdesk create configmap three-disks');
+    const writing = ui.learn.run(`${command}-again`);
+    await ui.expectHeadline('Held before the followers reply.');
+    await ui.learn.run('frontdesk learn release');
+    expect(await writing).toBe('configmap/three-disks-again created\n');
+  });
+
   it('keeps the completed lessons after a restart on another port', async () => {
     await ui.page.goto('about:blank');
     await ui.learn.stop();
     await ui.startLearn();
     // The new cluster has none of the objects of the open lesson.
-    await ui.page.getByText('step 1 of 3').waitFor();
+    await ui.page.getByText('step 1 of 10').waitFor();
     await ui.page.getByRole('button', { name: 'All lessons' }).click();
     await ui.page.getByRole('button', { name: /^1\. What is stored.*done/ }).waitFor();
   });

@@ -2,9 +2,11 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import { program } from '../support/program.js';
 import { runCommand, ServerProcess } from '../support/server-process.js';
+import { until } from '../support/until.js';
 
 let server: ServerProcess;
 const watchers: ChildProcess[] = [];
@@ -48,6 +50,24 @@ it('get -w prints existing objects and then changes', async () => {
   let line = await next();
   while (!line.startsWith('first')) line = await next();
   expect(line).toMatch(/^first {4,}2 {4,}/);
+});
+
+it('watch says on stderr that the server has stopped, and exits with 0', async () => {
+  const stopping = await ServerProcess.start(['--in-memory']);
+  const args = ['watch', 'namespaces', '--kubeconfig', stopping.kubeconfigPath];
+  const child = spawn(process.execPath, [program, ...args]);
+  const result = Promise.all([text(child.stderr), once(child, 'close')]);
+  // An event shows that the watch is open, which the initial list does not.
+  let output = '';
+  child.stdout.on('data', (bytes) => (output += String(bytes)));
+  await until(() => output.includes('default'));
+  await runCommand(['create', 'namespace', 'later', '--kubeconfig', stopping.kubeconfigPath]);
+  await until(() => output.includes('later'));
+  await stopping.stop();
+  expect(await result).toEqual([
+    'frontdesk: the server ended the watch; it may have stopped\n',
+    [0, null],
+  ]);
 });
 
 it('watch prints events in aligned columns', async () => {

@@ -135,22 +135,17 @@ const appendedText = ({ members }: Frame): Caption =>
         description: 'The entry is saved to disk before it is applied.',
       };
 
-function committedText({ eventStore, request, frame, cue }: RequestContext): Caption {
+function committedText({ frame }: RequestContext): Caption {
   const count = frame.members.length;
   if (count <= 1)
     return {
       headline: 'Committed: the entry is on disk.',
       description: 'A single member is its own quorum. A cluster of three tolerates one failure.',
     };
-  const index = eventStore.column(request.columnNumber)?.index ?? Infinity;
-  // More members than a quorum may have persisted the entry by the time it commits.
-  const disks = [...eventStore.members.values()].filter(
-    ({ saved }) => (saved.whenReached(index) ?? Infinity) <= cue.at,
-  );
   const spare = count - quorumSize(count);
   return {
-    headline: `Committed when ${disks.length} of ${count} members had it.`,
-    description: `A quorum (a majority) has the entry on disk. A cluster of ${numberWord(count)} tolerates the failure of ${numberWord(spare)} member${spare === 1 ? '' : 's'}.`,
+    headline: `Committed when ${quorumSize(count)} of ${count} members had it.`,
+    description: `The leader waits for a quorum (a majority) to have the entry on disk, and for no others. A cluster of ${numberWord(count)} tolerates the failure of ${numberWord(spare)} member${spare === 1 ? '' : 's'}.`,
   };
 }
 

@@ -5,6 +5,7 @@ import type { AppState } from '../state/app-state.js';
 import type { TimelineContext } from './context.js';
 import { breakpointAt } from '../view-model/request-position.js';
 import { clientNameOf } from '../captions/requests.js';
+import { widthOf } from './labels.js';
 
 export interface BreakpointState {
   readonly breakpoint: Breakpoint;
@@ -60,6 +61,24 @@ export const breakpointButtonProps = (
     void app.toggleBreakpoint(breakpoint);
   },
 });
+
+interface BreakpointLabelProps {
+  readonly text: string;
+  readonly x: number;
+  readonly y: number;
+  readonly size: number;
+  /** Otherwise, the label appears on hover or while the breakpoint is set. */
+  readonly isVisible: boolean;
+}
+
+export const BreakpointLabel = ({ text, x, y, size, isVisible }: BreakpointLabelProps) => (
+  <g class={`label ${isVisible ? 'visible' : ''}`}>
+    <rect x={x} y={y - size / 2 - 3} width={widthOf(text, size) + 14} height={size + 6} rx={5} />
+    <text x={x + 7} y={y} font-size={size}>
+      {text}
+    </text>
+  </g>
+);
 
 export function PausedWriteControls({ app }: { readonly app: AppState }) {
   const { narrated } = app.frame.value;

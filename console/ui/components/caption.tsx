@@ -95,9 +95,11 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
   const top = isNarrow ? 18 : layout.markerYs.client - 18;
   const isTimeline = app.view.value === 'timeline' || app.isFlowView.value;
   if (app.view.value === 'requests' && !isTimeline && !app.selection.value) return null;
-  // Only the timeline has room for a selection above it.
+  // Only the timeline has room for a selection above it. A member's details fit into one line.
+  const isOneLine =
+    !isTimeline && app.view.value === 'raft' && app.selection.value?.type === 'member';
   const hasSheet =
-    caption.sheet !== undefined || (!isTimeline && app.selection.value !== undefined);
+    caption.sheet !== undefined || (!isTimeline && !isOneLine && app.selection.value !== undefined);
   const showsFlow = app.isFlowView.value && !app.selection.value;
   const isKeyBrowserOpen = app.keyFilter.value !== undefined;
   // A details sheet covers the timeline. Otherwise, leave space for the elapsed time next to the
@@ -113,7 +115,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
     ((isTimeline || isRejection) && !isKeyBrowserOpen && !showsFlow && !isNarrow);
   return (
     <>
-      <section id="caption" class={hasSheet ? 'long' : ''} style={style}>
+      <section id="caption" class={hasSheet ? 'long' : isOneLine ? 'one-line' : ''} style={style}>
         <h1
           aria-live="polite"
           style={{ fontSize: `${app.selection.value ? headlineSize * 0.7 : headlineSize}px` }}
@@ -127,7 +129,7 @@ export function CaptionArea({ app }: { readonly app: AppState }) {
         {hasPanel && caption.panel && (
           <DetailPanelView
             app={app}
-            panel={isRejection ? { ...caption.panel, size: 'small' } : caption.panel}
+            panel={isRejection || isOneLine ? { ...caption.panel, size: 'small' } : caption.panel}
           />
         )}
         <SelectionActions app={app} caption={caption} />

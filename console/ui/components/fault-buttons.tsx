@@ -10,6 +10,8 @@ import { inPixels } from './shapes.js';
 export function FaultControls({ app, layout, frame }: TimelineContext) {
   if (app.hello.value === undefined || layout.isNarrow || app.selection.value) return null;
   const flow = app.isFlowView.value ? computeFlowLayout(layout) : undefined;
+  // The first lessons hide the logs, beside which the buttons stand.
+  if (layout.memberYs.length === 0) return null;
   // There is no space between more than three logs. Clicking a member's name also shows the
   // buttons.
   if (flow && frame.members.length > 3) return null;

@@ -5,8 +5,10 @@ import type { ComponentChildren } from 'preact';
 import { lessons as allLessons } from '../../lessons/lessons.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
-import { CopyableCommand, CurrentStep, FinishedStep, markdown } from './lesson-step.js';
+import { CurrentStep, FinishedStep, markdown } from './lesson-step.js';
 import type { Lesson } from '../../lessons/lesson.js';
+import { embedder } from '../state/embedder.js';
+import { LessonCommand } from './lesson-command.js';
 
 interface DrawerProps {
   readonly app: AppState;
@@ -34,11 +36,20 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
   const content = useRef<HTMLDivElement>(null);
   const openLesson = lessons.current.value;
   const isOpen = lessons.isOpen.value;
+  const isEmbedded = embedder.value !== undefined;
   useEffect(() => {
     // Start at the result of the last step, which the next instruction follows.
     const results = content.current?.querySelectorAll<HTMLElement>('.done') ?? [];
     content.current?.scrollTo({ top: ([...results].at(-1)?.offsetTop ?? 0) - 8 });
+    // The button that had the focus is gone, so the keyboard continues at the new step.
+    const isFocusLost = document.activeElement === document.body;
+    if (isEmbedded && isFocusLost) content.current?.focus({ preventScroll: true });
   }, [isOpen, openLesson?.progress, openLesson?.step]);
+  useEffect(() => {
+    // The command appears below the choices, which may be the last thing that fits.
+    if (openLesson?.choice === undefined) return;
+    content.current?.querySelector('.prediction ~ .command')?.scrollIntoView({ block: 'nearest' });
+  }, [openLesson?.choice]);
 
   if (!isOpen) return null;
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -50,12 +61,17 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
     <aside
       id="lessons"
       aria-label="Lessons"
-      class={app.isProjector.value ? 'large' : ''}
+      class={`${app.isProjector.value ? 'large' : ''} ${isEmbedded ? 'embedded' : ''}`}
       onKeyDown={onKeyDown}
     >
-      <DrawerNav lessons={lessons} />
-      <h2>{openLesson?.progress.lesson.title ?? 'Lessons'}</h2>
-      <div class="content" ref={content}>
+      {/* An embedding page has its own tab for the list. */}
+      {(openLesson !== undefined || !isEmbedded) && (
+        <header>
+          <DrawerNav lessons={lessons} />
+          <h2>{openLesson?.progress.lesson.title ?? 'Lessons'}</h2>
+        </header>
+      )}
+      <div class="content" ref={content} tabIndex={-1}>
         {openLesson ? <LessonView app={app} lessons={lessons} /> : <LessonList lessons={lessons} />}
       </div>
     </aside>
@@ -69,9 +85,11 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
     <nav>
       {progress && <LessonButton lessons={lessons}>All lessons</LessonButton>}
       {progress && <span>{step < count ? `step ${step + 1} of ${count}` : 'finished'}</span>}
-      <button type="button" onClick={lessons.toggle}>
-        Close
-      </button>
+      {embedder.value === undefined && (
+        <button type="button" onClick={lessons.toggle}>
+          Close
+        </button>
+      )}
     </nav>
   );
 }
@@ -79,9 +97,24 @@ function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
 const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
   <>
     <p>
-      Run commands and see what the API server and its etcd-compatible store do. First, open a
-      second terminal and paste the lines that were printed with the address of this page.
+      Run commands and see what the API server and its etcd-compatible store do.
+      {embedder.value === undefined &&
+        ' First, open a second terminal and paste the lines that were printed with the address of this page.'}
     </p>
+    {embedder.value === undefined && (
+      <p>
+        <label>
+          <input
+            type="checkbox"
+            checked={lessons.lacksKubectl.value}
+            onChange={({ currentTarget }) => {
+              lessons.setLacksKubectl(currentTarget.checked);
+            }}
+          />{' '}
+          I have no kubectl. Use <code>frontdesk</code> in its place.
+        </label>
+      </p>
+    )}
     <ol>
       {allLessons.map(({ title, minutes }, n) => (
         <li key={title}>
@@ -114,7 +147,7 @@ function LessonView({ app, lessons }: DrawerProps) {
         <FinishedStep
           key={n}
           step={step}
-          choice={openLesson.choice}
+          lessons={lessons}
           isLast={n === openLesson.step - 1}
           isSkipped={openLesson.skipped.includes(n)}
         />
@@ -145,7 +178,7 @@ function LessonEnd({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson 
       {lesson.cleanup !== undefined && (
         <>
           <p>To delete what this lesson created:</p>
-          <CopyableCommand text={lesson.cleanup} />
+          <LessonCommand text={lessons.commandLine(lesson.cleanup)} terminal="first" />
         </>
       )}
       {next && (

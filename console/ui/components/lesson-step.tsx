@@ -1,9 +1,9 @@
-// Renders a lesson step: its explanation, a command to copy, and an optional button with the same
-// effect.
-import { useRef, useState } from 'preact/hooks';
-import type { LessonStep, Prediction } from '../../lessons/lesson.js';
+// Renders a lesson step: its explanation, its command, and an optional button with the same effect.
+import { secondTerminalHint, type LessonStep, type Prediction } from '../../lessons/lesson.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
+import { embedder } from '../state/embedder.js';
+import { LessonCommand } from './lesson-command.js';
 
 interface CurrentStepProps {
   readonly app: AppState;
@@ -13,8 +13,12 @@ interface CurrentStepProps {
 
 export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
   const { mayControl = false, canKill = false } = app.hello.value ?? {};
-  const { control, command, instruction, prediction } = step;
-  if (lessons.unrevealed.value.length > 0) return <RunningStep app={app} step={step} />;
+  const { command, instruction, prediction, keepsRunning = false } = step;
+  const isEmbedded = embedder.value !== undefined;
+  // The Run button does the same.
+  const control = isEmbedded ? undefined : step.control;
+  if (lessons.unrevealed.value.length > 0)
+    return <RunningStep app={app} lessons={lessons} step={step} />;
   const choice = lessons.current.value?.choice;
   const isAsking = prediction !== undefined && choice === undefined;
   // `frontdesk learn` commands work only if that command runs the cluster. Otherwise, only the
@@ -24,7 +28,13 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
     <section aria-live="polite">
       <p>{markdown(instruction)}</p>
       {prediction && <Question lessons={lessons} prediction={prediction} />}
-      {showsCommand && !isAsking && <CopyableCommand text={command} />}
+      {keepsRunning && !isEmbedded && <p>{markdown(secondTerminalHint)}</p>}
+      {showsCommand && !isAsking && (
+        <LessonCommand
+          text={lessons.commandLine(command)}
+          terminal={keepsRunning ? 'second' : 'first'}
+        />
+      )}
       {control && !mayControl && (
         <p class="error">
           This console is read-only. To enable its controls, start the server with
@@ -33,12 +43,12 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
       )}
       <p class="step-actions">
         {control && mayControl && !isAsking && (
-          <button type="button" class="here" onClick={() => void app.sendCommand(control)}>
-            {showsCommand ? 'or run it from here' : 'Run it from here'}
+          <button type="button" onClick={() => void app.sendCommand(control)}>
+            Run it from here
           </button>
         )}
         <button type="button" onClick={lessons.skip}>
-          skip
+          Skip
         </button>
       </p>
     </section>
@@ -46,13 +56,13 @@ export function CurrentStep({ app, lessons, step }: CurrentStepProps) {
 }
 
 /** Stands in for a completed step until playback has shown it. */
-const RunningStep = ({ app, step }: Omit<CurrentStepProps, 'lessons'>) => (
+const RunningStep = ({ app, lessons, step }: CurrentStepProps) => (
   <section class="running">
     <p>{markdown(step.instruction)}</p>
-    <pre class="summary">▸ {step.command}</pre>
+    <pre class="summary">▸ {lessons.commandLine(step.command)}</pre>
     <p class="step-actions">
       {app.isPlaying.value ? 'Watch the console.' : 'Playback is paused.'}
-      <button type="button" class="here" onClick={app.goLive}>
+      <button type="button" onClick={app.goLive}>
         Jump to the result
       </button>
     </p>
@@ -95,59 +105,45 @@ function describeAnswer({ choices, answer }: Prediction, choice: number | undefi
 }
 
 interface FinishedStepProps {
-  /** The learner's choice in the lesson's prediction. */
-  readonly choice: number | undefined;
+  readonly lessons: LessonsState;
   readonly step: LessonStep;
   readonly isLast: boolean;
   readonly isSkipped: boolean;
 }
 
 /** Renders a finished step. Its conclusion is omitted if the step was skipped. */
-export const FinishedStep = ({ step, choice, isLast, isSkipped }: FinishedStepProps) => (
-  <section class={isLast && !isSkipped ? 'done last' : 'done'}>
-    <pre class="summary">
-      {isSkipped ? '–' : '✓'} {step.command}
-    </pre>
-    {step.prediction && !isSkipped && (
-      <p class={`answer ${verdictOf(step.prediction, choice)}`}>
-        {markdown(describeAnswer(step.prediction, choice))}
-      </p>
-    )}
-    <p>{isSkipped ? 'Skipped.' : markdown(step.explanation)}</p>
-    {isLast && step.etcdctl && (
-      <>
-        <p>{step.etcdctl.purpose}</p>
-        <CopyableCommand text={step.etcdctl.command} />
-      </>
-    )}
-  </section>
-);
-
-export function CopyableCommand({ text }: { readonly text: string }) {
-  const [isCopied, setCopied] = useState(false);
-  const line = useRef<HTMLPreElement>(null);
-  const copy = (): void => {
-    // Select the text first, so that the user can copy it manually if the browser denies clipboard
-    // access.
-    if (line.current) getSelection()?.selectAllChildren(line.current);
-    navigator.clipboard.writeText(text).then(
-      () => {
-        setCopied(true);
-      },
-      () => undefined,
-    );
-  };
+export function FinishedStep({ lessons, step, isLast, isSkipped }: FinishedStepProps) {
+  const choice = lessons.current.value?.choice;
   return (
-    <div class="command">
-      <pre ref={line}>
-        {text.split(/( )/).map((word, n) => (word === ' ' ? word : <span key={n}>{word}</span>))}
+    <section class={isLast && !isSkipped ? 'done last' : 'done'}>
+      <pre class="summary">
+        {isSkipped ? '–' : '✓'} {lessons.commandLine(step.command)}
       </pre>
-      <button type="button" onClick={copy}>
-        {isCopied ? 'Copied' : 'Copy'}
-      </button>
-    </div>
+      {step.prediction && !isSkipped && (
+        <p class={`answer ${verdictOf(step.prediction, choice)}`}>
+          {markdown(describeAnswer(step.prediction, choice))}
+        </p>
+      )}
+      <p>{isSkipped ? 'Skipped.' : markdown(step.explanation)}</p>
+      {isLast && step.etcdctl && <EtcdctlCommand {...step.etcdctl} />}
+    </section>
   );
 }
+
+/** The playground has no etcd API. There the command is folded, to leave room for the next step. */
+const EtcdctlCommand = ({ purpose, command }: NonNullable<LessonStep['etcdctl']>) =>
+  embedder.value === undefined ? (
+    <>
+      <p>{purpose}</p>
+      <LessonCommand text={command} />
+    </>
+  ) : (
+    <details>
+      <summary>With etcdctl (needs a local cluster)</summary>
+      <p>{markdown(`\`frontdesk learn\` starts one on your machine. ${purpose}`)}</p>
+      <LessonCommand text={command} />
+    </details>
+  );
 
 /** Renders text between backticks as code. It makes no links, because the text may be a user's. */
 export const withInlineCode = (text: string) =>

@@ -99,7 +99,7 @@ function TimeSlider({ app }: { readonly app: AppState }) {
           key={mark.from}
           type="button"
           aria-current={mark === current}
-          style={{ left: toPercent(mark.from) }}
+          style={inPixels({ left: mark.x })}
           onClick={() => {
             app.goTo(mark.from, true);
           }}

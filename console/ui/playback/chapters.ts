@@ -1,14 +1,17 @@
 // Picks the notable events that are labeled under the time slider, preferring the newest that fit.
 import type { EventStore } from '../state/event-store.js';
-import type { CaptionCue, Scene, Schedule } from './schedule.js';
+import type { Action, CaptionCue, Scene, Schedule } from './schedule.js';
 import { isInteractive, nameOf } from '../captions/requests.js';
 import { memberStateAt } from '../state/records.js';
+import { nameInKey } from '../captions/format.js';
 
 export interface Chapter {
   readonly from: number;
   /** The start of the next notable event, which may have no label of its own. */
   readonly until: number;
   readonly title: string;
+  /** The label's distance from the slider's left end. */
+  readonly x: number;
 }
 
 interface SliderRange {
@@ -29,7 +32,7 @@ const fixedTitles: Partial<Record<Scene, string>> = {
 };
 
 function titleOf(
-  { scene, request: id, member, at }: CaptionCue,
+  { scene, request: id, member, at, action }: CaptionCue,
   eventStore: EventStore,
 ): string | undefined {
   const request = eventStore.requests.get(id ?? '');
@@ -38,7 +41,11 @@ function titleOf(
       return request && isInteractive(request)
         ? `${request.verb} ${nameOf(request) || request.plural}`
         : undefined;
+    case 'action':
+      return action && actionTitle(action, eventStore);
     case 'rejected':
+      // Before it creates an object, apply reads it and finds none.
+      if (request?.verb === 'get' && request.response?.code === 404) return undefined;
       return request?.response?.code === 409 ? 'Conflict' : 'Rejected';
     case 'fault': {
       const state = memberStateAt(eventStore.members.get(member ?? ''), at);
@@ -49,7 +56,14 @@ function titleOf(
   }
 }
 
-/** Member events take priority over users' commands. */
+/** Of the writes in a lesson on controllers, only those that create an object are notable. */
+function actionTitle({ type, key, revision }: Action, eventStore: EventStore): string | undefined {
+  if (type === 'conflict') return 'Conflict';
+  const isCreation = type === 'write' && eventStore.changeOf(key, revision)?.version === 1;
+  return isCreation ? `create ${nameInKey(key)}` : undefined;
+}
+
+/** After the newest event, member events take priority over users' commands. */
 const isMemberEvent = ({ scene }: CaptionCue): boolean =>
   scene === 'fault' || scene === 'recovered';
 
@@ -63,20 +77,17 @@ export function chapters(
     .slice(-500)
     .filter((cue) => titleOf(cue, eventStore) !== undefined)
     .reverse();
-  const found: (Chapter & { readonly x: number; readonly labelWidth: number })[] = [];
-  for (const cue of [
-    ...newest.filter(isMemberEvent),
-    ...newest.filter((other) => !isMemberEvent(other)),
-  ]) {
+  const found: (Chapter & { readonly labelWidth: number })[] = [];
+  for (const cue of new Set([...newest.slice(0, 1), ...newest.filter(isMemberEvent), ...newest])) {
     const title = titleOf(cue, eventStore) ?? '';
     const until = newest[newest.indexOf(cue) - 1]?.from ?? Infinity;
-    const x = ((cue.from - first) / (end - first)) * width;
     const labelWidth = widthOf(title) + gap;
+    // A label near the end moves left until it fits.
+    const x = Math.min(((cue.from - first) / (end - first)) * width, width + gap - labelWidth);
     const isFree = found.every(
       (other) => x + labelWidth <= other.x || other.x + other.labelWidth <= x,
     );
-    if (isFree && x + labelWidth <= width)
-      found.push({ from: cue.from, until, title, x, labelWidth });
+    if (isFree && x >= 0) found.push({ from: cue.from, until, title, x, labelWidth });
   }
   return found.sort((a, b) => a.from - b.from);
 }

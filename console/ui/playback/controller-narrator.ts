@@ -19,6 +19,8 @@ export class ControllerNarrator {
   narratesActions = false;
   /** Writes from before the lesson, such as those of the cluster's startup, get no caption. */
   lessonStart: Time = 0;
+  /** When each workload was created, while a lesson about controllers is open. */
+  readonly #createdAt = new Map<string, Time>();
 
   constructor(eventStore: EventStore, cursor: PlaybackCursor) {
     this.#eventStore = eventStore;
@@ -31,6 +33,11 @@ export class ControllerNarrator {
     if (change === undefined || this.#eventStore.isHidden(change)) return;
     const { key, version } = change;
     const isByUser = author !== undefined && !isBuiltInUser(author.user);
+    if (this.narratesActions) {
+      if (version === 1 && isWorkloadKey(key)) this.#createdAt.set(key, this.#cursor.now);
+      // The controllers also act on older objects, which would push the lesson's out of the chart.
+      if (!isByUser && (this.#createdAt.get(key) ?? 0) <= this.lessonStart) return;
+    }
     if (isByUser || isWorkloadKey(key) || isCustomResourceKey(key))
       this.#cursor.offerRow(key, isByUser ? 'user' : 'controller');
     // The API server's writes to its own objects are left out, because no user caused them.

@@ -59,9 +59,7 @@ export class MemberNarrator {
       this.#isSilent = false;
       this.#silenceShownSeconds = 0;
       if (isFirst) return;
-      const { schedule, playbackTime: from } = this.#cursor;
-      const mark = { from, at, term, sender: member, to: member, index: 0 };
-      schedule.flights.push({ ...mark, kind: 'elected', isRefusal: false, isLost: false });
+      this.#mark('elected', member, at);
       if (this.narratesElections) this.#narrate('elected', member, 2.6);
       return;
     }
@@ -96,6 +94,7 @@ export class MemberNarrator {
       this.#narrate('disk healed', member, 2);
       return;
     }
+    if (state === 'down') this.#mark('crash', member, event.at);
     if (state !== 'running') {
       this.#narrate('fault', member, 3);
       return;
@@ -113,6 +112,12 @@ export class MemberNarrator {
     // The member had already caught up unobserved, and this is a newer entry.
     if (event.index > missed) return;
     this.#narrate('caught up', event.by, 2.6);
+  }
+
+  #mark(kind: 'elected' | 'crash', member: string, at: Time): void {
+    const { schedule, playbackTime: from } = this.#cursor;
+    const mark = { kind, from, at, term: this.#term, sender: member, to: member, index: 0 };
+    schedule.flights.push({ ...mark, isRefusal: false, isLost: false });
   }
 
   #narrate(scene: Scene, member: string, seconds: number): void {

@@ -22,6 +22,8 @@ const isAboutEntry = (kind: MessageEvent['kind']): boolean =>
 export class MessageNarrator {
   readonly #eventStore: EventStore;
   readonly #cursor: PlaybackCursor;
+  /** The members that the last heartbeat did not reach. */
+  readonly #unreachable = new Set<string>();
   waitsForMessages = false;
 
   constructor(eventStore: EventStore, cursor: PlaybackCursor) {
@@ -32,7 +34,16 @@ export class MessageNarrator {
   /** Heartbeats take no playback time, because an idle cluster would otherwise never be skipped. */
   onHeartbeat(event: MessageEvent): void {
     const { heartbeats } = this.#cursor.schedule;
-    heartbeats.push(...this.#toFlight(event));
+    const [flight] = this.#toFlight(event);
+    if (flight === undefined) return;
+    heartbeats.push(flight);
+    // The first one that is lost stays in the history, to show how a failure looks to the leader.
+    if (flight.isLost && !this.#unreachable.has(flight.to)) {
+      this.#cursor.moveTo(event.at);
+      this.#add({ ...flight, from: this.#cursor.playbackTime });
+    }
+    if (flight.isLost) this.#unreachable.add(flight.to);
+    else this.#unreachable.delete(flight.to);
     if (heartbeats.length > 2 * maxHeartbeats) heartbeats.splice(0, maxHeartbeats);
   }
 
@@ -92,7 +103,7 @@ export class MessageNarrator {
     });
   }
 
-  /** A member sends no events while it starts, so what became of a message to it is unknown. */
+  /** Until a starting member answers (starting-members.ts), a message to it is not drawn. */
   #toFlight({ member: sender, at, kind, to, term, index, isRefusal }: MessageEvent): Flight[] {
     const members = membersAt(this.#eventStore, at);
     const stateOf = (name: string) => members.find((member) => member.name === name)?.state;

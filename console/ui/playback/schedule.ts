@@ -100,11 +100,11 @@ export const flightSecondsOf = ({ isIncidental }: Pick<Flight, 'isIncidental'>):
   isIncidental === true ? 0.25 : 0.8;
 
 /**
- * A message of the Raft view. The `index` of a response is its status code. `elected` is no message,
- * but marks among them when the sender became the leader.
+ * A message of the Raft view. The `index` of a response is its status code. `elected` and `crash`
+ * are no messages, but mark among them what happened to the sender.
  */
 export interface Flight extends Omit<RaftMessage, 'kind'> {
-  readonly kind: RaftMessage['kind'] | 'write' | 'read' | 'response' | 'elected';
+  readonly kind: RaftMessage['kind'] | 'write' | 'read' | 'response' | 'elected' | 'crash';
   readonly from: number;
   readonly at: Time;
   readonly sender: string;

@@ -11,6 +11,7 @@ import { PlaybackCursor } from './cursor.js';
 import { lastIndexAtMost } from '../state/monotonic-series.js';
 import { MessageNarrator } from './message-narrator.js';
 import { MemberNarrator } from './member-narrator.js';
+import { StartingMembers } from './starting-members.js';
 
 /**
  * Members send events in batches, so only events older than this are known to be in order. The
@@ -32,6 +33,7 @@ export class PlaybackScheduler {
   readonly #controllerNarrator: ControllerNarrator;
   /** The highest log index that each kind of log event has reported. */
   readonly #highestIndexes = new Map<string, number>();
+  readonly #startingMembers = new StartingMembers();
   readonly #pending: ConsoleEvent[] = [];
   #busyUntil: Time = 0;
   #compacted: number | undefined;
@@ -64,7 +66,7 @@ export class PlaybackScheduler {
   }
 
   handleEvents(events: readonly ConsoleEvent[]): void {
-    for (const event of events) {
+    for (const event of events.flatMap((each) => this.#startingMembers.translate(each))) {
       this.eventStore.handleEvent(event);
       const position = lastIndexAtMost(this.#pending, event.at, ({ at }) => at) + 1;
       this.#pending.splice(position, 0, event);

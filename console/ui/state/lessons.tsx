@@ -20,6 +20,7 @@ interface SavedLessons {
   readonly done: readonly string[];
   /** The types of the control commands that a step has offered. */
   readonly introduced: readonly string[];
+  readonly lacksKubectl?: boolean | undefined;
   /** The lesson that is open. */
   readonly now?: (OpenLesson & { readonly title: string }) | undefined;
   /** The cluster in which the steps of the open lesson were made. */
@@ -50,6 +51,8 @@ export class LessonsState {
   readonly done = signal<ReadonlySet<string>>(new Set());
   readonly introduced = signal<ReadonlySet<string>>(new Set());
   readonly measured = signal<readonly WriteLatency[]>([]);
+  /** If set, the commands are shown with `frontdesk` in place of `kubectl`. */
+  readonly lacksKubectl = signal(false);
   #detector = new ActionDetector();
   #latency = new WriteLatencyTracker();
   #cluster: SavedLessons['cluster'];
@@ -57,7 +60,8 @@ export class LessonsState {
   #latestEventAt = 0;
 
   constructor() {
-    const { done, introduced, now, cluster } = load();
+    const { done, introduced, now, cluster, lacksKubectl = false } = load();
+    this.lacksKubectl.value = lacksKubectl;
     this.introduced.value = new Set(introduced);
     this.done.value = new Set(done);
     this.#cluster = cluster;
@@ -147,6 +151,19 @@ export class LessonsState {
       progress,
     };
     this.#update({});
+    // A watch of the previous lesson would appear in this one.
+    if (lesson) embedder.peek()?.interruptSecondTerminal();
+    embedder.peek()?.onLessonChange?.(lesson && lessons.indexOf(lesson) + 1);
+  }
+
+  setLacksKubectl(lacksKubectl: boolean): void {
+    this.lacksKubectl.value = lacksKubectl;
+    this.#save();
+  }
+
+  /** Returns a lesson's command line for the client that the learner has. */
+  commandLine(command: string): string {
+    return this.lacksKubectl.value ? command.replaceAll('kubectl ', 'frontdesk ') : command;
   }
 
   predict(choice: number): void {
@@ -177,6 +194,7 @@ export class LessonsState {
       introduced: [...this.introduced.value],
       now: progress && { title: progress.lesson.title, step, skipped, since, beganAt, choice },
       cluster: this.#cluster,
+      lacksKubectl: this.lacksKubectl.value,
     });
   }
 }
@@ -189,8 +207,8 @@ function load(): SavedLessons {
       cookie === undefined ? localStorage.getItem(storageKey) : decodeURIComponent(cookie);
     // Safe because `save` wrote it, though possibly in an older version.
     const saved = JSON.parse(text ?? '') as Partial<SavedLessons>;
-    const { done = [], introduced = [], now, cluster } = saved;
-    return { done, introduced, cluster, now: cluster && now };
+    const { done = [], introduced = [], now, cluster, lacksKubectl } = saved;
+    return { done, introduced, cluster, lacksKubectl, now: cluster && now };
   } catch {
     return { done: [], introduced: [] };
   }

@@ -19,12 +19,14 @@ export interface MessageView extends Flight {
 const labels: Readonly<Record<Flight['kind'], (flight: Flight) => string>> = {
   write: () => 'write',
   read: () => 'read',
-  response: ({ index }) => String(index),
+  response: ({ index, isRefusal }) =>
+    `${index} ${isRefusal ? 'error' : index === 201 ? 'Created' : 'OK'}`,
   forward: () => 'write',
   append: ({ index }) => `entry ${index}`,
   'append-reply': ({ index, isRefusal }) => (isRefusal ? `lack ${index}` : `ack ${index}`),
   commit: ({ index }) => `commit ${index}`,
   elected: () => 'elected',
+  crash: () => 'crash',
   heartbeat: () => '♥',
   'pre-vote': () => 'pre-vote?',
   'pre-vote-reply': ({ isRefusal }) => (isRefusal ? 'no' : 'yes'),

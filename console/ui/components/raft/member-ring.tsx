@@ -35,7 +35,7 @@ export function MemberRing({ app, box, messages }: MemberRingProps) {
     message.state === 'lost'
       ? playbackTime - message.from < flightSecondsOf(message)
       : message.state !== 'delivered';
-  const moving = messages.filter((each) => each.kind !== 'elected' && isVisible(each));
+  const moving = messages.filter((each) => each.sender !== each.to && isVisible(each));
   const heartbeats = moving.length > 0 ? [] : heartbeatsAt(app.scheduler.schedule, frame);
   return (
     <g text-anchor="middle" font-size={14}>

@@ -1,5 +1,5 @@
 // The breakpoints and the throughput indicator on the timeline's `now` line.
-import { breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
+import { BreakpointLabel, breakpointButtonProps, getBreakpointStates } from '../breakpoints.js';
 import type { Throughput } from '../../view-model/throughput.js';
 import type { TimelineContext } from '../context.js';
 
@@ -47,14 +47,13 @@ export function TimelineBreakpoints(context: TimelineContext) {
             <line x1={nowX - 15} x2={nowX - gap} y1={y} y2={y} />
             <line x1={nowX + gap} x2={nowX + 15} y1={y} y2={y} />
             {(showsLabels || y > markerYs.transaction) && (
-              <text
-                class={`halo ${showsLabels ? 'visible' : ''}`}
+              <BreakpointLabel
+                text={breakpoint.label}
                 x={nowX + 32}
                 y={y}
-                font-size={fontSize - 1}
-              >
-                {breakpoint.label}
-              </text>
+                size={fontSize - 3}
+                isVisible={showsLabels}
+              />
             )}
           </g>
         );

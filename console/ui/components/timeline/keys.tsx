@@ -86,14 +86,16 @@ function KeyRow(context: RowProps) {
   );
 }
 
-/** Returns the value's summary, after its writer unless that is the viewer's own kubectl. */
+/** Returns the value's summary, after its writer unless that is the viewer's own client. */
 function describeValue(
   { scheduler, keyFilter }: AppState,
   { revision, summary }: KeyState,
 ): string {
   const writer =
     keyFilter.value === undefined ? writerOf(scheduler.eventStore, revision) : undefined;
-  return [writer === 'kubectl' ? '' : writer, summary].filter(Boolean).join(' · ');
+  return [writer === 'kubectl' || writer === 'frontdesk' ? '' : writer, summary]
+    .filter(Boolean)
+    .join(' · ');
 }
 
 const freshSeconds = 2.5;

@@ -32,7 +32,7 @@ function locationY(context: TimelineContext, location: MarkerLocation): number {
   if (location === 'key') return rowY(context, keyOf(context));
   if (location !== 'log') return layout.markerYs[location];
   const leader = frame.members.findIndex((member) => member === leaderOf(frame.members));
-  return layout.memberYs[Math.max(0, leader)] ?? layout.logY;
+  return layout.memberYs[Math.max(0, leader)] ?? layout.markerYs['before:disk'];
 }
 
 function keyOf({ frame }: TimelineContext): string | undefined {
@@ -141,7 +141,7 @@ export function RequestMarker(context: TimelineContext) {
 function QuorumCount({ layout, frame }: TimelineContext) {
   const memberCount = frame.members.length;
   const column = frame.columns.find(({ isNarrated }) => isNarrated);
-  if (column === undefined || memberCount < 2) return null;
+  if (column === undefined || layout.memberYs.length < 2) return null;
   const savedCount = countSaved(column.entryStates);
   if (savedCount === 0) return null;
   const hasQuorum = column.entryStates.includes('committed');

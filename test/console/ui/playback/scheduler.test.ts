@@ -5,6 +5,8 @@ import { EventStore } from '../../../../console/ui/state/event-store.js';
 import { computeFrame, type Frame } from '../../../../console/ui/view-model/frame.js';
 import { selectCaption } from '../../../../console/ui/captions/select-caption.js';
 import { EventScript, web, buildFullScenario, type Write } from '../event-script.js';
+import { chapters } from '../../../../console/ui/playback/chapters.js';
+import { membersAt } from '../../../../console/ui/view-model/members.js';
 
 const view = { columns: 9, rows: 4, watchers: 2 };
 
@@ -58,6 +60,50 @@ test('marks an election among the messages, although its votes were not reported
   expect(schedule.flights.filter(({ kind }) => kind === 'elected')).toMatchObject([
     { sender: 'member-1', term: 3 },
   ]);
+});
+
+test('draws the votes that a winner received from a member that is still starting', () => {
+  const script = buildFullScenario();
+  const [winner, voter, silent] = ['member-1', 'member-2', 'member-3'];
+  for (const state of ['down', 'starting'] as const)
+    for (const member of [voter, silent]) script.emit(500, { type: 'state', member, state });
+  const since = script.events.at(-1).at;
+  const fields = { member: winner, term: 4, index: 0, isRefusal: false };
+  for (const kind of ['pre-vote', 'vote'] as const) {
+    for (const to of [voter, silent]) script.emit(1, { type: 'message', kind, to, ...fields });
+    script.emit(20, { type: 'received', kind: `${kind}-reply`, from: voter, ...fields });
+  }
+  script.elect();
+  const electedAt = script.events.at(-1).at;
+  // A member that is ready reports its own messages, which are not drawn twice.
+  script.emit(500, { type: 'state', member: voter, state: 'running' });
+  script.emit(1, { type: 'received', kind: 'vote-reply', from: voter, ...fields });
+  const replay = new PlaybackScheduler(new EventStore());
+  replay.handleEvents(script.events);
+  replay.scheduleUpTo(electedAt + 5000);
+
+  const flights = replay.schedule.flights.filter(({ at }) => at > since);
+  expect(flights.map(({ sender, kind, to, isLost }) => [sender, kind, to, isLost])).toEqual([
+    [winner, 'pre-vote', voter, false],
+    [voter, 'pre-vote-reply', winner, false],
+    [winner, 'vote', voter, false],
+    [voter, 'vote-reply', winner, false],
+    [winner, 'elected', winner, false],
+  ]);
+  const states = membersAt(replay.eventStore, electedAt).map(({ name, state }) => [name, state]);
+  expect(Object.fromEntries(states)).toMatchObject({ [voter]: 'running', [silent]: 'starting' });
+});
+
+test('the time slider labels the newest event, also at its right end', () => {
+  const replay = new PlaybackScheduler(new EventStore());
+  const { events } = buildFullScenario();
+  replay.handleEvents(events);
+  replay.scheduleUpTo(events.at(-1).at + 1000);
+  const range = { first: 0, end: replay.schedule.end, width: 200, widthOf: () => 90 };
+  expect(chapters(replay.schedule, replay.eventStore, range).at(-1)).toMatchObject({
+    title: 'Recovery',
+    x: 110,
+  });
 });
 
 describe('captions', () => {

@@ -1,0 +1,58 @@
+// A member takes part in Raft before its API server is ready, and reports nothing until then. This
+// fills the gap from what its peers received from it, so that no leader is drawn without its votes.
+import type { ConsoleEvent, EventOfType, Time } from '../../events.js';
+
+type MessageEvent = EventOfType<'message'>;
+
+interface Start {
+  readonly from: Time;
+  /** When the member became ready or went down again. */
+  until: Time;
+  /** Whether a peer has received a message from it. */
+  isConnected: boolean;
+  /** The last message of each kind and sender that was sent to it before that. */
+  readonly unconfirmed: Map<string, MessageEvent>;
+}
+
+/** Orders the events that are derived from one. Timestamps have a precision of 0.25 µs. */
+const stepMs = 0.001;
+
+export class StartingMembers {
+  readonly #lastStarts = new Map<string, Start>();
+
+  /** Returns the events to draw in place of this one. */
+  translate(event: ConsoleEvent): readonly ConsoleEvent[] {
+    if (event.type === 'received') return this.#onReceived(event);
+    if (event.type === 'state') this.#onState(event);
+    if (event.type === 'message')
+      this.#lastStarts.get(event.to)?.unconfirmed.set(`${event.member} ${event.kind}`, event);
+    return [event];
+  }
+
+  #onState({ member, state, at }: EventOfType<'state'>): void {
+    const start = this.#lastStarts.get(member);
+    if (start) start.until = Math.min(start.until, at);
+    if (state !== 'starting') return;
+    const next = { from: at, until: Infinity, isConnected: false, unconfirmed: new Map() };
+    this.#lastStarts.set(member, next);
+  }
+
+  #onReceived({ member: to, from, ...rest }: EventOfType<'received'>): readonly ConsoleEvent[] {
+    const { at, kind } = rest;
+    const start = this.#lastStarts.get(from);
+    // At any other time, the sender has reported the message.
+    if (start === undefined || at < start.from || at >= start.until) return [];
+    const message: MessageEvent = { ...rest, type: 'message', member: from, to };
+    if (start.isConnected) return [message];
+    start.isConnected = true;
+    // The narrator has left out the request, because it did not know whether it would arrive.
+    const request = kind.endsWith('-reply')
+      ? start.unconfirmed.get(`${to} ${kind.replace('-reply', '')}`)
+      : undefined;
+    return [
+      { type: 'state', member: from, state: 'running', at: at - 2 * stepMs },
+      ...(request === undefined ? [] : [{ ...request, at: at - stepMs }]),
+      message,
+    ];
+  }
+}

@@ -1,0 +1,86 @@
+// Plays every lesson in the playground with its Run buttons. The tests share one cluster.
+import { expect } from '@jest/globals';
+import { lessons } from '../../console/lessons/lessons.js';
+import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { expectVoteForLeader, it } from './console-page.js';
+import { usePlayground } from './playground-page.js';
+
+/** What the first terminal shows after a step, by lesson and step. It confirms the step's text. */
+const outputs = {
+  '1.3': /create_revision \d+/,
+  '2.3': /demo +0\/1 +Pending/,
+  '3.4': /Conflict/,
+  '3.8': /read-only.*apple: "1"/,
+  '3.9': /apple: "3"/,
+  '4.6': /"code":410/,
+  '5.7': /no leader|timed out/,
+  '5.10': /three-disks[^]*two-disks/,
+  '6.2': /configmap\/after created/,
+  '7.4': /continues at revision/,
+  '7.5': /gold: "100"/,
+  '8.9': /configmap\/big created/,
+  '9.1': /No resources found/,
+  '10.3': /AlreadyExists/,
+};
+
+describeWithBrowser('the lessons in the playground', (executablePath) => {
+  const ui = usePlayground(executablePath);
+  const drawer = () => ui.page.locator('#lessons');
+
+  async function run(terminal: number): Promise<void> {
+    await drawer().getByRole('button', { name: 'Run', exact: true }).click();
+    if (terminal === 1) await ui.untilIdle();
+  }
+
+  /** Saves the page after each step, if CONSOLE_SCREENSHOTS names a directory. */
+  async function screenshot(name: string): Promise<void> {
+    const directory = process.env['CONSOLE_SCREENSHOTS'];
+    if (directory === undefined) return;
+    await ui.page.waitForTimeout(1000);
+    await ui.page.screenshot({ path: `${directory}/playground-${name}.png` });
+  }
+
+  it('lists the lessons after the example was applied', async () => {
+    await ui.open();
+    await ui.console.setSpeed('Real time');
+    await ui.page.getByRole('button', { name: /^Apply/ }).click();
+    await ui.page.getByText(/configmap\/\S+ created/).waitFor();
+    await ui.page.getByRole('tab', { name: 'Lessons' }).click();
+    await screenshot('list');
+    await drawer().getByRole('button', { name: /^1\. / }).click();
+  });
+
+  for (const [index, { title, steps, cleanup }] of lessons.entries()) {
+    it(`plays lesson ${index + 1} to its end: ${title}`, async () => {
+      expect(await drawer().locator('h2').textContent()).toBe(title);
+      for (const [n, { prediction, keepsRunning, etcdctl }] of steps.entries()) {
+        const id = `${index + 1}.${n + 1}`;
+        if (prediction) await ui.button(prediction.choices[prediction.answer]).click();
+        await run(keepsRunning ? 2 : 1);
+        await drawer().locator('.done').nth(n).waitFor();
+        await screenshot(id);
+        expect(await drawer().locator('.done').count()).toBe(n + 1);
+        expect(await drawer().getByText('needs a local cluster').count()).toBe(etcdctl ? 1 : 0);
+        if (id in outputs) await ui.expectOutput(outputs[id]);
+        // The controllers also act on the example's objects, which the chart leaves out.
+        if (id === '9.2')
+          expect(await ui.page.locator('#diagram').textContent()).not.toContain('web');
+        if (id === '5.4') await ui.page.getByLabel(/^♥ from .*: lost$/).waitFor();
+        if (id === '5.9' || id === '6.2') await expectVoteForLeader(ui.page);
+      }
+      if (cleanup !== undefined) {
+        await run(1);
+        await ui.type('echo "code=$? files=$(ls)"');
+        await ui.expectOutput(/code=0 files=manifest\.yaml/);
+        await ui.type('clear');
+      }
+      await drawer()
+        .getByRole('button', { name: index < lessons.length - 1 ? /^Next: / : 'All lessons' })
+        .click();
+    });
+  }
+
+  it('marks every lesson as done', async () => {
+    expect(await drawer().getByText('✓ done').count()).toBe(lessons.length);
+  });
+});
