@@ -149,13 +149,11 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
   });
   // A new lesson does not wait for the rest of the previous one to be played.
   app.chartSince.subscribe(app.goLive);
-  const frame = (at: number): void => {
+  runFrames(app, (at) => {
     app.onAnimationFrame(at);
     lessons.revealUpTo(app.frame.value.realTime);
     onFrame?.(at);
-    requestAnimationFrame(frame);
-  };
-  requestAnimationFrame(frame);
+  });
   // The server replays its buffered events on each connection, so the timeline is rebuilt.
   // Reading `showsBackground` subscribes to it, so that a change of that switch reconnects.
   effect(() => {
@@ -163,4 +161,30 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
     return connectEventSource(app, lessons, readLink);
   });
   return { app, lessons };
+}
+
+const idleAfterMs = 1000;
+const idleFrameMs = 250;
+
+/**
+ * Calls `onFrame` for each animation frame. While the picture does not change, a slow timer takes
+ * over, because even an empty frame wakes the browser's compositor.
+ */
+function runFrames(app: AppState, onFrame: (at: number) => void): void {
+  let changedAt = 0;
+  let idleTimer: number | undefined;
+  const run = (at = performance.now()): void => {
+    idleTimer = undefined;
+    onFrame(at);
+    if (at - changedAt < idleAfterMs) requestAnimationFrame(run);
+    else idleTimer = window.setTimeout(run, idleFrameMs);
+  };
+  app.frame.subscribe(() => {
+    changedAt = performance.now();
+    if (idleTimer === undefined) return;
+    window.clearTimeout(idleTimer);
+    idleTimer = undefined;
+    requestAnimationFrame(run);
+  });
+  requestAnimationFrame(run);
 }

@@ -7,7 +7,7 @@ import { layoutFor } from '../view-model/timeline-layout.js';
 import { computeControllerChart } from '../view-model/controller-chart.js';
 import { BackgroundFilter, filterDelayMs } from './background-filter.js';
 import { EventStore } from './event-store.js';
-import { playbackTimeOfColumn, positionAt } from '../playback/animation.js';
+import { clamp, playbackTimeOfColumn, positionAt } from '../playback/animation.js';
 import { shortKey } from '../captions/format.js';
 import { KeyBrowserState } from './key-browser.js';
 import { computeFrame, type Frame } from '../view-model/frame.js';
@@ -23,6 +23,9 @@ import { Controls } from './controls.js';
 const maxFrameSeconds = 0.1;
 /** How often a running timer is redrawn while nothing else moves. */
 const tickMs = 100;
+
+const isHeartbeat = (event: ConsoleEvent): boolean =>
+  event.type === 'message' && event.kind === 'heartbeat';
 
 export class AppState {
   scheduler = new PlaybackScheduler(new EventStore());
@@ -196,7 +199,8 @@ export class AppState {
     for (const event of events)
       if (event.type === 'armed') this.controls.setArmed(event.breakpoints, event.client);
     // Rendering is deferred to the next frame, because hundreds of messages can arrive per second.
-    this.#isDirty = true;
+    // Heartbeats never stop, and only the Raft view draws them.
+    if (this.view.value === 'raft' || !events.every(isHeartbeat)) this.#isDirty = true;
   }
 
   /** Called when the replay of buffered events is complete. */
@@ -229,14 +233,17 @@ export class AppState {
   }
 
   onAnimationFrame(at: number): void {
-    const seconds = Math.min(maxFrameSeconds, (at - this.#lastFrameAt) / 1000);
+    const seconds = clamp((at - this.#lastFrameAt) / 1000, 0, maxFrameSeconds);
     this.#lastFrameAt = at;
     if (this.#isReplaying) return;
 
     if (this.isLive.value && this.isPlaying.value)
       this.scheduler.setLivePosition(this.playbackTime.value);
     if (this.#isDirty) this.#scheduleEvents();
-    else this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
+    else {
+      this.#releaseEvents();
+      this.scheduler.scheduleUpTo(this.#now - filterDelayMs);
+    }
     if (!this.isPlaying.value) return;
     // Controllers write in bursts, and the first writes of a burst matter most.
     const catchesUp = this.focus.value !== 'controllers';
