@@ -38,8 +38,6 @@ async function bundle(entryPoint, format) {
     format,
     target: 'es2022',
     minify: process.env['PAGE_PLAIN'] === undefined,
-    // Errors are recognized and reported by the names of their classes.
-    keepNames: true,
     legalComments: 'none',
     jsx: 'automatic',
     jsxImportSource: 'preact',

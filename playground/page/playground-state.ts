@@ -7,7 +7,7 @@ import { setServerConnection } from '../../console/ui/state/server-connection.js
 import { errorMessage } from '../../runtime/error-message.js';
 import type { Assets } from '../cluster/protocol.js';
 import { Shell } from '../shell/shell.js';
-import type { ApplyResult } from '../shell/types.js';
+import type { ApplyResult, Session } from '../shell/types.js';
 import { ClusterConnection } from './cluster-connection.js';
 import { consoleConnection } from './console-connection.js';
 import { Editor } from './editor.js';
@@ -31,6 +31,8 @@ export class PlaygroundState {
   readonly notice = signal('');
   readonly #assets: Assets;
   readonly #cluster: Signal<ClusterConnection>;
+  /** The session in which `watchCommand` is running. */
+  #firstWatch: Session | undefined;
 
   constructor(assets: Assets, cluster: ClusterConnection) {
     this.#assets = assets;
@@ -48,6 +50,10 @@ export class PlaygroundState {
       },
       interruptSecondTerminal: () => {
         this.terminals.value.second.session.interrupt();
+      },
+      onLessonChange: (lesson) => {
+        // A lesson counts the watchers, and must not see the one of the first screen.
+        if (lesson !== undefined) this.#firstWatch?.interrupt();
       },
     };
     // The URL belongs to the playground, so the console has no permalinks here.
@@ -73,7 +79,7 @@ export class PlaygroundState {
     this.console.app.closeSelection();
     this.console.app.goLive();
     // The watch ends when its member is killed.
-    if (!terminals.second.session.isBusy) void terminals.second.session.run(watchCommand);
+    this.#startWatch();
     terminals.show(terminals.first);
     // The command would otherwise wait behind one that never ends.
     if (terminals.first.session.isBusy) terminals.first.session.interrupt();
@@ -147,6 +153,17 @@ export class PlaygroundState {
     );
     if (cluster !== this.#cluster.value) return;
     this.status.value = status;
-    if (status.type === 'ready') void this.terminals.value.second.session.run(watchCommand);
+    // The benchmark reads this mark.
+    performance.mark(status.type);
+    if (status.type === 'ready' && !this.console.lessons.isOpen.value) this.#startWatch();
+  }
+
+  #startWatch(): void {
+    const { session } = this.terminals.value.second;
+    if (session.isBusy) return;
+    this.#firstWatch = session;
+    void session.run(watchCommand).then(() => {
+      if (this.#firstWatch === session) this.#firstWatch = undefined;
+    });
   }
 }
