@@ -1,5 +1,4 @@
 // The names of the warnings and notes, and the rules of --accept.
-import { list } from '../../cluster/flags/parser/value-parsers.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
 
@@ -20,6 +19,7 @@ const warningTypes = [
 const noteTypes = [
   'empty-is-unset',
   'newer-generation',
+  'varying-number',
   'deleted-owner',
   'unknown-generated-name',
   'stale-repeats-work',
@@ -39,6 +39,8 @@ const noteTypes = [
 export type WarningType = (typeof warningTypes)[number];
 export type NoteType = (typeof noteTypes)[number];
 
+const types: readonly string[] = [...warningTypes, ...noteTypes];
+
 export interface AcceptRule {
   readonly type: string;
   /** The start of the message, in which `*` stands for any text. */
@@ -48,12 +50,22 @@ export interface AcceptRule {
 /** Parses `TYPE` or `TYPE=PATTERN`. */
 function parseAcceptRule(text: string): AcceptRule {
   const [type = '', ...pattern] = text.split('=');
-  const types: readonly string[] = [...warningTypes, ...noteTypes];
   if (types.includes(type)) return { type, pattern: pattern.join('=') };
   throw new Error(`no warning or note has the type "${type}"${didYouMean(type, types)}`);
 }
 
-export const parseAcceptRules = (text: string): AcceptRule[] => list(text).map(parseAcceptRule);
+/** Parses rules that commas separate. In a pattern, only a comma before a known type starts a rule. */
+export function parseAcceptRules(text: string): AcceptRule[] {
+  const rules: string[] = [];
+  for (const part of text.split(',')) {
+    const [type = ''] = part.trim().split('=');
+    const previous = rules.at(-1);
+    if (previous?.includes('=') === true && !types.includes(type))
+      rules[rules.length - 1] = `${previous},${part}`;
+    else if (part.trim() !== '') rules.push(part);
+  }
+  return rules.map((rule) => parseAcceptRule(rule.trim()));
+}
 
 /** A user who accepts the exits that repeat also accepts those that do not. */
 const coversType = (rule: AcceptRule, type: string): boolean =>

@@ -4,7 +4,7 @@ import { applyAssumptions, type Assumption } from '../assumptions.js';
 import type { NoteType, WarningType } from './acceptance.js';
 import { isEmptyAgainstUnset, isPermanent, type Difference, type Subject } from './difference.js';
 import type { RunType } from './fault-types.js';
-import { currentGeneration, isStatusPath, outdatedGeneration, valueAt } from './flatten.js';
+import { isStatusPath, valueAt } from './flatten.js';
 import { groupOf, isGeneratedKey, isPod, type State } from './state.js';
 
 /** Describes two steps of which the second follows before the controller has finished the first. */
@@ -33,6 +33,7 @@ export interface Circumstances {
   readonly hidesUpdate?: boolean | undefined;
   /** What the controller also writes in a clean run, from time to time and without a cause. */
   readonly periodicWrites: readonly Subject[];
+  readonly variesInSomeStep: (subject: Subject) => boolean;
 }
 
 type Condition = (difference: Difference, circumstances: Circumstances) => boolean;
@@ -61,7 +62,14 @@ const noteRules: readonly NoteRule[] = [
     name: 'newer-generation',
     reason: 'the clean runs had no reason to write it again',
     applies: ({ values }) =>
-      values?.actual === currentGeneration && values.expected === outdatedGeneration,
+      values?.actual !== undefined &&
+      values.actual === values.expected?.replaceAll('<outdated', '<current'),
+  },
+  {
+    name: 'varying-number',
+    reason: 'the clean runs agree only by chance, since they differ in it after another step',
+    applies: (difference, { variesInSomeStep }) =>
+      differsOnlyInLongNumber(difference) && variesInSomeStep(difference),
   },
   {
     name: 'deleted-owner',
@@ -151,6 +159,14 @@ const isLabelOrAnnotation = (field = ''): boolean =>
 /** Whether the field that differs has the same value in two other states. */
 const hasSameValue = ({ object, field = '' }: Difference, a?: State, b?: State): boolean =>
   valueAt(groupOf(a, object).fields(), field) === valueAt(groupOf(b, object).fields(), field);
+
+/** Times and durations have three digits or more, and most counts of replicas do not. */
+function differsOnlyInLongNumber({ values }: Difference): boolean {
+  const { actual, expected } = values ?? {};
+  if (actual === undefined || expected === undefined) return false;
+  const withoutLongNumbers = (text: string): string => text.replace(/\d(?:[.:]?\d){2,}/g, '0');
+  return withoutLongNumbers(actual) === withoutLongNumbers(expected);
+}
 
 /** An empty map in a spec can have a meaning, as a selector does, and so can an empty list item. */
 function isMeaninglessEmptyValue(difference: Difference): boolean {

@@ -1,17 +1,17 @@
 // Holds the state after each step of the clean runs (the runs without faults). Runs with a fault
 // are compared with it.
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import type { Checkpoint } from './clean-step.js';
 import { writesBetween } from './compare-work.js';
-import { compare } from './compare.js';
+import { compare, isMaskedIn } from './compare.js';
 import type { Difference, Subject } from './difference.js';
 import type { ObjectHistory, Snapshot } from './journal.js';
-import { findTimestamps, keyOf, normalize, type NormalizeOptions } from './normalize.js';
+import { digestSecrets, keyOf, normalize, type NormalizeOptions } from './normalize.js';
 import { learnRandomSuffixes } from './random-suffixes.js';
 import { isWatch, resourceNameOf } from './request-records.js';
 import type { Scenario } from './scenario.js';
-import type { State } from './state.js';
+import { groupOf, type State } from './state.js';
+import { findConstants } from './varying-text.js';
 
 /** Steps are identified by their index in `Scenario.steps`. */
 export class Baseline {
@@ -30,15 +30,13 @@ export class Baseline {
     { ignore, steps }: Pick<Scenario, 'ignore' | 'steps'>,
   ) {
     this.runs = runs;
-    const keysOf = ({ histories, timeMs }: Snapshot) => histories.map((it) => keyOf(it, timeMs));
+    const constants = findConstants(steps);
+    const keysOf = ({ histories, timeMs }: Snapshot): string[] =>
+      histories.map((history) => keyOf(history, { nowMs: timeMs, constants }));
     const reduceKey = learnRandomSuffixes(
       runs.map((run) => [...new Set(run.flatMap(({ snapshot }) => keysOf(snapshot)))]),
     );
-    const manifests = steps.flatMap(({ action }) =>
-      'manifests' in action ? action.manifests : [],
-    );
-    const timestamps = manifests.flatMap(({ object }) => findTimestamps(stringifyJson(object)));
-    this.#options = { ignore, reduceKey, fixedTimestamps: new Set(timestamps) };
+    this.#options = { ignore, reduceKey, constants };
     for (const run of runs) this.#add(run);
     // Step 0 starts the controller. Only a resource that it watches in every run counts.
     this.watchedResources = this.checkpoints(0)
@@ -46,12 +44,20 @@ export class Baseline {
       .reduce((common, ofRun) => common.filter((resource) => ofRun.includes(resource)));
   }
 
+  /** Returns the checkpoint of each of the first clean runs after a step. */
   checkpoints(index: number): Checkpoint[] {
     return this.runs.flatMap((run) => run[index] ?? []);
   }
 
+  /** Returns the state of each clean run after a step, including the long runs. */
   states(index: number): readonly State[] {
     return this.#states[index] ?? [];
+  }
+
+  /** Returns the objects that a step's own action has created, changed or deleted. */
+  changedByStep(index: number): ObjectHistory[] {
+    const histories = this.checkpoints(index)[0]?.snapshot.histories ?? [];
+    return histories.filter(({ stepChanges }) => stepChanges.length > 0);
   }
 
   /** The controller's requests in all clean runs. */
@@ -60,11 +66,26 @@ export class Baseline {
   }
 
   keyOf(history: ObjectHistory, { timeMs }: Snapshot): string {
-    return this.#options.reduceKey(keyOf(history, timeMs));
+    const { reduceKey, constants } = this.#options;
+    return reduceKey(keyOf(history, { nowMs: timeMs, constants }));
   }
 
   normalize(snapshot: Snapshot): State {
     return normalize(snapshot, this.#options);
+  }
+
+  /** Whether a field is set in all clean runs after some step, but with different values. */
+  readonly variesInSomeStep = ({ object, field = '' }: Subject): boolean =>
+    this.#states.some((states) => {
+      const groups = states.map((state) => groupOf(state, object));
+      return groups.every((group) => group.fields().has(field)) && isMaskedIn(groups, field);
+    });
+
+  /** Returns `runs` with digests in place of the values of Secrets. They give the same baseline. */
+  runsWithDigests(): Checkpoint[][] {
+    return this.runs.map((run) =>
+      run.map((it) => ({ ...it, snapshot: digestSecrets(it.snapshot, this.#options) })),
+    );
   }
 
   #add(run: readonly Checkpoint[]): void {

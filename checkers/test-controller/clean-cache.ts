@@ -1,5 +1,5 @@
-// Keeps the clean runs of recent sweeps, so that --replay need not repeat them. An entry holds the
-// scenario's Secrets, so only the user can read it.
+// Keeps the clean runs of recent sweeps, so that --replay need not repeat them. A CI job may save
+// the directory, so an entry holds only digests of the values of Secrets.
 import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,9 @@ import { bundlePath } from '../../apiserver/paths.js';
 import type { Clock } from '../../runtime/clock.js';
 import { dayMs } from '../../runtime/time-units.js';
 import { findProgram, fallBackOnError } from '../command.js';
+import type { Baseline } from './baseline.js';
 import type { Checkpoint } from './clean-step.js';
+import { secretTextsOf } from './secret-data.js';
 import type { Inputs } from './settings.js';
 
 const maxEntries = 10;
@@ -39,6 +41,28 @@ function keyOf(settings: Inputs): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
+/** A shorter value would occur in other text by chance. */
+const minSecretLength = 6;
+
+/** Returns the values of all Secrets, as text and as base64. Names and certificates are public. */
+function findSecretValues({ runs }: Baseline): string[] {
+  const objects = runs.flat().flatMap(({ snapshot }) => snapshot.histories.map((it) => it.latest));
+  const names = new Set(objects.flatMap(({ metadata }) => [metadata.namespace, metadata.name]));
+  return [...new Set(objects.flatMap(secretTextsOf))]
+    .filter((text) => text.length >= minSecretLength && !names.has(text))
+    .filter((text) => !text.startsWith('-----BEGIN CERTIFICATE') || text.includes('PRIVATE KEY'))
+    .map((text) => Buffer.from(text, 'latin1'))
+    .flatMap((bytes) => [bytes.toString('utf8'), bytes.toString('base64')]);
+}
+
+/** Searches all strings in plain data. */
+function containsAny(data: unknown, texts: readonly string[]): boolean {
+  if (typeof data === 'string') return texts.some((text) => data.includes(text));
+  if (typeof data !== 'object' || data === null) return false;
+  const members: unknown[] = data instanceof Map ? [...data] : Object.values(data);
+  return members.some((member) => containsAny(member, texts));
+}
+
 /** The cache only saves time, so a failure to read or write it is not an error. */
 export class CleanRunCache {
   readonly #directory: string;
@@ -59,7 +83,10 @@ export class CleanRunCache {
     });
   }
 
-  write(runs: readonly (readonly Checkpoint[])[]): void {
+  /** Writes nothing if the value of a Secret also occurs elsewhere, as in the controller's log. */
+  write(baseline: Baseline): void {
+    const runs = baseline.runsWithDigests();
+    if (containsAny(runs, findSecretValues(baseline))) return;
     fallBackOnError(undefined, () => {
       fs.mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
       const temporary = join(this.#directory, randomUUID());
@@ -67,7 +94,6 @@ export class CleanRunCache {
       fs.renameSync(temporary, this.#path);
       const paths = fs.readdirSync(this.#directory).map((name) => join(this.#directory, name));
       paths.sort((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs);
-      // The entries hold the scenario's Secrets, so an expired one is removed.
       for (const [index, path] of paths.entries())
         if (index >= maxEntries || this.#clock.now() - fs.statSync(path).mtimeMs > dayMs)
           fs.rmSync(path);

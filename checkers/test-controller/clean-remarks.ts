@@ -1,97 +1,90 @@
-// The warnings and notes that follow from the clean runs alone.
-import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
+// What follows from the clean runs alone: objects that they leave behind, and signs that the scenario
+// tests less than it seems to.
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
 import type { Note } from '../report.js';
 import type { WarningType } from './acceptance.js';
 import type { Baseline } from './baseline.js';
-import { isWatch, resourceNameOf } from './request-records.js';
 import type { Checkpoint } from './clean-step.js';
-import { condenseLine, describeRequest, isErrorLine, shapeOfLine } from './evidence.js';
+import type { Snapshot } from './journal.js';
+import { isWatch, resourceNameOf } from './request-records.js';
 import { describeStep, type Step } from './scenario.js';
+import type { Inputs } from './settings.js';
+import { seconds } from './stopwatch.js';
+import type { SweepDiagnosis } from './types.js';
 
 type Warning = Readonly<{ type: WarningType; message: string }>;
 
-/** Finds what the last deletion of the scenario has left. */
+/** If the scenario ends with a deletion, finds what that has left. */
 export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warning[] {
   const index = steps.findLastIndex(({ isRecreation }) => isRecreation !== true);
   if (steps[index]?.action.type !== 'delete') return [];
-  return baseline.runs.flatMap(({ 0: first, [index]: last }) => {
-    const initial = first?.snapshot.histories.map(({ latest }) => latest.metadata.uid) ?? [];
-    return (last?.snapshot.histories ?? []).flatMap((history): Warning[] => {
-      const { uid, deletionTimestamp, finalizers = [] } = history.latest.metadata;
-      if (last === undefined || !history.exists || !history.isTouched) return [];
-      const key = baseline.keyOf(history, last.snapshot);
-      if (deletionTimestamp !== undefined) {
-        const message = `${key} is still terminating, with finalizers [${finalizers.join(', ')}]`;
-        return [{ type: 'still-terminating', message }];
-      }
-      if (!history.isCreatedByController || initial.includes(uid)) return [];
-      return [{ type: 'left-after-deletion', message: `${key} is left after the deletion` }];
-    });
+  return baseline.runs.flatMap((run) => {
+    const afterStart = run[0]?.snapshot;
+    const afterDeletion = run[index]?.snapshot;
+    return afterStart && afterDeletion ? leftoversOf(afterStart, afterDeletion, baseline) : [];
   });
 }
 
-/** Says why a sweep without findings may have tested little. */
-export function findGaps(baseline: Baseline, steps: readonly Step[]): Note[] {
-  const notes: Note[] = [];
-  const reported = new Set<string>();
-  for (const [index, step] of steps.entries()) {
-    const signs = baseline.checkpoints(index).map((it) => findSignsOfFailure(it, baseline));
-    const [sign] = signs.every(({ length }) => length > 0) ? (signs[0] ?? []) : [];
-    if (sign === undefined || reported.has(shapeOfLine(sign))) continue;
-    reported.add(shapeOfLine(sign));
-    const message = `the clean runs look stuck in ${describeStep(step)}: ${sign}; assuming that this is the intended result`;
-    notes.push({ assumption: 'clean-runs-stuck', message });
-  }
-  const { requests } = baseline;
-  const written = baseline.runs.flat().flatMap(({ snapshot }) => snapshot.histories);
-  const unwritten = requests
-    .filter(isWatch)
-    .filter((record) => !written.some((it) => (it.isTouched || it.isNew) && isKind(it, record)));
-  const names = [...new Set(unwritten.map(resourceNameOf))].sort().join(', ');
-  const message = `the controller watches ${names}, but nothing wrote any in the clean runs; assuming that the scenario need not get that far`;
-  return names === '' ? notes : [...notes, { assumption: 'watched-never-written', message }];
+function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Baseline): Warning[] {
+  // What the controller creates at its start does not belong to a sample.
+  const initialUids = afterStart.histories.map(({ latest }) => latest.metadata.uid);
+  const remaining = afterDeletion.histories.filter(({ exists, isTouched }) => exists && isTouched);
+  return remaining.flatMap((history): Warning[] => {
+    const { uid, deletionTimestamp, finalizers = [] } = history.latest.metadata;
+    const key = baseline.keyOf(history, afterDeletion);
+    if (deletionTimestamp !== undefined) {
+      const message = `${key} is still terminating, with finalizers [${finalizers.join(', ')}]`;
+      return [{ type: 'still-terminating', message }];
+    }
+    if (!history.isCreatedByController || initialUids.includes(uid)) return [];
+    return [{ type: 'left-after-deletion', message: `${key} is left after the deletion` }];
+  });
 }
 
-const minRepeatedErrors = 3;
+/** A controller that watches a kind has code for it, which a run without such an object never reaches. */
+export function findUnwrittenKinds(baseline: Baseline): Note[] {
+  const written = baseline.runs
+    .flat()
+    .flatMap(({ snapshot }) => snapshot.histories)
+    .filter(({ isTouched, isNew }) => isTouched || isNew);
+  const unwritten = baseline.requests
+    .filter(isWatch)
+    .filter((watch) => !written.some((history) => isKind(history, watch)));
+  if (unwritten.length === 0) return [];
+  const names = [...new Set(unwritten.map(resourceNameOf))].sort().join(', ');
+  const message = `the controller watches ${names}, but nothing wrote any in the clean runs; assuming that the scenario need not get that far`;
+  return [{ assumption: 'watched-never-written', message }];
+}
 
-const isFailing = (condition: JsonObject): boolean =>
-  /^(?:(?:Ready|Available|Reconciled|ReconcileSuccess|Synced)=False|(?:Degraded|Failed|Error|Stalled)=True)$/.test(
-    `${getString(condition, 'type')}=${getString(condition, 'status')}`,
-  );
+/**
+ * A controller that polls less often than the quiet period misses whole steps. Its work then counts
+ * towards a later step, and the clean runs are no reference.
+ */
+export function findShortSteps(
+  runs: readonly (readonly Checkpoint[])[],
+  { scenario: { steps }, quietMs }: Pick<Inputs, 'scenario' | 'quietMs'>,
+): SweepDiagnosis | undefined {
+  for (const run of runs) {
+    const requests = run.flatMap((checkpoint) => checkpoint.requests);
+    const missed = steps.find((_, index) => run[index]?.requests.length === 0);
+    const pauseMs = longestPauseMs(requests);
+    if (missed === undefined || requests.some(isWatch) || pauseMs <= quietMs) continue;
+    return {
+      message: `without any fault: ${describeStep(missed)} ended too early, before the controller had looked at it`,
+      details: [
+        `The controller does not watch, and pauses for up to ${seconds(pauseMs)} between two requests.`,
+        `Raise --quiet-period from ${seconds(quietMs)} to more than that.`,
+      ],
+      requests: [],
+      log: [],
+    };
+  }
+  return undefined;
+}
 
-function findSignsOfFailure({ snapshot, requests, log }: Checkpoint, baseline: Baseline): string[] {
-  const conditions = snapshot.histories
-    .filter(
-      ({ exists, isTouched, latest }) => exists && isTouched && !latest.metadata.deletionTimestamp,
-    )
-    .flatMap((history) =>
-      getObjects(history.latest, 'status', 'conditions')
-        .filter(isFailing)
-        .map((condition) => {
-          const [type, status, reason] = ['type', 'status', 'reason'].map((it) =>
-            getString(condition, it),
-          );
-          return `${baseline.keyOf(history, snapshot)} has ${type}=${status}${reason && ` (${reason})`}`;
-        }),
-    );
-  const writes = requests.filter(({ verb }) => writeVerbs.includes(verb));
-  const rejections = [...new Map(writes.map((record) => [describeRequest(record), record]))]
-    .filter(([, record]) => isRejected(record) && record.code !== 409 && record.code !== 404)
-    .map(([text, { message = '' }]) => `${text} is rejected: ${message}`);
-  // Conflicts are part of normal work, and a controller retries them.
-  const errors = log.filter(
-    (line) => isErrorLine(line) && !/has been modified|already exists/.test(line),
-  );
-  const shapes = errors.map(shapeOfLine);
-  const repeated = errors.findLast(
-    (_, index) => shapes.filter((shape) => shape === shapes[index]).length >= minRepeatedErrors,
-  );
-  return [
-    ...rejections,
-    ...(repeated ? [`it keeps logging ${condenseLine(repeated)}`] : []),
-    ...conditions,
-  ];
+function longestPauseMs(requests: readonly RequestRecord[]): number {
+  const times = requests.map(({ time }) => Date.parse(time));
+  const pauses = times.slice(1).map((time, index) => time - (times[index] ?? time));
+  return pauses.reduce((longest, pause) => Math.max(longest, pause), 0);
 }

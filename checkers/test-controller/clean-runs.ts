@@ -5,18 +5,21 @@ import { sleep } from '../../runtime/clock.js';
 import type { Baseline } from './baseline.js';
 import {
   checkActivity,
+  describeUnfinishedStep,
   performCleanStep,
   waitForLateWrites,
   type Checkpoint,
 } from './clean-step.js';
+import { findShortSteps } from './clean-remarks.js';
 import { collectEvidence } from './evidence.js';
+import { ignoreFlagFor } from './rule-flags.js';
 import type { RunPool } from './run-pool.js';
 import type { Run } from './run.js';
 import { describeStep, type Step } from './scenario.js';
 import { DiagnosisError, InconclusiveError, type Settings } from './settings.js';
 import { groupOf, type State } from './state.js';
 import { seconds } from './stopwatch.js';
-import type { Evidence } from './types.js';
+import type { Evidence, SweepDiagnosis } from './types.js';
 
 export interface CleanRunsDeps {
   readonly settings: Settings;
@@ -47,6 +50,9 @@ export class CleanRuns {
   /** The long runs that have been started, by the index of their last step. */
   readonly #longRuns = new Map<number, Promise<LongRun>>();
   readonly #addedLongRuns = new Set<LongRun>();
+  #finishedCount = 0;
+  /** Where a run stood when the sweep ended. */
+  #unfinished: Omit<SweepDiagnosis, 'message'> | undefined;
 
   constructor(deps: CleanRunsDeps) {
     this.#deps = deps;
@@ -66,12 +72,31 @@ export class CleanRuns {
       await this.#perform(settings.scenario.steps, async (run, checkpoints) => {
         checkActivity(run);
         await inspect(run);
-        runs.push(checkpoints);
+        this.#finishedCount = runs.push(checkpoints);
         onProgress(`[${runs.length}/${cleanRunCount}] clean run finished`);
       });
     };
     await Promise.all(Array.from({ length: cleanRunCount }, (_, position) => perform(position)));
+    const diagnosis = findShortSteps(runs, settings);
+    if (diagnosis !== undefined) throw new DiagnosisError(diagnosis);
     return runs;
+  }
+
+  /** Says why the first clean runs have used up the time budget, and what to do about it. */
+  explainSpentBudget(): Omit<SweepDiagnosis, 'message'> {
+    const { settings, isParallel } = this.#deps;
+    const { details = [], requests = [], log = [] } = this.#unfinished ?? {};
+    const minRunMs = (settings.scenario.steps.length - 1) * settings.quietMs;
+    const minMs = isParallel ? minRunMs : cleanRunCount * minRunMs;
+    return {
+      details: [
+        `Only ${this.#finishedCount} of the ${cleanRunCount} runs without a fault had finished, so no fault was tested.`,
+        `Raise --time-budget. These runs alone take over ${seconds(minMs)}, because each step waits for --quiet-period.`,
+        ...details,
+      ],
+      requests,
+      log,
+    };
   }
 
   /**
@@ -104,7 +129,7 @@ export class CleanRuns {
       message: `without any fault: the controller went on with ${describeStep(step)} after a pause of more than ${seconds(this.#deps.settings.quietMs)}`,
       details: [
         `It paused for ${seconds(longestPauseMs)}. Raise --quiet-period above that, add a wait step for the final state, or ignore these fields:`,
-        ...lateChanges.map(({ message }) => message),
+        ...lateChanges.map((change) => `${change.message} (${ignoreFlagFor(change)})`),
       ],
       ...evidence,
     });
@@ -121,6 +146,13 @@ export class CleanRuns {
     });
   }
 
+  async #noteUnfinished(run: Run, step: Step): Promise<void> {
+    if (this.#unfinished !== undefined) return;
+    const causes = await describeUnfinishedStep(run, step);
+    const details = [`One of them was still in ${describeStep(step)}.`, ...causes];
+    this.#unfinished = { details, ...collectEvidence(run, run.stepStartId) };
+  }
+
   /** Performs the steps in a new run, and then calls `atEnd` while the run is still up. */
   #perform<T>(
     steps: readonly Step[],
@@ -133,9 +165,10 @@ export class CleanRuns {
         for (const step of steps) checkpoints.push(await performCleanStep(run, step));
         return await atEnd(run, checkpoints);
       } catch (error) {
+        const failedStep = steps[checkpoints.length];
+        if (settings.signal.aborted && failedStep) await this.#noteUnfinished(run, failedStep);
         if (!(error instanceof InconclusiveError) || settings.signal.aborted) throw error;
         pool.keepFailed(run, undefined);
-        const failedStep = steps[checkpoints.length];
         const place = failedStep === undefined ? '' : `, in ${describeStep(failedStep)}`;
         const message = `without any fault${place}: ${error.message}`;
         throw new DiagnosisError({ message, details: error.details, ...collectEvidence(run, 0) });

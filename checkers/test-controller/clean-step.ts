@@ -1,15 +1,19 @@
 // Performs one step of a run without a fault, and records its result. If the controller does not
 // finish the step, the error says why.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import { describeUnreadyPods } from '../../cluster/test-controls/diagnosis.js';
 import { writeVerbs } from '../../cluster/test-controls/match.js';
 import { unmetConditions } from './actions.js';
+import { describeWrite } from './describe-change.js';
 import type { Difference } from './difference.js';
 import { summarizeWrites } from './evidence.js';
 import type { Snapshot } from './journal.js';
+import { ignoreFlagFor } from './rule-flags.js';
 import type { Run } from './run.js';
 import type { Step } from './scenario.js';
 import { findSetupHints } from './setup-hints.js';
 import { InconclusiveError } from './settings.js';
+import { formatKey } from './state.js';
 import { seconds, Stopwatch } from './stopwatch.js';
 
 /** The result of one step of a clean run. */
@@ -17,6 +21,8 @@ export interface Checkpoint {
   readonly snapshot: Snapshot;
   /** The controller's requests during the step. */
   readonly requests: readonly RequestRecord[];
+  /** What each of those requests has changed in an existing object, by its ID. */
+  readonly changesByRequest: ReadonlyMap<number, readonly string[]>;
   /** The resources that it has read with streaming lists so far. */
   readonly streamedResources: readonly string[];
   /** Its latest output. */
@@ -34,7 +40,6 @@ const manyChanges = 4;
 
 /** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
 export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint> {
-  const afterId = run.tracker.lastId;
   await run.perform(step);
   const { quietMs, timeoutMs } = run.settings;
   const stopwatch = new Stopwatch(run);
@@ -50,15 +55,19 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
     if ((isQuiet || isExpired) && run.tracker.isConnected) {
       const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) break;
-      if (isExpired) throw await diagnoseTimeout(run, afterId, unmet);
+      if (isExpired) throw await diagnoseTimeout(run, unmet);
     }
     stopwatch.checkProgress(timeoutMs);
   }
   const { idleMs, writeCount } = stopwatch;
   const snapshot = await run.snapshot();
+  const requests = run.requests(run.stepStartId);
+  const { recorder } = run.environment.cluster;
+  const effective = requests.filter(({ changed }) => changed === true);
   return {
     snapshot,
-    requests: run.requests(afterId),
+    requests,
+    changesByRequest: new Map(effective.map((it) => [it.id, describeWrite(it, recorder)])),
     streamedResources: run.tracker.streamedResources,
     log: [...run.controller.log],
     idleMs,
@@ -87,37 +96,64 @@ function checkProcess(run: Run, stopwatch: Stopwatch): void {
     );
 }
 
-async function diagnoseTimeout(run: Run, afterId: number, unmet: readonly Difference[]) {
-  const within = `within ${seconds(run.settings.timeoutMs)}`;
-  const pods = (await run.environment.controls.diagnose()).filter((line) =>
-    line.startsWith('Pod '),
-  );
-  const details = [
-    ...unmet.map(({ message }) => message),
-    ...summarizeWrites(run, afterId),
-    ...pods,
-  ];
-  if (unmet.length > 0)
-    return new InconclusiveError(`a wait condition was not met ${within}`, details);
-  const periodic = (await run.snapshot()).histories.flatMap(({ kindName, changes }) =>
-    [...changes].flatMap(([field, count]) => (count < manyChanges ? [] : `${kindName} ${field}`)),
-  );
+/** Names the fields that the controller keeps changing, with the flags that ignore them. */
+async function adviseOnPeriodicWrites(run: Run): Promise<string[]> {
+  const { histories } = await run.snapshot();
+  const subjects = histories.flatMap(({ kindName, latest: { metadata }, changes }) => {
+    const object = formatKey(kindName, metadata.namespace, metadata.name ?? '');
+    const fields = [...changes].filter(([, count]) => count >= manyChanges);
+    return fields.map(([field]) => ({ object, field, name: `${kindName} ${field}` }));
+  });
+  if (subjects.length === 0) return [];
+  const shown = subjects.slice(0, 3);
+  const names = [...new Set(shown.map(({ name }) => name))].join(', ');
+  return [`If it updates ${names} periodically, pass ${shown.map(ignoreFlagFor).join(' ')}`];
+}
+
+/** Writes that rarely repeat are progress, and not a loop. */
+function isMakingProgress(run: Run): boolean {
   const writes = run
-    .requests(afterId)
+    .requests(run.stepStartId)
     .filter(({ verb, changed }) => writeVerbs.includes(verb) && changed !== false);
   const distinct = new Set(writes.map(({ verb, path, name }) => `${verb} ${path} ${name}`));
-  // Writes that rarely repeat are progress, and not a loop.
-  if (periodic.length === 0 && distinct.size > writes.length / 2)
-    return new InconclusiveError(
-      `the controller was still making progress after ${seconds(run.settings.timeoutMs)}`,
-      [...details, 'Raise --timeout, or use a smaller sample.'],
-    );
-  const fields = [...new Set(periodic)].slice(0, 3).join(', ');
-  const advice = `If it updates ${fields} periodically, list that under "ignore" in a scenario.`;
-  return new InconclusiveError(
-    `the controller did not settle ${within}`,
-    fields === '' ? details : [...details, advice],
-  );
+  return distinct.size > writes.length / 2;
+}
+
+async function diagnoseTimeout(run: Run, unmet: readonly Difference[]): Promise<InconclusiveError> {
+  const timeout = seconds(run.settings.timeoutMs);
+  const unreadyPods = await describeUnreadyPods(run.environment.client, true);
+  const details = [
+    ...unmet.map(({ message }) => message),
+    ...summarizeWrites(run, run.stepStartId),
+    ...unreadyPods,
+  ];
+  if (unmet.length > 0)
+    return new InconclusiveError(`a wait condition was not met within ${timeout}`, details);
+  const advice = await adviseOnPeriodicWrites(run);
+  if (advice.length === 0 && isMakingProgress(run))
+    return new InconclusiveError(`the controller was still making progress after ${timeout}`, [
+      ...details,
+      'Raise --timeout, or use a smaller sample.',
+    ]);
+  return new InconclusiveError(`the controller did not settle within ${timeout}`, [
+    ...details,
+    ...advice,
+  ]);
+}
+
+/** Says what a step was still waiting for when the sweep ended. */
+export async function describeUnfinishedStep(run: Run, step: Step): Promise<string[]> {
+  const { pod } = run.settings;
+  if (run.tracker.lastId === 0) {
+    const hints = findSetupHints(run.controller.log, { pod, hasConnected: false });
+    return ['The controller had not connected yet.', ...hints];
+  }
+  const unmet = await unmetConditions(run, step);
+  return [
+    ...unmet.map(({ message }) => `It was waiting for ${message}`),
+    ...(await adviseOnPeriodicWrites(run)),
+    ...summarizeWrites(run, run.stepStartId),
+  ];
 }
 
 /** @throws InconclusiveError if the run gives nothing to test. */

@@ -41,7 +41,7 @@ function describeSkippedWork(clean: readonly ObjectGroup[], actual: ObjectGroup)
   // `compare` reports this.
   if (isCompared && hasOtherCount) return [];
   if (clean.every((group) => countSurvivors(group) < countSurvivors(actual)))
-    return ['was not replaced'];
+    return [clean.some(hasNewObject) ? 'was not replaced' : 'was not deleted'];
   if (isCompared && clean.every(hasNewObject) && !hasNewObject(actual))
     return ['was never created'];
   return [];
@@ -131,4 +131,23 @@ export function findRejected(
       object,
       message: `${object}: ${verb} was rejected: ${message}`,
     }));
+}
+
+/**
+ * Whether the clean runs made a write in the step after `index`, and had left its object alone in the
+ * step itself. A run that makes it sooner may only have had more time.
+ */
+export function isWriteOfNextStep(
+  write: Difference,
+  cleanRun: readonly State[],
+  index: number,
+): boolean {
+  const writesOfStep = (at: number): Difference[] => {
+    const [before, after] = cleanRun.slice(at - 1);
+    return before && after ? writesBetween(before, after) : [];
+  };
+  return (
+    !writesOfStep(index).some(({ object }) => object === write.object) &&
+    writesOfStep(index + 1).some(({ message }) => message === write.message)
+  );
 }

@@ -5,6 +5,7 @@ import type { Deviation, Suspicion } from './fault-run.js';
 import { NeverFiredError, NotApplicableError } from './fault-context.js';
 import type { PlannedRun } from './plan.js';
 import { InconclusiveError } from './settings.js';
+import { VariationError } from './variation-error.js';
 
 export type Attempt =
   /** `exit` is the first exit of the controller, whose restart hides it from the comparison. */
@@ -81,8 +82,7 @@ export class Confirmation {
       timeoutMs,
       earlierAttempts: 0,
       firstExit: undefined,
-      // This reason stands if the clean runs explain the deviation of every attempt.
-      lastError: new InconclusiveError('the clean runs vary too much'),
+      lastError: new InconclusiveError('no attempt was decisive'),
     };
     for (; context.earlierAttempts < maxAttempts; context.earlierAttempts++) {
       if (context.earlierAttempts === exactAttempts) context.planned = atFirstRequest(planned);
@@ -139,7 +139,8 @@ export class Confirmation {
   #afterError(context: AttemptContext, error: InconclusiveError): Decision {
     if (error instanceof NotApplicableError) return judgementOf('not-applicable', error);
     context.lastError = error;
-    this.#deps.onProgress(`Inconclusive attempt at ${context.planned.id}: ${error.message}`);
+    const text = error instanceof VariationError ? error.line : error.message;
+    this.#deps.onProgress(`Inconclusive attempt at ${context.planned.id}: ${text}`);
     return undecided;
   }
 
@@ -151,11 +152,16 @@ export class Confirmation {
       onScheduledWork(deviation.scheduledObject);
       return undecided;
     }
-    onProgress(`Confirming ${planned.id}: ${deviation.summary}`);
+    const [firstDifference] = deviation.differences;
+    const detail = firstDifference === undefined ? '' : ` (${firstDifference})`;
+    onProgress(`Confirming ${planned.id}: ${deviation.summary}${detail}`);
     const limitMs = deviation.hasTimedOut ? Math.min(timeoutMs, repeatTimeoutMs) : timeoutMs;
     if (startsEarly && !deviation.isWarning) void this.#sharedRepeat(planned, deviation, limitMs);
     if (needsLongRun(planned)) await addLongRun(deviation.index);
-    return deviation.persists() ? this.#confirm(planned, deviation, limitMs) : undecided;
+    const remaining = deviation.recheck();
+    if (remaining !== undefined) return this.#confirm(planned, remaining, limitMs);
+    context.lastError = new VariationError('the clean runs vary too much', deviation);
+    return undecided;
   }
 
   /** The run cannot pass any more. It is inconclusive unless it deviates again at the same step. */
@@ -166,7 +172,7 @@ export class Confirmation {
       isRepeated = await this.#repeat(planned, deviation, limitMs);
     if (isRepeated) return { result: 'confirmed', deviation };
     const reason = `seen once and not again: ${deviation.summary}`;
-    return { result: 'inconclusive', reason, details: deviation.differences };
+    return judgementOf('inconclusive', new VariationError(reason, deviation));
   }
 
   /** Repeats a run, unless a run with the same differences has been repeated. */

@@ -1,55 +1,158 @@
-// Says what a sweep has tested, and what it has not.
+// Says what a sweep has tested, and what it has not. Whatever the comparison leaves out has a line here.
 import { append } from '../append.js';
 import { pluralize, type Coverage } from '../report.js';
 import type { Baseline } from './baseline.js';
 import { findMasked } from './compare.js';
-import { additionalFaultTypes, type FaultType } from './fault-types.js';
+import type { Subject } from './difference.js';
+import { additionalFaultTypes, defaultFaultTypes, type FaultType } from './fault-types.js';
+import { wholeItemsSuffix } from './flatten.js';
+import { wholeObject } from './journal.js';
+import { maskDescriptions, masks } from './masks.js';
 import type { PlannedRun } from './plan.js';
-import { describeStep, type Scenario } from './scenario.js';
+import { formatIgnoreRule } from './rule-flags.js';
+import { describeStep, type Scenario, type Step } from './scenario.js';
 import type { SweepRun } from './types.js';
 import { findWrites } from './write-points.js';
 
-const unique = (items: readonly string[]): string[] => [...new Set(items)];
+export interface CoverageInput {
+  readonly baseline: Baseline;
+  readonly scenario: Scenario;
+  readonly runs: ReadonlyMap<PlannedRun, SweepRun>;
+  /** The selected faults, or undefined for a replay. */
+  readonly faults: readonly FaultType[] | undefined;
+  /** The objects and fields in which some run has differed. */
+  readonly differing: readonly Subject[];
+}
 
-/** @param faults The selected faults, or undefined for a replay. */
-export function describeCoverage(
-  baseline: Baseline,
-  { steps, unlistedFiles = [] }: Scenario,
-  runs: ReadonlyMap<PlannedRun, SweepRun>,
-  faults: readonly FaultType[] | undefined,
-): Coverage {
-  const tested = new Map<string, string[]>();
-  const inapplicable = new Map<string, string[]>();
-  for (const [{ step, write, type }, { result, reason }] of runs) {
-    const subject = write === undefined ? describeStep(step) : `${write} in step ${step.number}`;
-    if (result === 'passed' || result === 'failed') append(tested, subject, type);
-    if (result === 'not-applicable') append(inapplicable, reason, type);
-  }
-  const masked = new Map<string, string[]>();
-  for (const [object, fields] of steps.flatMap((_, it) => [...findMasked(baseline.states(it))]))
-    for (const field of fields) append(masked, object, field === '*' ? 'its existence' : field);
-  const omitted = additionalFaultTypes.filter((type) => faults?.includes(type) === false);
+const joinUnique = (items: readonly string[]): string => [...new Set(items)].join(', ');
+
+/** Returns a line that lists the items, or no line if there are none. */
+const lineFor = (items: readonly string[], format: (list: string) => string): string[] =>
+  items.length === 0 ? [] : [format(joinUnique(items))];
+
+export function describeCoverage(input: CoverageInput): Coverage {
+  const { baseline, scenario, runs, faults, differing } = input;
+  const { steps, ignore, unlistedFiles = [] } = scenario;
   return {
-    checked: [...tested].map(([subject, types]) => `${subject}: ${unique(types).join(', ')}`),
+    checked: describeChecked(runs),
     notChecked: [
-      ...(unlistedFiles.length === 0
-        ? []
-        : [`${unlistedFiles.join(', ')}, which the samples' kustomization does not list`]),
-      ...(omitted.length === 0 ? [] : [`${omitted.join(', ')}, which --faults all adds`]),
-      ...[...inapplicable].map(
-        ([reason, types]) =>
-          `${unique(types).join(', ')} (${pluralize(types.length, 'run')}), because ${reason}`,
-      ),
+      ...lineFor(unlistedFiles, (it) => `${it}, which the samples' kustomization does not list`),
+      ...(faults === undefined ? [] : describeUnselected(faults)),
+      ...describeUndecided(runs),
       'the status that built-in controllers write, leader election records, and the order of most lists',
-      ...steps.flatMap((step, index) =>
-        (step.isRecreation === true ? [] : findWrites(baseline, index).unrepeatable).map(
-          (write) => `${write} in step ${step.number}, which only some clean runs sent`,
-        ),
-      ),
-      ...[...masked].map(
-        ([object, fields]) =>
-          `masked in ${object}, as the clean runs differ: ${unique(fields).join(', ')}`,
-      ),
+      ...describeUntestedWrites(baseline, steps),
+      ...describeMasked(baseline, steps, differing),
+      ...lineFor(ignore.map(formatIgnoreRule), (it) => `what is ignored on request: ${it}`),
+      ...describePlaceholders(baseline, steps),
     ],
   };
+}
+
+/** A run has a verdict only if its fault has fired, so each of these faults was really applied. */
+function describeChecked(runs: CoverageInput['runs']): string[] {
+  const typesBySubject = new Map<string, string[]>();
+  for (const [{ step, write, type }, { result }] of runs) {
+    const subject = write === undefined ? describeStep(step) : `${write} in step ${step.number}`;
+    if (result === 'passed' || result === 'failed') append(typesBySubject, subject, type);
+  }
+  return [...typesBySubject].map(([subject, types]) => `${subject}: ${joinUnique(types)}`);
+}
+
+function describeUnselected(faults: readonly FaultType[]): string[] {
+  const isOmitted = (type: FaultType): boolean => !faults.includes(type);
+  return [
+    ...lineFor(defaultFaultTypes.filter(isOmitted), (it) => `${it}, which --faults default adds`),
+    ...lineFor(additionalFaultTypes.filter(isOmitted), (it) => `${it}, which --faults all adds`),
+  ];
+}
+
+/** Lists the runs without a verdict. Those that were sampled out have a note instead. */
+function describeUndecided(runs: CoverageInput['runs']): string[] {
+  const typesByReason = new Map<string, string[]>();
+  for (const [{ type }, { result, reason, sampledOut }] of runs) {
+    if (result === 'not-applicable') append(typesByReason, reason, type);
+    if (result === 'inconclusive') append(typesByReason, 'no attempt was conclusive', type);
+    if (result === 'not-run' && !sampledOut) append(typesByReason, 'the sweep ended early', type);
+  }
+  return [...typesByReason].map(
+    ([reason, types]) =>
+      `${joinUnique(types)} (${pluralize(types.length, 'run')}), because ${reason}`,
+  );
+}
+
+function describeUntestedWrites(baseline: Baseline, steps: readonly Step[]): string[] {
+  return steps.flatMap((step, index) => {
+    if (step.isRecreation === true) return [];
+    const { points, unrepeatable } = findWrites(baseline, index);
+    const asksForWork = step.action.type === 'apply' || step.action.type === 'patch';
+    if (asksForWork && points.length + unrepeatable.length === 0)
+      return [`a reaction to ${describeStep(step)}, in which the controller changed nothing`];
+    return unrepeatable.map(
+      (write) => `${write} in step ${step.number}, which only some clean runs sent`,
+    );
+  });
+}
+
+/**
+ * Lists the fields in which the clean runs differ. Such a field can still be a difference: if it is
+ * lost or generated again, or after a step in which the clean runs agree. Its line then says so.
+ */
+function describeMasked(
+  baseline: Baseline,
+  steps: readonly Step[],
+  differing: readonly Subject[],
+): string[] {
+  const fieldsByObject = new Map<string, string[]>();
+  const stepsByPartlyChecked = new Map<string, string[]>();
+  for (const [index, step] of steps.entries()) {
+    for (const [object, fields] of findMasked(baseline.states(index))) {
+      for (const field of fields) {
+        const hasDiffered = differing.some(
+          (it) => it.object === object && (field === wholeObject || it.field === field),
+        );
+        const name = field === wholeObject ? 'its existence' : field;
+        const subject =
+          field === wholeObject
+            ? `whether ${object} exists`
+            : `the exact value of ${field} in ${object}`;
+        if (hasDiffered) append(stepsByPartlyChecked, subject, String(step.number));
+        else append(fieldsByObject, object, name);
+      }
+    }
+  }
+  return [
+    ...[...fieldsByObject].map(
+      ([object, fields]) => `masked in ${object}, as the clean runs differ: ${joinUnique(fields)}`,
+    ),
+    ...[...stepsByPartlyChecked].map(
+      ([subject, numbers]) =>
+        `${subject} after step ${joinUnique(numbers)}, as the clean runs differ`,
+    ),
+  ];
+}
+
+/** The API server sets these times in every object. */
+const serverTimes = ['metadata.creationTimestamp', 'metadata.deletionTimestamp'];
+
+/** Returns lines such as `the times in Secret default/stamp (data.at)`. */
+function describePlaceholders(baseline: Baseline, steps: readonly Step[]): string[] {
+  const groups = steps
+    .flatMap((_, index) => [...(baseline.states(index)[0]?.objects ?? [])])
+    .filter(([, group]) => group.isTouched);
+  return [...maskDescriptions].flatMap(([placeholder, description]) => {
+    const fieldsByObject = new Map<string, string[]>();
+    for (const [object, group] of groups) {
+      for (const [field, values] of group.fields()) {
+        if (serverTimes.includes(field) || field.endsWith(wholeItemsSuffix)) continue;
+        if ([field, ...values].some((text) => text.includes(placeholder)))
+          append(fieldsByObject, object, field);
+      }
+      if (placeholder === masks.time && group.isScheduled)
+        append(fieldsByObject, object, 'its name');
+    }
+    const places = [...fieldsByObject].map(
+      ([object, fields]) => `${object} (${joinUnique(fields)})`,
+    );
+    return lineFor(places, (it) => `${description} in ${it}`);
+  });
 }

@@ -20,6 +20,7 @@ import type { RequestLog } from '../../cluster/test-controls/request-log.js';
 import type { TestControls } from '../../cluster/test-controls/test-controls.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { startCheckedCluster, type CheckedCluster } from '../checked-cluster.js';
+import { randomInitialRevision } from './recorded-versions.js';
 import { OptionError } from './options.js';
 import { fillPaths, reservePorts, type Ports } from './placeholders.js';
 import { issueCertificates } from './pod/certificates.js';
@@ -125,7 +126,8 @@ async function startCluster(
     controllers: ['*', ...scenario.disableControllers.map((name) => `-${name}`)],
     ...(webhookServiceUrl.length > 0 && { webhookServiceUrl }),
   };
-  return startCheckedCluster(options, { alwaysHasTestControls: true }).catch((error: unknown) => {
+  const deps = { alwaysHasTestControls: true, initialRevision: randomInitialRevision() };
+  return startCheckedCluster(options, deps).catch((error: unknown) => {
     const { line } = describeFailure(error);
     throw new UsageError(line.replace(/^--controllers:/, 'disableControllers:'));
   });

@@ -18,8 +18,6 @@ export interface FaultContext {
   readonly steps: readonly Step[];
   /** The idle time that a start and the first of these steps take in a clean run. */
   readonly cleanIdleMs: number;
-  /** Returns the revision just after a step's action, before the controller reacted to it. */
-  readonly revisionAfter: (index: number) => number;
   /** Performs the step, and waits until it has had its normal result. */
   readonly finishStep: () => Promise<void>;
   /** Records and returns the state before a fault that follows its step. */
@@ -33,6 +31,8 @@ export interface ActiveFault {
   hasFired(): boolean;
   /** For how long the controller must be quiet before its state is compared. */
   readonly quietMs: number;
+  /** Lines for a finding, which say what the controller was shown. */
+  readonly details?: readonly string[];
 }
 
 /** The run has shown that the scenario does not allow this fault. */

@@ -3,7 +3,13 @@ import { isAccepted, type AcceptRule } from './acceptance.js';
 import { unmetConditions } from './actions.js';
 import { classify, type Classification, type Remark } from './assumptions.js';
 import type { Baseline } from './baseline.js';
-import { compareWork, findRejected, findReplaced, writesBetween } from './compare-work.js';
+import {
+  compareWork,
+  findRejected,
+  findReplaced,
+  isWriteOfNextStep,
+  writesBetween,
+} from './compare-work.js';
 import { compare } from './compare.js';
 import { isCorrectable, isPermanent, type Difference, type Subject } from './difference.js';
 import { collectEvidence, summarizeWrites } from './evidence.js';
@@ -15,8 +21,9 @@ import type { Run } from './run.js';
 import { describeStep, type Step } from './scenario.js';
 import { InconclusiveError } from './settings.js';
 import { groupOf, type State } from './state.js';
-import { Stopwatch } from './stopwatch.js';
+import { seconds, Stopwatch } from './stopwatch.js';
 import type { ControllerFindingType, Evidence } from './types.js';
+import { VariationError } from './variation-error.js';
 import {
   judgeStep,
   minQuietMs,
@@ -48,8 +55,9 @@ export interface Deviation extends Suspicion, Evidence {
   readonly hasTimedOut: boolean;
   /** An additional object whose name holds the current time. */
   readonly scheduledObject: string | undefined;
-  /** Compares again, including the clean runs that have been added since. */
-  persists(): boolean;
+  readonly faultDetails: readonly string[];
+  /** Compares again with the clean runs that have been added since. Undefined if they explain it. */
+  recheck(): Deviation | undefined;
 }
 
 export interface FaultRunOptions {
@@ -76,12 +84,13 @@ export class FaultRun {
   /** The remarks about the steps that have passed. */
   readonly warnings: Remark[] = [];
   readonly notes: Remark[] = [];
+  /** Everything that has differed at the end of a step, whatever it meant. */
+  readonly subjects: Subject[] = [];
   readonly #run: Run;
   readonly #options: FaultRunOptions;
-  /** The revision after the action of each step. */
-  readonly #revisions: number[] = [];
   /** The fault, once it has been applied. */
   #applied: PlannedRun | undefined;
+  #faultDetails: readonly string[] = [];
   /** The ID of the last request before the fault. */
   #afterId = 0;
   /** For a fault that follows its step, the state before it. */
@@ -107,6 +116,7 @@ export class FaultRun {
     if (planned === undefined) return undefined;
     const fault = await this.#applyFault(planned);
     this.#applied = planned;
+    this.#faultDetails = fault.details ?? planned.details ?? [];
     for (const [index, step] of steps.entries()) {
       if (index < planned.endIndex) continue;
       // The fault has performed its own steps.
@@ -123,11 +133,9 @@ export class FaultRun {
   /** Performs a step without a fault, and waits until it has the result of the clean runs. */
   async #finishStep(index: number, step: Step): Promise<void> {
     await this.#run.perform(step);
-    this.#revisions[index] = this.#run.actionRevision;
     const deviation = await this.#wait(index, step, noFault);
     if (deviation === undefined) return;
-    const message = 'the run differed from the clean runs before the fault';
-    throw new InconclusiveError(message, [deviation.summary, ...deviation.differences]);
+    throw new VariationError('the run differed from the clean runs before the fault', deviation);
   }
 
   #applyFault(planned: PlannedRun): Promise<ActiveFault> {
@@ -139,7 +147,6 @@ export class FaultRun {
       planned,
       steps: run.settings.scenario.steps.slice(index, endIndex + 1),
       cleanIdleMs: this.#maxClean(index, 'idleMs') + this.#maxClean(0, 'idleMs'),
-      revisionAfter: (each) => this.#revisions[each] ?? 0,
       finishStep: () => this.#finishStep(index, step),
       recordState: async () => {
         this.#afterId = run.tracker.lastId;
@@ -187,6 +194,7 @@ export class FaultRun {
         compared = this.#compare(index, state, await unmetConditions(run, step));
       const observation = this.#observe(phase, compared, fault, stopwatch);
       const verdict = judgeStep(observation);
+      if (verdict.type !== 'wait') this.subjects.push(...differencesOf(compared));
       switch (verdict.type) {
         case 'never-fired':
           throw new NeverFiredError();
@@ -199,6 +207,7 @@ export class FaultRun {
         case 'warning':
           return this.#describe(index, undefined, observation, compared);
         case 'finding':
+          this.#checkStepWasFinished(index, observation);
           return this.#describe(index, verdict.finding, observation, compared);
         case 'wait':
           if (this.#applied && observation.fault === 'fired' && this.#hasBeenQuietForLong())
@@ -271,6 +280,7 @@ export class FaultRun {
       state,
       before: this.#before,
       periodicWrites: this.#options.baseline.periodicWrites,
+      variesInSomeStep: this.#options.baseline.variesInSomeStep,
     };
     return { state, ...classify(this.#findDifferences(index, state, unmet), circumstances) };
   }
@@ -307,6 +317,20 @@ export class FaultRun {
     }
   }
 
+  /** @throws InconclusiveError if the writes after a restart are work that the step had left. */
+  #checkStepWasFinished(index: number, { errors }: Observation): void {
+    const { baseline } = this.#options;
+    const { scenario, quietMs } = this.#run.settings;
+    const cleanRun = scenario.steps.flatMap((_, each) => baseline.states(each).slice(0, 1));
+    const writes = errors.filter(({ type }) => type === 'write');
+    if (writes.length === 0 || !writes.every((it) => isWriteOfNextStep(it, cleanRun, index)))
+      return;
+    throw new InconclusiveError(
+      `the clean runs made the same writes one step later, so steps may end too early; raise --quiet-period above ${seconds(quietMs)}`,
+      messagesOf(writes),
+    );
+  }
+
   /** @param type Undefined if all differences are warnings. */
   #describe(
     index: number,
@@ -316,34 +340,44 @@ export class FaultRun {
   ): Deviation {
     const run = this.#run;
     const shown = selectShown(observation);
-    const isRestless = type === 'never-at-rest';
     // The present state of a controller that keeps writing is chance.
-    const differences = isRestless
-      ? [...messagesOf(shown.filter(isPermanent)), ...summarizeWrites(run, this.#afterId)]
-      : messagesOf(shown);
+    const differences =
+      type === 'never-at-rest'
+        ? [...messagesOf(shown.filter(isPermanent)), ...summarizeWrites(run, this.#afterId)]
+        : messagesOf(shown);
     const hasPermanentError = observation.errors.some(isPermanent);
     const objects = shown.map(({ object }) => object);
     const cleanLogs = this.#options.baseline.runs[0]?.map(({ log }) => log);
-    return {
+    const deviation: Deviation = {
       ...suspicionOf(index, observation),
       type,
       summary: this.#summarize(index, type, observation),
       differences,
-      subjects: shown.map(({ object, field }) => ({ object, field })),
+      subjects: shown,
       warnings,
+      faultDetails: this.#faultDetails,
       hasTimedOut: observation.phase !== 'quiet' && !hasPermanentError,
       scheduledObject: shown.find(
         (it) => it.type === 'surplus' && groupOf(state, it.object).isScheduled,
       )?.object,
       ...collectEvidence(run, this.#afterId, objects, cleanLogs),
-      persists: () => {
-        if (isBeyondCleanRuns(observation)) return true;
+      recheck: () => {
+        if (isBeyondCleanRuns(observation)) return deviation;
         const again = this.#compare(index, state, []);
-        if (type === undefined) return again.warnings.some((it) => isCorrectable(it.difference));
+        const warned = again.warnings.map(({ difference }) => difference);
         // A permanent error ends the wait early, so the controller might have corrected the others.
-        return again.errors.some(hasPermanentError ? isPermanent : isCorrectable);
+        const isDecisive = hasPermanentError ? isPermanent : isCorrectable;
+        if (!(type === undefined ? warned : again.errors).some(isDecisive)) return undefined;
+        const subjects = selectShown({ errors: again.errors, warnings: warned });
+        return {
+          ...deviation,
+          subjects,
+          differences: messagesOf(subjects),
+          warnings: again.warnings,
+        };
       },
     };
+    return deviation;
   }
 
   #summarize(index: number, type: ControllerFindingType | undefined, observation: Observation) {
@@ -364,11 +398,19 @@ function continuesWith({ type }: PlannedRun, step: Step): boolean {
   return step.isRecreation !== true;
 }
 
+const differencesOf = ({ errors, warnings, notes }: Classification): Difference[] => [
+  ...errors,
+  ...[...warnings, ...notes].map(({ difference }) => difference),
+];
+
 const messagesOf = (differences: readonly Difference[]): string[] =>
   differences.map(({ message }) => message);
 
 /** Returns the most telling differences: the writes after a restart, the errors, or the warnings. */
-function selectShown({ errors, warnings }: Observation): readonly Difference[] {
+function selectShown({
+  errors,
+  warnings,
+}: Pick<Observation, 'errors' | 'warnings'>): readonly Difference[] {
   const writes = errors.filter(({ type }) => type === 'write');
   if (writes.length > 0) return writes;
   return errors.length > 0 ? errors : warnings;

@@ -5,9 +5,11 @@ import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
+  type JsonObject,
   type KubeObject,
 } from '../../apiserver/apimachinery/kube-object.js';
 import { append } from '../append.js';
+import { masks } from './masks.js';
 
 /**
  * Maps a path such as `status.conditions[Ready].reason` to its JSON values, sorted. The items of a
@@ -19,6 +21,7 @@ type Leaf = readonly [path: string, value: string];
 export interface FlattenOptions {
   /** Is applied to each path and value. */
   readonly rewrite?: (text: string) => string;
+  /** Selects the paths to keep. Default: all. */
   readonly isCompared?: (path: string) => boolean;
 }
 
@@ -36,15 +39,15 @@ const zoneLabelPath = 'metadata.labels["topology.kubernetes.io/zone"]';
 const ownGenerationPath = /^status\.(?:conditions\[[^\]]*\]\.)?observedGeneration$/;
 
 /** These replace an object's `observedGeneration`, whose number depends on the history. */
-export const currentGeneration = '<current>';
-export const outdatedGeneration = '<outdated>';
+const currentGeneration = '<current>';
+const outdatedGeneration = '<outdated>';
 
 /** The path of a list with this suffix holds each unnamed item with all of its fields. */
 export const wholeItemsSuffix = '[*] as a whole';
 
 export const isStatusPath = (path: string): boolean => /^status(?:$|[.[])/.test(path);
 
-/** Merges the fields of the objects. */
+/** Merges the fields of objects that have the same key, such as the Pods of a ReplicaSet. */
 export function flatten(objects: readonly KubeObject[], options: FlattenOptions = {}): Fields {
   const fields = new Map<string, string[]>();
   for (const object of objects)
@@ -53,6 +56,7 @@ export function flatten(objects: readonly KubeObject[], options: FlattenOptions 
   return fields;
 }
 
+/** Returns the paths and values of one object. */
 function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
   const { rewrite = (text: string) => text, isCompared = () => true } = options;
   const leaf = (path: string, text: string): Leaf[] =>
@@ -60,43 +64,57 @@ function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
 
   function visit(path: string, value: Json | undefined): Leaf[] {
     if (value === undefined || value === null || droppedPaths.has(path)) return [];
-    if (path === zoneLabelPath && object.kind === 'Pod') return [];
+    if (object.kind === 'Pod' && path === zoneLabelPath) return [];
+    if (object.kind === 'Pod' && path === 'spec.nodeName') return leaf(path, `"${masks.node}"`);
     if (Array.isArray(value)) return visitList(path, value);
-    if (isJsonObject(value)) {
-      const members = Object.entries(value).filter(([, member]) => member !== null);
-      // An empty object can have a meaning: as a rule of a NetworkPolicy, it allows everything.
-      if (members.length === 0) return leaf(path, '{}');
-      return members.flatMap(([name, member]) => visit(joinPath(path, name), member));
+    if (isJsonObject(value)) return visitMap(path, value);
+    if (ownGenerationPath.test(path)) {
+      const isCurrent = value === object.metadata.generation;
+      return leaf(path, isCurrent ? currentGeneration : outdatedGeneration);
     }
-    if (ownGenerationPath.test(path))
-      return leaf(
-        path,
-        value === object.metadata.generation ? currentGeneration : outdatedGeneration,
-      );
-    const isCounter = /\.(?:observedGeneration|resourceVersion)$/.test(path);
-    return leaf(path, isCounter ? '<number>' : stringifyJson(value));
+    // This generation belongs to an unknown object, so nothing shows whether it is current.
+    if (path.endsWith('.observedGeneration')) return leaf(path, masks.counter);
+    return leaf(path, stringifyJson(value));
+  }
+
+  function visitMap(path: string, map: JsonObject): Leaf[] {
+    const members = Object.entries(map).filter(([, member]) => member !== null);
+    // An empty map can have a meaning: as a rule of a NetworkPolicy, it allows everything.
+    if (members.length === 0) return leaf(path, '{}');
+    // An ObjectReference identifies its target by UID, and nothing keeps its version up to date.
+    const isReference = 'uid' in map && 'kind' in map;
+    return members.flatMap(([name, member]) =>
+      isReference && name === 'resourceVersion'
+        ? leaf(joinPath(path, name), masks.counter)
+        : visit(joinPath(path, name), member),
+    );
   }
 
   function visitList(path: string, items: readonly Json[]): Leaf[] {
     if (items.length === 0) return leaf(path, '[]');
+    // The order of arguments matters, so their list is a single value.
     if (/\.(?:command|args)$/.test(path) && !items.some(isJsonObject))
       return leaf(`${path}[*]`, stringifyJson([...items]));
-    const leaves = items.map((item) => visit(`${path}[${keyOfItem(item)}]`, item));
-    const all = leaves.flat();
-    if (items.length === 1) return all;
+    const leavesByItem = items.map((item) => visit(`${path}[${keyOfItem(item)}]`, item));
+    const leaves = leavesByItem.flat();
+    if (items.length === 1) return leaves;
     if (path.endsWith('.initContainers'))
-      return [...all, ...leaf(`${path}[*] in order`, items.map(keyOfItem).join(', '))];
-    if (!items.every((item) => isJsonObject(item) && keyOfItem(item) === '*')) return all;
-    // The merged fields do not show which values belong to the same item.
-    const prefixLength = rewrite(`${path}[*].`).length;
-    const describe = ([at, text]: Leaf): string => `${at.slice(prefixLength)}: ${text}`;
-    const wholes = leaves.map((each) => `{${each.map(describe).sort().join(', ')}}`);
-    return [...all, ...wholes.flatMap((text) => leaf(path + wholeItemsSuffix, text))];
+      return [...leaves, ...leaf(`${path}[*] in order`, items.map(keyOfItem).join(', '))];
+    const areUnnamedMaps = items.every((item) => isJsonObject(item) && keyOfItem(item) === '*');
+    if (!areUnnamedMaps) return leaves;
+    // The shared paths do not show which values belong to the same item, so each item is added whole.
+    const itemPrefix = rewrite(`${path}[*].`);
+    const wholeItems = leavesByItem.flatMap((itemLeaves) => {
+      const members = itemLeaves.map(([at, text]) => `${at.slice(itemPrefix.length)}: ${text}`);
+      return leaf(path + wholeItemsSuffix, `{${members.sort().join(', ')}}`);
+    });
+    return [...leaves, ...wholeItems];
   }
 
   return visit('', object);
 }
 
+/** Returns the name or the type of a list item, or `*` if it has neither. */
 export function keyOfItem(item: Json): string {
   const key = isJsonObject(item) ? (item['name'] ?? item['type']) : undefined;
   return typeof key === 'string' ? key : '*';

@@ -1,4 +1,5 @@
-// Derives the history of each object from the recorder: who wrote it, and which fields changed.
+// Takes a snapshot of a run: each object with its history, which says who wrote it and which fields
+// changed. Ignored objects and leader locks are left out.
 import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
@@ -11,6 +12,8 @@ import {
 } from '../recorder.js';
 import { changedPaths, flatten } from './flatten.js';
 import { isLock } from './leader-lock.js';
+import { masks } from './masks.js';
+import { findRecordedVersions, type VersionTarget } from './recorded-versions.js';
 import { isIgnored, stepUser, type IgnoreRule } from './scenario.js';
 
 /** The history of one UID. */
@@ -40,6 +43,8 @@ export interface Snapshot {
   readonly histories: readonly ObjectHistory[];
   /** The addresses, Nodes and zones that the simulation has assigned, each with its placeholder. */
   readonly assigned: ReadonlyMap<string, string>;
+  /** The resourceVersions that the compared objects mention. */
+  readonly versions: ReadonlyMap<string, VersionTarget>;
   /** The commands that the controller ran in this step, as in `Pod db-0: exec "pg_ctl reload"`. */
   readonly commands: readonly string[];
 }
@@ -54,8 +59,18 @@ export interface JournalOptions {
   readonly stepStartMs: number;
 }
 
+/** Stands in a list of fields for the object itself. */
 export const wholeObject = '*';
+const zoneLabel = 'topology.kubernetes.io/zone';
 
+/** Whether the current step has changed the object, and has neither created nor deleted it. */
+export const isUpdatedByStep = ({ isNew, stepChanges }: ObjectHistory): boolean =>
+  !isNew && stepChanges.length > 0 && !stepChanges.includes(wholeObject);
+
+export const isDeletedByStep = ({ isNew, stepChanges }: ObjectHistory): boolean =>
+  !isNew && stepChanges.includes(wholeObject);
+
+/** Returns what an ignore rule is matched against. */
 const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
   group,
   kind,
@@ -65,6 +80,7 @@ const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
 /** A run takes many snapshots, and each would compare all versions of each object again. */
 const pathsByWrite = new WeakMap<ObjectWrite, string[]>();
 
+/** Returns the fields that a write has changed. */
 function pathsOf({ writes }: ObjectRecord, write: ObjectWrite): string[] {
   let paths = pathsByWrite.get(write);
   if (paths !== undefined) return paths;
@@ -85,7 +101,8 @@ export function isChange(
   const subject = subjectOf(record);
   if (write.effect === 'unchanged' || write.request.subresource === 'scale') return false;
   if (isLock(record) || isIgnored(ignore, subject)) return false;
-  const paths = ignore.length > 0 && write.effect === 'changed' ? pathsOf(record, write) : [];
+  if (ignore.length === 0 || write.effect !== 'changed') return true;
+  const paths = pathsOf(record, write);
   return paths.length === 0 || paths.some((path) => !isIgnored(ignore, subject, path));
 }
 
@@ -100,25 +117,37 @@ function kindNameOf(wanted: GroupKind, resources: readonly Resource[]): string {
 export function takeSnapshot(recorder: ClusterRecorder, options: JournalOptions): Snapshot {
   const { controllerUser, ignore } = options;
   const records = recorder.records.filter((it) => !isLock(it) && !isIgnored(ignore, subjectOf(it)));
-  const own = recorder.requests.filter(({ user }) => user === controllerUser);
-  const statusKinds = new Set([
+  const statusWrites = recorder.requests.filter(
+    ({ user, verb, subresource }) =>
+      user === controllerUser && subresource === 'status' && verb !== 'get',
+  );
+  // The status of a built-in kind is compared only if the controller under test writes it.
+  const kindsWithOwnStatus = [
     ...options.resources.filter(({ isCustom }) => isCustom),
-    ...own.flatMap(({ verb, subresource, resource }) =>
-      subresource === 'status' && verb !== 'get' ? [resource] : [],
-    ),
-  ]);
+    ...new Set(statusWrites.map(({ resource }) => resource)),
+  ];
+  const histories = records.map((record) => ({
+    ...historyOf(record, recorder, options),
+    hasOwnStatus: kindsWithOwnStatus.some((kind) => isKind(kind, record)),
+  }));
+  const compared = histories.filter(({ exists, isTouched }) => exists && isTouched);
   return {
     timeMs: options.nowMs,
-    histories: records.map((record) => ({
-      ...historyOf(record, recorder, options),
-      hasOwnStatus: [...statusKinds].some((kind) => isKind(kind, record)),
-    })),
+    histories,
     assigned: new Map(findAssigned(recorder)),
+    versions: findRecordedVersions(
+      compared.map(({ latest }) => latest),
+      recorder.records,
+    ),
     commands: options.commands,
   };
 }
 
-function historyOf(record: ObjectRecord, recorder: ClusterRecorder, options: JournalOptions) {
+function historyOf(
+  record: ObjectRecord,
+  recorder: ClusterRecorder,
+  options: JournalOptions,
+): Omit<ObjectHistory, 'hasOwnStatus'> {
   const { controllerUser, ignore, resources, stepStartMs } = options;
   const { group, kind, latest, writes, isGone } = record;
   const own = writes.filter(({ request }) => request.user === controllerUser);
@@ -128,6 +157,7 @@ function historyOf(record: ObjectRecord, recorder: ClusterRecorder, options: Jou
     if (!isIgnored(ignore, subjectOf(record), path))
       changes.set(path, (changes.get(path) ?? 0) + 1);
   const creation = writes.find(({ effect }) => effect === 'created');
+  // An object without a recorded creation is older than the run.
   const createdAtMs = creation?.request.endedAtMs ?? -Infinity;
   const precedesCreation = ({ effect, request }: ObjectWrite): boolean =>
     effect === 'deleted' && request.startedAtMs <= createdAtMs;
@@ -150,7 +180,7 @@ function historyOf(record: ObjectRecord, recorder: ClusterRecorder, options: Jou
   };
 }
 
-/** The recorder must have listed the Nodes. */
+/** Returns what the simulation has assigned by chance. The recorder must have listed the Nodes. */
 function findAssigned(recorder: ClusterRecorder): [value: string, placeholder: string][] {
   const objectsOf = (kind: string, group = '') =>
     recorder.list({ group, kind }).map(({ latest }) => latest);
@@ -175,10 +205,8 @@ function findAssigned(recorder: ClusterRecorder): [value: string, placeholder: s
     values.map((value): [string, string] => [value, placeholder]);
   return [
     // A Pod's DNS name has its address with dashes.
-    ...label([...addresses, ...addresses.map((it) => it.replaceAll('.', '-'))], '<address>'),
-    ...label(nodeNames, '<node>'),
-    ...label(zones, '<zone>'),
+    ...label([...addresses, ...addresses.map((it) => it.replaceAll('.', '-'))], masks.address),
+    ...label(nodeNames, masks.node),
+    ...label(zones, masks.zone),
   ];
 }
-
-const zoneLabel = 'topology.kubernetes.io/zone';

@@ -1,4 +1,5 @@
 // Validates the options of a sweep, for both the library and the command line.
+import type { ExecRule } from '../../apiserver/apimachinery/test-control-types.js';
 import {
   boolean,
   durationIn,
@@ -22,6 +23,8 @@ import {
 import { dayMs } from '../../runtime/time-units.js';
 import { parseAcceptRules, type AcceptRule } from './acceptance.js';
 import { allFaultTypes, defaultFaultTypes, faultTypes, type FaultType } from './fault-types.js';
+import { parseExecRule, parseIgnoreRule } from './rule-flags.js';
+import type { IgnoreRule } from './scenario.js';
 import type { TestControllerOptions } from './types.js';
 
 export type OptionName = keyof TestControllerOptions;
@@ -65,6 +68,9 @@ export interface ResolvedOptions {
   readonly upgradeFrom: string | undefined;
   readonly replay: string | undefined;
   readonly accept: readonly AcceptRule[];
+  readonly ignore: readonly IgnoreRule[];
+  readonly exec: readonly ExecRule[];
+  readonly optionalPermission: readonly string[];
   readonly failOnWarning: boolean;
   readonly failOnNote: boolean;
   readonly parallel: number | undefined;
@@ -95,6 +101,9 @@ const optionTypes: Readonly<Record<OptionName, OptionType>> = {
   upgradeFrom: aString,
   replay: aString,
   accept: stringOrStrings,
+  ignore: stringOrStrings,
+  exec: stringOrStrings,
+  optionalPermission: stringOrStrings,
   failOnWarning: aSwitch,
   failOnNote: aSwitch,
   parallel: aCount,
@@ -161,6 +170,9 @@ export function resolveOptions(
     upgradeFrom: parse('upgradeFrom', nonEmpty),
     replay: parse('replay', nonEmpty),
     accept: parseEach('accept', parseAcceptRules).flat(),
+    ignore: parseEach('ignore', (text) => list(text).map(parseIgnoreRule)).flat(),
+    exec: parseEach('exec', parseExecRule),
+    optionalPermission: parseEach('optionalPermission', parsePermissions).flat(),
     failOnWarning: parse('failOnWarning', boolean) ?? false,
     failOnNote: parse('failOnNote', boolean) ?? false,
     parallel: parse('parallel', integerIn(1, 64)),
@@ -180,6 +192,12 @@ function parseFaultTypes(text: string): readonly FaultType[] {
   if (names.length === 0) throw new Error('name at least one fault');
   const sets = { default: defaultFaultTypes, all: allFaultTypes };
   return names.flatMap((name) => (name === 'default' || name === 'all' ? sets[name] : name));
+}
+
+function parsePermissions(text: string): readonly string[] {
+  const permissions = list(text);
+  if (permissions.length > 0 && permissions.every((it) => /^\S+ \S+$/.test(it))) return permissions;
+  throw new Error('expected a verb and a resource, such as "list namespaces"');
 }
 
 function parseServiceAccount(text: string): ResolvedOptions['serviceAccount'] {

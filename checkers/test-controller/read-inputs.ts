@@ -5,7 +5,13 @@ import { allFaultTypes, defaultFaultTypes, type FaultType } from './fault-types.
 import type { ResolvedOptions } from './options.js';
 import { hasPortPlaceholder, webhookPortPlaceholder } from './placeholders.js';
 import { findSampleConflicts, readSample } from './samples.js';
-import { loadScenario, scenarioFromSamples, splitPaths, withRecreation } from './scenario.js';
+import {
+  loadScenario,
+  scenarioFromSamples,
+  splitPaths,
+  withRecreation,
+  type Scenario,
+} from './scenario.js';
 import { defaultTimeoutMs, type Inputs } from './settings.js';
 import { checkProgram, loadSetup } from './setup.js';
 
@@ -31,6 +37,7 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
   const samplePaths = sample === undefined ? [] : splitPaths(sample);
   const samples = await Promise.all(samplePaths.map((each) => readSample(each, signal)));
   let scenario = path === undefined ? scenarioFromSamples(samples) : await loadScenario(path);
+  scenario = withRulesOf(options, scenario);
   if (options.webhooks)
     scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
   if (sample !== undefined && needsRecreation(options, scenario.steps.length))
@@ -57,7 +64,7 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
   const podAccount = pod && { namespace: pod.namespace, name: pod.serviceAccount };
   if (scenario.optionalPermissions.length > 0 && (podAccount ?? account) === undefined)
     throw new UsageError(
-      `${source}: optionalPermissions needs ${nameOf('serviceAccount')}`,
+      `${options.optionalPermission.length > 0 ? nameOf('optionalPermission') : `${source}: optionalPermissions`} needs ${nameOf('serviceAccount')}`,
       'serviceAccount',
     );
   return {
@@ -81,6 +88,14 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
     stallTimeoutMs: options.timeoutMs ?? defaultStallTimeoutMs,
   };
 }
+
+/** The first exec rule that matches wins, so those of the options come first. */
+const withRulesOf = (options: ResolvedOptions, scenario: Scenario): Scenario => ({
+  ...scenario,
+  ignore: [...options.ignore, ...scenario.ignore],
+  exec: [...options.exec, ...scenario.exec],
+  optionalPermissions: [...options.optionalPermission, ...scenario.optionalPermissions],
+});
 
 export function selectFaults(options: ResolvedOptions): readonly FaultType[] {
   const isPod = options.asPod !== false;

@@ -4,6 +4,7 @@ import { isAccepted, type AcceptRule } from './acceptance.js';
 import type { Subject } from './difference.js';
 import type { Exit } from './controller-process.js';
 import { findLastError } from './evidence.js';
+import { groupByBug } from './finding-groups.js';
 import type { PlannedRun } from './plan.js';
 import { describeStep } from './scenario.js';
 import type { ControllerFinding, ControllerWarning } from './types.js';
@@ -14,10 +15,7 @@ export const describeFault = ({ description, step }: PlannedRun): string =>
   `${description}, in ${describeStep(step)}`;
 
 /** A finding, before it is tied to its run. */
-export interface Failure extends Omit<
-  ControllerFinding,
-  'run' | 'fault' | 'replay' | 'group' | 'hint'
-> {
+export interface Failure extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
   /** Whether the controller might have recovered with the default timeout. */
   readonly mayBeWaiting?: boolean;
   /** The objects and fields that differ, without their values. */
@@ -98,31 +96,48 @@ export class Results {
     this.#notes.set(note.message, { ...note, ...this.#acceptance(note.assumption, note.message) });
   }
 
+  isAcceptedNote({ assumption, message }: Note): boolean {
+    return isAccepted(this.#options.accept, assumption, message);
+  }
+
   #acceptance(type: string, message: string): { ignored?: true } {
     return isAccepted(this.#options.accept, type, message) ? { ignored: true } : {};
   }
 
-  /** Returns the findings in the order of the plan. */
+  /** Returns the findings in the order of the plan, with those of the clean runs first. */
   findings(plan: readonly PlannedRun[]): ControllerFinding[] {
     const rankOf = (planned?: PlannedRun): number => plan.findIndex(({ id }) => id === planned?.id);
     const sorted = this.#failures.toSorted((a, b) => rankOf(a.planned) - rankOf(b.planned));
-    const groups = new Map<string, number>();
-    let groupCount = 0;
-    return sorted.map(
-      ({ planned, failure: { subjects, type, summary, mayBeWaiting, ...rest } }) => {
-        const run = planned?.id ?? cleanRunId;
-        // One bug shows in the same fields with other values, and at the same write in other steps.
-        const keys = [JSON.stringify([type === 'never-at-rest', subjects])];
-        if (planned?.write !== undefined) keys.push(`${type} ${planned.description}`);
-        const group = keys.map((key) => groups.get(key)).find(Boolean) ?? ++groupCount;
-        for (const key of keys) groups.set(key, group);
-        const fault = planned ? describeFault(planned) : 'none';
-        const { replayCommand } = this.#options;
-        const finding = { type, summary, run, fault, ...rest, replay: replayCommand(run), group };
-        if (mayBeWaiting !== true) return finding;
-        const hint = `With so short a --timeout, the controller may only be waiting to retry. To rule that out, run: ${replayCommand(run, true)}`;
-        return { ...finding, hint };
-      },
+    const groups = groupByBug(
+      sorted.map(({ planned, failure: { type, subjects } }) => ({
+        type,
+        subjects,
+        fault: planned?.type,
+        write: planned?.write,
+      })),
     );
+    return sorted.map(({ planned, failure }, index) => {
+      const { type, summary, faultDetails = [], differences, requests, log } = failure;
+      const run = planned?.id ?? cleanRunId;
+      const hint = failure.mayBeWaiting === true ? this.#adviseDefaultTimeout(run) : failure.hint;
+      return {
+        type,
+        summary,
+        run,
+        fault: planned ? describeFault(planned) : 'none',
+        ...(faultDetails.length > 0 && { faultDetails }),
+        differences,
+        requests,
+        log,
+        ...(hint !== undefined && { hint }),
+        replay: this.#options.replayCommand(run),
+        group: groups[index] ?? 0,
+      };
+    });
+  }
+
+  #adviseDefaultTimeout(id: string): string {
+    const command = this.#options.replayCommand(id, true);
+    return `With so short a --timeout, the controller may only be waiting to retry. To rule that out, run: ${command}`;
   }
 }

@@ -36,6 +36,15 @@ export class OverloadError extends Error {}
 /** Is called at most once, if a step's action seems to be waiting for the controller. */
 export type OnBlocked = () => Promise<void> | void;
 
+/** Just before a step's action, or just after it, when the controller has not reacted yet. */
+export type ActionEdge = 'before' | 'after';
+
+export interface Moment {
+  readonly revision: number;
+  /** The monotonic time. */
+  readonly timeMs: number;
+}
+
 export class Run {
   readonly settings: Settings;
   readonly environment: Environment;
@@ -44,8 +53,8 @@ export class Run {
   /** The number of changes to compared fields, by any writer and by the controller. */
   changeCount = 0;
   controllerChangeCount = 0;
-  /** The revision at the end of the last step's action, before the controller could react to it. */
-  actionRevision = 0;
+  /** The moments around the action of each step that has been performed. */
+  readonly actions = new Map<Step, Record<ActionEdge, Moment>>();
   /** If true, the cluster outlives the run, and the caller must close its environment. */
   isKept = false;
   /** The fault rule that holds the write after which the controller is killed. */
@@ -112,6 +121,11 @@ export class Run {
   get activity(): string {
     const { rejectionCount, distinctCount } = this.tracker;
     return [this.changeCount, rejectionCount, distinctCount, this.#stepStart.timeMs].join(' ');
+  }
+
+  /** The ID of the controller's last request before the current step. */
+  get stepStartId(): number {
+    return this.#stepStart.afterId;
   }
 
   /** Returns the controller's requests, without leader election and Events. */
@@ -181,14 +195,20 @@ export class Run {
    * or if a command takes longer than the quiet period.
    * @throws InconclusiveError if the action fails or does not end.
    */
-  async perform({ action }: Step, onBlocked?: OnBlocked): Promise<void> {
+  async perform(step: Step, onBlocked?: OnBlocked): Promise<void> {
     const { environment, settings } = this;
     const { clock } = settings;
+    const { action } = step;
     this.#stepStart = { timeMs: clock.monotonic(), afterId: this.tracker.lastId };
-    const recordRevision = (): void => {
-      this.actionRevision = environment.requestLog.revision;
+    const now = (): Moment => ({
+      revision: environment.requestLog.revision,
+      timeMs: clock.monotonic(),
+    });
+    const before = now();
+    const recordAction = (): void => {
+      this.actions.set(step, { before, after: now() });
     };
-    if (action.type === 'start') return this.controller.start().then(recordRevision);
+    if (action.type === 'start') return this.controller.start().then(recordAction);
 
     const { signal } = this.#ended;
     let isBlocked = false;
@@ -198,7 +218,7 @@ export class Run {
       signal.throwIfAborted();
     };
     const pendingAction = performAction(action, { environment, settings, pause, signal });
-    const hasEnded = Promise.allSettled([pendingAction.then(recordRevision)]).then(() => true);
+    const hasEnded = Promise.allSettled([pendingAction.then(recordAction)]).then(() => true);
     const stopwatch = new Stopwatch(this);
     let hasReportedBlock = false;
     while (!(await Promise.race([hasEnded, sleep(clock, shortTickMs).then(() => false)]))) {

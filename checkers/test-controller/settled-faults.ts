@@ -1,7 +1,13 @@
 // The faults that follow a step which the controller has finished: a restart, a restart onto stale
 // data, a change by another client, and an upgrade.
+import assert from 'node:assert/strict';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import { matchesAny } from '../../cluster/test-controls/match.js';
+import type { ObjectRecord } from '../recorder.js';
 import { performCleanStep } from './clean-step.js';
+import { describeStaleView } from './describe-change.js';
 import {
   expectDelayedReaction,
   expectPromptReaction,
@@ -13,7 +19,8 @@ import {
   type FaultContext,
 } from './fault-context.js';
 import { watchLagMs } from './plan.js';
-import { describeStep } from './scenario.js';
+import type { Run } from './run.js';
+import { describeStep, stepUser } from './scenario.js';
 import { InconclusiveError } from './settings.js';
 import { groupOf } from './state.js';
 
@@ -32,15 +39,18 @@ export async function restart(context: FaultContext): Promise<ActiveFault> {
  */
 export async function restartOntoStaleData(context: FaultContext): Promise<ActiveFault> {
   const { run, planned, isReady, cleanIdleMs } = context;
-  const { matches = [{}], staleIndex = planned.index - 1 } = planned;
+  assert(planned.staleView);
+  const { matches, step, edge } = planned.staleView;
   await context.finishStep();
   await context.recordState();
   await run.controller.kill();
   // A streaming list is always consistent, so the client must fall back to an ordinary one.
   if (planned.type === 'stale-view') run.environment.controls.refuseStreamingLists();
-  const revision = context.revisionAfter(staleIndex);
+  const moment = run.actions.get(step)?.[edge];
+  assert(moment);
+  const details = describeStaleView(selectScenarioObjects(run, matches), moment.timeMs);
   const reads = matches.map((match) =>
-    inject(context, { type: 'stale-read', revision }, { match }),
+    inject(context, { type: 'stale-read', revision: moment.revision }, { match }),
   );
   const stalls = matches.map((match) => inject(context, { type: 'watch-stall' }, { match }));
   await run.controller.start();
@@ -51,7 +61,16 @@ export async function restartOntoStaleData(context: FaultContext): Promise<Activ
   if (hasFired()) for (const read of reads) read.remove();
   for (const stall of stalls) stall.remove();
   run.resetQuiet();
-  return expectPromptReaction(context, hasFired);
+  return { ...expectPromptReaction(context, hasFired), details };
+}
+
+/** Returns the objects that the steps have written, if their resource is among the matches. */
+function selectScenarioObjects(run: Run, matches: readonly RequestMatch[]): ObjectRecord[] {
+  const isMatch = ({ group, plural }: Resource): boolean =>
+    matches.some((it) => matchesAny(it.group, group) && matchesAny(it.resource, plural));
+  return run.environment.cluster.recorder.records.filter(({ writes }) =>
+    writes.some(({ request }) => request.user === stepUser && isMatch(request.resource)),
+  );
 }
 
 /** Another client edits or deletes an object that the controller has created. */

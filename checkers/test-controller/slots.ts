@@ -29,7 +29,8 @@ export class Slots {
   /** `work` may call `park` whenever it is waiting. An urgent call goes to the front of the queue. */
   async run<T>(work: (park: () => void) => Promise<T>, isUrgent = false): Promise<T> {
     if (this.#freeCount > 0) this.#freeCount -= 1;
-    else await new Promise<void>((resolve) => this.#queue[isUrgent ? 'unshift' : 'push'](resolve));
+    else if (isUrgent) await new Promise<void>((resolve) => this.#queue.unshift(resolve));
+    else await new Promise<void>((resolve) => this.#queue.push(resolve));
     const slot = { isParked: false };
     try {
       return await work(() => {
@@ -45,6 +46,7 @@ export class Slots {
     }
   }
 
+  /** Whether this process's event loop had time to spare in the last complete window. */
   #hasSpareTime(): boolean {
     const { idle, active, utilization } = performance.eventLoopUtilization(this.#windowStart);
     if (idle + active >= utilizationWindowMs) {
@@ -54,6 +56,7 @@ export class Slots {
     return !this.#isSaturated;
   }
 
+  /** Passes a slot to the next run in the queue, if there is one. */
   #release(): void {
     const next = this.#queue.shift();
     if (next === undefined) this.#freeCount += 1;

@@ -1,14 +1,16 @@
 // Performs the clean runs and then one run for each fault, and assembles the report. README.md in this
 // directory describes the whole flow.
 import { setMaxListeners } from 'node:events';
+import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { pluralize } from '../report.js';
 import { Baseline } from './baseline.js';
 import type { CleanRunCache } from './clean-cache.js';
-import { findGaps, findLeftovers } from './clean-remarks.js';
+import { findLeftovers, findUnwrittenKinds } from './clean-remarks.js';
 import { CleanRuns } from './clean-runs.js';
 import { Confirmation, type Attempt, type AttemptOptions, type Judgement } from './confirmation.js';
 import { describeCoverage } from './coverage.js';
+import type { Subject } from './difference.js';
 import { collectEvidence } from './evidence.js';
 import { FaultRun, type Deviation } from './fault-run.js';
 import type { FaultType } from './fault-types.js';
@@ -26,7 +28,8 @@ import {
   type Settings,
 } from './settings.js';
 import { seconds } from './stopwatch.js';
-import type { SweepRun, TestControllerReport } from './types.js';
+import { findStuckSteps } from './stuck-steps.js';
+import type { SweepDiagnosis, SweepRun, TestControllerReport } from './types.js';
 
 export interface SweepOptions extends ResultOptions, RunPoolOptions {
   readonly faults: readonly FaultType[];
@@ -40,6 +43,8 @@ type Outcome = Pick<SweepRun, 'result' | 'reason' | 'details' | 'sampledOut'>;
 
 const noFaultApplies = 'no selected fault applies to this controller';
 
+class BudgetError extends InconclusiveError {}
+
 export class Sweep {
   readonly #settings: Settings;
   readonly #options: SweepOptions;
@@ -50,6 +55,8 @@ export class Sweep {
   readonly #cleanRuns: CleanRuns;
   readonly #deniedPermissions = new Set<string>();
   readonly #permissions = new PermissionUse();
+  /** The objects and fields in which some attempt has differed from the clean runs. */
+  readonly #differing: Subject[] = [];
   /** These three are by run ID. A run lasts from its first attempt until it is judged. */
   readonly #outcomes = new Map<string, Outcome>();
   readonly #startTimesMs = new Map<string, number>();
@@ -107,7 +114,7 @@ export class Sweep {
     const { budgetMs } = this.#options;
     if (budgetMs === undefined) return () => undefined;
     return this.#settings.clock.after(budgetMs, () => {
-      this.#ended.abort(new InconclusiveError(`the time budget of ${seconds(budgetMs)} was spent`));
+      this.#ended.abort(new BudgetError(`the time budget of ${seconds(budgetMs)} was spent`));
     });
   }
 
@@ -149,9 +156,10 @@ export class Sweep {
     const runs = await this.#cleanRuns.performAll(async ({ environment }) => {
       if (serviceAccount) await this.#permissions.readGrants(environment.client, serviceAccount);
     });
+    const baseline = new Baseline(runs, scenario);
     // A replay from the cache would not report the denials of the clean runs.
-    if (this.#deniedPermissions.size === 0) this.#options.cache?.write(runs);
-    return new Baseline(runs, scenario);
+    if (this.#deniedPermissions.size === 0) this.#options.cache?.write(baseline);
+    return baseline;
   }
 
   #selectRuns(baseline: Baseline): PlannedRun[] {
@@ -242,6 +250,8 @@ export class Sweep {
         if (!(error instanceof InconclusiveError) || this.#settings.signal.aborted) throw error;
         this.#pool.markFailed(run);
         return { type: 'inconclusive', error };
+      } finally {
+        this.#differing.push(...faultRun.subjects);
       }
     });
   }
@@ -264,6 +274,7 @@ export class Sweep {
         summary: `RBAC denied "${permission}"`,
         differences: [record.message ?? ''],
         subjects: [{ object: permission }],
+        hint: `If the controller works without it, pass --optional-permission ${shellQuote(permission)}`,
         ...collectEvidence(run, record.id - 1),
       });
     }
@@ -282,15 +293,14 @@ export class Sweep {
   }
 
   #addDeviation(planned: PlannedRun, deviation: Deviation): Outcome {
-    const { type, summary, differences, subjects, requests, log, hasTimedOut } = deviation;
+    const { type, summary, hasTimedOut } = deviation;
     if (type === undefined) {
       for (const warning of deviation.warnings) this.#results.addWarning(warning, planned.id);
       return { result: 'passed' };
     }
     const mayBeWaiting =
       hasTimedOut && type !== 'never-at-rest' && this.#settings.timeoutMs < defaultTimeoutMs;
-    const failure = { type, summary, differences, subjects, requests, log, mayBeWaiting };
-    this.#results.addFailure(planned, failure);
+    this.#results.addFailure(planned, { ...deviation, type, mayBeWaiting });
     return { result: 'failed', reason: summary };
   }
 
@@ -302,12 +312,15 @@ export class Sweep {
     const { serviceAccount, scenario, setupNotes = [] } = this.#settings;
     const { replay, faults } = this.#options;
     const results = this.#results;
-    const diagnosis = error === undefined ? undefined : diagnosisOf(error);
+    const diagnosis = error === undefined ? undefined : this.#diagnose(error, baseline);
     const runsByPlan = new Map(plan.map((planned) => [planned, this.#describeRun(planned)]));
     const runs = [...runsByPlan.values()];
+    const stuckSteps = baseline ? findStuckSteps(baseline, scenario.steps) : [];
+    for (const { note } of stuckSteps) results.addNote(note);
     for (const note of setupNotes) results.addNote(note);
     if (baseline !== undefined) this.#addRemarks(baseline, runs);
-    // Findings are dropped if the clean runs have turned out to be no usable reference.
+    // If the clean runs have turned out to be no usable reference, no run has shown anything.
+    const hasReference = baseline !== undefined && !(error instanceof DiagnosisError);
     const findings = error instanceof DiagnosisError ? [] : results.findings(plan);
     const hasEndedEarly = diagnosis !== undefined;
     let result: TestControllerReport['result'] = 'passed';
@@ -318,11 +331,18 @@ export class Sweep {
     return {
       result,
       diagnosis,
+      stuckReason: stuckSteps.find(({ note }) => !results.isAcceptedNote(note))?.reason,
       findings,
       warnings: results.warnings,
       notes: results.notes,
-      coverage: baseline
-        ? describeCoverage(baseline, scenario, runsByPlan, selected)
+      coverage: hasReference
+        ? describeCoverage({
+            baseline,
+            scenario,
+            runs: runsByPlan,
+            faults: selected,
+            differing: this.#differing,
+          })
         : { checked: [], notChecked: [] },
       unusedPermissions: knowsAllUses ? this.#permissions.unused() : undefined,
       runs,
@@ -330,10 +350,16 @@ export class Sweep {
     };
   }
 
+  #diagnose(error: unknown, baseline: Baseline | undefined): SweepDiagnosis {
+    if (error instanceof BudgetError && baseline === undefined)
+      return { message: error.message, ...this.#cleanRuns.explainSpentBudget() };
+    return diagnosisOf(error);
+  }
+
   #addRemarks(baseline: Baseline, runs: readonly SweepRun[]): void {
     const { steps } = this.#settings.scenario;
     for (const warning of findLeftovers(baseline, steps)) this.#results.addWarning(warning);
-    for (const note of findGaps(baseline, steps)) this.#results.addNote(note);
+    for (const note of findUnwrittenKinds(baseline)) this.#results.addNote(note);
     const omitted = runs.filter(({ sampledOut }) => sampledOut === true);
     if (omitted[0] === undefined) return;
     const message = `sampled the first, middle and last of similar writes, and left out ${pluralize(omitted.length, 'run')} such as ${omitted[0].id}; assuming that they end alike (--faults every-write adds them)`;

@@ -35,6 +35,12 @@ export interface TestControllerOptions extends FailOptions {
   readonly replay?: string | undefined;
   /** The warnings and notes that do not fail the sweep, each as `TYPE` or `TYPE=PATTERN`. */
   readonly accept?: string | readonly string[] | undefined;
+  /** The objects and fields not to compare, each as `KIND[/NAME][:FIELD]`. */
+  readonly ignore?: string | readonly string[] | undefined;
+  /** The results of commands in Pods, each a rule in YAML or JSON, such as `{stdout: ok}`. */
+  readonly exec?: string | readonly string[] | undefined;
+  /** The requests that RBAC may deny without a finding, such as `list namespaces`. */
+  readonly optionalPermission?: string | readonly string[] | undefined;
   /** The number of active runs. Default: 1, unless each run can have its own ports. */
   readonly parallel?: number | undefined;
   /** The time after which an unfinished sweep ends as inconclusive. Default: no limit. */
@@ -78,12 +84,14 @@ export interface ControllerFinding extends Evidence {
   /** The ID of the run, or `clean`. */
   readonly run: string;
   readonly fault: string;
+  /** What a stale view held, or what a later write to the same object changes. */
+  readonly faultDetails?: readonly string[];
   readonly differences: readonly string[];
   /** The shell command that repeats the run. */
   readonly replay: string;
   /** Findings that probably show the same bug have the same number. */
   readonly group: number;
-  /** A reason to doubt the finding. */
+  /** A reason to doubt the finding, or the flag that accepts it. */
   readonly hint?: string;
 }
 
@@ -120,6 +128,8 @@ export interface TestControllerReport extends CheckerReport {
   /** It is also `failed` for a warning or a note, if the options say so. */
   readonly result: 'passed' | 'failed' | 'inconclusive';
   readonly diagnosis: SweepDiagnosis | undefined;
+  /** Why the clean runs look stuck, such as `the controller cannot connect to its Pods`. */
+  readonly stuckReason?: string | undefined;
   readonly findings: readonly ControllerFinding[];
   readonly warnings: readonly ControllerWarning[];
   /** Defined for a complete sweep with a ServiceAccount. */

@@ -1,7 +1,7 @@
 // The faults that keep the controller from seeing a step in time: its watches lag, stall or end, or
 // it is down.
 import { setImmediate } from 'node:timers/promises';
-import type { FaultHandle } from '../../apiserver/apimachinery/test-control-types.js';
+import type { FaultHandle, RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
 import { isDeleting } from './actions.js';
 import {
   expectPromptReaction,
@@ -16,7 +16,9 @@ import {
 import { watchLagMs } from './plan.js';
 import { describeStep, type Step } from './scenario.js';
 
-const maxLagRounds = 5;
+/** A lag ends after this many rounds, even if each of them has led to further events. */
+const maxKindLagRounds = 5;
+const maxWatchLagRounds = 20;
 
 /** A state in which the controller learns nothing about the cluster. */
 interface Suspension {
@@ -102,24 +104,41 @@ export async function stallWatches(context: FaultContext): Promise<ActiveFault> 
   return expectPromptReaction(context, () => stall.count > 0);
 }
 
-export async function lagWatches(context: FaultContext): Promise<ActiveFault> {
-  const lag = inject(context, { type: 'watch-lag', ms: watchLagMs });
-  await context.run.perform(context.planned.step);
-  return { hasFired: () => lag.count > 0, quietMs: context.run.settings.quietMs / 3 + watchLagMs };
-}
+export const lagWatches = (context: FaultContext): Promise<ActiveFault> =>
+  lag(context, {
+    match: {},
+    maxRounds: maxWatchLagRounds,
+    countEvents: () => context.run.changeCount,
+  });
 
-/** Holds one kind's events until the controller is idle, and again for the writes that follow. */
-export async function lagKind(context: FaultContext): Promise<ActiveFault> {
-  const { run, planned } = context;
-  const [match] = planned.matches ?? [];
+export function lagKind(context: FaultContext): Promise<ActiveFault> {
+  const { laggingKind: match = {} } = context.planned;
   let eventCount = 0;
-  run.environment.cluster.recorder.onWrite((_, { request: { resource }, effect }) => {
-    const isLagging = resource.plural === match?.resource && resource.group === match.group;
+  context.run.environment.cluster.recorder.onWrite((_, { request: { resource }, effect }) => {
+    const isLagging = resource.plural === match.resource && resource.group === match.group;
     if (isLagging && effect !== 'unchanged') eventCount += 1;
   });
+  return lag(context, { match, maxRounds: maxKindLagRounds, countEvents: () => eventCount });
+}
+
+interface LagOptions {
+  /** Selects the watches. */
+  readonly match: RequestMatch;
+  readonly maxRounds: number;
+  /** Returns the number of events so far for those watches. */
+  readonly countEvents: () => number;
+}
+
+/**
+ * Performs the step, and delivers events in rounds. Each round holds them until the controller has
+ * been idle for `watchLagMs`, so it acts on its outdated cache however slow the machine is.
+ */
+async function lag(context: FaultContext, options: LagOptions): Promise<ActiveFault> {
+  const { run, planned } = context;
+  const { match, maxRounds, countEvents } = options;
   let hasFired = false;
-  for (let round = 0; round < maxLagRounds; round++) {
-    const earlierEvents = eventCount;
+  for (let round = 0; round < maxRounds; round++) {
+    const earlierEvents = countEvents();
     const stall = inject(context, { type: 'watch-stall' }, { match });
     const release = (): void => {
       stall.remove();
@@ -130,7 +149,7 @@ export async function lagKind(context: FaultContext): Promise<ActiveFault> {
     release();
     // The queued events are sent before the next stall begins.
     await setImmediate();
-    if (eventCount === earlierEvents) break;
+    if (countEvents() === earlierEvents) break;
   }
   run.resetQuiet();
   return expectPromptReaction(context, () => hasFired);

@@ -41,25 +41,34 @@ export interface WriteTarget {
   readonly skip: number;
 }
 
+/** More writes than these are sampled, if their names differ only in numbers or their shapes agree. */
+const maxNumberedWrites = 4;
+const maxSimilarWrites = 12;
+
 export function findWrites(baseline: Baseline, index: number): StepWrites {
   const runs = baseline.checkpoints(index).map((checkpoint) => pointsOf(checkpoint, baseline));
   const isRepeatable = (label: string): boolean => runs.every((points) => points.has(label));
   const found = [...(runs[0]?.values() ?? [])].filter(({ label }) => isRepeatable(label));
-  const points = found.map((point) => {
-    const { path, match, history } = point;
-    const hasNamesake = found.some((other) => other !== point && other.path === path);
-    if (!hasNamesake || history?.kindName === history?.kind) return point;
-    const resource = String(match.resource);
-    const qualified = resourceNameOf({ resource, group: String(match.group) });
-    return { ...point, path: path.replace(`/${resource}/`, `/${qualified}/`) };
-  });
-  const kept = sample(sample(points, 4, nameWithoutNumbers), 12, shapeOf);
+  const points = found.map((point) => withUniquePath(point, found));
+  const fewerNumbered = sample(points, maxNumberedWrites, nameWithoutNumbers);
+  const kept = sample(fewerNumbered, maxSimilarWrites, shapeOf);
   const labels = new Set(runs.flatMap((each) => [...each.keys()]));
   return {
     points,
     sampledOut: new Set(points.filter((point) => !kept.includes(point))),
     unrepeatable: [...labels].filter((label) => !isRepeatable(label)),
   };
+}
+
+/** Adds the group to the path of a custom resource, if another resource has the same plural. */
+function withUniquePath(point: WritePoint, all: readonly WritePoint[]): WritePoint {
+  const { path, match, history } = point;
+  const isAmbiguous = all.some((other) => other !== point && other.path === path);
+  const isBuiltIn = history?.kindName === history?.kind;
+  if (!isAmbiguous || isBuiltIn) return point;
+  const resource = String(match.resource);
+  const qualified = resourceNameOf({ resource, group: String(match.group) });
+  return { ...point, path: path.replace(`/${resource}/`, `/${qualified}/`) };
 }
 
 const nameWithoutNumbers = ({ label }: WritePoint): string => label.replace(/\d+/g, '0');
@@ -72,11 +81,15 @@ function shapeOf({ match: { verb, resource, subresource }, history }: WritePoint
 }
 
 /** Reduces each group of more than `maxSize` items to its first, middle and last. */
-export function sample<T>(items: readonly T[], maxSize: number, groupOf: (item: T) => string): T[] {
+export function sample<T>(
+  items: readonly T[],
+  maxSize: number,
+  groupOf: (item: T) => string = () => '',
+): T[] {
   const groups = new Map<string, T[]>();
   for (const item of items) append(groups, groupOf(item), item);
   const kept = [...groups.values()].flatMap((group) =>
-    group.length <= maxSize ? group : [group[0], group[group.length >> 1], group.at(-1)],
+    group.length <= maxSize ? group : [group[0], group[Math.floor(group.length / 2)], group.at(-1)],
   );
   return items.filter((item) => kept.includes(item));
 }
@@ -120,18 +133,40 @@ export function findTargets(
   match: RequestMatch,
   isAfterCommit: boolean,
 ): WriteTarget[] {
-  const skipsOf = (requests: readonly RequestRecord[]): number[] => {
-    const effective = requests
+  const skipsByRun = checkpoints.map(({ requests }) => {
+    // A fault after the commit never applies to a rejected request, so it need not skip one.
+    const candidates = requests
       .filter((record) => matchesRequest(match, record))
-      .filter(({ changed }) => !isAfterCommit || changed !== undefined)
-      .flatMap(({ changed }, position) => (changed === true ? [position] : []));
-    return effective.map((position, index) => position - (effective[index - 1] ?? -1) - 1);
-  };
-  const skips = checkpoints.map(({ requests }) => skipsOf(requests));
-  const length = Math.min(...skips.map((each) => each.length));
+      .filter(({ changed }) => !isAfterCommit || changed !== undefined);
+    return countSkips(candidates);
+  });
+  const length = Math.min(...skipsByRun.map((skips) => skips.length));
   return Array.from({ length }, (_, earlierWrites) => ({
     match,
     earlierWrites,
-    skip: Math.min(...skips.map((each) => each[earlierWrites] ?? 0)),
+    skip: Math.min(...skipsByRun.map((skips) => skips[earlierWrites] ?? 0)),
   }));
+}
+
+/** Returns for each effective write the number of requests without effect that lead up to it. */
+function countSkips(requests: readonly RequestRecord[]): number[] {
+  const skips: number[] = [];
+  let count = 0;
+  for (const { changed } of requests) {
+    if (changed === true) skips.push(count);
+    count = changed === true ? 0 : count + 1;
+  }
+  return skips;
+}
+
+/** Describes the fields that the targeted write has changed in a clean run. */
+export function findChangesOf(
+  { match, earlierWrites }: WriteTarget,
+  checkpoint: Checkpoint | undefined,
+): readonly string[] {
+  const effective = checkpoint?.requests.filter(
+    (record) => record.changed === true && matchesRequest(match, record),
+  );
+  const request = effective?.[earlierWrites];
+  return (request && checkpoint?.changesByRequest.get(request.id)) ?? [];
 }

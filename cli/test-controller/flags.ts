@@ -5,6 +5,13 @@ import { boolean, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { flags } from '../../cluster/flags/server-flags.js';
 import { reportFlag } from '../output/report-flag.js';
 
+/** For a repeated flag whose values may contain commas. No argument can contain a null character. */
+const separateValues = {
+  isRepeated: true,
+  separator: '\0',
+  parse: (text: string): string[] => text.split('\0'),
+};
+
 export const testControllerFlags = {
   filename: {
     shorthand: 'f',
@@ -125,8 +132,25 @@ export const testControllerFlags = {
     value: 'TYPE[=PATTERN]',
     default: undefined,
     help: 'Accept the warnings or notes of a type, or those whose message starts with the pattern. Repeatable.',
-    isRepeated: true,
-    parse: String,
+    ...separateValues,
+  },
+  'optional-permission': {
+    value: "'VERB RESOURCE'",
+    default: undefined,
+    help: "Request that RBAC may deny without a finding, such as 'list namespaces'. Repeatable.",
+    ...separateValues,
+  },
+  ignore: {
+    value: 'KIND[/NAME][:FIELD]',
+    default: undefined,
+    help: 'Do not compare these objects or this field, as in App:status.lastCheck. * is any text. Repeatable.',
+    ...separateValues,
+  },
+  exec: {
+    value: 'RULE',
+    default: undefined,
+    help: "Result of the commands that the controller runs in Pods, as in '{match: {command: pg_isready*}, stdout: ok}'. Repeatable.",
+    ...separateValues,
   },
   'simulated-nodes': {
     value: 'COUNT',

@@ -28,14 +28,14 @@ export const testControllerHelp: CommandHelp = {
     ],
   ],
   flagGroups: [
-    { title: 'Scenario', names: ['sample', 'scenario'] },
+    { title: 'Scenario', names: ['sample', 'scenario', 'ignore', 'exec'] },
     {
       title: 'Set-up',
       names: ['filename', 'kustomize', 'as-pod', 'webhooks', 'namespace', 'service-account'],
     },
     { title: 'Runs', names: ['faults', 'upgrade-from', 'replay', 'parallel'] },
     { title: 'Time', names: ['timeout', 'quiet-period', 'time-budget'] },
-    { title: 'Result', names: ['output', 'report', 'fail-on-*', 'accept'] },
+    { title: 'Result', names: ['output', 'report', 'fail-on-*', 'accept', 'optional-permission'] },
     { title: 'Simulated workloads', names: ['simulated-nodes', 'pod-behavior-file'] },
   ],
 };

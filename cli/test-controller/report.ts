@@ -92,7 +92,7 @@ export function findingLines({ first, otherRuns }: FindingGroup, limits = textLi
     limits.groupsRepeats ? groupRepeats(lines) : lines;
   return [
     `FINDING: ${first.summary}`,
-    ...withLabel('Fault', [first.fault]),
+    ...withLabel('Fault', [first.fault, ...(first.faultDetails ?? [])]),
     ...withLabel('Difference', truncateLines(first.differences, limits.maxItems)),
     ...withLabel('Requests', shorten(first.requests)),
     ...withLabel('Log', excerptLog(shorten(first.log), limits.maxLogLines)),
@@ -185,7 +185,8 @@ function summaryLine(report: Report): string {
   }[result];
   const remarks = describeRemarks(report).join(' and ');
   const runCounts = counts.length === 0 ? '' : ` Runs with a fault: ${counts.join(', ')}.`;
-  return `${heading}.${runCounts} Time: ${seconds(durationMs)}.${remarks && ` See ${remarks} above.`}`;
+  const stuck = report.stuckReason ? ` The clean runs look stuck: ${report.stuckReason}.` : '';
+  return `${heading}.${runCounts} Time: ${seconds(durationMs)}.${stuck}${remarks && ` See ${remarks} above.`}`;
 }
 
 const toPrintable = (lines: readonly string[]): string[] =>

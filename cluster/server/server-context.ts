@@ -33,6 +33,8 @@ export interface ServerDeps {
   readonly podBehaviorRules?: readonly PodBehaviorRule[] | undefined;
   /** Objects to create before the server is ready. A reset restores them. */
   readonly initialObjects?: InitialObjects | undefined;
+  /** The revision at which a store in memory starts. */
+  readonly initialRevision?: number | undefined;
   /** Starts the test controls, without their routes, even if no flag asks for them. */
   readonly alwaysHasTestControls?: boolean | undefined;
   /** Never connects to the Nodes, Pods and Services that objects name, except for webhooks. */

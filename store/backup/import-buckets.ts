@@ -92,7 +92,7 @@ function belongsToOldCluster(
  * Bumps the revision as etcd does: writes an empty entry at the new revision and schedules a
  * compaction up to it, which runs at startup.
  */
-function revisionBumpWrites(revision: number): readonly BackendWrite[] {
+export function revisionBumpWrites(revision: number): readonly BackendWrite[] {
   const revisionKey = encodeRevisionKey(revision, 0);
   return [
     { bucket: 'key', key: revisionKey, value: new Uint8Array(0) },

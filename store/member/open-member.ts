@@ -5,6 +5,7 @@ import { setMaxListeners } from 'node:events';
 import { sleep, systemClock, type Clock } from '../../runtime/clock.js';
 import { openReplica } from '../consensus/open-replica.js';
 import type { ReplicaOptions, ReplicaDeps, ReplicaStart } from '../consensus/replica-deps.js';
+import { memoryBackend } from '../backend/backend.js';
 import { memoryBackendStorage } from '../consensus/backend-storage.js';
 import { noTransport, type Transport } from '../consensus/transport.js';
 import { lockDataDir } from '../data-dir.js';
@@ -79,7 +80,7 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
   const counters = new MemberCounters(clock);
   const replica = await openReplica(
     {
-      ...openStorage(options, storage, counters, clock),
+      ...(await openStorage(options, storage, counters, clock)),
       transport,
       clock,
       random,
@@ -153,13 +154,20 @@ async function determineStart(
     : { start: await bootstrapNewCluster(plan, transport), members: [] };
 }
 
-function openStorage(
-  { faultInjector, waitsForDisk }: MemberSettings,
+async function openStorage(
+  { faultInjector, waitsForDisk, initialRevision }: MemberSettings,
   storage: MemberStorage | undefined,
   counters: MemberCounters,
   clock: Clock,
-): Pick<ReplicaDeps, 'disk' | 'backendStorage'> {
-  if (storage === undefined) return { disk: undefined, backendStorage: memoryBackendStorage() };
+): Promise<Pick<ReplicaDeps, 'disk' | 'backendStorage'>> {
+  if (storage === undefined) {
+    const backend = memoryBackend();
+    if (initialRevision !== undefined) {
+      const { revisionBumpWrites } = await import('../backup/import-buckets.js');
+      await backend.commit(revisionBumpWrites(initialRevision));
+    }
+    return { disk: undefined, backendStorage: memoryBackendStorage(backend) };
+  }
   return {
     disk: storage.openWalDisk(async (sync) => {
       if (faultInjector && faultInjector.syncDelayMs > 0)

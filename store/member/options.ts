@@ -13,6 +13,8 @@ export interface MemberOptions {
   readonly dataDir?: string;
   /** Holds the data of a member that has no `dataDir`. */
   readonly storage?: MemberStorage;
+  /** The revision at which a store in memory starts, as after `--bump-revision`. Default: 1. */
+  readonly initialRevision?: number;
   /** etcd's --name. */
   readonly name?: string;
   /** etcd's --initial-advertise-peer-urls. */

@@ -27,6 +27,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     random,
     trace,
     ...(storage && { storage }),
+    ...(deps.initialRevision !== undefined && { initialRevision: deps.initialRevision }),
     ...(faultInjector && { faultInjector }),
     ...(transport && { transport, onClusterEvent }),
     ...(signal && { signal }),

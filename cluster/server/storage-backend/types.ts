@@ -50,6 +50,7 @@ export interface OpenStoreDeps {
   readonly log: Log;
   readonly trace: Tracer;
   readonly faultInjector?: FaultInjector | undefined;
+  readonly initialRevision?: number | undefined;
   /** Receives Raft and membership events. */
   readonly onClusterEvent: (event: ClusterEvent) => void;
 }

@@ -88,6 +88,10 @@ describe('test-controller --faults all', () => {
       const report = await sweepReport([...quick, ...args, '--replay', run, ...servers(bug)]);
       expect(report).toMatchObject({ code: 1, findings: [{ run }] });
       expect(report.findings[0].differences).toContainEqual(expect.stringContaining(difference));
+      if (run.endsWith(':2'))
+        expect(report.findings[0].faultDetails).toEqual([
+          expect.stringMatching(/^write 2 changes status.* to /),
+        ]);
     },
     timeoutMs,
   );

@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { classify } from '../../../checkers/test-controller/assumptions.js';
-import { findGaps } from '../../../checkers/test-controller/clean-remarks.js';
+import { findUnwrittenKinds } from '../../../checkers/test-controller/clean-remarks.js';
 import { writesBetween } from '../../../checkers/test-controller/compare-work.js';
 import { compare } from '../../../checkers/test-controller/compare.js';
 import { planRuns } from '../../../checkers/test-controller/plan.js';
+import { findStuckSteps } from '../../../checkers/test-controller/stuck-steps.js';
 import { baselineOf, object, snapshotOf } from './snapshots.js';
 
 const widget = (fields, metadata = {}) => object('Widget', { name: 'w', ...metadata }, fields);
@@ -29,7 +30,16 @@ const rollback = { fault: 'stale-view', hidesUpdate: true };
 const deletion = { span: { endsWithDeletion: true } };
 
 /** Returns `error`, or the name of the note or warning, for each difference. */
-function judge({ clean, actual, before, fault = 'crash', span, hidesUpdate, periodic = [] }) {
+function judge({
+  clean,
+  actual,
+  before,
+  fault = 'crash',
+  span,
+  hidesUpdate,
+  periodic = [],
+  varies,
+}) {
   const baseline = baselineOf(typeof clean === 'function' ? clean : () => clean);
   const [state, earlier] = [actual, before ?? []].map((it) => baseline.normalize(snapshotOf(it)));
   const writes = fault === 'restart' ? writesBetween(earlier, state) : [];
@@ -40,6 +50,7 @@ function judge({ clean, actual, before, fault = 'crash', span, hidesUpdate, peri
     state,
     before: earlier,
     periodicWrites: periodic,
+    variesInSomeStep: () => varies === true,
   });
   return [...errors.map(() => 'error'), ...[...warnings, ...notes].map(({ type }) => type)];
 }
@@ -60,6 +71,16 @@ it.each([
     'newer-generation',
     { clean: generation(1), actual: generation(2) },
     { clean: generation(2), actual: generation(1) },
+  ],
+  [
+    'varying-number',
+    { varies: true, clean: spec({ until: 1900000001 }), actual: spec({ until: 1900000002 }) },
+    { varies: false },
+  ],
+  [
+    'varying-number',
+    { varies: true, clean: spec({ took: '120 ms' }), actual: spec({ took: '135 ms' }) },
+    { clean: spec({ size: 2 }), actual: spec({ size: 3 }) },
   ],
   [
     'deleted-owner',
@@ -174,13 +195,32 @@ describe('the notes about the clean runs', () => {
     [ready('True'), { requests: [request('watch', 'Job')] }, /watches jobs, but nothing wrote any/],
     [ready('True'), { requests: [request('watch', 'Widget')] }, undefined],
   ])('names a sign that they tested little, and no other (%#)', (objects, checkpoint, message) => {
-    const notes = findGaps(
-      baselineOf(() => objects, checkpoint),
-      steps,
-    );
+    const baseline = baselineOf(() => objects, checkpoint);
+    const stuck = findStuckSteps(baseline, steps).map(({ note }) => note);
+    const notes = [...stuck, ...findUnwrittenKinds(baseline)];
     expect(notes.map((note) => note.message)).toEqual(
       message ? [expect.stringMatching(message)] : [],
     );
+  });
+
+  it.each([
+    [
+      log('INFO dial tcp 10.0.0.1:9999: connect: network is unreachable', 1),
+      'cannot connect to its Pods',
+    ],
+    [log('ERROR getaddrinfo EAI_AGAIN db-0.db.default.svc', 1), 'cannot connect to its Pods'],
+    [
+      log('ERROR dial tcp 192.0.2.1:443: i/o timeout', 3),
+      'cannot connect to a server that it needs',
+    ],
+    [log('ERROR no master found', 3), 'keeps logging the same error'],
+    [log('INFO assigned 10.0.0.1', 3), undefined],
+  ])('gives the reason for the log %j in plain words', (lines, reason) => {
+    const stuck = findStuckSteps(
+      baselineOf(() => [], { log: lines }),
+      steps,
+    );
+    expect(stuck.map((it) => it.reason)).toEqual(reason ? [`the controller ${reason}`] : []);
   });
 
   it('samples numbered writes, but not the one that stands out', () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { compareWork } from '../../../checkers/test-controller/compare-work.js';
 import { compare, findMasked } from '../../../checkers/test-controller/compare.js';
+import { describeCoverage } from '../../../checkers/test-controller/coverage.js';
 import { baselineOf, nowMs, object, snapshotOf } from './snapshots.js';
 
 /** `clean` builds the objects of the runs 0 to 2, and `faulty` those of run 3. */
@@ -97,8 +98,8 @@ describe('the comparison with clean runs', () => {
     const secret = (data) => [object('Secret', { name: 's' }, { data })];
     expect(
       differences(
-        (run) => secret({ key: `k${run}`, user: 'a' }),
-        () => secret({ user: 'b' }),
+        (run) => secret({ key: btoa(`k${run}`), user: btoa('a') }),
+        () => secret({ user: btoa('b') }),
       ),
     ).toEqual([
       'Secret default/s: data.key is unset, expected a value (not shown)',
@@ -173,6 +174,69 @@ describe('the comparison with clean runs', () => {
   });
 });
 
+describe('the normalization of values', () => {
+  const day = (offset) => new Date(nowMs + offset * 86_400_000).toISOString();
+  const dateTag = (offset) => day(offset).slice(0, 10).replaceAll('-', '');
+  const withSpec = (value) => object('Widget', { name: 'w' }, { spec: { value } });
+  const stepsWith = (...values) =>
+    values.map((value, number) => ({
+      number,
+      title: 'apply',
+      action: { type: 'apply', manifests: [{ object: withSpec(value) }] },
+      conditions: [],
+    }));
+  const compareValues = (clean, actual, steps) => {
+    const baseline = baselineOf(() => [withSpec(clean)], {}, steps);
+    return compare(baseline.states(0), baseline.normalize(snapshotOf([withSpec(actual)])));
+  };
+
+  it.each([
+    [`app:${dateTag(0)}`, `app:${dateTag(-1)}`],
+    [day(0), day(-1)],
+    [String(nowMs / 1000), String(nowMs / 1000 - 60)],
+    ['2026-06-01T12:00Z', '2026-06-01T12:01Z'],
+    ['Mon, 01 Jun 2026 12:00:00 GMT', 'Mon, 01 Jun 2026 12:00:01 GMT'],
+    ['node-1', 'node-2'],
+    ['zone-a', 'zone-b'],
+    ['10.0.0.1', '10.0.0.2'],
+  ])('tells %s from %s only if the scenario contains them', (clean, actual) => {
+    expect(compareValues(clean, actual, [])).toEqual([]);
+    expect(compareValues(clean, actual, stepsWith(actual, clean))).toMatchObject([
+      { message: `Widget default/w: spec.value is "${actual}", expected "${clean}"` },
+    ]);
+  });
+
+  const secret = (text) => [object('Secret', { name: 's' }, { data: { at: btoa(text) } })];
+
+  it('masks a time inside a Secret, but not the text around it', () => {
+    const clean = () => secret(`sleep at ${day(0)}`);
+    expect(differences(clean, () => secret(`sleep at ${day(0.001)}`))).toEqual([]);
+    expect(differences(clean, () => secret(`wake at ${day(0)}`))).toEqual([
+      'Secret default/s: data.at is different, expected a value (not shown)',
+    ]);
+  });
+
+  it('lists each field with a placeholder, and does not call a differing field masked', () => {
+    const steps = stepsWith('a');
+    const baseline = baselineOf((run) => [
+      ...secret(day(0)),
+      widget({ id: run, at: day(0), ip: '10.0.0.1' }),
+    ]);
+    const scenario = { steps, ignore: [{ kind: 'Pod', field: 'spec' }] };
+    const linesWith = (differing) =>
+      describeCoverage({ baseline, scenario, runs: new Map(), differing }).notChecked.slice(2);
+    expect(linesWith([])).toEqual([
+      'masked in Widget default/w, as the clean runs differ: status.id',
+      'what is ignored on request: Pod:spec',
+      'the times in Secret default/s (data.at), Widget default/w (status.at)',
+      'the addresses of Pods, Services and Nodes in Widget default/w (status.ip)',
+    ]);
+    expect(linesWith([{ object: 'Widget default/w', field: 'status.id' }])[0]).toBe(
+      'the exact value of status.id in Widget default/w after step 0, as the clean runs differ',
+    );
+  });
+});
+
 describe('the comparison of the work of a step', () => {
   const restarted = () => [
     { latest: pod('bbbbb'), exists: false, isTouched: false },
@@ -186,6 +250,11 @@ describe('the comparison of the work of a step', () => {
   it.each([
     [restarted, restarted, []],
     [restarted, () => [pod('bbbbb')], ['Pod default/web-*: was not replaced']],
+    [
+      () => restarted().slice(0, 1),
+      () => [{ latest: pod('bbbbb'), isTouched: false }],
+      ['Pod default/web-*: was not deleted'],
+    ],
     [job, () => [], ['Job default/migrate: was never created']],
     [exec('reload'), exec('reload', 'reload'), []],
     [

@@ -2,10 +2,17 @@ import { expect, it } from '@jest/globals';
 import { Confirmation } from '../../../checkers/test-controller/confirmation.js';
 import { Slots } from '../../../checkers/test-controller/slots.js';
 
-const deviated = (fields = {}) => ({
-  type: 'deviated',
-  deviation: { index: 1, signature: 'a', summary: '', persists: () => true, ...fields },
-});
+function deviated(fields = {}) {
+  const differences = { summary: '', differences: [], subjects: [] };
+  const deviation = {
+    index: 1,
+    signature: 'a',
+    ...differences,
+    recheck: () => deviation,
+    ...fields,
+  };
+  return { type: 'deviated', deviation };
+}
 const passed = { type: 'passed' };
 const exited = { type: 'passed', exit: { description: 'exited with code 2' } };
 const scheduled = deviated({ scheduledObject: 'Job default/backup-*' });
@@ -16,7 +23,7 @@ it.each([
   ['a single deviation', [deviated(), passed, passed, passed], ['inconclusive']],
   [
     'a deviation that the long run explains',
-    [deviated({ persists: () => false }), passed],
+    [deviated({ recheck: () => undefined }), passed],
     ['passed'],
   ],
   ['a schedule that was due once', [scheduled, passed], ['passed']],

@@ -4,15 +4,25 @@ import { planRuns } from '../../../checkers/test-controller/plan.js';
 import { object, snapshotOf } from './snapshots.js';
 
 const widgets = { group: '', resource: 'widgets' };
-const views = { '1/stale-view/previous': [widgets], '1/stale-view/current': [widgets] };
+const views = {
+  '1/stale-view/previous': [[widgets], 'after', 0],
+  '1/stale-view/settled': [[widgets], 'before', 1],
+  '1/stale-view/current': [[widgets], 'after', 1],
+};
+const everything = [[{}], 'after', 0];
 
 it.each([
-  ['streams its lists', { verb: 'watch' }, ['widgets'], { ...views, '1/stale-view/all': [{}] }],
+  [
+    'streams its lists',
+    { verb: 'watch' },
+    ['widgets'],
+    { ...views, '1/stale-view/all': everything },
+  ],
   [
     'accepts a stale list',
     { verb: 'list', resourceVersion: '0' },
     [],
-    { ...views, '1/stale-list': undefined },
+    { ...views, '1/stale-list': everything },
   ],
   ['lists consistently', { verb: 'list', resourceVersion: '' }, [], {}],
 ])(
@@ -28,8 +38,13 @@ it.each([
     const runs = planRuns(baseline, steps).filter(
       (run) => run.type.startsWith('stale') && !run.notApplicable,
     );
-    expect(Object.fromEntries(runs.map(({ id, matches }) => [id, matches]))).toStrictEqual(
-      expected,
-    );
+    expect(
+      Object.fromEntries(
+        runs.map(({ id, staleView: { matches, edge, step } }) => [
+          id,
+          [matches, edge, step.number],
+        ]),
+      ),
+    ).toStrictEqual(expected);
   },
 );

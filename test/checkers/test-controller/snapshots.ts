@@ -18,7 +18,7 @@ const assigned = new Map([
 ] as never);
 
 /** An entry is an object, an object with its history, or a command. */
-export function snapshotOf(entries) {
+export function snapshotOf(entries, versions = new Map()) {
   const histories = entries
     .filter((entry) => !('command' in entry))
     .map((entry) => ('kind' in entry ? { latest: entry } : entry))
@@ -36,19 +36,20 @@ export function snapshotOf(entries) {
   const commands = entries
     .filter((entry) => 'command' in entry)
     .map(({ pod, command }) => `Pod ${pod}: exec "${command}"`);
-  return { timeMs: nowMs, histories, assigned, commands };
+  return { timeMs: nowMs, histories, assigned, versions, commands };
 }
 
 /** Returns three clean runs of one step. `build` gets the number of the run. */
-export function baselineOf(build, checkpoint = {}) {
+export function baselineOf(build, checkpoint = {}, steps = []) {
   const runs = [0, 1, 2].map((run) => [
     {
       snapshot: snapshotOf(build(run)),
       requests: [],
+      changesByRequest: new Map(),
       log: [],
       streamedResources: [],
       ...checkpoint,
     },
   ]);
-  return new Baseline(runs as never, { ignore: [], steps: [] });
+  return new Baseline(runs as never, { ignore: [], steps });
 }

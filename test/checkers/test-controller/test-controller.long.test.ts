@@ -71,10 +71,7 @@ describe('frontdesk test-controller', () => {
   ])(
     'finds the bug %s with %s',
     async (bug, run, type, difference) => {
-      const replay = () => sweepReport([...withSample, '--replay', run, ...widgets(bug)]);
-      let report = await replay();
-      // The lag is in real time, so a machine that stalls the controller can hide the bug.
-      if (run === '1/watch-lag' && report.code === 0) report = await replay();
+      const report = await sweepReport([...withSample, '--replay', run, ...widgets(bug)]);
       expect(report).toMatchObject({ code: 1, result: 'failed', findings: [{ type, run }] });
       expect(report.findings[0].differences).toContainEqual(expect.stringMatching(difference));
     },

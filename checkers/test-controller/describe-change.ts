@@ -1,0 +1,72 @@
+// Says in a few words how two versions of an object differ, for the details of a fault.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
+import type { ClusterRecorder, ObjectRecord } from '../recorder.js';
+import { shortenValues } from './compare.js';
+import { changedPaths, flatten, isStatusPath, valueAt } from './flatten.js';
+import { isSecretObject } from './secret-data.js';
+import { formatKey } from './state.js';
+
+const maxFields = 3;
+const maxObjects = 3;
+
+/** The spec says most about a change, and the metadata least. */
+function rankOf(path: string): number {
+  if (path.startsWith('metadata.')) return 2;
+  return isStatusPath(path) ? 1 : 0;
+}
+
+/** Lists the most telling fields that differ. The values of a Secret are left out. */
+function describeFields(
+  before: KubeObject,
+  after: KubeObject,
+  format: (path: string, oldValue: string, newValue: string) => string,
+): string[] {
+  const oldFields = flatten([before]);
+  const newFields = flatten([after]);
+  const paths = changedPaths(oldFields, newFields).sort((a, b) => rankOf(a) - rankOf(b));
+  const shown = paths.slice(0, maxFields).map((path) => {
+    if (isSecretObject(after)) return `${path} (not shown)`;
+    const { actual, expected } = shortenValues(valueAt(oldFields, path), valueAt(newFields, path));
+    return format(path, actual, expected);
+  });
+  return paths.length > maxFields ? [...shown, `and ${paths.length - maxFields} more`] : shown;
+}
+
+/** Returns text such as `status.phase from "Starting" to "Ready"` for an update or a patch. */
+export function describeWrite(request: RequestRecord, recorder: ClusterRecorder): string[] {
+  const versions = recorder
+    .named(request, request.namespace, request.name)
+    .flatMap(({ writes }) => writes.map(({ object }) => object));
+  const index = versions.findIndex(
+    (it) => Number(it.metadata.resourceVersion) === request.revision,
+  );
+  const before = versions[index - 1];
+  const after = versions[index];
+  if (after === undefined || before?.metadata.uid !== after.metadata.uid) return [];
+  return describeFields(before, after, (path, from, to) => `${path} from ${from} to ${to}`);
+}
+
+/** Returns the version that an object had at a time on the recorder's clock, if it existed. */
+function versionAt({ writes }: ObjectRecord, timeMs: number): KubeObject | undefined {
+  const last = writes.findLast(({ request }) => request.endedAtMs <= timeMs);
+  if (last === undefined) return undefined;
+  const { deletionTimestamp, finalizers = [] } = last.object.metadata;
+  const isDeleted = last.effect === 'deleted' || deletionTimestamp !== undefined;
+  return isDeleted && finalizers.length === 0 ? undefined : last.object;
+}
+
+/** Says how the objects at an earlier time differ from the present ones. */
+export function describeStaleView(records: readonly ObjectRecord[], timeMs: number): string[] {
+  const lines = records.flatMap((record) => {
+    const { kind, latest, isGone } = record;
+    const key = formatKey(kind, latest.metadata.namespace, latest.metadata.name);
+    const held = versionAt(record, timeMs);
+    if (held === undefined) return isGone ? [] : [`the view lacked the present ${key}`];
+    const state = held.metadata.deletionTimestamp === undefined ? '' : ' in its deletion';
+    if (isGone) return [`the view held ${key}${state}, which is gone by now`];
+    const fields = describeFields(held, latest, (path, was, now) => `${path}: ${was} (now ${now})`);
+    return fields.length === 0 ? [] : [`the view held ${key} with ${fields.join(', ')}`];
+  });
+  return lines.slice(0, maxObjects);
+}

@@ -1,0 +1,45 @@
+// One bug shows in several runs: under other faults, in other steps, and with more or less damage.
+// This file decides which findings probably show the same bug, so that a report prints it once.
+import type { Subject } from './difference.js';
+import type { RunType } from './fault-types.js';
+import type { ControllerFindingType } from './types.js';
+
+export interface Symptom {
+  readonly type: ControllerFindingType;
+  readonly subjects: readonly Subject[];
+  readonly fault: RunType | undefined;
+  /** For a fault at a write, its label, such as `create Secret default/db`. */
+  readonly write: string | undefined;
+}
+
+/** Returns the number of each symptom's group. The numbers start at 1, in the order of appearance. */
+export function groupByBug(symptoms: readonly Symptom[]): number[] {
+  const groups: Symptom[][] = [];
+  return symptoms.map((symptom) => {
+    const group = groups.find((members) => members.some((member) => isSameBug(member, symptom)));
+    if (group === undefined) return groups.push([symptom]);
+    group.push(symptom);
+    return groups.indexOf(group) + 1;
+  });
+}
+
+function isSameBug(a: Symptom, b: Symptom): boolean {
+  const isAtSameWrite = a.write !== undefined && a.write === b.write;
+  // The state of a controller that never comes to rest is chance, and says nothing about the bug.
+  if (a.type === 'never-at-rest' || b.type === 'never-at-rest') return a.type === b.type;
+  if (covers(a.subjects, b.subjects) || covers(b.subjects, a.subjects)) return true;
+  const sharesObject = a.subjects.some(({ object }) =>
+    b.subjects.some((it) => it.object === object),
+  );
+  if (isAtSameWrite) return a.type === b.type || sharesObject;
+  // A controller that does not retry the creation of an object does not retry its update either.
+  return sharesObject && a.type === b.type && a.fault === b.fault;
+}
+
+/** Whether `all` has each of `some`. An empty list is no evidence of a common cause. */
+const covers = (all: readonly Subject[], some: readonly Subject[]): boolean =>
+  some.length === 0
+    ? all.length === 0
+    : some.every(({ object, field }) =>
+        all.some((it) => it.object === object && it.field === field),
+      );

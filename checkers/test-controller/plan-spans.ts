@@ -1,0 +1,62 @@
+// Plans the runs in which a step follows before the controller has finished, or seen, the one before.
+import type { Span } from './assumptions.js';
+import type { Baseline } from './baseline.js';
+import type { RunType } from './fault-types.js';
+import { isDeletedByStep, isUpdatedByStep, wholeObject, type ObjectHistory } from './journal.js';
+import type { PlannedFields, PlannedRun, StepContext } from './plan.js';
+import { findTargets } from './write-points.js';
+
+/** Whether a later step changes a field that an earlier one has set in the same object. */
+const overwrites = (earlier: ObjectHistory, later: ObjectHistory): boolean =>
+  earlier.latest.metadata.uid === later.latest.metadata.uid &&
+  earlier.stepChanges.some((path) => path === wholeObject || later.stepChanges.includes(path));
+
+/** Describes a step and its successor. Returns undefined if one of them changes no object. */
+function describeSpan(baseline: Baseline, index: number): Span | undefined {
+  const first = baseline.changedByStep(index);
+  const second = baseline.changedByStep(index + 1);
+  if (first.length === 0 || second.length === 0) return undefined;
+  return {
+    startsWithCreation: first.every(({ isNew }) => isNew),
+    isOverwritten: first.some((earlier) => second.some((later) => overwrites(earlier, later))),
+    endsWithDeletion: second.some(isDeletedByStep),
+    intermediate: baseline.states(index)[0],
+    final: baseline.states(index + 1)[0],
+  };
+}
+
+export function planSpans(context: StepContext): PlannedRun[] {
+  const { baseline, steps, step, index, writes, plan } = context;
+  const next = steps[index + 1];
+  const span = describeSpan(baseline, index);
+  if (next === undefined || span === undefined) return [];
+  const runs: PlannedRun[] = [];
+  const add = (type: RunType, path: string, fields: PlannedFields): void => {
+    runs.push(plan(type, path, { endIndex: index + 1, span, ...fields }));
+  };
+  // A creation that the controller does not see is the same as a fresh creation of the next step.
+  if (!span.startsWithCreation) {
+    const description = `the controller sees nothing until step ${next.number} has followed`;
+    add('skipped-step', '', { description });
+  }
+  if (step.action.type === 'delete' && next.action.type === 'apply') {
+    const description = `step ${next.number} creates the objects again as soon as they are gone`;
+    add('recreate', '', { description });
+  }
+  if (next.isRecreation === true) return runs;
+  for (const point of writes.points)
+    add('overlap', point.path, {
+      description: `step ${next.number} starts right after ${point.label}`,
+      write: point.label,
+      target: findTargets(baseline.checkpoints(index), point.match, true)[0],
+      isSampledOut: writes.sampledOut.has(point),
+    });
+  return runs;
+}
+
+/** For an update, all steps from the first to this one happen unseen. */
+export function planFreshCreation({ baseline, index, plan }: StepContext): PlannedRun[] {
+  if (index <= 1 || !baseline.changedByStep(index).some(isUpdatedByStep)) return [];
+  const description = 'the controller sees only the result of all steps so far';
+  return [plan('fresh-creation', '', { index: 1, description })];
+}

@@ -1,0 +1,66 @@
+// Plans the runs in which the controller finishes a step, restarts, and fills its cache from an API
+// server that lags behind. In a cluster with several API servers, any earlier state can be shown.
+import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
+import { isKind } from '../recorder.js';
+import { isUpdatedByStep } from './journal.js';
+import type { PlannedRun, StepContext } from './plan.js';
+import { acceptsStaleData, resourceNameOf, resourcesOf } from './request-records.js';
+
+const neverStale = 'the controller never lists with resourceVersion=0';
+const allResources: readonly RequestMatch[] = [{}];
+
+/** All lists show the moment after the previous step's action. */
+export function planStaleList({ baseline, steps, step, index, plan }: StepContext): PlannedRun {
+  return plan('stale-list', '', {
+    description: 'restart onto a stale list when the step is finished',
+    staleView: { matches: allResources, step: steps[index - 1] ?? step, edge: 'after' },
+    notApplicable: baseline.requests.some(acceptsStaleData) ? undefined : neverStale,
+  });
+}
+
+/**
+ * Only the kinds that the steps write are stale. With everything stale, an early conflict often keeps
+ * a controller from doing harm.
+ */
+export function planStaleViews({ baseline, steps, step, index, plan }: StepContext): PlannedRun[] {
+  const streamed = baseline.runs.flat().flatMap((checkpoint) => checkpoint.streamedResources);
+  const scenarioObjects = steps.flatMap((_, each) => baseline.changedByStep(each));
+  // These runs refuse streaming lists, so a client that streams falls back to a stale list.
+  const reads = baseline.requests
+    .filter((record) => scenarioObjects.some((history) => isKind(history, record)))
+    .filter((record) => acceptsStaleData(record) || streamed.includes(resourceNameOf(record)));
+  const matches = [...resourcesOf(reads).values()];
+  const notApplicable = matches.length === 0 ? `${neverStale} what the steps write` : undefined;
+  const changed = baseline.changedByStep(index);
+  const isUpdate = changed.length > 0 && changed.every(isUpdatedByStep);
+  const previous = steps[index - 1] ?? step;
+  const subject = "restart onto a view of the scenario's objects from";
+  const runs = [
+    plan('stale-view', 'previous', {
+      description: `${subject} the start of the previous step`,
+      staleView: { matches, step: previous, edge: 'after' },
+      hidesUpdate: isUpdate,
+      notApplicable,
+    }),
+    // Here the objects have their finalizers and status, so no conflicting write stops the controller.
+    plan('stale-view', 'settled', {
+      description: `${subject} the settled state before this step`,
+      staleView: { matches, step, edge: 'before' },
+      hidesUpdate: isUpdate,
+      notApplicable,
+    }),
+    plan('stale-view', 'current', {
+      description: `${subject} the start of this step`,
+      staleView: { matches, step, edge: 'after' },
+      notApplicable,
+    }),
+  ];
+  // `stale-list` covers all kinds for a client that does not stream its lists.
+  if (streamed.length === 0) return runs;
+  const allKinds = plan('stale-view', 'all', {
+    description: 'restart onto a view of all objects from the start of the previous step',
+    staleView: { matches: allResources, step: previous, edge: 'after' },
+    hidesUpdate: isUpdate,
+  });
+  return [...runs, allKinds];
+}

@@ -1,0 +1,48 @@
+// Some controllers record the resourceVersion of one object in another, as in an annotation that says
+// which version was copied. The number differs between runs, so it is compared by what it refers to.
+import { randomInt } from 'node:crypto';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { ObjectRecord } from '../recorder.js';
+import { changedPaths, flatten, isStatusPath } from './flatten.js';
+import { secretTextsOf } from './secret-data.js';
+
+/** What a resourceVersion refers to. */
+export interface VersionTarget {
+  readonly uid: string;
+  /** Whether the object still exists, with the content that it had at that version. */
+  readonly isCurrent: boolean;
+}
+
+/**
+ * Each run starts at its own revision with seven digits. A resourceVersion is then not mistaken for a
+ * port or a size, and a value that is derived from one never agrees among the clean runs by chance.
+ */
+export const randomInitialRevision = (): number => randomInt(1_000_000, 9_000_000);
+
+export const versionPattern = /(?<!\d)\d{7}(?!\d)/g;
+
+/** Returns the target of each resourceVersion that occurs in the objects. */
+export function findRecordedVersions(
+  objects: readonly KubeObject[],
+  records: readonly ObjectRecord[],
+): Map<string, VersionTarget> {
+  const texts = objects.flatMap((object) => [stringifyJson(object), ...secretTextsOf(object)]);
+  const numbers = new Set(texts.join(' ').match(versionPattern));
+  const targets = new Map<string, VersionTarget>();
+  for (const { uid, writes, latest, isGone } of records) {
+    for (const version of [...writes.map(({ object }) => object), latest]) {
+      const { resourceVersion } = version.metadata;
+      if (!numbers.has(resourceVersion)) continue;
+      targets.set(resourceVersion, { uid, isCurrent: !isGone && hasSameContent(version, latest) });
+    }
+  }
+  return targets;
+}
+
+/** Status, finalizers and annotations change at times of their own, which a controller may ignore. */
+const isContent = (path: string): boolean =>
+  path.startsWith('metadata.labels') || (!path.startsWith('metadata.') && !isStatusPath(path));
+
+const hasSameContent = (a: KubeObject, b: KubeObject): boolean =>
+  a === b || !changedPaths(flatten([a]), flatten([b])).some(isContent);

@@ -1,0 +1,46 @@
+// The values of Secrets are compared as digests of their decoded and normalized text. A time inside a
+// Secret is thus treated like any other, and the cache of clean runs need not hold the values.
+import { createHash } from 'node:crypto';
+import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { placeholdersIn } from './masks.js';
+
+/** Base64 has no colon, so a value with this prefix is already a digest. */
+const digestPrefix = 'sha256:';
+
+export const isSecretObject = ({ apiVersion, kind }: KubeObject): boolean =>
+  apiVersion === 'v1' && kind === 'Secret';
+
+/** Returns the keys and base64 values of a Secret, and nothing for another kind. */
+function dataOf(object: KubeObject): [key: string, value: string][] {
+  const data = isSecretObject(object) ? getObject(object, 'data') : undefined;
+  return Object.entries(data ?? {}).map(([key, value]) => [
+    key,
+    typeof value === 'string' ? value : '',
+  ]);
+}
+
+/** Latin-1 maps each byte to one character, so binary values stay distinct. */
+const decode = (base64: string): string => Buffer.from(base64, 'base64').toString('latin1');
+
+/** Returns the decoded values of a Secret, and nothing for another kind. */
+export const secretTextsOf = (object: KubeObject): string[] =>
+  dataOf(object).map(([, value]) => decode(value));
+
+/** Replaces each value of a Secret with a digest. Empty values and other kinds stay as they are. */
+export function withSecretDigests(
+  object: KubeObject,
+  rewrite: (text: string) => string,
+): KubeObject {
+  const entries = dataOf(object);
+  if (entries.length === 0) return object;
+  const digestOf = (value: string): string => {
+    if (value === '' || value.startsWith(digestPrefix)) return value;
+    const text = rewrite(decode(value));
+    const digest = createHash('sha256').update(text).digest('base64url');
+    // The placeholders stay visible, so that the report can list what was not compared.
+    return [digestPrefix + digest, ...placeholdersIn(text)].join(' ');
+  };
+  const data = Object.fromEntries(entries.map(([key, value]) => [key, digestOf(value)]));
+  return { ...object, data };
+}

@@ -1,0 +1,32 @@
+// The error for a difference that says nothing about the fault, because it came before the fault or
+// did not repeat. Usually the controller writes something that varies, and the clean runs agreed on
+// it by chance. The error therefore names the fields, and the flags that ignore them.
+import type { Subject } from './difference.js';
+import { ignoreFlagFor } from './rule-flags.js';
+import { InconclusiveError } from './settings.js';
+
+interface Variation {
+  readonly summary: string;
+  readonly differences: readonly string[];
+  readonly subjects: readonly Subject[];
+}
+
+const maxFlags = 3;
+
+export class VariationError extends InconclusiveError {
+  /** The message with the first difference and the advice, for a line of progress. */
+  readonly line: string;
+
+  constructor(message: string, { summary, differences, subjects }: Variation) {
+    const fields = subjects.filter(({ field }) => field !== undefined);
+    const flags = [...new Set(fields.map(ignoreFlagFor))].slice(0, maxFlags).join(' ');
+    const advice =
+      fields.length > 0
+        ? `If that varies by design, pass ${flags}`
+        : 'If the controller pauses within a step, raise --quiet-period';
+    // A report shortens the details, so the advice comes before all but the first difference.
+    const [first = summary, ...others] = differences;
+    super(message, [first, advice, ...others]);
+    this.line = `${message}: ${first}. ${advice}`;
+  }
+}

@@ -1,0 +1,75 @@
+// Recognizes the parts of a text that differ between runs: times, UIDs, and what the simulation assigns.
+// A value that the scenario itself contains is a constant, however much it looks like one of these.
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { dayMs } from '../../runtime/time-units.js';
+import type { Step } from './scenario.js';
+import { secretTextsOf } from './secret-data.js';
+
+export const uidPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
+/** An address, also with dashes as in a Pod's DNS name, or the name of a simulated Node or zone. */
+export const assignablePattern = /\b10(?:[.-]\d{1,3}){3}\b|(?<![\w-])(?:node|zone)-\w+(?![\w-])/g;
+
+/** RFC 3339 and Go's default format, with or without seconds. */
+const timestampPattern =
+  /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z| ?[+-]\d\d:?\d\d)?(?: [A-Z]+ m=[+-][\d.]+)?/g;
+/** The time of day in other formats, such as that of HTTP. It is not a part of a MAC address. */
+const timeOfDayPattern = /(?<![\w:])[0-2]\d:[0-5]\d:[0-5]\d(?![\w:])/g;
+/** A date, optionally with a time of day, in the forms that fit into a name. */
+const datePattern =
+  /(?<!\d)(20\d\d)[-.]?(\d\d)[-.]?(\d\d)(?:[-_.t]?\d\d(?:[-.]?\d\d){0,2})?(?!\d)/gi;
+const unixTimePattern = /\d{8,}/g;
+/** Milliseconds per unit of a Unix time, from minutes to nanoseconds. */
+const unixTimeUnitsMs = [60_000, 1000, 1, 1e-3, 1e-6];
+
+/** The values of a scenario that one of the patterns matches. */
+export type Constants = ReadonlySet<string>;
+
+export function findConstants(steps: readonly Step[]): Constants {
+  const texts = steps.flatMap(({ action, conditions }) => {
+    const manifests = 'manifests' in action ? action.manifests : [];
+    const objects = [...manifests, ...conditions].map(({ object }) => object);
+    return [
+      ...objects.flatMap((object) => [stringifyJson(object), ...secretTextsOf(object)]),
+      ...(action.type === 'run' ? action.command : []),
+    ];
+  });
+  const text = texts.join('\n');
+  const timePatterns = [timestampPattern, timeOfDayPattern, datePattern, unixTimePattern];
+  const patterns = [uidPattern, assignablePattern, ...timePatterns];
+  return new Set(patterns.flatMap((pattern) => text.match(pattern) ?? []));
+}
+
+export interface TimeContext {
+  readonly nowMs: number;
+  readonly constants: Constants;
+}
+
+/** Replaces each Unix time and each date within two days of now. Other numbers may be anything. */
+export function replaceCurrentTimes(
+  text: string,
+  replacement: string,
+  { nowMs, constants }: TimeContext,
+): string {
+  const isCurrent = (ms: number): boolean => Math.abs(ms - nowMs) < 2 * dayMs;
+  return text
+    .replace(unixTimePattern, (digits) => {
+      const isTime = unixTimeUnitsMs.some((unitMs) => isCurrent(Number(digits) * unitMs));
+      return isTime && !constants.has(digits) ? replacement : digits;
+    })
+    .replace(datePattern, (date, year: string, month: string, day: string) => {
+      const isTime = isCurrent(Date.parse(`${year}-${month}-${day}T12:00Z`));
+      return isTime && !constants.has(date) ? replacement : date;
+    });
+}
+
+/** Also replaces what is certainly a time, however far from now it is. */
+export function replaceTimes(text: string, replacement: string, context: TimeContext): string {
+  // The years 1 and 1970 are the zero values of Go and Unix, and mean that a time was never set.
+  const isConstant = (time: string): boolean =>
+    context.constants.has(time) || /^(?:0001|1970)-|^00:00:00$/.test(time);
+  const replace = (time: string): string => (isConstant(time) ? time : replacement);
+  const withoutTimestamps = text
+    .replace(timestampPattern, replace)
+    .replace(timeOfDayPattern, replace);
+  return replaceCurrentTimes(withoutTimestamps, replacement, context);
+}
