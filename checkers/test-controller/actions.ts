@@ -43,20 +43,26 @@ export async function performAction(
   action: Exclude<Action, { type: 'start' }>,
   context: ActionContext,
 ): Promise<void> {
-  const { environment, settings, pause } = context;
   if (action.type === 'run') return runCommand(action, context);
-  if (action.type === 'advanceTime') return environment.controls.advanceTime(action.ms);
-  const { type, manifests } = action;
+  if (action.type === 'advanceTime') return context.environment.controls.advanceTime(action.ms);
+  return writeManifests(action, context);
+}
+
+async function writeManifests(
+  { type, manifests }: Extract<Action, { manifests: unknown }>,
+  { environment, settings, pause }: ActionContext,
+): Promise<void> {
   const hasCrd = manifests.some(({ object }) => isCrd(object));
+  const isTransient = (error: unknown): boolean =>
+    hasCode(error, 500) || (hasCrd && hasCode(error, 404));
   // Objects are deleted before the objects that they may depend on.
-  for (const { object, source } of type === 'delete' ? [...manifests].reverse() : manifests) {
+  for (const { object, source } of type === 'delete' ? manifests.toReversed() : manifests) {
     for (let retries = 0; ; retries++) {
       try {
         await sendWrite(environment.client, type, inNamespace(object, settings.namespace));
         break;
       } catch (error) {
-        const isTransient = hasCode(error, 500) || (hasCrd && hasCode(error, 404));
-        if (!isTransient || retries === maxRetries)
+        if (!isTransient(error) || retries === maxRetries)
           throw new InconclusiveError(`${source}: ${describeFailure(error).line}`);
         await pause();
       }
@@ -86,6 +92,7 @@ async function runCommand(
     throw new InconclusiveError(`the command ${end.description}`, output);
 }
 
+/** Resolves to the live object, or to the API's error, such as a 404. */
 const getOrError = ({ environment, settings }: RunContext, object: KubeObject) =>
   environment.client
     .get<KubeObject>(inNamespace(object, settings.namespace))
@@ -125,32 +132,34 @@ const show = (value: Json | undefined): string =>
   value === undefined || value === null ? 'unset' : stringifyJson(value).slice(0, 300);
 
 /**
- * Each item of an expected list must match some item, and an empty list matches no items. An
+ * Describes where a live value lacks what a wait step expects. Each item of an expected list must match some item, and an empty list matches no items. An
  * expected null matches an unset field.
  */
 export function findMismatches(path: string, actual: Json | undefined, expected?: Json): string[] {
-  const mismatch = [`${path} is ${show(actual)}, expected ${show(expected)}`];
+  const mismatch = `${path} is ${show(actual)}, expected ${show(expected)}`;
   if (isJsonObject(expected)) {
-    if (!isJsonObject(actual)) return mismatch;
+    if (!isJsonObject(actual)) return [mismatch];
     return Object.entries(expected).flatMap(([name, wanted]) =>
       findMismatches(joinPath(path, name), actual[name], wanted),
     );
   }
   if (!Array.isArray(expected)) {
     if ((actual ?? null) === (expected ?? null)) return [];
+    // YAML reads an unquoted True or 80 as a boolean or a number.
     const isUnquoted =
       typeof actual === 'string' && typeof expected !== 'string' && expected !== null;
     const hint = '; the field is a string, so quote the value, as in "True" instead of True';
-    return isUnquoted ? mismatch.map((line) => line + hint) : mismatch;
+    return [isUnquoted ? mismatch + hint : mismatch];
   }
   const items = actual ?? [];
-  if (!Array.isArray(items) || (expected.length === 0 && items.length > 0)) return mismatch;
+  if (!Array.isArray(items) || (expected.length === 0 && items.length > 0)) return [mismatch];
   return expected.flatMap((wanted) => {
     if (items.some((item) => findMismatches(path, item, wanted).length === 0)) return [];
+    // An item with the wanted name or type gives a more precise message than the whole list.
     const key = keyOfItem(wanted);
-    const namesake = key === '*' ? undefined : items.find((item) => keyOfItem(item) === key);
-    return namesake === undefined
+    const closest = key === '*' ? undefined : items.find((item) => keyOfItem(item) === key);
+    return closest === undefined
       ? `${path} is ${show(actual)}, expected an item ${show(wanted)}`
-      : findMismatches(`${path}[${key}]`, namesake, wanted);
+      : findMismatches(`${path}[${key}]`, closest, wanted);
   });
 }

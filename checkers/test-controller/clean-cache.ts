@@ -93,6 +93,7 @@ export class CleanRunCache {
       fs.writeFileSync(temporary, serialize(runs), { mode: 0o600 });
       fs.renameSync(temporary, this.#path);
       const paths = fs.readdirSync(this.#directory).map((name) => join(this.#directory, name));
+      // The newest entries come first.
       paths.sort((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs);
       for (const [index, path] of paths.entries())
         if (index >= maxEntries || this.#clock.now() - fs.statSync(path).mtimeMs > dayMs)

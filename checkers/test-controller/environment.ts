@@ -54,7 +54,7 @@ const certSubdirectory = 'k8s-webhook-server/serving-certs';
 
 /** @throws UsageError if the cluster rejects a setting or a set-up manifest. */
 export async function openEnvironment(settings: Settings): Promise<Environment> {
-  const { scenario, serviceAccount: account } = settings;
+  const { scenario } = settings;
   const directory = await mkdtemp(join(settings.directory, 'run-'));
   const ports = await reservePorts([...settings.command, ...(settings.upgradeFrom ?? [])]);
   const standIn = settings.pod && new StandIn(settings.pod, directory);
@@ -73,20 +73,16 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     const controls = cluster.testControls;
     assert(controls);
     for (const rule of scenario.exec) controls.scriptExec(rule);
-    const user = account
-      ? `system:serviceaccount:${account.namespace}:${account.name}`
-      : 'controller';
     const launch = await installSetup(cluster, settings, objects, standIn);
-    const groups = account
-      ? ['system:serviceaccounts', `system:serviceaccounts:${account.namespace}`]
-      : [mastersGroup];
+    const { user, groups } = identityOf(settings.serviceAccount);
     const kubeconfig = join(directory, 'kubeconfig');
-    const stepKubeconfig = join(directory, 'scenario.kubeconfig');
     await saveKubeconfig(kubeconfig, await cluster.kubeconfigs.forUser(user, groups), settings);
+    const stepKubeconfig = join(directory, 'scenario.kubeconfig');
     const stepCredential = await cluster.kubeconfigs.forUser(stepUser, [mastersGroup]);
     await saveKubeconfig(stepKubeconfig, stepCredential, settings);
     const certDir = join(directory, certSubdirectory);
     if (scenario.webhooks) await saveServingCertificate(certDir);
+    // Both versions were joined for `reservePorts`, so that a named port is the same in each.
     const words = fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir });
     return {
       cluster,
@@ -115,6 +111,16 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
   }
 }
 
+/** Without a ServiceAccount, the controller is an administrator. */
+function identityOf(account: ServiceAccountRef | undefined): { user: string; groups: string[] } {
+  if (account === undefined) return { user: 'controller', groups: [mastersGroup] };
+  const { namespace, name } = account;
+  return {
+    user: `system:serviceaccount:${namespace}:${name}`,
+    groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`],
+  };
+}
+
 async function startCluster(
   settings: Settings,
   webhookServiceUrl: string[],
@@ -128,11 +134,13 @@ async function startCluster(
   };
   const deps = { alwaysHasTestControls: true, initialRevision: randomInitialRevision() };
   return startCheckedCluster(options, deps).catch((error: unknown) => {
+    // The server names its own flag, and the user knows only the field of the scenario.
     const { line } = describeFailure(error);
     throw new UsageError(line.replace(/^--controllers:/, 'disableControllers:'));
   });
 }
 
+/** Installs the set-up manifests, and returns how to start the command in that cluster. */
 async function installSetup(
   cluster: CheckedCluster,
   settings: Settings,
@@ -195,6 +203,7 @@ async function checkServiceAccount(client: LocalClient, account: ServiceAccountR
     });
 }
 
+/** Adds the default namespace to the context. */
 async function saveKubeconfig(path: string, text: string, { namespace }: Settings): Promise<void> {
   const context = `  context:\n    namespace: ${JSON.stringify(namespace)}\n`;
   const withNamespace = text.replace('  context:\n', () => context);

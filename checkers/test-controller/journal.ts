@@ -108,9 +108,10 @@ export function isChange(
 
 function kindNameOf(wanted: GroupKind, resources: readonly Resource[]): string {
   const { group, kind } = wanted;
-  const namesakes = resources.filter((resource) => resource.kind === kind);
-  const isBuiltIn = namesakes.some((it) => it.group === group && it.isCustom !== true);
-  return !isBuiltIn && namesakes.some((it) => it.group !== group) ? `${kind}.${group}` : kind;
+  const withSameKind = resources.filter((resource) => resource.kind === kind);
+  const isBuiltIn = withSameKind.some((it) => it.group === group && it.isCustom !== true);
+  const isAmbiguous = withSameKind.some((it) => it.group !== group);
+  return isAmbiguous && !isBuiltIn ? `${kind}.${group}` : kind;
 }
 
 /** The recorder must have been refreshed. */

@@ -1,6 +1,7 @@
 // The placeholders in the controller's command, which give each run its own ports and files.
 import { freePorts } from '../../runtime/net/free-ports.js';
 
+/** Matches `{port}` and `{port:NAME}`, but not a shell's `${port}`. */
 const portPattern = /(?<!\$)\{port(?::[\w-]+)?\}/g;
 export const webhookPortPlaceholder = '{port:webhook}';
 
@@ -28,7 +29,8 @@ export async function reservePorts(command: readonly string[]): Promise<Ports> {
   const unused = [...ports];
   const named = new Map<string, number | undefined>();
   const replace = (placeholder: string): string => {
-    if (placeholder === '{port}' || !named.has(placeholder)) named.set(placeholder, unused.pop());
+    if (placeholder === '{port}') return String(unused.pop());
+    if (!named.has(placeholder)) named.set(placeholder, unused.pop());
     return String(named.get(placeholder));
   };
   return {

@@ -1,4 +1,4 @@
-// Reads the set-up manifests, and the steps to run from a scenario file or from samples.
+// Builds the steps of a sweep from a scenario file, or from samples.
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
@@ -106,7 +106,8 @@ export function withRecreation(scenario: Scenario): Scenario {
   const identify = ({ object: { apiVersion, kind, metadata } }: SourceManifest): string =>
     [apiVersion.replace(/\/.*/, ''), kind, metadata.namespace, metadata.name].join('/');
   const deleted = deletion?.type === 'delete' ? deletion.manifests : [];
-  const manifests = inApplyOrder([...new Map(deleted.map((it) => [identify(it), it])).values()]);
+  const lastVersions = new Map(deleted.map((manifest) => [identify(manifest), manifest]));
+  const manifests = inApplyOrder([...lastVersions.values()]);
   const step: Step = {
     number: steps.length,
     title: 'create the samples again',
@@ -159,42 +160,61 @@ async function parseScenario(document: Json | undefined, directory: string): Pro
   return { ...defaults, ...file, steps };
 }
 
-async function addStep(steps: Step[], entry: StepEntry, number: number, directory: string) {
+/** Appends the step of an entry or, for a wait, adds its conditions to the last step. */
+async function addStep(
+  steps: Step[],
+  entry: StepEntry,
+  number: number,
+  directory: string,
+): Promise<void> {
   const [type = '', value = null] = Object.entries(entry)[0] ?? [];
+  // A title has the entry's own text if that is a string, such as a path, and otherwise `subject`.
   const add = (subject: string, action: Action): void => {
-    const title = `${type} ${isString(value) ? value.trim().replace(/\n.*/s, ' …') : subject}`;
-    steps.push({ number, title, action, conditions: [] });
+    const text = isString(value) ? value.trim().replace(/\n.*/s, ' …') : subject;
+    steps.push({ number, title: `${type} ${text}`, action, conditions: [] });
   };
   const { run, advanceTime } = entry;
   if (run !== undefined) {
-    if (![run].flat().some(Boolean)) throw new InputError('run: expected a command');
+    if ([run].flat().every((word) => word === '')) throw new InputError('run: expected a command');
     const command = isString(run) ? ['sh', '-c', run] : run;
     add(command.join(' '), { type: 'run', command, directory });
   } else if (advanceTime !== undefined) {
     add(advanceTime, { type: 'advanceTime', ms: parseGoDuration(advanceTime) ?? 0 });
-  } else {
-    const path = isString(value) ? relative('.', resolve(directory, value)) || '.' : type;
-    const loaded = isString(value) ? await loadSources([path]) : toManifests(value, type);
-    const manifests = checkManifests(loaded, path);
+  } else if (type === 'apply' || type === 'patch' || type === 'delete') {
+    const manifests = await readManifestsOf(type, value, directory);
     const names = manifests.map(({ object }) => `${object.kind} ${object.metadata.name ?? ''}`);
+    add(names.join(', '), { type, manifests });
+  } else {
+    const manifests = await readManifestsOf(type, value, directory);
     const isDeleted = type === 'waitForDeletion';
-    if (type === 'apply' || type === 'patch' || type === 'delete')
-      add(names.join(', '), { type, manifests });
-    else steps.at(-1)?.conditions.push(...manifests.map(({ object }) => ({ object, isDeleted })));
+    steps.at(-1)?.conditions.push(...manifests.map(({ object }) => ({ object, isDeleted })));
   }
 }
 
+/** The value of a field such as `apply` is a manifest, or a path relative to the scenario. */
+async function readManifestsOf(
+  field: string,
+  value: Json,
+  directory: string,
+): Promise<SourceManifest[]> {
+  if (!isString(value)) return checkManifests(toManifests(value, field), field);
+  const path = relative('.', resolve(directory, value)) || '.';
+  return checkManifests(await loadSources([path]), path);
+}
+
 /** Returns true if a rule ignores the field at `path` or, without a path, the whole object. */
-export const isIgnored = (
+export function isIgnored(
   rules: readonly IgnoreRule[],
   object: { readonly group?: string; readonly kind: string; readonly name: string },
   path?: string,
-): boolean =>
-  rules.some(
-    ({ kind, name, field }) =>
-      (matchesPattern(kind, object.kind) || kind === `${object.kind}.${object.group ?? ''}`) &&
-      matchesPattern(name, object.name) &&
-      (field === undefined ||
-        (path !== undefined &&
-          [field, `${field}.*`, `${field}[*`].some((pattern) => matchesPattern(pattern, path)))),
-  );
+): boolean {
+  return rules.some(({ kind, name, field }) => {
+    const qualifiedKind = `${object.kind}.${object.group ?? ''}`;
+    if (!matchesPattern(kind, object.kind) && kind !== qualifiedKind) return false;
+    if (!matchesPattern(name, object.name)) return false;
+    if (field === undefined) return true;
+    // A field includes the members of its map and the items of its list.
+    const patterns = [field, `${field}.*`, `${field}[*`];
+    return path !== undefined && patterns.some((pattern) => matchesPattern(pattern, path));
+  });
+}
