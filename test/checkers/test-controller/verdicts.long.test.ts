@@ -151,7 +151,7 @@ describe('a stale view of the settled state', () => {
         {
           differences: ['Secret default/volume-1: 3 created and 2 deleted, expected 2 and 1'],
           faultDetails: [
-            'the view held ConfigMap default/app with data.ready: "1" (now "2"), data.replicas: "1" (now "2")',
+            'the view held ConfigMap default/app with data.replicas: "1" (now "2"), data.ready: "1" (now "2")',
           ],
         },
       ]);
