@@ -41,11 +41,25 @@ export function findStuckSteps(baseline: Baseline, steps: readonly Step[]): Stuc
 
 /** The signs that name a cause come before those that may only be its effect. */
 const findSigns = (checkpoint: Checkpoint, baseline: Baseline): Sign[] => [
+  ...findUnansweredCommands(checkpoint),
   ...findRejectedWrites(checkpoint),
   ...findUnreachablePods(checkpoint),
   ...findRepeatedError(checkpoint),
   ...findFailingConditions(checkpoint, baseline),
 ];
+
+/** A simulated Pod answers 400 to each command for which the scenario has no rule. */
+function findUnansweredCommands({ requests }: Checkpoint): Sign[] {
+  const last = requests.findLast(({ subresource }) => subresource === 'exec');
+  if (last?.code !== 400) return [];
+  const command = last.command?.join(' ') ?? '';
+  return [
+    {
+      reason: 'the controller runs a command in a Pod, and no --exec rule answers it',
+      evidence: `no --exec rule answers the command "${command}" in Pod ${last.name}`,
+    },
+  ];
+}
 
 /** A 404 or a 409 is part of normal work, and so is a rejection that a later request makes up for. */
 function findRejectedWrites({ requests }: Checkpoint): Sign[] {

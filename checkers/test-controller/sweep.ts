@@ -351,9 +351,12 @@ export class Sweep {
   }
 
   #diagnose(error: unknown, baseline: Baseline | undefined): SweepDiagnosis {
-    if (error instanceof BudgetError && baseline === undefined)
-      return { message: error.message, ...this.#cleanRuns.explainSpentBudget() };
-    return diagnosisOf(error);
+    const diagnosis = diagnosisOf(error);
+    if (!(error instanceof BudgetError)) return diagnosis;
+    if (baseline === undefined) return { ...diagnosis, ...this.#cleanRuns.explainSpentBudget() };
+    const cleanMs = this.#durationsMs.get(cleanRunId) ?? 0;
+    const advice = `The runs without a fault took ${seconds(cleanMs)} of it. Raise --time-budget, or select fewer --faults.`;
+    return { ...diagnosis, details: [advice] };
   }
 
   #addRemarks(baseline: Baseline, runs: readonly SweepRun[]): void {

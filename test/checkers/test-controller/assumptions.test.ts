@@ -184,12 +184,16 @@ describe('the notes about the clean runs', () => {
   const ready = (status) => [widget({ status: { conditions: [{ type: 'Ready', status }] } })];
   const log = (text, count) =>
     Array.from({ length: count }, (_, second) => `12:0${second} ${text}`);
+  const exec = (code) =>
+    request('get', 'Pod', { subresource: 'exec', command: ['pg_isready'], code });
   const denied = request('create', 'Widget', { code: 403, message: 'quota' });
   it.each([
     [ready('False'), {}, /stuck in step 0 \(start\): Widget default\/w has Ready=False/],
     [ready('True'), {}, undefined],
     [[], { log: log('ERROR dial tcp: no route', 3) }, /it keeps logging 12:02 ERROR dial/],
     [[], { log: log('ERROR dial tcp: no route', 2) }, undefined],
+    [[], { requests: [exec(400)] }, /no --exec rule answers the command "pg_isready" in Pod w/],
+    [[], { requests: [exec(400), exec(101)] }, undefined],
     [[], { requests: [denied] }, /create Widget default\/w is rejected: quota/],
     [[], { requests: [denied, request('create', 'Widget')] }, undefined],
     [ready('True'), { requests: [request('watch', 'Job')] }, /watches jobs, but nothing wrote any/],
