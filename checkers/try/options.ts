@@ -7,12 +7,13 @@ import {
   aFunction,
   aSignal,
   aString,
-  findInvalidOption,
+  checkOptionTypes,
   formatOptionValue,
+  oneOfTypes,
+  stringOrStrings,
   strings,
   type OptionType,
 } from '../../runtime/option-validation.js';
-import { didYouMean } from '../../runtime/suggest.js';
 import { parseIgnorePattern, type IgnorePattern } from './ignore.js';
 import { formatOf } from './steps/sources.js';
 import type { TryOptions, TryPhase } from './types.js';
@@ -51,28 +52,20 @@ export interface TrySettings extends TryOptions {
 /** Returns an option's name as the user writes it, such as `--fail-on-note` for `failOnNote`. */
 export type OptionNamer = (option: keyof TryOptions) => string;
 
-const oneOfTypes = (description: string, ...types: string[]): OptionType => ({
-  description,
-  accepts: (value) => types.includes(typeof value),
-});
 const aBoolean = oneOfTypes('true or false', 'boolean');
-const paths: OptionType = {
-  description: 'a string or an array of strings',
-  accepts: (value) => strings.accepts([value].flat()),
-};
 
 const optionTypes: Readonly<Record<keyof TryOptions, OptionType>> = {
   path: aString,
   kustomize: aString,
-  values: paths,
-  set: paths,
+  values: stringOrStrings,
+  set: stringOrStrings,
   releaseName: aString,
   upgradeFrom: aString,
-  upgradeValues: paths,
-  upgradeSet: paths,
+  upgradeValues: stringOrStrings,
+  upgradeSet: stringOrStrings,
   before: aString,
   phases: strings,
-  filename: paths,
+  filename: stringOrStrings,
   recursive: aBoolean,
   command: strings,
   namespace: aString,
@@ -210,10 +203,5 @@ function requireExisting(path: string): void {
 function checkTypes(options: unknown): void {
   if (typeof options !== 'object' || options === null)
     throw new UsageError(`tryInstall expects an options object, not ${formatOptionValue(options)}`);
-  const names = Object.keys(optionTypes);
-  const unknown = Object.keys(options).find((name) => !names.includes(name));
-  if (unknown !== undefined)
-    throw new UsageError(`unknown option: ${unknown}${didYouMean(unknown, names)}`, unknown);
-  const problem = findInvalidOption(options, optionTypes);
-  if (problem !== undefined) throw new UsageError(problem.message, problem.option);
+  checkOptionTypes(options, optionTypes);
 }
