@@ -53,6 +53,10 @@ export interface KnownProject {
   readonly clusterRolePrefix?: string;
   /** The names of the objects that it has in kube-system. */
   readonly systemObjects?: readonly string[];
+  /** The values of the labels `k8s-app` and `component` on its Pods in kube-system. */
+  readonly systemPods?: readonly string[];
+  /** The scope of its types, where a guess from the manifests could be wrong. */
+  readonly scopes?: Readonly<Record<string, 'Cluster' | 'Namespaced'>>;
 }
 
 /** Returns the objects at a path below `spec`, which may pass through lists. */
@@ -157,6 +161,7 @@ export const knownProjects: readonly KnownProject[] = [
         inputType: 'Gateway.gateway.networking.k8s.io',
         namesOf: (input) =>
           hasIssuer(input) ? stringsInSpec(input, 'listeners.tls.certificateRefs', 'name') : [],
+        keysOf: certificateKeysOf,
       },
     ],
     references: {
@@ -165,6 +170,7 @@ export const knownProjects: readonly KnownProject[] = [
       ],
       'Issuer.cert-manager.io': [secretAt('ca')],
     },
+    scopes: { 'ClusterIssuer.cert-manager.io': 'Cluster' },
   },
   {
     name: 'Elastic Cloud on Kubernetes',
@@ -174,6 +180,7 @@ export const knownProjects: readonly KnownProject[] = [
   {
     name: 'External Secrets Operator',
     source: 'https://external-secrets.io/latest/api/externalsecret/',
+    scopes: { 'ClusterSecretStore.external-secrets.io': 'Cluster' },
     creates: [
       {
         kind: 'Secret',
@@ -198,6 +205,7 @@ export const knownProjects: readonly KnownProject[] = [
       'GRPCRoute.gateway.networking.k8s.io': [parentGateways],
       'HTTPRoute.gateway.networking.k8s.io': [parentGateways],
     },
+    scopes: { 'GatewayClass.gateway.networking.k8s.io': 'Cluster' },
     routeTypes: ['GRPCRoute.gateway.networking.k8s.io', 'HTTPRoute.gateway.networking.k8s.io'],
   },
   {
@@ -213,6 +221,7 @@ export const knownProjects: readonly KnownProject[] = [
       'ScaledJob.keda.sh': [kedaTriggers],
       'TriggerAuthentication.keda.sh': [secretAt('secretTargetRef')],
     },
+    scopes: { 'ClusterTriggerAuthentication.keda.sh': 'Cluster' },
   },
   {
     name: 'Keycloak Operator',
@@ -223,6 +232,14 @@ export const knownProjects: readonly KnownProject[] = [
     name: 'kubeadm',
     source: 'https://kubernetes.io/docs/reference/setup-tools/kubeadm/implementation-details/',
     systemObjects: ['coredns', 'kube-dns', 'kube-proxy'],
+    systemPods: [
+      'etcd',
+      'kube-apiserver',
+      'kube-controller-manager',
+      'kube-dns',
+      'kube-proxy',
+      'kube-scheduler',
+    ],
   },
   {
     name: 'Postgres Operator',
@@ -270,6 +287,7 @@ export const knownProjects: readonly KnownProject[] = [
   {
     name: 'Secrets Store CSI Driver',
     source: 'https://secrets-store-csi-driver.sigs.k8s.io/topics/sync-as-kubernetes-secret',
+    scopes: { 'SecretProviderClass.secrets-store.csi.x-k8s.io': 'Namespaced' },
     creates: [
       {
         kind: 'Secret',
@@ -286,6 +304,7 @@ export const knownProjects: readonly KnownProject[] = [
   {
     name: 'trust-manager',
     source: 'https://cert-manager.io/docs/trust/trust-manager/',
+    scopes: { 'Bundle.trust.cert-manager.io': 'Cluster' },
     creates: [{ kind: 'ConfigMap', inputType: 'Bundle.trust.cert-manager.io', namesOf: ownName }],
   },
   {

@@ -15,6 +15,7 @@ import type { RestReply, RestRequest } from '../apiserver/rest/rest-request.js';
 import type { RunningServer } from '../cluster/server/server.js';
 import { decodeUtf8 } from '../runtime/utf8.js';
 import { append } from './append.js';
+import { readSentFields } from './request-body.js';
 
 export type RecordedObject = Observed & KubeObject & JsonObject;
 
@@ -40,6 +41,8 @@ export interface RecordedRequest {
   readonly query: URLSearchParams;
   /** Defined if the request was rejected. */
   readonly error: ApiError | undefined;
+  /** Returns what the request has sent. It is kept only for an object that was invalid (422). */
+  readonly readSentFields?: (() => JsonObject[]) | undefined;
   /** The texts of the response's warnings. The built-in controllers' requests have none. */
   readonly warnings: readonly string[];
 }
@@ -177,6 +180,7 @@ export class ClusterRecorder {
         name,
         query,
         error,
+        readSentFields: error?.code === 422 ? () => readSentFields(request) : undefined,
         warnings: request.warnings ?? [],
       };
       this.requests.push(recorded);

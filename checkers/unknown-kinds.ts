@@ -1,14 +1,17 @@
 // The user's cluster has CRDs that a project does not ship, such as those of cert-manager. Each such
 // kind gets a CRD without a schema, so that a check can go on.
-import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
 import { getString } from '../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
 import { listBuiltInKinds } from '../apiserver/kinds/built-in-resources.js';
 import { isCrd } from '../cluster/server/initial-objects/apply-order.js';
 import { closestTo } from '../runtime/suggest.js';
+import { knownProjects } from './known-projects.js';
 import { groupKindOf, type GroupKind } from './recorder.js';
 
 export interface UnknownKind extends GroupKind {
   readonly versions: readonly string[];
+  /** Whether one of its manifests names a namespace. */
+  readonly hasNamespace?: boolean | undefined;
 }
 
 /** Marks the CRDs that frontdesk has made up. */
@@ -32,8 +35,10 @@ export function findUnknownKinds(
     if (knownGroups.has(group) || isMisspelled({ group, kind }, served)) continue;
     const key = `${group}/${kind}`;
     const version = object.apiVersion.slice(group.length + 1);
-    const versions = new Set([...(found.get(key)?.versions ?? []), version]);
-    found.set(key, { group, kind, versions: [...versions] });
+    const earlier = found.get(key);
+    const versions = [...new Set([...(earlier?.versions ?? []), version])];
+    const hasNamespace = object.metadata.namespace ? true : earlier?.hasNamespace;
+    found.set(key, { group, kind, versions, hasNamespace });
   }
   return [...found.values()];
 }
@@ -51,8 +56,17 @@ function isMisspelled({ group, kind }: GroupKind, served: readonly GroupKind[]):
   });
 }
 
+function scopeOf({ group, kind, hasNamespace }: UnknownKind): 'Cluster' | 'Namespaced' {
+  // The table comes first, because kustomize gives a namespace to every kind that it does not know.
+  const [known] = knownProjects.flatMap(({ scopes }) => scopes?.[`${kind}.${group}`] ?? []);
+  if (known !== undefined) return known;
+  if (hasNamespace === true) return 'Namespaced';
+  return /^Cluster[A-Z]|Class$/.test(kind) ? 'Cluster' : 'Namespaced';
+}
+
 /** Returns a CRD that accepts any object of the kind. The plural and the scope are guesses. */
-export function standInCrd({ group, kind, versions }: UnknownKind): KubeObject {
+export function standInCrd(unknown: UnknownKind): KubeObject {
+  const { group, kind, versions } = unknown;
   const plural = pluralOf(kind.toLowerCase());
   const schema = {
     openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
@@ -67,7 +81,7 @@ export function standInCrd({ group, kind, versions }: UnknownKind): KubeObject {
     },
     spec: {
       group,
-      scope: /^Cluster[A-Z]|Class$/.test(kind) ? 'Cluster' : 'Namespaced',
+      scope: scopeOf(unknown),
       names: { kind, plural },
       versions: versions.map((name, index) => ({
         name,

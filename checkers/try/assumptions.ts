@@ -15,6 +15,7 @@ import {
   selectsSystemPods,
 } from './checks/likely-origins.js';
 import { matchesOtherPlatform } from './checks/node-selectors.js';
+import { isGoverningServiceUsed } from './checks/signs-of-use.js';
 import { labelOf } from './history.js';
 import type { Cause, CauseOf, TryProblem } from './problem.js';
 import { rulesThatNeedPhases } from './rules.js';
@@ -116,7 +117,22 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
   'port-is-not-used': {
     'undeclared-port': ({ getsTraffic }) =>
       !getsTraffic && 'they get no traffic, since the port is named or the Service is headless',
-    'blocked-port': ({ servesOtherPort }) => servesOtherPort && 'it is closed on purpose',
+    'blocked-port': ({ isUsed }) => !isUsed && 'it is closed on purpose',
+  },
+  'other-policy-allows': {
+    'blocked-port': ({ subject }) => {
+      // Network plugins have policies of their own, such as CiliumNetworkPolicy.
+      const resources = subject.customResources(subject.namespace).map(({ object }) => object);
+      const policy = resources.find(({ kind }) => kind.endsWith('NetworkPolicy'));
+      return policy && `${labelOf(policy)}, which was not evaluated, allows it`;
+    },
+  },
+  'pods-need-no-dns': {
+    'missing-object': ({ subject, target }) =>
+      subject.entry.type === 'StatefulSet' &&
+      target.kind === 'Service' &&
+      !isGoverningServiceUsed(subject, target.name) &&
+      'its Pods need stable names, but no DNS records',
   },
   'container-listens': {
     'undeclared-port': ({ mayListen }) => mayListen && 'a container listens there anyway',

@@ -222,7 +222,7 @@ export class Phases {
     }
     trial.report([
       ...(await checkObjects(history, { ...trial.checkContext, sinceMs, onlyHooks: true })),
-      ...checkDeletions(history),
+      ...checkDeletions(history, trial.projectStartMs),
     ]);
     return before;
   }

@@ -58,11 +58,11 @@ export const runningPods = (history: History): Pod[] =>
 export const allContainersOf = (pod: Pod | undefined): Container[] =>
   pod === undefined ? [] : containersOf(pod).map(([container]) => container);
 
-/** Returns the command, the arguments and the literal values of the variables. */
+/** Returns the command, the arguments, and each variable that has a literal value, as `NAME=value`. */
 export const textsOf = ({ command = [], args = [], env = [] }: Container): string[] => [
   ...command,
   ...args,
-  ...env.flatMap(({ value }) => value ?? []),
+  ...env.flatMap(({ name, value }) => (value === undefined ? [] : `${name}=${value}`)),
 ];
 
 /** An init container has ended before its Pod gets traffic, so its ports are left out. */

@@ -37,8 +37,12 @@ export type Cause =
   | { readonly type: 'webhook-url' }
   | { readonly type: 'retired-api'; readonly isDeprecation: boolean }
   | { readonly type: 'undeclared-port'; readonly mayListen: boolean; readonly getsTraffic: boolean }
-  /** `servesOtherPort` means that the policy allows another port that the Pod declares. */
-  | { readonly type: 'blocked-port'; readonly servesOtherPort: boolean }
+  | {
+      readonly type: 'blocked-port';
+      readonly subject: Subject;
+      /** Whether the project gives a sign that the Service's port is meant to get traffic. */
+      readonly isUsed: boolean;
+    }
   /** `isMistake` means that the variable is defined later, or that an earlier one is close to it. */
   | {
       readonly type: 'unset-variable';

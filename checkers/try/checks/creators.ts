@@ -14,7 +14,7 @@ import type { Subject } from './subject.js';
 /** One of the user's workloads that may create a Secret or ConfigMap. */
 interface CreatingWorkload {
   readonly label: string;
-  /** The words of its spec that may be the names of what it creates. */
+  /** What it may create: the words in its containers' settings, and the names in its RBAC rules. */
   readonly names: readonly string[];
 }
 
@@ -26,7 +26,7 @@ export function findCreatingWorkloads(subject: Subject, target: Target): Creatin
   // A post-install hook can create what the release's workloads wait for, but not the reverse.
   const isInTime = ({ createdAtMs }: Entry): boolean =>
     !subject.entry.isHook || createdAtMs <= subject.entry.createdAtMs;
-  return ['Job', 'Deployment', 'StatefulSet', 'DaemonSet']
+  return ['Job', 'Deployment', 'StatefulSet', 'DaemonSet', 'Pod']
     .flatMap((type) => history.list(type, namespace))
     .filter((entry) => entry.isUserCreated && isInTime(entry))
     .flatMap((entry) => {
@@ -36,7 +36,11 @@ export function findCreatingWorkloads(subject: Subject, target: Target): Creatin
       const containers = containersStartingWithout(pod, target);
       if (!allowsVerb(rules, 'create', plural) || containers.length === 0) return [];
       const words = containers.flatMap(textsOf).flatMap((text) => text.split(/[^\w.-]+/));
-      return { label: labelOf(entry.object), names: words };
+      // RBAC cannot limit `create` to a name, so a role names the object in its rule for another verb.
+      const resourceNames = rules
+        .filter(({ resources }) => resources.includes(plural))
+        .flatMap((rule) => rule.resourceNames);
+      return { label: labelOf(entry.object), names: [...words, ...resourceNames] };
     });
 }
 

@@ -1,20 +1,24 @@
 // The rule `deletion-hangs`: after the uninstallation, a finalizer keeps a deleted object.
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/finalizers/
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isTerminating } from '../../../apiserver/kinds/objects.js';
+import { isTerminating, type Pod } from '../../../apiserver/kinds/objects.js';
 import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
-import { labelOf, nameOf, type Entry, type History } from '../history.js';
-import { livePods } from '../pods.js';
+import { isLive, labelOf, nameOf, type Entry, type History } from '../history.js';
+import { livePods, podOf } from '../pods.js';
 import type { TryProblem } from '../problem.js';
+import { rulesOf } from './permissions.js';
 
-/** Matches the finalizers that the controllers of Kubernetes itself remove. */
-const builtInFinalizer = /^(foregroundDeletion|orphan)$|(^|\.)(kubernetes|k8s)\.io(\/|$)/;
+/** The garbage collector removes these finalizers from any object. */
+const garbageCollectorFinalizers = ['foregroundDeletion', 'orphan'];
+/** Kubernetes removes such a finalizer from a built-in object once nothing uses that object. */
+const kubernetesFinalizer = /(^|\.)(kubernetes|k8s)\.io(\/|$)/;
 
-export function* checkDeletions(history: History): Iterable<TryProblem> {
+export function* checkDeletions(history: History, projectStartMs = 0): Iterable<TryProblem> {
   for (const entry of history.installed) {
     if (entry.isGone || !isTerminating(entry.object)) continue;
     if (entry.type === 'PersistentVolumeClaim') yield* checkClaimInUse(entry, history);
-    yield* checkFinalizers(entry, history);
+    if (entry.type === 'PersistentVolume') yield* checkVolumeInUse(entry, history);
+    yield* checkFinalizers(entry, history, projectStartMs);
   }
 }
 
@@ -32,20 +36,55 @@ function* checkClaimInUse(claim: Entry, history: History): Iterable<TryProblem> 
   };
 }
 
-function* checkFinalizers(entry: Entry, history: History): Iterable<TryProblem> {
-  const { finalizers = [] } = entry.object.metadata;
-  const foreign = finalizers.filter((name) => !builtInFinalizer.test(name));
-  if (foreign.length === 0) return;
-  const crd = history
-    .list('CustomResourceDefinition')
-    .find(({ object }) => getString(object, 'spec', 'group') === entry.resource?.group);
-  const hasRemovedWorkload = history.list('Deployment').some((it) => it.isUserCreated && it.isGone);
-  const isOperatorRemoved = crd?.isUserCreated === true && hasRemovedWorkload;
+/** A volume is protected while it is bound, and the claims of a StatefulSet outlive it. */
+function* checkVolumeInUse(volume: Entry, history: History): Iterable<TryProblem> {
+  const claim = history.get(getString(volume.object, 'spec', 'claimRef', 'uid'));
+  if (!isLive(claim)) return;
+  yield {
+    rule: 'deletion-hangs',
+    object: nameOf(volume),
+    message: `its deletion hangs, because ${labelOf(claim.object)} remains and is still bound to it`,
+    advice: '; keep the volume too, as with helm.sh/resource-policy: keep',
+  };
+}
+
+function* checkFinalizers(
+  entry: Entry,
+  history: History,
+  projectStartMs: number,
+): Iterable<TryProblem> {
+  const isCustom = entry.resource?.isCustom === true;
+  const finalizers = (entry.object.metadata.finalizers ?? [])
+    .filter((name) => !garbageCollectorFinalizers.includes(name))
+    .filter((name) => isCustom || !kubernetesFinalizer.test(name));
+  if (finalizers.length === 0) return;
+  // An operator names its finalizers after its API group, as in `example.com/cleanup`.
+  const groups = finalizers.map((name) => name.replace(/\/.*/s, ''));
+  if (entry.resource?.isCustom === true) groups.push(entry.resource.group);
+  const isOperatorRemoved = groups.some((it) => removesOperatorOf(it, history, projectStartMs));
   yield {
     rule: 'deletion-hangs',
     object: nameOf(entry),
-    message: `its deletion waits for a controller to remove the finalizer ${foreign.join(', ')}`,
+    message: `its deletion waits for a controller to remove the finalizer ${finalizers.join(', ')}`,
     advice: ', but the operator is uninstalled with it; delete it first, as in a pre-delete hook',
     cause: { type: 'finalizer', isOperatorRemoved },
   };
+}
+
+/** Whether the uninstallation has removed a workload that is likely the operator of an API group. */
+function removesOperatorOf(group: string, history: History, projectStartMs: number): boolean {
+  const removedPods = history.entries
+    .filter((entry) => entry.isUserCreated && !entry.isHook && !isLive(entry))
+    .flatMap((entry) => podOf(entry) ?? [])
+    .filter(({ spec }) => (spec.restartPolicy ?? 'Always') === 'Always');
+  // A CRD that only accompanies the project, as with -f, belongs to an operator of the cluster.
+  const bringsCrd = history
+    .list('CustomResourceDefinition')
+    .filter(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs > projectStartMs)
+    .some(({ object }) => getString(object, 'spec', 'group') === group);
+  const mayUpdateGroup = (pod: Pod): boolean =>
+    rulesOf(pod, pod.metadata.namespace ?? '', history)
+      .filter(({ apiGroups }) => apiGroups.includes(group))
+      .some(({ verbs }) => verbs.some((verb) => ['update', 'patch', '*'].includes(verb)));
+  return removedPods.some((pod) => bringsCrd || mayUpdateGroup(pod));
 }

@@ -8,17 +8,18 @@ import { findOperatorInput } from './creators.js';
 import { candidateNames } from './explain-absence.js';
 import { compareLabels, type Labels } from './labels.js';
 import { findWorkloadThatManagesPods } from './permissions.js';
-import { findSimilarName } from './suggest.js';
+import { correctTypo, findSimilarName } from './suggest.js';
 
 type MissingObject = CauseOf<'missing-object'>;
 type MissingPods = CauseOf<'no-matching-pod'>;
 
 const systemObjects = knownProjects.flatMap((project) => project.systemObjects ?? []);
+const systemPods = knownProjects.flatMap((project) => project.systemPods ?? []);
 const systemRolePrefixes = knownProjects.flatMap((project) => project.clusterRolePrefix ?? []);
 
 export function isSystemObject({ subject, target }: MissingObject): boolean {
   const { kind, namespace, name } = target;
-  if (namespace === 'kube-system' && systemObjects.includes(name)) return true;
+  if (namespace === 'kube-system' && systemObjects.includes(name)) return kind !== 'Secret';
   if (kind === 'ClusterRole') return systemRolePrefixes.some((prefix) => name.startsWith(prefix));
   // The built-in bindings name the accounts of a real cluster's controllers.
   return subject.history
@@ -28,8 +29,14 @@ export function isSystemObject({ subject, target }: MissingObject): boolean {
     .some((it) => it['kind'] === kind && it['name'] === name && it['namespace'] === namespace);
 }
 
-export function selectsSystemPods({ subject, wanted }: MissingPods): boolean {
-  return subject.namespace === 'kube-system' && ('k8s-app' in wanted || 'component' in wanted);
+/** Whether the selector is meant for a component of the cluster, and not for the project's own Pods. */
+export function selectsSystemPods({ subject, wanted, isTypo }: MissingPods): boolean {
+  const component = wanted['k8s-app'] ?? wanted['component'];
+  if (subject.namespace !== 'kube-system' || component === undefined) return false;
+  if (systemPods.includes(component)) return !isTypo;
+  // A cluster has further add-ons, so any other name counts, unless it resembles a known one.
+  const isMisspelled = correctTypo(component, systemPods) !== undefined;
+  return !isMisspelled && subject.pods(undefined).every((pod) => hasNoneOf(wanted, pod));
 }
 
 /** Returns the custom resource whose operator probably creates the missing object. */

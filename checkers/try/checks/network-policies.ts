@@ -7,7 +7,7 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
-import type { NetworkingV1 } from '../../../schemas/built-in-types.js';
+import type { CoreV1, NetworkingV1 } from '../../../schemas/built-in-types.js';
 import { labelOf, type AnyObject } from '../history.js';
 import type { TryProblem } from '../problem.js';
 import {
@@ -18,6 +18,7 @@ import {
   targetOf,
   type Port,
 } from './ports.js';
+import { isPortUsed } from './signs-of-use.js';
 import type { Subject } from './subject.js';
 
 type PolicyPort = NetworkingV1.NetworkPolicyPort;
@@ -59,26 +60,48 @@ export function* checkNetworkPolicies(subject: Subject): Iterable<TryProblem> {
   const service = subject.as('Service');
   if (service === undefined) return;
   const backends = backendsOf(subject, service);
-  const pod = (backends.find(({ declaresTarget }) => declaresTarget) ?? backends[0])?.pod;
-  if (pod === undefined) return;
+  // `service-selects-too-much` reports the other workloads, if some declare the Service's ports.
+  const intended = backends.filter(({ declaresTarget }) => declaresTarget);
+  for (const { pod } of intended.length > 0 ? intended : backends)
+    yield* checkPortsOfPod(subject, service.spec.ports ?? [], pod);
+}
+
+function* checkPortsOfPod(
+  subject: Subject,
+  servicePorts: readonly CoreV1.ServicePort[],
+  pod: Pod,
+): Iterable<TryProblem> {
   const policies = ingressPoliciesOf(subject, pod);
   const allowed = allowedPortsOf(policies);
-  const { ports = [] } = service.spec;
-  // A policy without rules denies all traffic on purpose.
-  if (allowed === 'all' || allowed.length === 0 || ports.length === 0) return;
+  if (policies.length === 0 || allowed === 'all') return;
   const isAllowed = (target: Port): boolean => allowed.some((port) => allows(port, pod, target));
-  const targets = ports.map(targetOf);
-  if (targets.some(isAllowed)) return;
-
-  const declared = numberedPortsOf(pod);
-  const servicePorts = [...ports, ...targets].map(({ port }) => port);
-  const namesServicePort = allowed.some(
-    ({ port = '' }) => servicePorts.includes(port) && !declared.some((it) => it.port === port),
+  // `missing-port` reports a name that the Pod does not declare.
+  const blocked = servicePorts.filter(
+    (port) => numberOf(pod, targetOf(port)) !== undefined && !isAllowed(targetOf(port)),
   );
-  yield {
+  // An allowed port that the Pod does not serve was probably meant to be one that it does.
+  const podPorts = [...numberedPortsOf(pod), ...servicePorts.map(targetOf)];
+  const unserved = allowed.filter((port) => !podPorts.some((it) => allows(port, pod, it)));
+  const allowsOnlyUnserved = allowed.length > 0 && unserved.length === allowed.length;
+  const isUsed = (port: CoreV1.ServicePort): boolean =>
+    allowsOnlyUnserved || unserved.some((it) => isMeantFor(it, port)) || isPortUsed(subject, port);
+
+  const verb = allowed.length === 0 ? 'allows no ingress' : `allows only ${formatAllowed(allowed)}`;
+  const problemOf = (ports: readonly CoreV1.ServicePort[], isUsed: boolean): TryProblem => ({
     rule: 'policy-blocks-service',
-    message: `it targets ${formatPorts(targets)}, but ${policies.map(labelOf).join(' and ')} allows only ${formatAllowed(allowed)}`,
-    advice: "; a policy must name the Pod's port and protocol, and not the Service's",
-    cause: { type: 'blocked-port', servesOtherPort: declared.some(isAllowed) && !namesServicePort },
-  };
+    message: `it targets ${formatPorts(ports.map(targetOf))}, but ${policies.map(labelOf).join(' and ')} ${verb}`,
+    advice:
+      unserved.length > 0
+        ? "; a policy must name the Pod's port and protocol, and not the Service's"
+        : '; add an ingress rule for that port',
+    cause: { type: 'blocked-port', subject, isUsed },
+  });
+  const used = blocked.filter(isUsed);
+  const unused = blocked.filter((port) => !used.includes(port));
+  if (used.length > 0) yield problemOf(used, true);
+  if (unused.length > 0) yield problemOf(unused, false);
 }
+
+/** Whether a policy names the Service's number or name for a port, or the Pod's with a wrong protocol. */
+const isMeantFor = ({ port }: PolicyPort, servicePort: CoreV1.ServicePort): boolean =>
+  port !== undefined && [servicePort.port, servicePort.name, servicePort.targetPort].includes(port);

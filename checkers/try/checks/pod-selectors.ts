@@ -61,13 +61,23 @@ function podSelectorsOf({ entry: { type }, object, pod }: Subject): Iterable<Pod
   return [{ selector: selectorOf(object), field: 'selector', ports }];
 }
 
+/** The Pod of a hook ends with its hook, so it cannot serve a Service that stays. */
+function selectablePods(subject: Subject): Pod[] {
+  const { entry, history } = subject;
+  const pods = subject.pods(subject.namespace);
+  if (entry.type !== 'Service' || entry.isHook) return pods;
+  const isOfHook = (pod: Pod): boolean =>
+    history.ownerOf(pod)?.isHook === true && pod.spec.restartPolicy !== 'Always';
+  return pods.filter((pod) => !isOfHook(pod));
+}
+
 export function* checkPodSelectors(subject: Subject): Iterable<TryProblem> {
   for (const podSelector of podSelectorsOf(subject)) {
     const { selector, field, ports = [] } = podSelector;
     const matcher = labelSelectorFrom(selector);
     // An absent or empty selector has no label that could be wrong.
     if (selector === undefined || matcher.empty) continue;
-    const pods = subject.pods(subject.namespace);
+    const pods = selectablePods(subject);
     const selected = pods.filter(({ metadata }) => matcher.matches(metadata.labels));
     if (selected.length > 0) {
       yield* checkNamedPorts(ports, selected);

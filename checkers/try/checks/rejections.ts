@@ -1,10 +1,12 @@
 // The rules `immutable-field`, `field-conflict` and `object-rejected`, which explain why the server
 // has rejected a write of an upgrade.
 import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RecordedRequest } from '../../recorder.js';
 import { isRead, typeOf, type Entry, type History } from '../history.js';
 import type { TryProblem } from '../problem.js';
+import { findChangedFields } from './changed-fields.js';
 
 const maxDetailLength = 300;
 /** The API has no reason for an immutable field, so its clients go by kube-apiserver's words. */
@@ -74,12 +76,29 @@ function explainImmutableField(
   // A Forbidden cause says which fields may change. An Invalid one only quotes the new value.
   const [firstLine = ''] = immutable.message.split('\n');
   const detail = immutable.reason === 'FieldValueForbidden' ? ` (${firstLine})` : '';
+  const changed = findChangedFields(request, stored);
   return {
     rule: 'immutable-field',
-    message: `the upgrade changes ${formatFields(error)}, which cannot change${detail}`,
-    advice: '; keep versions and other changing values out of it, or give the object a new name',
+    message:
+      changed.length > 0
+        ? `the upgrade changes ${changed.join(', ')}, which cannot change`
+        : `the upgrade changes ${formatFields(error)}, which cannot change${detail}`,
+    advice: adviseOnImmutableField(stored),
     cause: { type: 'immutable-field', object: stored.object },
   };
+}
+
+/** A new name replaces an object, so it is no advice for one that holds data. */
+function adviseOnImmutableField({ type, object, resource }: Entry): string {
+  if (type === 'PersistentVolumeClaim')
+    return '; keep the stored value, or leave the field out if the cluster has filled it in';
+  if (getObjects(object, 'spec', 'volumeClaimTemplates').length > 0)
+    return '; keep the stored value, or first run `kubectl delete --cascade=orphan` on the StatefulSet, which keeps its Pods and claims as they are';
+  const mayHoldData =
+    resource?.isCustom === true ||
+    ['CustomResourceDefinition', 'PersistentVolume', 'Secret'].includes(type);
+  const advice = '; keep versions and other changing values out of it';
+  return mayHoldData ? advice : `${advice}, or give the object a new name`;
 }
 
 function explainOtherRejection(error: ApiError, { resource }: RecordedRequest): Explanation {

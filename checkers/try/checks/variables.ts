@@ -2,7 +2,6 @@
 // earlier, and otherwise leaves it as typed.
 // https://kubernetes.io/docs/tasks/inject-data-application/define-interdependent-environment-variables/
 import type { Container } from '../../../simulation/behaviors/container-plan.js';
-import { serviceVariable } from '../../../simulation/behaviors/environment.js';
 import { allContainersOf } from '../pods.js';
 import type { TryProblem } from '../problem.js';
 import { dataKeysOf } from './config-uses.js';
@@ -14,6 +13,7 @@ interface VariableUse {
   readonly name: string;
   /** Where it stands, such as `variable URL`. */
   readonly place: string;
+  readonly isArgument: boolean;
   /** The variables of `env` that are defined before that place. */
   readonly earlierNames: readonly string[];
 }
@@ -29,9 +29,14 @@ function* variableUsesOf({ env = [], command = [], args = [] }: Container): Iter
   const names = env.map(({ name }) => name);
   for (const [index, variable] of env.entries())
     for (const name of referencedNames(variable.value ?? ''))
-      yield { name, place: `variable ${variable.name}`, earlierNames: names.slice(0, index) };
+      yield {
+        name,
+        place: `variable ${variable.name}`,
+        isArgument: false,
+        earlierNames: names.slice(0, index),
+      };
   for (const name of [...command, ...args].flatMap(referencedNames))
-    yield { name, place: 'the arguments', earlierNames: names };
+    yield { name, place: 'the arguments', isArgument: true, earlierNames: names };
 }
 
 /** Returns the variables that `envFrom` defines, and whether one of its sources does not exist. */
@@ -47,16 +52,26 @@ function readEnvFrom(subject: Subject, { envFrom = [] }: Container) {
   return { importedNames, hasUnknownSource };
 }
 
+/** A kubelet defines variables such as `WEB_SERVICE_HOST` and `WEB_PORT` for the Service `web`. */
+function isServiceVariable(name: string, subject: Subject): boolean {
+  return ['kubernetes', ...subject.names('Service', subject.namespace)].some((service) => {
+    const prefix = service.toUpperCase().replaceAll('-', '_');
+    return name.startsWith(`${prefix}_SERVICE_`) || name.startsWith(`${prefix}_PORT`);
+  });
+}
+
 export function* checkVariables(subject: Subject): Iterable<TryProblem> {
   for (const container of allContainersOf(subject.pod)) {
     const { importedNames, hasUnknownSource } = readEnvFrom(subject, container);
-    for (const { name, place, earlierNames } of variableUsesOf(container)) {
+    for (const { name, place, isArgument, earlierNames } of variableUsesOf(container)) {
       const defined = [...importedNames, ...earlierNames];
-      if (defined.includes(name) || serviceVariable.test(name)) continue;
+      if (defined.includes(name) || isServiceVariable(name, subject)) continue;
       const isDefinedLater = (container.env ?? []).some((variable) => variable.name === name);
-      // A shell's command substitution, such as `$(hostname)`, is in lower case.
-      if (!isDefinedLater && !upperCaseName.test(name)) continue;
       const intended = correctTypo(name, defined);
+      // An argument may be a script with a command substitution, such as `$(date)`. A command is in
+      // lower case, and is unlikely to resemble a variable of several words by chance.
+      const mayBeCommand = isArgument && !upperCaseName.test(name) && !intended?.includes('_');
+      if (mayBeCommand && !isDefinedLater) continue;
       let advice = '';
       if (isDefinedLater) advice = `; ${name} must be defined before it is used`;
       else if (intended !== undefined) advice = `; did you mean $(${intended})?`;

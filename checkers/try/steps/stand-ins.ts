@@ -1,8 +1,9 @@
 // Provides the CRDs and Namespaces that a project expects to find in the user's cluster.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { keepProcessAlive } from '../../../cluster/keep-process-alive.js';
-import { isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
+import { isCrd, isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
 import { sleep } from '../../../runtime/clock.js';
 import { groupKindOf, isKind } from '../../recorder.js';
 import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
@@ -24,8 +25,9 @@ export async function provideStandIns(
   let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
   for (const unknown of findUnknownKinds(objects, served)) {
     const { group, kind, versions } = unknown;
-    const earlier = standIns.findLast((it) => isKind(it, unknown))?.versions ?? [];
-    if (versions.every((version) => earlier.includes(version))) continue;
+    const earlier = standIns.findLast((it) => isKind(it, unknown));
+    const servedVersions = earlier?.versions ?? [];
+    if (versions.every((version) => servedVersions.includes(version))) continue;
     const name = objects.find((it) => isKind(groupKindOf(it), unknown))?.metadata.name ?? '';
     const problem = {
       rule: 'unknown-kind',
@@ -40,7 +42,9 @@ export async function provideStandIns(
       continue;
     }
     trial.report([{ ...problem, cause: { type: 'stand-in' } }]);
-    await serve(trial, { group, kind, versions: [...new Set([...earlier, ...versions])] });
+    // A CRD can gain a version, but its scope is immutable.
+    const allVersions = [...new Set([...servedVersions, ...versions])];
+    await serve(trial, { ...(earlier ?? unknown), versions: allVersions });
     hasAdded = true;
   }
   return hasAdded;
@@ -66,13 +70,28 @@ async function serve(trial: Trial, unknown: UnknownKind): Promise<void> {
     await keepProcessAlive(sleep(clock, discoveryPollMs));
 }
 
+function isClusterScoped(object: KubeObject, all: readonly KubeObject[], trial: Trial): boolean {
+  const groupKind = groupKindOf(object);
+  const served = trial.cluster.resources().find((resource) => isKind(resource, groupKind));
+  if (served !== undefined) return served.scope === 'Cluster';
+  return all.some(
+    (crd) =>
+      isCrd(crd) &&
+      getString(crd, 'spec', 'group') === groupKind.group &&
+      getString(crd, 'spec', 'names', 'kind') === groupKind.kind &&
+      getString(crd, 'spec', 'scope') === 'Cluster',
+  );
+}
+
 async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): Promise<boolean> {
   const kind = { apiVersion: 'v1', kind: 'Namespace' };
   const known = [...(await trial.client.list(kind)).items, ...objects.filter(isNamespace)].map(
     ({ metadata }) => metadata.name ?? '',
   );
   let hasAdded = false;
-  for (const name of new Set(objects.map(({ metadata }) => metadata.namespace))) {
+  // The namespace in the manifest of a cluster-scoped object has no effect.
+  const namespaced = objects.filter((object) => !isClusterScoped(object, objects, trial));
+  for (const name of new Set(namespaced.map(({ metadata }) => metadata.namespace))) {
     if (typeof name !== 'string' || name === '' || known.includes(name)) continue;
     // The step reports the objects of a Namespace whose name is invalid.
     if (!(await trial.client.create({ ...kind, metadata: { name } }).catch(() => false))) continue;

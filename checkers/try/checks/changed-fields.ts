@@ -1,0 +1,86 @@
+// Names the immutable fields that a rejected update has changed. For a claim and a StatefulSet, the
+// server's error names only `spec`.
+import {
+  getObject,
+  getObjects,
+  getString,
+  isSet,
+  quantitiesEqual,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import type { RecordedRequest } from '../../recorder.js';
+import type { AnyObject, Entry } from '../history.js';
+
+/** The fields of `spec` that can change, for the kinds whose error does not name the field. */
+const mutableFields: Readonly<Record<string, readonly string[]>> = {
+  PersistentVolumeClaim: ['volumeAttributesClassName'],
+  StatefulSet: [
+    'minReadySeconds',
+    'ordinals',
+    'persistentVolumeClaimRetentionPolicy',
+    'replicas',
+    'revisionHistoryLimit',
+    'template',
+    'updateStrategy',
+  ],
+};
+
+/** The server fills in these fields of a claim template, so a manifest may leave them out. */
+const defaultedFields = ['apiVersion', 'kind', 'creationTimestamp', 'status', 'volumeMode'];
+
+const unionOfKeys = (...objects: JsonObject[]): string[] => [
+  ...new Set(objects.flatMap(Object.keys)),
+];
+
+/**
+ * Returns the paths at which a patch differs from the stored value. In a patch, an absent field stays
+ * as it is. A list is replaced as a whole, so within one, `isComplete` is true.
+ */
+function differences(
+  path: string,
+  sent: Json | undefined,
+  stored: Json | undefined,
+  isComplete: boolean,
+): string[] {
+  if (Array.isArray(sent) && Array.isArray(stored) && sent.length === stored.length)
+    return sent.flatMap((item, at) => differences(`${path}[${at}]`, item, stored[at], true));
+  if (!isJsonObject(sent) || !isJsonObject(stored))
+    return quantitiesEqual(sent, stored) ? [] : [path];
+  const keys = isComplete ? unionOfKeys(sent, stored) : Object.keys(sent);
+  return keys
+    .filter((key) => isSet(sent, key) || !defaultedFields.includes(key))
+    .flatMap((key) => differences(`${path}.${key}`, sent[key], stored[key], isComplete));
+}
+
+/** A server-side apply removes the fields of `spec` that its manager has set before, and now omits. */
+function removedByApply(request: RecordedRequest, sentSpec: JsonObject, stored: AnyObject) {
+  const manager = request.query.get('fieldManager');
+  const owned = getObjects(stored.metadata, 'managedFields').find(
+    (it) => it['manager'] === manager && it['operation'] === 'Apply',
+  );
+  return Object.keys(getObject(owned, 'fieldsV1', 'f:spec') ?? {})
+    .map((key) => key.slice('f:'.length))
+    .filter((key) => !(key in sentSpec));
+}
+
+/** Returns no paths if the kind's error names its fields, or if the request does not show them. */
+export function findChangedFields(request: RecordedRequest, { type, object }: Entry): string[] {
+  const mutable = mutableFields[type];
+  if (mutable === undefined) return [];
+  const storedSpec = getObject(object, 'spec') ?? {};
+  const paths = (request.readSentFields?.() ?? []).flatMap((sent) => {
+    const sentSpec = getObject(sent, 'spec') ?? {};
+    // A key such as `$setElementOrder` is a directive of a strategic merge patch.
+    const sentKeys = Object.keys(sentSpec).filter((key) => !key.startsWith('$'));
+    return [...sentKeys, ...removedByApply(request, sentSpec, object)]
+      .filter((key) => !mutable.includes(key))
+      .flatMap((key) => differences(`spec.${key}`, sentSpec[key], storedSpec[key], false));
+  });
+  // A bound claim can grow.
+  const isBound = getString(object, 'status', 'phase') === 'Bound';
+  return paths.filter((path) => !isBound || path !== 'spec.resources.requests.storage');
+}

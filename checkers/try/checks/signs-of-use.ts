@@ -1,0 +1,112 @@
+// Looks in a project for signs that something depends on a Service. No container runs, so these signs
+// are all that tells a broken Service from one that is not needed.
+import {
+  getObject,
+  getString,
+  getStringMap,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import { selectorOf } from '../../../controllers/framework/reconcile/object-cache.js';
+import type { CoreV1 } from '../../../schemas/built-in-types.js';
+import { objectsInSpec } from '../../known-projects.js';
+import { allContainersOf, podOf, textsOf } from '../pods.js';
+import { customReferencesOf } from './custom-references.js';
+import { listReferences } from './list-references.js';
+import { targetOf } from './ports.js';
+import type { Subject } from './subject.js';
+import { findSimilarName } from './suggest.js';
+
+const escapeRegExp = (text: string): string => text.replace(/\W/g, '\\$&');
+
+/** Returns the texts that may hold an address: arguments, variables, ConfigMaps and Secrets. */
+function settingsOf({ history }: Subject): string[] {
+  return history.installed.flatMap((entry) => {
+    const values = Object.values(getStringMap(entry.object, 'data'));
+    if (entry.type === 'ConfigMap') return values;
+    if (entry.type === 'Secret') return values.map(atob);
+    return allContainersOf(podOf(entry)).flatMap(textsOf);
+  });
+}
+
+const hasSetting = (subject: Subject, pattern: RegExp): boolean =>
+  settingsOf(subject).some((text) => pattern.test(text));
+
+/** Whether an Ingress, a route, a webhook or an APIService sends requests to the Service's port. */
+function isReferenced({ history, object }: Subject, { name, port }: CoreV1.ServicePort): boolean {
+  const service = object.metadata;
+  return history.installed.some((entry) =>
+    [...listReferences(entry)].some(
+      (reference) =>
+        reference.kind === 'Service' &&
+        reference.name === service.name &&
+        (reference.namespace ?? entry.object.metadata.namespace) === service.namespace &&
+        reference.port !== undefined &&
+        [name, port].includes(reference.port),
+    ),
+  );
+}
+
+/** Whether a ServiceMonitor, or the conventional annotation, has Prometheus scrape the port. */
+function isScraped({ history, object }: Subject, servicePort: CoreV1.ServicePort): boolean {
+  const { labels, annotations } = object.metadata;
+  const numbers = [servicePort.port, targetOf(servicePort).port].map(String);
+  if (numbers.includes(annotations?.['prometheus.io/port'] ?? '')) return true;
+  return history.customResources.some(({ type, object: monitor, isGone }) => {
+    const field = customReferencesOf(type).find((it) => it.usesSelector && it.kind === 'Service');
+    if (field === undefined || isGone) return false;
+    const portNames = objectsInSpec(monitor, field.path).flatMap(({ port }) => port ?? []);
+    const selector = labelSelectorFrom(getObject(monitor, 'spec', 'selector'));
+    return selector.matches(labels) && portNames.some((name) => name === servicePort.name);
+  });
+}
+
+/** Whether a setting has an address such as `web:8080`, `web.shop.svc:8080` or `http://web/`. */
+function isInAddress(subject: Subject, { port }: CoreV1.ServicePort): boolean {
+  const host = `${escapeRegExp(subject.object.metadata.name)}(\\.[\\w.-]+)?`;
+  if (hasSetting(subject, new RegExp(`(?<![\\w-])${host}:${port}(?!\\d)`))) return true;
+  const scheme = { 80: 'http', 443: 'https' }[port];
+  return scheme !== undefined && hasSetting(subject, new RegExp(`${scheme}://${host}(?![\\w.:-])`));
+}
+
+/** Whether the project shows that a port of the subject, which is a Service, gets traffic. */
+export function isPortUsed(subject: Subject, port: CoreV1.ServicePort): boolean {
+  const isExposed = ['LoadBalancer', 'NodePort'].includes(
+    getString(subject.object, 'spec', 'type'),
+  );
+  return (
+    isExposed ||
+    isReferenced(subject, port) ||
+    isScraped(subject, port) ||
+    isInAddress(subject, port)
+  );
+}
+
+/**
+ * Whether the project shows that the subject, a StatefulSet, needs the missing Service that it names.
+ * Without that Service its Pods start, but get no DNS records:
+ * https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#stable-network-id
+ */
+export function isGoverningServiceUsed(subject: Subject, name: string): boolean {
+  const { history, namespace, pod } = subject;
+  const existsElsewhere = history.named('Service', undefined, name).length > 0;
+  const isMisspelled = findSimilarName(name, subject.names('Service', namespace)) !== undefined;
+  const hasOtherHeadlessService = subject
+    .list('Service', namespace)
+    .filter((service) => getString(service, 'spec', 'clusterIP') === 'None')
+    .some((service) => labelSelectorFrom(selectorOf(service)).matches(pod?.metadata.labels));
+  // Such a name is chosen for a Service that is meant to exist.
+  const isNamedForDns = /(^|-)(headless|hl|discovery|peers?)$/.test(name);
+  if (existsElsewhere || isMisspelled || hasOtherHeadlessService || isNamedForDns) return true;
+
+  const service = `${escapeRegExp(name)}(?![\\w-])`;
+  const addresses = [
+    // A Pod's record, as in `db-0.db`, `$(POD).db` or `$POD.db`.
+    `(-\\d+|[)}]|\\$\\w+|%[ds])\\.${service}`,
+    // The Service's own record, as in `db.shop`, `db.$(NAMESPACE)`, `db:5432` or `DB_HOST=db`.
+    `(?<![\\w/-])${service}(\\.(${namespace ?? ''}\\b|\\$)|:\\d{2,5}\\b(?!\\.))`,
+    `(://|(service|host|domain)\\w*(=|: *))${service}`,
+  ];
+  const ownTexts = allContainersOf(pod).flatMap(textsOf);
+  const usesOwnFqdn = ownTexts.some((text) => /\bhostname (-f|--fqdn)\b/.test(text));
+  return usesOwnFqdn || hasSetting(subject, new RegExp(addresses.join('|'), 'i'));
+}
