@@ -262,7 +262,14 @@ export const mayImport = {
     'cluster/test-controls/wait-for',
     'cluster/test-controls/wait-types',
   ],
-  checkers: ['cluster', 'simulation', 'controllers', 'apiserver', 'runtime'],
+  checkers: [
+    'cluster',
+    'console/report/redactor',
+    'simulation',
+    'controllers',
+    'apiserver',
+    'runtime',
+  ],
   cli: [
     ...apiBase,
     'checkers',

@@ -4,6 +4,7 @@ import { devNull } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
 import { readManifests, type SourceManifest } from '../apiserver/apimachinery/manifest-reader.js';
+import { shellQuote } from '../apiserver/apimachinery/shell-quote.js';
 import { isolatedEnvironment } from '../apiserver/kubeconfig/isolated-environment.js';
 import { inApplyOrder } from '../cluster/server/initial-objects/apply-order.js';
 import { UsageError } from '../runtime/flag-parser.js';
@@ -18,6 +19,24 @@ const renderers = [
   ['kubectl', 'kustomize'],
   ['kustomize', 'build'],
 ];
+
+/** The flags that frontdesk never passes, each with the words of the error that asks for it. */
+const unsafeFlags = [
+  { flags: '--enable-helm', error: /must specify --enable-helm/ },
+  { flags: '--enable-alpha-plugins --enable-exec', error: /external plugins disabled/ },
+  {
+    flags: '--load-restrictor LoadRestrictionsNone',
+    error: /security; file .* is not in or below/,
+  },
+];
+
+/** Returns a message suffix if the kustomization needs one of those flags. */
+function adviseOnFlags(reason: string, renderer: string, directory: string): string {
+  const flags = unsafeFlags.find(({ error }) => error.test(reason))?.flags;
+  if (flags === undefined) return '';
+  const command = `${renderer} ${flags} ${shellQuote(directory)} > rendered.yaml`;
+  return `; frontdesk has no such flag, so run \`${command}\`, and check that file`;
+}
 
 /** Returns the directory of the kustomization that `path` names, which may be its file. */
 export function findKustomization(path: string): string | undefined {
@@ -55,7 +74,9 @@ export async function renderKustomization(
     if (end.exitCode !== 0) {
       const lines = end.stderr.split('\n').filter((line) => !warningOrLogLine.test(line));
       const reason = lines.join(' ').trim() || end.description;
-      throw new UsageError(`${renderer.join(' ')} ${directory} failed: ${reason}`);
+      const command = renderer.join(' ');
+      const advice = adviseOnFlags(reason, command, directory);
+      throw new UsageError(`${command} ${directory} failed: ${reason}${advice}`);
     }
     // The line numbers of the rendered text would not help the user.
     const manifests = readManifests(Buffer.from(end.stdout), directory);

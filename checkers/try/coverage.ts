@@ -1,53 +1,73 @@
-// Says what a verdict covers, and what it does not.
-import { pluralize, type Coverage } from '../report.js';
-import type { Entry } from './history.js';
-import { allPhases } from './options.js';
+// Says what a verdict covers, and what it does not. The phases add their own lines to the trial.
+import type { Coverage } from '../report.js';
+import { describeBlindSpots } from './blind-spots.js';
+import { isWebhookConfiguration } from './checks/webhooks.js';
+import type { Entry, History } from './history.js';
+import { allPhases, type TrySettings } from './options.js';
 import type { Plan } from './steps/plan.js';
 import type { Trial } from './trial.js';
-import type { TryPhase, TryPhaseResult } from './types.js';
+import type { TryPhaseResult } from './types.js';
 
+/** `history` is the cluster that the report lists. */
 export function describeCoverage(
   trial: Trial,
-  { project }: Plan,
+  plan: Plan,
   results: readonly TryPhaseResult[],
-  installed: readonly Entry[],
+  history: History | undefined,
 ): Coverage {
-  const { upgradeFrom, before, kubernetesVersion } = trial.settings;
-  const old = upgradeFrom ?? (before === undefined ? undefined : 'the old version');
-  const isChart = project.releaseName !== undefined;
-  const objects = `the admission, references and readiness of ${pluralize(installed.length, 'object')}`;
-  const sameVersion = isChart
-    ? 'to a copy with raised versions'
-    : 'by applying the manifests again';
-  const descriptions: Record<TryPhase, string> = {
-    install: old === undefined ? objects : `that ${old} installs and becomes ready`,
-    upgrade: old === undefined ? sameVersion : `from ${old}, and then ${objects}`,
-    restart: 'a rollout of each workload that was ready',
-    drain: 'the eviction of one Pod of each workload',
-    uninstall: isChart ? 'the hooks and the deletions' : 'the deletions',
-  };
-  const ran = results.filter(({ result }) => result !== 'skipped').map(({ name }) => name);
-  const hasWebhooks = installed.some(({ type }) => type.endsWith('WebhookConfiguration'));
-  const customKinds = new Set(
-    installed.flatMap(({ resource }) => (resource?.isCustom === true ? resource.kind : [])),
-  );
-  const notChecked = [
-    allPhases.filter((name) => !ran.includes(name)).join(', '),
-    old === undefined
-      ? ran.includes('upgrade') && 'an upgrade from an earlier release'
-      : 'a fresh installation of the new version',
-    upgradeFrom !== undefined && !isChart && 'pruning of the objects that the new version lacks',
-    ...trial.notChecked,
-    'images, what containers do, and optional references',
-    hasWebhooks && 'what the webhooks in simulated Pods would change or reject',
-    installed.some(({ type }) => type === 'CustomResourceDefinition') &&
-      'the cost of CEL rules in older Kubernetes releases',
-    customKinds.size > 0 && `what operators do with ${[...customKinds].sort().join(', ')}`,
-  ];
-  const checked = ran.map((name) => `${name}: ${descriptions[name]}`);
+  const { kubernetesVersion } = trial.settings;
+  const checked = [...trial.checked];
   if (kubernetesVersion !== undefined)
     checked.push(
-      `the kinds, fields, values and CEL that Kubernetes ${kubernetesVersion} rejects or drops`,
+      `the kinds, fields, values and CEL that Kubernetes ${kubernetesVersion} rejects or drops, in the objects that were sent`,
     );
-  return { checked, notChecked: notChecked.flatMap((line) => line || []) };
+  const notChecked = [
+    ...describeOtherScenarios(trial.settings, plan, results),
+    ...trial.notChecked,
+    'images, what containers do, and optional references',
+    'references in annotations, arguments and configuration files',
+  ];
+  if (history !== undefined)
+    notChecked.push(...describeKinds(history.installed), ...describeBlindSpots(history));
+  return { checked, notChecked };
+}
+
+/** Lists the phases that did not run, and the variants of a phase that the run did not take. */
+function describeOtherScenarios(
+  { upgradeFrom }: TrySettings,
+  { project, installOld }: Plan,
+  results: readonly TryPhaseResult[],
+): string[] {
+  const ran = results.filter(({ result }) => result !== 'skipped').map(({ name }) => name);
+  const omitted = allPhases.filter((name) => !ran.includes(name));
+  const isChart = project.releaseName !== undefined;
+  const lines = omitted.length > 0 ? [omitted.join(', ')] : [];
+  if (installOld !== undefined) lines.push('a fresh installation of the new version');
+  else if (ran.includes('upgrade')) lines.push('an upgrade from an earlier release');
+  if (isChart) lines.push('other values, helm test and helm rollback');
+  else if (upgradeFrom !== undefined)
+    lines.push('pruning of the objects that the new version lacks');
+  if (ran.includes('drain')) lines.push('whether an evicted Pod can start on another Node');
+  return lines;
+}
+
+/** Lists what is left out for every object of a kind. */
+function describeKinds(installed: readonly Entry[]): string[] {
+  const has = (...types: string[]): boolean => installed.some(({ type }) => types.includes(type));
+  const customKinds = installed.flatMap(({ resource }) =>
+    resource?.isCustom ? resource.kind : [],
+  );
+  const lines = [];
+  if (has('Role', 'ClusterRole', 'RoleBinding', 'ClusterRoleBinding'))
+    lines.push('RBAC verbs, subresources and unknown resources, and User and Group subjects');
+  if (installed.some(isWebhookConfiguration))
+    lines.push(
+      'what the webhooks in simulated Pods would change or reject',
+      'whether those webhooks are ready for updates and deletions',
+    );
+  if (has('CustomResourceDefinition'))
+    lines.push('the cost of CEL rules in older Kubernetes releases');
+  if (customKinds.length > 0)
+    lines.push(`what operators do with ${[...new Set(customKinds)].sort().join(', ')}`);
+  return lines;
 }

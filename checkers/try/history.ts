@@ -40,6 +40,15 @@ export const nameOf = ({ object: { apiVersion, kind, metadata } }: Entry): Objec
 /** Names an object in a message, as in `Deployment web`. */
 export const labelOf = ({ kind, metadata }: AnyObject): string => `${kind} ${metadata.name}`;
 
+const maxListedObjects = 3;
+
+/** Names objects in one line, as in `Secret a, Secret b, Secret c and 2 more`. */
+export function listObjects(entries: readonly Entry[]): string {
+  const labels = [...new Set(entries.map(({ object }) => labelOf(object)))];
+  const omitted = labels.splice(maxListedObjects).length;
+  return labels.join(', ') + (omitted > 0 ? ` and ${omitted} more` : '');
+}
+
 /** Whether the object exists, and is not being deleted. */
 export const isLive = (entry: Entry | undefined): entry is Entry =>
   entry !== undefined && !entry.isGone && !isTerminating(entry.object);

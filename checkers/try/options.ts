@@ -15,7 +15,8 @@ import {
   type OptionType,
 } from '../../runtime/option-validation.js';
 import { parseIgnorePattern, type IgnorePattern } from './ignore.js';
-import { formatOf } from './steps/sources.js';
+import { formatOf, requireLocalProject } from './steps/sources.js';
+import { isStandardInput, isUrl, valuesFilesOf } from './steps/values-files.js';
 import type { TryOptions, TryPhase } from './types.js';
 import { parseRelease } from '../../apiserver/releases/release.js';
 
@@ -59,10 +60,12 @@ const optionTypes: Readonly<Record<keyof TryOptions, OptionType>> = {
   kustomize: aString,
   values: stringOrStrings,
   set: stringOrStrings,
+  setString: stringOrStrings,
   releaseName: aString,
   upgradeFrom: aString,
   upgradeValues: stringOrStrings,
   upgradeSet: stringOrStrings,
+  upgradeSetString: stringOrStrings,
   before: aString,
   phases: strings,
   filename: stringOrStrings,
@@ -154,14 +157,17 @@ const upgradeOptions: readonly OptionName[] = [
   'upgradeFrom',
   'upgradeValues',
   'upgradeSet',
+  'upgradeSetString',
   'before',
 ];
 const chartOptions: readonly OptionName[] = [
   'values',
   'set',
+  'setString',
   'releaseName',
   'upgradeValues',
   'upgradeSet',
+  'upgradeSetString',
 ];
 
 /** Rejects the options that would have no effect, and paths that do not exist. */
@@ -183,21 +189,37 @@ function checkCombinations(
   const path = options.path ?? options.kustomize;
   if (path === undefined) rejectIfGiven(['upgradeFrom'], `needs ${nameOf('path')}`);
   if (!phases.includes('upgrade')) rejectIfGiven(upgradeOptions, 'needs the phase upgrade');
-  for (const project of [path, upgradeFrom]) if (project !== undefined) requireExisting(project);
+  for (const project of [path, upgradeFrom])
+    if (project !== undefined) requireLocalProject(project);
 
   const isChart = options.path !== undefined && formatOf(options.path) === 'chart';
   if (!isChart) rejectIfGiven(chartOptions, `needs a chart as ${nameOf('path')}`);
   const isOldVersionChart = upgradeFrom !== undefined && formatOf(upgradeFrom) === 'chart';
   if (isChart !== isOldVersionChart)
     rejectIfGiven(['upgradeFrom'], `must be a chart if ${nameOf('path')} is one, and only then`);
-  // Helm splits these values at commas, and downloads a URL.
-  const values = [...listOf(options.values), ...listOf(options.upgradeValues)];
-  for (const file of values.flatMap((it) => it.split(',')))
-    if (!file.includes('://')) requireExisting(file);
+  checkValues(options, nameOf);
 }
 
-function requireExisting(path: string): void {
-  if (!existsSync(path)) throw new UsageError(`${path} does not exist`);
+/** Returns `a.b` and `c` for `a.b=1,c=2`. */
+const keysOf = (assignments: TryOptions['set']): string[] =>
+  listOf(assignments).flatMap((list) => list.match(/(?<=^|,)[^,=]+(?==)/g) ?? []);
+
+function checkValues(options: TryOptions, nameOf: OptionNamer): void {
+  const files = valuesFilesOf(options.values, options.upgradeValues);
+  const missing = files.find((file) => !isUrl(file) && !isStandardInput(file) && !existsSync(file));
+  if (missing !== undefined) throw new UsageError(`${missing} does not exist`);
+  const manifests = listOf(options.filename).flatMap((list) => list.split(','));
+  if (files.some(isStandardInput) && manifests.some(isStandardInput))
+    throw new UsageError('standard input can hold either manifests or values, but not both');
+  // Helm applies --set-string after --set, in whatever order they are given.
+  const overridden = keysOf(options.upgradeSet).find((it) =>
+    keysOf(options.setString).includes(it),
+  );
+  if (overridden !== undefined)
+    throw new UsageError(
+      `${nameOf('upgradeSet')} cannot change ${overridden}, which ${nameOf('setString')} sets; use ${nameOf('upgradeSetString')}`,
+      'upgradeSet',
+    );
 }
 
 function checkTypes(options: unknown): void {

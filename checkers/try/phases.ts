@@ -1,170 +1,230 @@
-// The five phases of an installation's life. Each acts on the cluster, and then runs its checks.
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
-import { getBool, isSet } from '../../apiserver/apimachinery/field-accessors.js';
+// The five phases of an installation's life. Each acts on the cluster, runs its checks, and says what
+// it has checked.
+import { isSet } from '../../apiserver/apimachinery/field-accessors.js';
 import { isTerminating } from '../../apiserver/kinds/objects.js';
-import { describeObject } from '../report.js';
+import { describeObject, pluralize } from '../report.js';
 import { checkBehaviorRules } from './checks/behavior-rules.js';
 import { describeChanges } from './checks/changes.js';
 import { checkObjects } from './checks/check-objects.js';
-import { checkConfigChanges } from './checks/config-changes.js';
+import { checkConfigChanges, describeUncheckedSecrets } from './checks/config-changes.js';
 import { checkDataLoss } from './checks/data-loss.js';
 import { checkDeletions } from './checks/deletions.js';
-import { checkEvictions } from './checks/evictions.js';
+import { checkEvictions, choosePodsToEvict } from './checks/evictions.js';
 import { checkExits } from './checks/exits.js';
-import { checkHooks } from './checks/hooks.js';
 import { checkOutages } from './checks/outages.js';
-import { checkRejections } from './checks/rejections.js';
 import { checkRollouts, findRolledOut, isBlockedByOldPods } from './checks/rollouts.js';
 import { checkWorkloads } from './checks/statuses.js';
-import { nameOf, type Entry } from './history.js';
+import { labelOf, nameOf, type Entry, type History } from './history.js';
+import { rolloutKinds } from './pods.js';
 import type { TryProblem } from './problem.js';
+import { oldVersionPrefix, runStep } from './run-step.js';
 import type { Plan } from './steps/plan.js';
+import { findRestartObstacle, restartWorkload } from './steps/restart.js';
 import type { ProjectStep } from './steps/step.js';
 import type { Outcome, Trial } from './trial.js';
-import type { TryChanges, TryPhase, TryPhaseResult } from './types.js';
+import type { Readiness, TryChanges, TryPhase, TryPhaseResult } from './types.js';
+import { identityOf } from './verdict.js';
 
 /** An autoscaler scales down after five minutes by default. */
 const autoscalerDelayMs = 330_000;
-const restartedKinds = ['DaemonSet', 'Deployment', 'StatefulSet'];
 
-const findUnready = (workloads: readonly Entry[], { readiness }: Outcome): Entry[] =>
-  workloads.filter(({ object }) => readiness.get(object.metadata.uid)?.ready === false);
+/** The cluster that a phase leaves for the next one, unless a failure has left nothing to go on from. */
+type PhaseEnd = Outcome | 'stopped';
+
+const readinessOf = ({ object }: Entry, { readiness }: Outcome): Readiness | undefined =>
+  readiness.get(object.metadata.uid);
+
+const findUnready = (workloads: readonly Entry[], outcome: Outcome): Entry[] =>
+  workloads.filter((workload) => readinessOf(workload, outcome)?.ready === false);
+
+const describeObjectChecks = ({ history }: Outcome): string =>
+  `the admission, references and readiness of ${pluralize(history.installed.length, 'object')}`;
 
 export class Phases {
-  readonly results: TryPhaseResult[] = [];
   /** The cluster after the installation or the upgrade, which is what the report lists. */
   installed: Outcome | undefined;
   changes: TryChanges | undefined;
   readonly #trial: Trial;
   readonly #plan: Plan;
+  readonly #ends = new Map<TryPhase, 'completed' | 'stopped' | 'skipped'>();
+  /** The identities of the problems that the old version had before the upgrade. */
+  #oldProblems = new Set<string>();
 
   constructor(trial: Trial, plan: Plan) {
     this.#trial = trial;
     this.#plan = plan;
   }
 
+  get results(): TryPhaseResult[] {
+    const trial = this.#trial;
+    return [...this.#ends].map(([name, end]) => {
+      if (end === 'skipped') return { name, result: 'skipped' };
+      const { ok } = trial.judge(trial.problems.filter(({ phase }) => phase === name));
+      return { name, result: end === 'completed' && ok ? 'passed' : 'failed' };
+    });
+  }
+
   /** With `keepsFailure`, a run that has failed is not uninstalled, so that it can be inspected. */
   async run(keepsFailure: boolean): Promise<void> {
     const trial = this.#trial;
-    const later = {
+    const laterPhases = {
       upgrade: (before: Outcome) => this.#upgrade(before),
       restart: (before: Outcome) => this.#restart(before),
       drain: (before: Outcome) => this.#drain(before),
       uninstall: (before: Outcome) => this.#uninstall(before),
     };
+    const hasFailed = (): boolean => this.results.some(({ result }) => result === 'failed');
     let current = await this.#runPhase('install', () => this.#install());
+    // From here on, a Pod waits for a ReadWriteOnce volume that another Node holds.
     if (trial.cluster.simulation) trial.cluster.simulation.settings.attachment.isExclusive = true;
     for (const name of trial.settings.phases.filter((it) => it !== 'install')) {
       const before = current;
-      const hasFailed = this.results.some(({ result }) => result === 'failed');
-      const isKept = name === 'uninstall' && keepsFailure && hasFailed;
-      if (before === undefined || isKept) this.results.push({ name, result: 'skipped' });
-      else current = await this.#runPhase(name, () => later[name](before));
+      const isKept = name === 'uninstall' && keepsFailure && hasFailed();
+      if (before === 'stopped' || isKept) this.#ends.set(name, 'skipped');
+      else current = await this.#runPhase(name, () => laterPhases[name](before));
     }
     const { rules } = trial.behaviors;
     if (rules.length > 0) trial.report(checkBehaviorRules(rules, await trial.observe()), 'install');
   }
 
-  /** Like each phase, it resolves to undefined if a failure has left nothing to go on from. */
-  async #runPhase(
-    name: TryPhase,
-    run: () => Promise<Outcome | undefined>,
-  ): Promise<Outcome | undefined> {
+  async #runPhase(name: TryPhase, run: () => Promise<PhaseEnd>): Promise<PhaseEnd> {
     const trial = this.#trial;
     const { phases, hasPhases, log } = trial.settings;
-    if (hasPhases) log(`frontdesk: ${name} (${this.results.length + 1} of ${phases.length})`);
+    if (hasPhases) log(`frontdesk: ${name} (${this.#ends.size + 1} of ${phases.length})`);
     trial.phase = name;
-    const outcome = await run();
-    const isComplete = outcome !== undefined && trial.errors.length === 0;
-    const isOk = isComplete && trial.judge(trial.problems.filter((it) => it.phase === name)).ok;
-    this.results.push({ name, result: isOk ? 'passed' : 'failed' });
-    if (hasPhases && !isComplete)
-      trial.notChecked.push(`the state after ${name}, because that phase failed`);
-    return isComplete ? outcome : undefined;
+    const end = await run();
+    const isCompleted = end !== 'stopped' && trial.errors.length === 0;
+    this.#ends.set(name, isCompleted ? 'completed' : 'stopped');
+    if (isCompleted) return end;
+    if (hasPhases) trial.notChecked.push(`the state after ${name}, because that phase failed`);
+    // The report lists what a failed installation has created.
+    this.installed ??= { history: await trial.observe(), readiness: new Map() };
+    return 'stopped';
   }
 
-  async #install(): Promise<Outcome | undefined> {
+  #addChecked(description: string): void {
+    this.#trial.checked.push(`${this.#trial.phase}: ${description}`);
+  }
+
+  #stopAtFailure(description: string): 'stopped' {
+    this.#addChecked(`${description}, up to the failure`);
+    return 'stopped';
+  }
+
+  async #install(): Promise<PhaseEnd> {
     const trial = this.#trial;
-    const { prepare, installOld, project } = this.#plan;
-    let isOk = prepare === undefined || (await this.#perform(prepare));
-    // The project may rely on the manifests, so it starts only once all of them have taken effect.
-    if (!isOk && trial.settings.command.length > 0)
-      trial.settings.log('frontdesk: skipping the command');
-    if (isOk && prepare !== undefined) await trial.settle();
+    const { installOld, project } = this.#plan;
+    const isPrepared = await this.#prepare();
     trial.projectStartMs = trial.clock.monotonic();
-    if (isOk && installOld !== undefined) return this.#installOld(installOld);
-    isOk &&= await this.#perform(project.install);
+    if (isPrepared && installOld !== undefined) return this.#installOld(installOld);
+    const hasFailed = !isPrepared || (await runStep(trial, project.install)) === 'failed';
     // A project that is only half installed would give untrue findings.
-    if (!isOk && trial.settings.hasPath) return undefined;
+    if (hasFailed && trial.settings.hasPath) return this.#stopAtFailure('the installation');
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
     trial.report(await this.#checkInstalled(outcome, 0));
-    return isOk ? outcome : undefined;
+    this.#addChecked(describeObjectChecks(outcome));
+    return hasFailed ? 'stopped' : outcome;
+  }
+
+  /** Applies the manifests that accompany the project, and resolves to whether all were accepted. */
+  async #prepare(): Promise<boolean> {
+    const trial = this.#trial;
+    const { prepare } = this.#plan;
+    if (prepare === undefined) return true;
+    if ((await runStep(trial, prepare)) === 'failed') {
+      if (trial.settings.command.length > 0) trial.settings.log('frontdesk: skipping the command');
+      return false;
+    }
+    // The project may rely on the manifests, so it starts only once all of them have taken effect.
+    await trial.settle();
+    return true;
   }
 
   /** Of the old version, it matters only that it installs and becomes ready. */
-  async #installOld(step: ProjectStep): Promise<Outcome | undefined> {
+  async #installOld(step: ProjectStep): Promise<PhaseEnd> {
     const trial = this.#trial;
-    const checkCount = trial.inputChecks.length;
-    const prefix = 'the old version: ';
-    if (!(await this.#perform(step, prefix))) return undefined;
-    trial.inputChecks.splice(checkCount);
+    const oldVersion = trial.settings.upgradeFrom ?? 'the old version';
+    // The checks of the accompanying manifests wait for the upgrade, after which they are reported.
+    const accompanyingChecks = [...trial.inputChecks];
+    if ((await runStep(trial, step, 'old')) === 'failed')
+      return this.#stopAtFailure(`the installation of ${oldVersion}`);
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
-    const problems = [...checkWorkloads(outcome.history, outcome.readiness)]
+    this.#oldProblems = new Set((await this.#checkInstalled(outcome, 0)).map(identityOf));
+    trial.inputChecks.push(...accompanyingChecks);
+    const errors = [...checkWorkloads(outcome.history, outcome.readiness)]
       .filter(({ severity }) => severity === 'error')
-      .map((problem) => ({ ...problem, message: prefix + problem.message }));
-    trial.report(problems);
-    return trial.judge(problems).ok ? outcome : undefined;
+      .map((problem) => ({ ...problem, message: oldVersionPrefix + problem.message }));
+    trial.report(errors);
+    this.#addChecked(`that ${oldVersion} installs and becomes ready`);
+    return trial.judge(errors).ok ? outcome : 'stopped';
   }
 
-  async #upgrade(installed: Outcome): Promise<Outcome | undefined> {
+  async #upgrade(installed: Outcome): Promise<PhaseEnd> {
     const trial = this.#trial;
     const { installOld, project } = this.#plan;
-    const before = await this.#age(installed);
+    const { history: before } = await this.#letTimePass(installed);
     const sinceMs = trial.clock.monotonic();
     const step = installOld ? project.upgrade : (project.upgradeSelf ?? project.upgrade);
-    if (!(await this.#perform(step))) return undefined;
+    const description = this.#describeUpgrade();
+    if ((await runStep(trial, step)) === 'failed') return this.#stopAtFailure(description);
     const after = await trial.waitForWorkloads();
-    const [old, { history }] = [before.history, after];
     this.installed = after;
-    this.changes = describeChanges(old, history);
-
-    const rolledOut = findRolledOut(old, history);
-    const blocked = findUnready(rolledOut, after).filter((it) =>
-      isBlockedByOldPods(it, old, history),
+    this.changes = describeChanges(before, after.history);
+    await this.#checkUpgraded(before, after, sinceMs);
+    this.#addChecked(
+      installOld ? `${description}, and then ${describeObjectChecks(after)}` : description,
     );
-    const blockedNames = blocked.map((entry) => describeObject(nameOf(entry)));
-    const problems = await this.#checkInstalled(after, sinceMs);
-    trial.report([
-      ...problems.filter(
-        ({ rule, object }) =>
-          rule !== 'workload-not-ready' || !blockedNames.includes(describeObject(object)),
-      ),
-      ...checkRollouts(rolledOut, blocked, after),
-      ...checkOutages(old, history, sinceMs, 'upgrade'),
-      ...checkDataLoss(old, history),
-    ]);
 
     // A second, identical upgrade shows whether a Secret changes although no input does.
-    const changesSecret = [...checkConfigChanges(old, after)].some(
-      (it) => it.rule === 'secret-replaced',
+    const replaced = [...checkConfigChanges(before, after)].filter(
+      ({ rule }) => rule === 'secret-replaced',
     );
-    const repeats = changesSecret && project.isRepeatable;
-    if (repeats && !(await this.#perform(project.upgrade))) return undefined;
-    const again = repeats ? await trial.waitForWorkloads() : after;
-    trial.report(checkConfigChanges(old, after, again.history));
-    return again;
+    let final = after;
+    if (replaced.length > 0 && project.isRepeatable) {
+      if ((await runStep(trial, project.upgrade)) === 'failed') return 'stopped';
+      final = await trial.waitForWorkloads();
+    }
+    trial.report(checkConfigChanges(before, after, final.history));
+    trial.notChecked.push(...describeUncheckedSecrets(before, after.history, replaced));
+    return final;
+  }
+
+  #describeUpgrade(): string {
+    const { installOld, project } = this.#plan;
+    if (installOld) return `from ${this.#trial.settings.upgradeFrom ?? 'the old version'}`;
+    const isChart = project.releaseName !== undefined;
+    return isChart ? 'to a copy with raised versions' : 'by applying the manifests again';
+  }
+
+  async #checkUpgraded(before: History, after: Outcome, sinceMs: number): Promise<void> {
+    const trial = this.#trial;
+    const rolledOut = findRolledOut(before, after.history);
+    const blocked = findUnready(rolledOut, after).filter((workload) =>
+      isBlockedByOldPods(workload, before, after.history),
+    );
+    const blockedNames = blocked.map((workload) => describeObject(nameOf(workload)));
+    for (const problem of await this.#checkInstalled(after, sinceMs)) {
+      const { rule, object } = problem;
+      // `rollout-stuck` reports such a workload, with its cause.
+      if (rule === 'workload-not-ready' && blockedNames.includes(describeObject(object))) continue;
+      // The upgrade has not caused a problem that the old version already had.
+      trial.report([problem], this.#oldProblems.has(identityOf(problem)) ? 'install' : 'upgrade');
+    }
+    trial.report(checkRollouts(rolledOut, blocked, after));
+    trial.report(checkOutages(before, after.history, sinceMs, 'upgrade'));
+    trial.report(checkDataLoss(before, after.history));
   }
 
   /** A real upgrade comes much later, when autoscalers have acted and Jobs have reached their TTL. */
-  async #age(installed: Outcome): Promise<Outcome> {
+  async #letTimePass(installed: Outcome): Promise<Outcome> {
     const trial = this.#trial;
-    const { history, readiness } = installed;
+    const { history } = installed;
     const expiring = history
       .list('Job')
       .filter(({ isGone, object }) => !isGone && isSet(object, 'spec', 'ttlSecondsAfterFinished'))
-      .filter(({ object }) => readiness.get(object.metadata.uid)?.status === 'complete');
+      .filter((job) => readinessOf(job, installed)?.status === 'complete');
     // The TTL controller may delete a Job first.
     for (const { object } of expiring)
       await trial.client.delete(object, { propagationPolicy: 'Background' }).catch(() => undefined);
@@ -173,88 +233,52 @@ export class Phases {
     return hasAutoscaler || expiring.length > 0 ? trial.waitForWorkloads('idle') : installed;
   }
 
-  async #restart(before: Outcome): Promise<Outcome> {
+  async #restart(before: Outcome): Promise<PhaseEnd> {
     const trial = this.#trial;
     const sinceMs = trial.clock.monotonic();
-    const workloads = before.history.installed.filter(
-      ({ type, object }) =>
-        restartedKinds.includes(type) && before.readiness.get(object.metadata.uid)?.ready === true,
-    );
-    const annotations = {
-      'kubectl.kubernetes.io/restartedAt': new Date(trial.clock.now()).toISOString(),
-    };
-    const patch = { spec: { template: { metadata: { annotations } } } };
     const restarted: Entry[] = [];
-    for (const entry of workloads) {
-      // kubectl refuses to restart a paused Deployment.
-      if (getBool(entry.object, 'spec', 'paused')) continue;
-      try {
-        await trial.client.patch(entry.object, patch, { fieldManager: 'kubectl-rollout' });
-        restarted.push(entry);
-      } catch (error) {
-        if (!(error instanceof ApiError)) throw error;
-        const message = `the restart was rejected: ${error.message}`;
-        trial.report([{ rule: 'rollout-stuck', object: nameOf(entry), message }]);
-      }
+    for (const workload of before.history.installed) {
+      if (!rolloutKinds.includes(workload.type)) continue;
+      const obstacle = findRestartObstacle(workload, readinessOf(workload, before));
+      if (obstacle !== undefined)
+        trial.notChecked.push(`a rollout of ${labelOf(workload.object)}, because ${obstacle}`);
+      else if (await restartWorkload(trial, workload)) restarted.push(workload);
     }
     const after = await trial.waitForWorkloads('idle');
-    trial.report([
-      ...checkRollouts(restarted, findUnready(restarted, after), after),
-      ...checkOutages(before.history, after.history, sinceMs, 'restart'),
-    ]);
+    trial.report(checkRollouts(restarted, findUnready(restarted, after), after));
+    trial.report(checkOutages(before.history, after.history, sinceMs, 'restart'));
+    this.#addChecked(`a rollout of ${pluralize(restarted.length, 'workload')}`);
     return after;
   }
 
-  async #drain(before: Outcome): Promise<Outcome> {
-    this.#trial.report(await checkEvictions(before.history, this.#trial.client));
+  async #drain(before: Outcome): Promise<PhaseEnd> {
+    const pods = choosePodsToEvict(before.history);
+    this.#trial.report(await checkEvictions(pods, before.history, this.#trial.client));
+    this.#addChecked(
+      `the eviction of ${pluralize(pods.size, 'Pod')}, one for each workload that has a ready one, apart from DaemonSets`,
+    );
     return before;
   }
 
-  async #uninstall(before: Outcome): Promise<Outcome | undefined> {
+  async #uninstall(before: Outcome): Promise<PhaseEnd> {
     const trial = this.#trial;
     const sinceMs = trial.clock.monotonic();
-    const { uninstall } = this.#plan.project;
-    if (uninstall === undefined || !(await this.#perform(uninstall))) return undefined;
+    const { uninstall, releaseName } = this.#plan.project;
+    const description = releaseName === undefined ? 'the deletions' : 'the hooks and the deletions';
+    if (uninstall === undefined || (await runStep(trial, uninstall)) === 'failed')
+      return this.#stopAtFailure(description);
     let history = await trial.observe();
     if (history.installed.some(({ object }) => isTerminating(object))) {
       await trial.settle();
       history = await trial.observe();
     }
-    trial.report([
-      ...(await checkObjects(history, { ...trial.checkContext, sinceMs, onlyHooks: true })),
-      ...checkDeletions(history, trial.projectStartMs),
-    ]);
+    trial.report(await checkObjects(history, { ...trial.checkContext, sinceMs, onlyHooks: true }));
+    trial.report(checkDeletions(history, trial.projectStartMs));
+    this.#addChecked(description);
     return before;
   }
 
-  /** Runs a step and reports its failure. Resolves to false unless --ignore accepts that failure. */
-  async #perform(step: ProjectStep, prefix = ''): Promise<boolean> {
-    const trial = this.#trial;
-    const sinceMs = trial.clock.monotonic();
-    trial.waitTimesMs.push(sinceMs);
-    const result = await step(trial);
-    if (result.ok) return true;
-    const history = await trial.observe();
-    this.installed ??= { history, readiness: new Map() };
-    const failedHooks = trial.settings.hasPhases ? [...checkHooks(history, sinceMs)] : [];
-    const causes = [
-      ...failedHooks,
-      ...(trial.phase === 'upgrade' ? checkRejections(history, sinceMs) : []),
-    ].map((problem) => ({ ...problem, message: prefix + problem.message }));
-    trial.report(causes);
-    if (failedHooks.length > 0 && prefix === '')
-      trial.report(
-        await checkObjects(history, { ...trial.checkContext, sinceMs, onlyHooks: true }),
-      );
-    // Each rejected manifest has its own error, and a finding replaces only one of them.
-    const isExplained = causes.length > 0 && causes.length >= result.errors.length;
-    if (!isExplained) trial.errors.push(...result.errors.map((error) => prefix + error));
-    const isAccepted = isExplained && trial.judge(causes).findings.every(({ ignored }) => ignored);
-    if (isAccepted)
-      trial.notChecked.push(`what ${trial.phase} would have applied without its accepted failure`);
-    return isAccepted;
-  }
-
+  /** Runs the rules of an installation. An object that was gone by `sinceMs` is left out. */
   async #checkInstalled({ history, readiness }: Outcome, sinceMs: number): Promise<TryProblem[]> {
     const trial = this.#trial;
     const problems: TryProblem[] = [];

@@ -81,6 +81,8 @@ export interface TryProblem extends Pick<
   readonly severity?: TryFinding['severity'];
   /** A suffix of the message with the likely mistake or the fix. A note leaves it out. */
   readonly advice?: string;
+  /** Names the mistake, if it can give several problems, such as `Secret shop/db is missing`. */
+  readonly group?: string | undefined;
   /** Without a cause, no assumption applies. */
   readonly cause?: Cause | undefined;
 }

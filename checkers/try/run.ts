@@ -14,6 +14,7 @@ import { nameOf } from './history.js';
 import { allPhases, resolveOptions, type TrySettings } from './options.js';
 import { Phases } from './phases.js';
 import { providePlaceholders } from './placeholders.js';
+import { redactReport } from './redact.js';
 import { loadPlan, type Plan } from './steps/plan.js';
 import { Trial } from './trial.js';
 import type { TryOptions, TryReport } from './types.js';
@@ -74,7 +75,7 @@ async function runPlan(plan: Plan, settings: TrySettings, hooks: TryHooks): Prom
     if (namespace !== undefined) await ensureNamespace(trial, namespace);
     const phases = new Phases(trial, plan);
     await phases.run(hooks.keepsFailure ?? false);
-    const report = buildReport(trial, plan, phases);
+    const report = redactReport(buildReport(trial, plan, phases), trial);
     await hooks.onReport?.(report, trial);
     return report;
   } finally {
@@ -110,13 +111,13 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
     workloads,
     findings,
     notes,
-    coverage: describeCoverage(trial, plan, phases.results, installed),
+    coverage: describeCoverage(trial, plan, phases.results, history),
     lowestRelease:
       settings.kubernetesVersion === undefined ? trial.versions.lowestRelease : undefined,
   };
 }
 
-/** Returns the report of a run whose input was refused before its cluster started. */
+/** Returns the report of a run that could not start or go on, as when its input cannot be read. */
 export const reportOfRefusal = (error: string): TryReport => ({
   ok: false,
   note,

@@ -1,4 +1,5 @@
 // The cluster of one run of `try`, what the run has found so far, and the ways to wait for it.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { apiVersions } from '../../apiserver/kinds/objects.js';
 import { ClusterError } from '../../cluster/cluster-error.js';
@@ -61,6 +62,10 @@ export class Trial {
   readonly inputChecks: ((history: History) => TryProblem[] | Promise<TryProblem[]>)[] = [];
   /** The kinds for which the run has made up a CRD. */
   readonly standIns: UnknownKind[] = [];
+  /** The manifests of the project's Secrets, which the server may never have stored. */
+  readonly sentSecrets: KubeObject[] = [];
+  /** What each phase has checked. */
+  readonly checked: string[] = [];
   /** What a step has had to leave out. */
   readonly notChecked: string[] = [];
   phase: TryPhase = 'install';
@@ -103,6 +108,11 @@ export class Trial {
 
   report(problems: Iterable<TryProblem>, phase = this.phase): void {
     for (const problem of problems) this.problems.push({ ...problem, phase });
+  }
+
+  /** Remembers the Secrets among the objects, so that the report does not show their values. */
+  addSecrets(objects: readonly KubeObject[]): void {
+    this.sentSecrets.push(...objects.filter(({ kind }) => kind === 'Secret'));
   }
 
   judge(problems: readonly TryProblem[] = this.problems): TryVerdict {

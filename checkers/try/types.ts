@@ -1,6 +1,6 @@
 // The options and the report of `tryInstall`. These types are public, and the report is also the
 // shape of the JSON output.
-import type { CheckerReport, FailOptions, ObjectName } from '../report.js';
+import type { CheckerReport, FailOptions, Note, ObjectName } from '../report.js';
 import type { RuleName } from './rules.js';
 
 export type TryPhase = 'install' | 'upgrade' | 'restart' | 'drain' | 'uninstall';
@@ -15,6 +15,8 @@ export interface TryOptions extends FailOptions {
   readonly values?: string | readonly string[] | undefined;
   /** Values of the chart, such as `image.tag=2`, for both versions. */
   readonly set?: string | readonly string[] | undefined;
+  /** Like `set`, but each value is a string, even if it looks like a number. */
+  readonly setString?: string | readonly string[] | undefined;
   /** The name of the Helm release. Default: the chart's name. */
   readonly releaseName?: string | undefined;
   /** The old version of `path`, which is installed first. */
@@ -23,6 +25,8 @@ export interface TryOptions extends FailOptions {
   readonly upgradeValues?: string | readonly string[] | undefined;
   /** Like `set`, but only for the upgrade. */
   readonly upgradeSet?: string | readonly string[] | undefined;
+  /** Like `setString`, but only for the upgrade. */
+  readonly upgradeSetString?: string | readonly string[] | undefined;
   /** A shell command that installs the old version. */
   readonly before?: string | undefined;
   /** The phases to run. `install` always runs. Default: all with `path`, `kustomize` or `before`. */
@@ -65,6 +69,13 @@ export interface TryFinding {
   readonly message: string;
   /** Whether `ignore` has accepted it. */
   readonly ignored: boolean;
+  /** Findings with one cause, such as a missing Secret, have the same text here. Others have none. */
+  readonly group?: string;
+}
+
+export interface TryNote extends Note {
+  /** As for a finding. */
+  readonly group?: string;
 }
 
 export interface AwaitedObject extends ObjectName {
@@ -126,6 +137,7 @@ export interface TryReport extends CheckerReport {
   readonly objects: readonly ObjectName[];
   readonly workloads: readonly TryWorkload[];
   readonly findings: readonly TryFinding[];
+  readonly notes: readonly TryNote[];
   /** Undefined with `kubernetesVersion`, because a chart may have adapted its objects to that. */
   readonly lowestRelease: LowestRelease | undefined;
 }

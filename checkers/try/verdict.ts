@@ -1,10 +1,11 @@
 // Turns the problems of a run into findings and notes. It is a pure function of its arguments.
+import { append } from '../append.js';
 import { applyAssumptions } from '../assumptions.js';
-import { causesFailure, type FailOptions, type Note } from '../report.js';
+import { causesFailure, type FailOptions } from '../report.js';
 import { assumptions, needsPhasesAssumption } from './assumptions.js';
 import type { IgnorePattern } from './ignore.js';
 import type { TryProblem } from './problem.js';
-import type { TryFinding } from './types.js';
+import type { TryFinding, TryNote } from './types.js';
 
 export interface VerdictOptions extends FailOptions {
   readonly hasPhases: boolean;
@@ -16,7 +17,7 @@ export interface VerdictOptions extends FailOptions {
 export interface TryVerdict {
   readonly ok: boolean;
   readonly findings: TryFinding[];
-  readonly notes: Note[];
+  readonly notes: TryNote[];
   /** The patterns that accepted nothing. */
   readonly unusedPatterns: IgnorePattern[];
 }
@@ -29,23 +30,39 @@ export function judge(problems: readonly TryProblem[], options: VerdictOptions):
     for (const pattern of matching) used.add(pattern);
     return matching.length > 0;
   };
-  const { standing, excused } = applyAssumptions(distinct(problems), assumptions, options);
+  const unique = distinct(problems);
+  const groupOf = sharedGroups(unique);
+  const { standing, excused } = applyAssumptions(unique, assumptions, options);
   const findings = standing.map((problem): TryFinding => {
     const { rule, severity = 'warning', object, target, advice = '' } = problem;
     const message = `${problem.message}${advice}`;
     const phase = options.hasPhases ? { phase: problem.phase } : {};
-    return { rule, severity, ...phase, object, target, message, ignored: isIgnored(problem) };
+    const ignored = isIgnored(problem);
+    return { rule, severity, ...phase, object, target, message, ignored, ...groupOf(problem) };
   });
-  const notes = excused.map(({ finding: problem, assumption, explanation }): Note => {
+  const notes = excused.map(({ finding: problem, assumption, explanation }): TryNote => {
     // Any other assumption says that there is no mistake, so advice would contradict it.
     const advice = assumption === needsPhasesAssumption.name ? (problem.advice ?? '') : '';
     const message = `${problem.message}${advice}; ${explanation}`;
-    return { assumption, object: problem.object, message, ignored: isIgnored(problem, assumption) };
+    const ignored = isIgnored(problem, assumption);
+    return { assumption, object: problem.object, message, ignored, ...groupOf(problem) };
   });
   const fails =
     findings.some(({ severity, ignored }) => !ignored && causesFailure(severity, options)) ||
     (causesFailure('note', options) && notes.some(({ ignored }) => !ignored));
   return { ok: !fails, findings, notes, unusedPatterns: patterns.filter((it) => !used.has(it)) };
+}
+
+/** Returns a function that gives a problem's `group` field, if another problem has the same. */
+function sharedGroups(
+  problems: readonly TryProblem[],
+): (problem: TryProblem) => { group?: string } {
+  const byGroup = new Map<string, TryProblem[]>();
+  for (const problem of problems) append(byGroup, problem.group, problem);
+  return ({ group }) => {
+    const isShared = group !== undefined && (byGroup.get(group)?.length ?? 0) > 1;
+    return isShared ? { group } : {};
+  };
 }
 
 /** Equal problems have the same key, also in different phases. */

@@ -29,8 +29,9 @@ export const tryFlags = {
     ...clientFlags.filename,
     help: 'Manifests to apply first: a file, directory or URL, or - for standard input. Repeatable or comma-separated.',
   },
-  values: repeated('FILE', 'Values file of the chart, for both versions.'),
+  values: repeated('FILE', 'Values file of the chart, for both versions, or - for standard input.'),
   set: repeated('KEY=VALUE', 'Value of the chart, for both versions.'),
+  'set-string': repeated('KEY=VALUE', 'Like --set, for a value that must stay a string.'),
   'release-name': text('NAME', "Name of the Helm release. Defaults to the chart's name."),
   phases: {
     ...repeated(
@@ -42,6 +43,7 @@ export const tryFlags = {
   'upgrade-from': text('OLD', 'Old version of PATH, to install and then upgrade.'),
   'upgrade-values': repeated('FILE', 'Values file of the chart, only for the upgrade.'),
   'upgrade-set': repeated('KEY=VALUE', 'Value of the chart, only for the upgrade.'),
+  'upgrade-set-string': repeated('KEY=VALUE', 'Like --set-string, only for the upgrade.'),
   before: text(
     'COMMAND',
     'Shell command that installs the old version. The command after -- is then the upgrade.',

@@ -21,7 +21,16 @@ The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
   flagGroups: [
     {
       title: 'Project',
-      names: ['kustomize', 'filename', 'recursive', 'namespace', 'values', 'set', 'release-name'],
+      names: [
+        'kustomize',
+        'filename',
+        'recursive',
+        'namespace',
+        'values',
+        'set',
+        'set-string',
+        'release-name',
+      ],
     },
     { title: 'Phases', names: ['phases', 'upgrade-*', 'before'] },
     { title: 'Verdict', names: ['output', 'report', 'fail-on-*', 'ignore'] },

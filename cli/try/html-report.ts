@@ -70,11 +70,13 @@ interface TryResult {
   /** The report as the terminal shows it. */
   readonly text: string;
   readonly output: OutputTail;
-  readonly cluster: CheckedCluster;
+  /** Undefined if the run could not start. */
+  readonly cluster: CheckedCluster | undefined;
 }
 
 export const writeTryReport = (path: string, result: TryResult) =>
-  writeHtmlReport(path, async () => ({
-    summary: summarize(result),
-    runs: new Map([['Requests', await result.cluster.failureReports.record()]]),
-  }));
+  writeHtmlReport(path, async () => {
+    const recording = await result.cluster?.failureReports.record();
+    const runs = new Map(recording === undefined ? [] : [['Requests', recording]]);
+    return { summary: summarize(result), runs };
+  });

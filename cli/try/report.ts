@@ -11,7 +11,13 @@ import {
   type ObjectName,
   type Severity,
 } from '../../checkers/report.js';
-import type { TryCommand, TryFinding, TryReport, TryWorkload } from '../../checkers/try/types.js';
+import type {
+  TryCommand,
+  TryFinding,
+  TryNote,
+  TryReport,
+  TryWorkload,
+} from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';
 import {
   formatCoverage,
@@ -77,10 +83,29 @@ function formatWorkloads(report: TryReport): string[] {
   return ['Workloads:', ...lines];
 }
 
+/**
+ * Keeps the first of the findings or notes that have one cause, and adds the objects of the others to
+ * its message. `kindOf` returns what else they must have in common. JSON and JUnit list them all.
+ */
+function foldRepeats<T extends TryFinding | TryNote>(
+  items: readonly T[],
+  kindOf: (item: T) => string,
+): T[] {
+  const byCause = new Map<string | T, T[]>();
+  for (const item of items.filter(({ ignored }) => ignored !== true))
+    append(byCause, item.group === undefined ? item : `${kindOf(item)} ${item.group}`, item);
+  return [...byCause.values()].flatMap(([first, ...repeats]) => {
+    if (first === undefined || repeats.length === 0) return first ?? [];
+    const objects = [...new Set(repeats.map(({ object }) => describeObject(object)))].join(', ');
+    const message = `${first.message} (and ${repeats.length} more with this cause, in ${objects})`;
+    return { ...first, message };
+  });
+}
+
 function formatFindings(findings: readonly TryFinding[]): string[] {
+  const folded = foldRepeats(findings, ({ rule, phase = '' }) => `${rule} ${phase}`);
   const byObject = new Map<string, string[]>();
-  for (const { object, severity, phase, rule, message, ignored } of findings) {
-    if (ignored) continue;
+  for (const { object, severity, phase, rule, message } of folded) {
     const mark = `${formatSeverity(severity)}${phase === undefined ? '' : ` in ${phase}`}`;
     append(byObject, describeObject(object), `    ${mark}: ${printable(message)} [${rule}]`);
   }
@@ -115,10 +140,20 @@ function formatLowestRelease({ lowestRelease, errors, command }: TryReport): str
 const countWarnings = ({ findings }: TryReport): number =>
   findings.filter(({ severity, ignored }) => severity === 'warning' && !ignored).length;
 
-function describePass({ workloads }: TryReport): string {
+function describePass({ workloads, findings }: TryReport): string {
   if (workloads.length === 0) return 'Passed, with no workloads.';
   const readyCount = workloads.filter(({ ready }) => ready).length;
-  return `Passed: ${pluralize(readyCount, 'workload')} ready.`;
+  const passed = `Passed: ${pluralize(readyCount, 'workload')} ready.`;
+  // Whether a rollout hangs in a real cluster depends on its Nodes, so this is only a warning.
+  const stuck = findings.filter(({ rule, ignored }) => rule === 'rollout-stuck' && !ignored);
+  const hanging = workloads
+    .filter(({ ready }) => !ready)
+    .map(describeObject)
+    .filter((label) => stuck.some(({ object }) => describeObject(object) === label));
+  if (hanging.length === 0) return passed;
+  return printable(
+    `${passed} But the upgrade of ${hanging.join(' and ')} hung, and never finished.`,
+  );
 }
 
 function describeFailedRun(report: TryReport, options: FailOptions): string {
@@ -164,7 +199,7 @@ function formatText(report: TryReport, options: FailOptions): string {
     formatFindings(report.findings.filter((it) => !isReadiness(it) || it.phase !== undefined)),
     formatAwaited(report.command),
     errors.length === 0 ? [] : ['Errors:', ...errors.map((line) => `  ${printable(line)}`)],
-    formatNotes(report.notes),
+    formatNotes(foldRepeats(report.notes, ({ assumption }) => assumption)),
     formatCoverage(report.coverage),
     formatLowestRelease(report),
     formatVerdict(report, options),

@@ -1,9 +1,10 @@
 // `frontdesk try` turns its flags into the options of the engine, and prints the report.
 import { existsSync } from 'node:fs';
-import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
-import { resolveOptions, type OptionNamer } from '../../checkers/try/options.js';
+import type { CheckedCluster } from '../../checkers/checked-cluster.js';
+import { resolveOptions, type OptionNamer, type TrySettings } from '../../checkers/try/options.js';
 import { reportOfRefusal, runTry } from '../../checkers/try/run.js';
-import type { TryOptions } from '../../checkers/try/types.js';
+import type { TryOptions, TryReport } from '../../checkers/try/types.js';
+import { describeFailure } from '../../cluster/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { debuggingConsole } from '../../cluster/server/serving/console.js';
 import { parseArguments, UsageError, type FlagValues } from '../../runtime/flag-parser.js';
@@ -26,54 +27,98 @@ const argumentNames: Partial<Record<keyof TryOptions, string>> = {
 const flagOf: OptionNamer = (option) =>
   argumentNames[option] ?? `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
+interface Invocation {
+  readonly argv: readonly string[];
+  readonly flags: Flags;
+  readonly options: TryOptions;
+}
+
 export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
   runInterruptibly(async (signal) => {
-    const { flags, options } = parseCommandLine(argv);
-    const tail = new OutputTail();
-    const log = (line: string): void => {
-      tail.add(line);
-      process.stderr.write(`${printable(line)}\n`);
-    };
-    const settings = resolveOptions({ ...options, onProgress: log, signal }, flagOf);
-    const keepMs = readKeepOnFailureMs();
-    const { output = 'text' } = flags;
-    const terminal = output === 'text' ? 1 : 2;
-    const { ok } = await runTry(
-      { ...settings, terminal, onTerminalLine: flags.report === undefined ? undefined : tail.add },
-      {
-        keepsFailure: keepMs > 0,
-        onStart: async (trial) => {
-          const { cluster } = trial;
-          trial.logsRequests = flags.report !== undefined || keepMs > 0;
-          if (flags.report !== undefined) await cluster.startRequestLog();
-          if (keepMs > 0) await cluster.openConsole(debuggingConsole);
-        },
-        onReport: async (report, { cluster, kubeconfigPath }) => {
-          process.stdout.write(formatters[output](report, settings));
-          const text = formatters.text(report, settings);
-          if (flags.report !== undefined)
-            await writeTryReport(flags.report, { report, argv, text, output: tail, cluster });
-          if (report.ok) return;
-          await keepOnFailure(
-            { consoleLink: cluster.consoleLink, kubeconfigPath },
-            {
-              subject: 'the run',
-              failure: { title: 'frontdesk try', error: text },
-              keepMs,
-              signal,
-            },
-          );
-        },
-      },
-    ).catch((error: unknown) => {
-      // A script that asks for JSON or JUnit gets a report for every invalid manifest.
-      if (!(error instanceof ManifestError) || output === 'text') throw error;
-      const report = reportOfRefusal(error.message);
-      process.stdout.write(formatters[output](report, settings));
-      return report;
-    });
-    return ok ? 0 : 1;
+    const invocation = { argv, ...parseCommandLine(argv) };
+    const printer = new ReportPrinter(invocation);
+    try {
+      const { ok } = await runWithFlags(invocation, printer, signal);
+      return ok ? 0 : 1;
+    } catch (error) {
+      if (signal.aborted || printer.hasPrinted) throw error;
+      await printer.printRefusal(describeFailure(error).line);
+      // The error decides the exit code, and is printed on stderr, in every format.
+      throw error;
+    }
   });
+
+/** Writes the one report of a run, in the formats that the flags ask for. */
+class ReportPrinter {
+  readonly tail = new OutputTail();
+  hasPrinted = false;
+  readonly #invocation: Invocation;
+
+  constructor(invocation: Invocation) {
+    this.#invocation = invocation;
+  }
+
+  /** Resolves to the report as text, whichever format was printed. */
+  async print(report: TryReport, cluster: CheckedCluster): Promise<string> {
+    const { flags, options } = this.#invocation;
+    this.hasPrinted = true;
+    process.stdout.write(formatters[flags.output ?? 'text'](report, options));
+    const text = formatters.text(report, options);
+    await this.#writeHtml(report, text, cluster);
+    return text;
+  }
+
+  /** A script that asks for JSON, JUnit or HTML gets a report even if the run could not go on. */
+  async printRefusal(error: string): Promise<void> {
+    const { flags, options } = this.#invocation;
+    const { output = 'text' } = flags;
+    const report = reportOfRefusal(error);
+    if (output !== 'text') process.stdout.write(formatters[output](report, options));
+    await this.#writeHtml(report, formatters.text(report, options), undefined);
+  }
+
+  async #writeHtml(report: TryReport, text: string, cluster: CheckedCluster | undefined) {
+    const { flags, argv } = this.#invocation;
+    if (flags.report !== undefined)
+      await writeTryReport(flags.report, { report, argv, text, output: this.tail, cluster });
+  }
+}
+
+function runWithFlags(
+  { flags, options }: Invocation,
+  printer: ReportPrinter,
+  signal: AbortSignal,
+): Promise<TryReport> {
+  const onProgress = (line: string): void => {
+    printer.tail.add(line);
+    process.stderr.write(`${printable(line)}\n`);
+  };
+  const writesHtml = flags.report !== undefined;
+  const settings: TrySettings = {
+    ...resolveOptions({ ...options, onProgress, signal }, flagOf),
+    // With JSON or JUnit, stdout has only the report, so the command writes to stderr.
+    terminal: (flags.output ?? 'text') === 'text' ? 1 : 2,
+    onTerminalLine: writesHtml ? printer.tail.add : undefined,
+  };
+  const keepMs = readKeepOnFailureMs();
+  return runTry(settings, {
+    keepsFailure: keepMs > 0,
+    onStart: async (trial) => {
+      trial.logsRequests = writesHtml || keepMs > 0;
+      if (writesHtml) await trial.cluster.startRequestLog();
+      if (keepMs > 0) await trial.cluster.openConsole(debuggingConsole);
+    },
+    onReport: async (report, { cluster, kubeconfigPath }) => {
+      const text = await printer.print(report, cluster);
+      if (report.ok) return;
+      const failure = { title: 'frontdesk try', error: text };
+      await keepOnFailure(
+        { consoleLink: cluster.consoleLink, kubeconfigPath },
+        { subject: 'the run', failure, keepMs, signal },
+      );
+    },
+  });
+}
 
 function parseCommandLine(argv: readonly string[]): { flags: Flags; options: TryOptions } {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
@@ -93,10 +138,12 @@ function parseCommandLine(argv: readonly string[]): { flags: Flags; options: Try
     kustomize: flags.kustomize,
     values: flags.values,
     set: flags.set,
+    setString: flags['set-string'],
     releaseName: flags['release-name'],
     upgradeFrom: flags['upgrade-from'],
     upgradeValues: flags['upgrade-values'],
     upgradeSet: flags['upgrade-set'],
+    upgradeSetString: flags['upgrade-set-string'],
     before: flags.before,
     phases: flags.phases,
     filename: flags.filename,

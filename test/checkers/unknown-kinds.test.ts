@@ -44,6 +44,17 @@ describe('findUnknownKinds', () => {
 });
 
 it.each([
+  ['example.com/v1', 'ProviderClass', undefined, 'Cluster'],
+  ['example.com/v1', 'ProviderClass', 'shop', 'Namespaced'],
+  ['hive.openshift.io/v1', 'ClusterDeployment', 'shop', 'Namespaced'],
+  ['secrets-store.csi.x-k8s.io/v1', 'SecretProviderClass', undefined, 'Namespaced'],
+  ['cert-manager.io/v1', 'ClusterIssuer', 'shop', 'Cluster'],
+])('a stand-in for %s %s in the namespace %s is %s', (apiVersion, kind, namespace, scope) => {
+  const objects = [object(apiVersion, kind, { metadata: { namespace } }), object(apiVersion, kind)];
+  expect(findUnknownKinds(objects, served).map(standInCrd)).toMatchObject([{ spec: { scope } }]);
+});
+
+it.each([
   ['Gateway', 'gateways', 'Namespaced'],
   ['ClusterPolicy', 'clusterpolicies', 'Cluster'],
   ['GatewayClass', 'gatewayclasses', 'Cluster'],

@@ -3,7 +3,8 @@
 // https://helm.sh/docs/howto/charts_tips_and_tricks/#automatically-roll-deployments
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
-import { isLive, labelOf, nameOf, type Entry, type History } from '../history.js';
+import { describeObject } from '../../report.js';
+import { isLive, labelOf, listObjects, nameOf, type Entry, type History } from '../history.js';
 import { runningPods } from '../pods.js';
 import type { TryProblem } from '../problem.js';
 import type { Outcome } from '../trial.js';
@@ -60,6 +61,7 @@ function secretReplaced(change: ConfigChange, workload: Entry, isStale: boolean)
     object: nameOf(config),
     message: `the upgrade replaces ${replacedKeys.join(', ')}, used by ${labelOf(workload.object)}, which ${dependence}`,
     advice: '; it changes although no input does: reuse the existing value with `lookup`',
+    group: `${describeObject(nameOf(config))} has new values for ${replacedKeys.join(', ')}`,
     cause: { type: 'secret-replaced', isRandom, isReissuable, isStale },
   };
 }
@@ -100,4 +102,28 @@ export function* checkConfigChanges(
       if (isStale && !change.isRandom) yield staleConfig(change, workload);
     }
   }
+}
+
+/**
+ * Returns a line of "Not checked" for the Secrets whose values an upgrade has replaced, although no Pod
+ * here depends on the old ones. `reported` are the problems of the others.
+ */
+export function describeUncheckedSecrets(
+  before: History,
+  after: History,
+  reported: readonly TryProblem[],
+): string[] {
+  const reportedNames = reported.map(({ object }) => describeObject(object));
+  const replaced = after.installed.filter((entry) => {
+    const { namespace, name } = entry.object.metadata;
+    if (entry.type !== 'Secret' || reportedNames.includes(describeObject(nameOf(entry))))
+      return false;
+    const oldData = dataOf(before.latest('Secret', namespace, name)?.object);
+    const newData = dataOf(entry.object);
+    return Object.keys(oldData).some((key) => key in newData && newData[key] !== oldData[key]);
+  });
+  if (replaced.length === 0) return [];
+  return [
+    `whether anything outside the Pods needs the values that the upgrade replaced in ${listObjects(replaced)}`,
+  ];
 }

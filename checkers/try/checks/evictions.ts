@@ -22,9 +22,13 @@ export function choosePodsToEvict(history: History): Map<Entry, Pod> {
 }
 
 /** Evicts the chosen Pods in a dry run. */
-export async function checkEvictions(history: History, client: LocalClient): Promise<TryProblem[]> {
+export async function checkEvictions(
+  pods: ReadonlyMap<Entry, Pod>,
+  history: History,
+  client: LocalClient,
+): Promise<TryProblem[]> {
   const problems: TryProblem[] = [];
-  for (const [workload, pod] of choosePodsToEvict(history)) {
+  for (const [workload, pod] of pods) {
     const { name, namespace } = pod.metadata;
     try {
       const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };

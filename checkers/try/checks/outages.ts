@@ -54,6 +54,7 @@ export function* checkOutages(
       advice: hasNewSelector
         ? `; its selector changes from ${oldSelector} to ${newSelector}: select only labels that stay the same`
         : `; the rollout of ${labels} must keep a Pod ready: use RollingUpdate with a lower maxUnavailable`,
+      group: hasNewSelector ? undefined : `${labels} in ${namespace ?? ''} has no ready Pod`,
       cause: {
         type: 'outage',
         podCount: podUids.length,

@@ -88,6 +88,7 @@ export function* checkPodSelectors(subject: Subject): Iterable<TryProblem> {
     yield {
       rule: 'selector-matches-nothing',
       message: `${field} ${matcher.text} matches no Pod${effect}`,
+      group: `no Pod in ${subject.namespace ?? ''} matches ${matcher.text}`,
       ...diagnoseNoMatch(subject, podSelector, pods),
     };
   }

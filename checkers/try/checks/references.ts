@@ -1,5 +1,6 @@
 // The `missing-*` rules: a reference names an object, a key or a Service port that does not exist.
 import { getInt, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { keyFor } from '../../../apiserver/kinds/objects.js';
 import type { AnyObject } from '../history.js';
 import type { Target, TryProblem } from '../problem.js';
 import type { RuleName } from '../rules.js';
@@ -44,6 +45,7 @@ export function* checkReference(subject: Subject, reference: Reference): Iterabl
   const target = { kind, namespace, name };
   const found = subject.find(kind, namespace, name);
   const label = `${kind.toLowerCase()} "${name}"`;
+  const fullName = `${kind} ${keyFor(namespace, name)}`;
   const isElsewhere = namespace !== undefined && namespace !== subject.namespace;
   const inNamespace = isElsewhere ? ` in namespace ${namespace}` : '';
   const predictedKeys = predictKeys(subject, target);
@@ -51,7 +53,8 @@ export function* checkReference(subject: Subject, reference: Reference): Iterabl
     if (worksWithoutTarget(subject, target)) return;
     const message = `${label} not found${inNamespace} (${from})`;
     const cause = { type: 'missing-object', subject, target } as const;
-    yield { rule, target, message, advice: explainAbsence(subject, target), cause };
+    const advice = explainAbsence(subject, target);
+    yield { rule, target, message, advice, cause, group: `${fullName} is missing` };
     // The keys can still be checked if it is known which ones a controller would write.
     if (predictedKeys.length === 0) return;
   }
@@ -65,12 +68,12 @@ export function* checkReference(subject: Subject, reference: Reference): Iterabl
   const presentKeys = [...dataKeysOf(found), ...predictedKeys];
   for (const key of keys.filter((it) => !presentKeys.includes(it))) {
     const message = `${label} has no key "${key}" (${from})${suggest(key, presentKeys, 'it has')}`;
-    yield { rule: 'missing-key', target, message };
+    yield { rule: 'missing-key', target, message, group: `${fullName} lacks the key ${key}` };
   }
 
   if (port !== undefined && !acceptsPort(found, port)) {
     const message = `${label}${inNamespace} has no port ${JSON.stringify(port)} (${from})${suggestPort(found, port)}`;
-    yield { rule: 'missing-port', target, message };
+    yield { rule: 'missing-port', target, message, group: `${fullName} lacks the port ${port}` };
   }
 }
 

@@ -6,6 +6,7 @@ import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RecordedRequest } from '../../recorder.js';
 import { isRead, typeOf, type Entry, type History } from '../history.js';
 import type { TryProblem } from '../problem.js';
+import { shorten } from '../redact.js';
 import { findChangedFields } from './changed-fields.js';
 
 const maxDetailLength = 300;
@@ -13,6 +14,11 @@ const maxDetailLength = 300;
 const immutableText = /immutable|(may not|cannot) change|updates to .* are forbidden/;
 
 type Explanation = Pick<TryProblem, 'rule' | 'message' | 'advice' | 'cause'>;
+
+export interface Rejection extends TryProblem {
+  /** The whole message of the server's error, which a tool quotes in its own. */
+  readonly serverMessage: string;
+}
 
 /** The path of a create request has no name, but its error does. */
 const targetNameOf = ({ name, error }: RecordedRequest): string =>
@@ -30,7 +36,7 @@ function lastWrites(history: History, sinceMs: number): RecordedRequest[] {
 }
 
 /** Reports the writes that the server has rejected since `sinceMs`, and never accepted later. */
-export function checkRejections(history: History, sinceMs: number): TryProblem[] {
+export function checkRejections(history: History, sinceMs: number): Rejection[] {
   return lastWrites(history, sinceMs).flatMap((request) => {
     const { resource, namespace, error } = request;
     // Tools try to create what may exist. If that is a failure, the tool's own error reports it.
@@ -43,7 +49,7 @@ export function checkRejections(history: History, sinceMs: number): TryProblem[]
       explainImmutableField(error, request, stored) ??
       explainOtherRejection(error, request);
     const object = { apiVersion, kind: resource.kind, namespace, name };
-    return { severity: 'error', object, ...explanation };
+    return { severity: 'error', object, ...explanation, serverMessage: error.message };
   });
 }
 
@@ -107,6 +113,6 @@ function explainOtherRejection(error: ApiError, { resource }: RecordedRequest): 
     resource.kind === 'Secret' ? `status ${error.code} ${formatFields(error)}` : error.message;
   return {
     rule: 'object-rejected',
-    message: `it was rejected: ${detail.slice(0, maxDetailLength)}`,
+    message: `it was rejected: ${shorten(detail, maxDetailLength)}`,
   };
 }

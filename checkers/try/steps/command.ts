@@ -95,5 +95,5 @@ export const shellCommand =
     if (exitCode === 0 && installed.some(({ createdAtMs }) => createdAtMs > startMs))
       return { ok: true };
     const outcome = exitCode === 0 ? 'created no objects' : `exited with code ${exitCode}`;
-    return { ok: false, errors: [`${line} ${outcome}`] };
+    return { ok: false, errors: [{ type: 'unspecific', message: `${line} ${outcome}` }] };
   };

@@ -4,18 +4,18 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { adminName } from '../../../apiserver/pki/pki.js';
 import { Applier } from '../../../cluster/client/applier.js';
+import { openClient } from '../../../cluster/client/http-transport.js';
 import { sourceOfError } from '../../../cluster/client/manifest-errors.js';
 import type { ManifestSet } from '../../../cluster/client/manifests.js';
-import { openClient } from '../../../cluster/client/http-transport.js';
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { checkManifests, checkSubdirectories } from '../checks/inputs.js';
-import { labelOf } from '../history.js';
+import { labelOf, nameOf } from '../history.js';
 import type { Trial } from '../trial.js';
 import { localEndpoint } from './local-endpoint.js';
 import { provideStandIns } from './stand-ins.js';
-import type { Project, StepResult } from './step.js';
+import type { Project, StepError, StepResult } from './step.js';
 
-const resultOf = (errors: readonly string[]): StepResult =>
+const resultOf = (errors: readonly StepError[]): StepResult =>
   errors.length === 0 ? { ok: true } : { ok: false, errors };
 
 /** `filename` names the files, unless a program has rendered the manifests. */
@@ -23,10 +23,9 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
   const apply = async (trial: Trial): Promise<StepResult> => {
     const { settings } = trial;
     trial.errors.push(...files.errors.map((error) => describeFailure(error).line));
-    await provideStandIns(
-      trial,
-      files.manifests.map(({ object }) => object),
-    );
+    const objects = files.manifests.map(({ object }) => object);
+    trial.addSecrets(objects);
+    await provideStandIns(trial, objects);
     const { accepted, errors } = await applyAll(trial, files.manifests);
     trial.inputChecks.push(async (history) => [
       ...checkManifests(accepted, history, settings.namespace),
@@ -42,7 +41,7 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
 async function applyAll(
   { cluster, settings, kubeconfigPath, versions, logsRequests }: Trial,
   manifests: readonly SourceManifest[],
-): Promise<{ accepted: SourceManifest[]; errors: string[] }> {
+): Promise<{ accepted: SourceManifest[]; errors: StepError[] }> {
   const client = await openClient(kubeconfigPath);
   const admin = cluster.adminClient(adminName);
   const applier = new Applier(client, {
@@ -55,15 +54,18 @@ async function applyAll(
       : (object, options) => localEndpoint(admin, object, options),
   });
   const accepted: SourceManifest[] = [];
-  const errors: string[] = [];
+  const errors: StepError[] = [];
   for (const manifest of manifests) {
     if (settings.signal?.aborted === true) break;
     if (!versions.checkKind(manifest.object)) continue;
+    const object = settings.hasPath ? withName(manifest.object) : manifest.object;
     try {
-      await applier.apply(settings.hasPath ? withName(manifest.object) : manifest.object);
+      await applier.apply(object);
       accepted.push(manifest);
     } catch (error) {
-      errors.push(`${sourceOfError(error, manifest)}: ${describeFailure(error).line}`);
+      const message = `${sourceOfError(error, manifest)}: ${describeFailure(error).line}`;
+      const { name = '', namespace = settings.namespace ?? 'default' } = object.metadata;
+      errors.push({ type: 'object', message, object: { kind: object.kind, namespace, name } });
     }
   }
   client.close();
@@ -85,12 +87,14 @@ function withName(object: KubeObject): KubeObject {
 async function uninstall(trial: Trial): Promise<StepResult> {
   const client = trial.cluster.adminClient('frontdesk');
   const { installed } = await trial.observe();
-  const errors: string[] = [];
-  for (const { object, createdAtMs } of installed.reverse()) {
+  const errors: StepError[] = [];
+  for (const entry of installed.reverse()) {
+    const { object, createdAtMs } = entry;
     if (createdAtMs < trial.projectStartMs) continue;
     await client.delete(object, { propagationPolicy: 'Background' }).catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error;
-      if (error.code !== 404) errors.push(`${labelOf(object)} cannot be deleted: ${error.message}`);
+      const message = `${labelOf(object)} cannot be deleted: ${error.message}`;
+      if (error.code !== 404) errors.push({ type: 'object', message, object: nameOf(entry) });
     });
   }
   return resultOf(errors);

@@ -5,9 +5,11 @@ import { renderKustomization } from '../../kustomize.js';
 import type { TrySettings } from '../options.js';
 import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
+import type { Workspace } from './helm.js';
 import { manifestProject } from './manifests.js';
 import { formatOf, rejectProjectRoot, rejectRawSources } from './sources.js';
 import type { Project, ProjectStep } from './step.js';
+import { copyValuesFiles } from './values-files.js';
 
 export interface Plan {
   /** Applies the manifests of `-f` that accompany another project. */
@@ -21,14 +23,15 @@ export interface Plan {
 export async function loadPlan(settings: TrySettings, directory: string): Promise<Plan> {
   const { kustomize, path = kustomize, command } = settings;
   const files = await loadFiles(settings, path);
+  const workspace = { directory, valuesCopies: await copyValuesFiles(settings, directory) };
   let project = files;
-  if (path !== undefined) project = await loadProject(path, settings, directory);
+  if (path !== undefined) project = await loadProject(path, settings, workspace);
   else if (command.length > 0) project = commandProject(command);
   if (project === undefined) throw new UsageError('nothing to try');
   const isOnlyFiles = project === files;
   return {
     prepare: isOnlyFiles ? undefined : files?.install,
-    installOld: await loadOldVersion(project, settings, directory),
+    installOld: await loadOldVersion(project, settings, workspace),
     project,
   };
 }
@@ -52,11 +55,11 @@ async function loadFiles(
 async function loadProject(
   path: string,
   settings: TrySettings,
-  directory: string,
+  workspace: Workspace,
 ): Promise<Project> {
   switch (path === settings.kustomize ? 'kustomization' : formatOf(path)) {
     case 'chart':
-      return loadChart(path, settings, directory);
+      return loadChart(path, settings, workspace);
     case 'kustomization': {
       const manifests = await renderKustomization(path, settings.signal);
       return manifestProject({ manifests, errors: [] });
@@ -70,12 +73,12 @@ async function loadProject(
 async function loadOldVersion(
   { releaseName }: Project,
   settings: TrySettings,
-  directory: string,
+  workspace: Workspace,
 ): Promise<ProjectStep | undefined> {
   const { before, upgradeFrom } = settings;
   if (before !== undefined) return shellCommand(before);
   if (upgradeFrom === undefined) return undefined;
   // Both versions of a chart must be one release.
-  const old = await loadProject(upgradeFrom, { ...settings, releaseName }, directory);
+  const old = await loadProject(upgradeFrom, { ...settings, releaseName }, workspace);
   return old.install;
 }

@@ -6,6 +6,7 @@ import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
 import { expandGlob, findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findKustomization } from '../../kustomize.js';
+import { isUrl } from './values-files.js';
 
 export const isArchive = (path: string): boolean => /\.(tgz|tar\.gz)$/.test(path);
 
@@ -16,6 +17,21 @@ export const chartPathOf = (path: string): string =>
 export function formatOf(path: string): 'chart' | 'kustomization' | 'manifests' {
   if (isArchive(path) || existsSync(join(chartPathOf(path), 'Chart.yaml'))) return 'chart';
   return findKustomization(path) === undefined ? 'manifests' : 'kustomization';
+}
+
+/** @throws UsageError if the path does not exist. For a remote project, it says how to download it. */
+export function requireLocalProject(path: string): void {
+  if (existsSync(path)) return;
+  const pull = `run \`helm pull ${shellQuote(path)}\`, and pass the archive`;
+  if (path.startsWith('oci://') || (isUrl(path) && isArchive(path)))
+    throw new UsageError(`${path} does not exist locally, and is not downloaded; ${pull}`);
+  if (isUrl(path))
+    throw new UsageError(
+      `${path} does not exist locally, and is not downloaded; clone a project, or pass the URL of manifests to -f`,
+    );
+  const mayBeInRepository = /^[\w-]+\/[\w-]+$/.test(path) && !existsSync(dirname(path));
+  const advice = mayBeInRepository ? `; for a chart of a Helm repository, ${pull}` : '';
+  throw new UsageError(`${path} does not exist${advice}`);
 }
 
 /** Returns the existing paths that a value of `-f` names. */

@@ -1,13 +1,18 @@
 // A step installs, upgrades or removes a project with its tool.
+import type { Target } from '../problem.js';
 import type { Trial } from '../trial.js';
 
+/** An error of a step's tool. It is reported unless findings explain it better. */
+export type StepError =
+  /** One object could not be applied or deleted. */
+  | { readonly type: 'object'; readonly message: string; readonly object: Target }
+  /** Helm has failed, perhaps for several objects. `message` may have only the start of `fullText`. */
+  | { readonly type: 'helm'; readonly message: string; readonly fullText: string }
+  /** The tool has failed or was stopped, and has not said for which object. */
+  | { readonly type: 'unspecific'; readonly message: string };
+
 export type StepResult =
-  | { readonly ok: true }
-  | {
-      readonly ok: false;
-      /** The tool's messages. They are reported unless findings explain the failure better. */
-      readonly errors: readonly string[];
-    };
+  { readonly ok: true } | { readonly ok: false; readonly errors: readonly StepError[] };
 
 export type ProjectStep = (trial: Trial) => Promise<StepResult>;
 

@@ -11,7 +11,14 @@ import { checkRejections } from '../../../checkers/try/checks/rejections.js';
 import { parseIgnorePattern } from '../../../checkers/try/ignore.js';
 import { judge } from '../../../checkers/try/verdict.js';
 import { buildNode } from '../../../simulation/nodes.js';
-import { autoscaler, claim, service, statefulSet } from '../../support/workloads.js';
+import {
+  autoscaler,
+  claim,
+  daemonSet,
+  job,
+  service,
+  statefulSet,
+} from '../../support/workloads.js';
 import { historyOf } from './fake-history.js';
 import {
   accountWith,
@@ -141,6 +148,49 @@ const allowing = (port) => [
     spec: { podSelector: {}, policyTypes: ['Ingress'], ingress: [{ ports: [{ port }] }] },
   }),
 ];
+/** The Service sends 80 to 8080, and 9090 to 9090. The policy allows only `ports`. */
+const twoPorts = (ports, ...others) => [
+  app('web', { ports: [{ containerPort: 8080 }, { containerPort: 9090 }] }),
+  service('web', {
+    ports: [
+      { name: 'http', port: 80, targetPort: 8080 },
+      { name: 'metrics', port: 9090 },
+    ],
+  }),
+  networkPolicy('web', {
+    spec: {
+      podSelector: {},
+      policyTypes: ['Ingress'],
+      ingress: ports.map((port) => ({ ports: [port] })),
+    },
+  }),
+  ...others,
+];
+const toWeb = (port) =>
+  ingress('web', { spec: { defaultBackend: { service: { name: 'web', port } } } });
+const client = (address) => app('client', { env: [{ name: 'URL', value: address }] });
+const scraping = (port) =>
+  resource('monitoring.coreos.com', 'ServiceMonitor', 'web', {
+    selector: {},
+    endpoints: [{ port }],
+  });
+const withLabels = (workload, labels) => {
+  workload.spec.template.metadata.labels = labels;
+  return workload;
+};
+const systemSelector = (name, labels = { 'k8s-app': 'exporter' }) =>
+  [withLabels(app('exporter'), labels), selects({ 'k8s-app': name })].map(inSystem);
+const governed = (serviceName, ...others) => [statefulSet('db', { serviceName }), ...others];
+const namedInRole = (name) => {
+  const [serviceAccount, role, roleBinding] = accountWith('init', 'create', 'secrets');
+  role.rules.push({
+    apiGroups: [''],
+    resources: ['secrets'],
+    verbs: ['get'],
+    resourceNames: [name],
+  });
+  return [serviceAccount, role, roleBinding, runsAs('init'), app('web', usesSecret('cache'))];
+};
 const using = (name) => [
   app('web', { env: [{ name: 'HOST', value: 'a' }], args: [`$(${name}) $(date) $$(HOTS)`] }),
 ];
@@ -202,6 +252,13 @@ const rejecting = (annotations) => () => {
     historyOf(object('batch/v1', 'Job')('a', {}, { annotations }), { request }),
     0,
   );
+};
+const gone = (workload) => ({ ...workload, isGone: true });
+const widgets = crd('example.com', 'Widget');
+const managing = (group) => {
+  const [serviceAccount, role, roleBinding] = accountWith('operator', 'update', 'widgets');
+  role.rules[0].apiGroups = [group];
+  return [serviceAccount, role, roleBinding, gone(runsAs('operator'))];
 };
 const finalizing =
   (...installed) =>
@@ -387,6 +444,111 @@ const cases = [
     finalizing(),
     finalizing(crd('example.com', 'Widget'), { ...app('operator'), isGone: true }),
   ],
+  [
+    'controller-removes-finalizer',
+    'deletion-hangs',
+    finalizing(widgets, gone(job('migrate'))),
+    finalizing(widgets, gone(daemonSet('operator'))),
+  ],
+  [
+    'controller-removes-finalizer',
+    'deletion-hangs',
+    finalizing(...managing('other.example')),
+    finalizing(...managing('example.com')),
+  ],
+  [
+    'system-object',
+    'selector-matches-nothing',
+    systemSelector('kube-dns'),
+    systemSelector('kube-dsn'),
+  ],
+  [
+    'system-object',
+    'selector-matches-nothing',
+    systemSelector('kube-proxy'),
+    systemSelector('metrics'),
+  ],
+  [
+    'system-object',
+    'selector-matches-nothing',
+    systemSelector('cilium', { app: 'exporter' }),
+    systemSelector('exporter', { app: 'exporter' }),
+  ],
+  [
+    'container-creates-object',
+    'missing-secret',
+    namedInRole('cache'),
+    namedInRole('cache-password'),
+  ],
+  ['pods-need-no-dns', 'missing-service', governed('db'), governed('db-headless')],
+  [
+    'pods-need-no-dns',
+    'missing-service',
+    governed('db', service('db-metrics', { selector: { app: 'db' } })),
+    governed('db', service('db-nodes', { selector: { app: 'db' }, clusterIP: 'None' })),
+  ],
+  [
+    'pods-need-no-dns',
+    'missing-service',
+    governed('db', client('app.db')),
+    governed('db', client('db-0.db')),
+  ],
+  [
+    'pods-need-no-dns',
+    'missing-service',
+    governed('db', client('example.com/db:12')),
+    governed('db', secret('dsn', { data: { url: btoa('postgres://app@db:5432') } })),
+  ],
+  [
+    'port-is-not-used',
+    'policy-blocks-service',
+    twoPorts([{ port: 9090 }]),
+    twoPorts([{ port: 80 }, { port: 9090 }]),
+  ],
+  [
+    'port-is-not-used',
+    'policy-blocks-service',
+    twoPorts([]),
+    twoPorts([{ port: 8080, protocol: 'UDP' }, { port: 9090 }]),
+  ],
+  [
+    'port-is-not-used',
+    'policy-blocks-service',
+    twoPorts([{ port: 8080 }], toWeb({ number: 80 })),
+    twoPorts([{ port: 9090 }], toWeb({ name: 'http' })),
+  ],
+  [
+    'port-is-not-used',
+    'policy-blocks-service',
+    twoPorts([{ port: 8080 }], scraping('http')),
+    twoPorts([{ port: 8080 }], scraping('metrics')),
+  ],
+  [
+    'port-is-not-used',
+    'policy-blocks-service',
+    twoPorts([{ port: 9090 }], client('http://web:9090')),
+    twoPorts([{ port: 9090 }], client('http://web.default.svc/api')),
+  ],
+  [
+    'other-policy-allows',
+    'policy-blocks-service',
+    twoPorts(
+      [{ port: 9090 }],
+      toWeb({ number: 80 }),
+      resource('cilium.io', 'CiliumNetworkPolicy', 'web'),
+    ),
+    twoPorts(
+      [{ port: 9090 }],
+      toWeb({ number: 80 }),
+      resource('cilium.io', 'CiliumEndpoint', 'web'),
+    ),
+  ],
+  [
+    'variable-is-provided',
+    'variable-not-expanded',
+    using('DB_PORT'),
+    [app('web', { env: [{ name: 'db_host', value: 'a' }], args: ['$(db_hots)'] })],
+  ],
 ];
 
 describe('the assumptions of try', () => {
@@ -407,6 +569,33 @@ describe('the assumptions of try', () => {
   it('are not needed after a watch of the webhook', async () => {
     const objects = [...webhook(), readsPods({ verb: 'watch' }), secret('a')];
     expect(await problemsOf(objects)).toEqual([]);
+  });
+});
+
+describe('the checks that have no assumption', () => {
+  const rulesOf = async (input) => (await verdictOf(input)).findings.map(({ rule }) => rule);
+
+  it('know the variables of the Services that exist', async () => {
+    expect(await problemsOf([...using('WEB_SERVICE_HOST'), service('web')])).toEqual([]);
+    expect(await problemsOf([...using('WBE_SERVICE_HOST'), service('web')])).toMatchObject([
+      { rule: 'variable-not-expanded' },
+    ]);
+  });
+
+  it("do not take a hook's Pod for the backend of a Service", async () => {
+    const hook = { ...job('web'), by: { userAgent: 'Helm' } };
+    expect(await rulesOf([hook, service('web')])).toEqual([]);
+    hook.metadata.annotations = { 'helm.sh/hook': 'pre-install' };
+    expect(await rulesOf([hook, service('web')])).toEqual(['selector-matches-nothing']);
+  });
+
+  it('find a deleted volume that a remaining claim holds', async () => {
+    const spec = { claimRef: { uid: 'PersistentVolumeClaim/data' } };
+    const volume = object('v1', 'PersistentVolume')('disk', { spec }, { deletionTimestamp: '' });
+    expect(await rulesOf(() => checkDeletions(historyOf(volume, claim('data'))))).toEqual([
+      'deletion-hangs',
+    ]);
+    expect(await rulesOf(() => checkDeletions(historyOf(volume, gone(claim('data')))))).toEqual([]);
   });
 });
 

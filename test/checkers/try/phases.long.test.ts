@@ -1,7 +1,7 @@
 // Tests `try PATH` with projects that have one mistake each, and with their corrected versions.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, symlinkSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -150,6 +150,9 @@ describe('try PATH after installation', () => {
     ],
     ['upgrade-service-selects-version', toV2, ['warning upgrade service-outage Service/app']],
     ['upgrade-hook-account/v2', upgrade, []],
+    ['commit-as-version', upgrade, ['error upgrade immutable-field Deployment/app']],
+    ['hook-runs-twice', { phases: [] }, ['cluster-provides']],
+    ['hook-creates-secret', { phases: [] }, ['container-creates-object', 'pods-need-no-dns']],
     ['budget-blocks-drain/bad.yaml', {}, ['warning drain drain-blocked PodDisruptionBudget/web']],
     ['budget-blocks-drain/fixed.yaml', {}, []],
   ])(
@@ -230,6 +233,74 @@ describe('frontdesk try PATH', () => {
     const incomplete = chart([], { dependencies: [{ name: 'db', version: '1.0.0' }] });
     expect((await runTry(incomplete)).errors).toEqual([
       expect.stringContaining(`run: helm dependency build ${incomplete}`),
+    ]);
+  });
+
+  it('changes the versions of a packaged subchart that has an alias', async () => {
+    const labels = { app: '{{ .Chart.Name }}', version: '{{ .Chart.AppVersion }}' };
+    const workload = deployment('{{ .Chart.Name }}', { selector: { matchLabels: labels } });
+    workload.spec.template.metadata.labels = labels;
+    const parent = chart([], { dependencies: [{ name: 'db', version: '1.0.0', alias: 'store' }] });
+    const subchart = chart([workload], { name: 'db', appVersion: 'stable' });
+    execFileSync('helm', ['package', subchart, '-d', join(parent, 'charts')]);
+    expect((await runTry(parent, '--phases=upgrade')).lines).toEqual([
+      expect.stringMatching(/^immutable-field Deployment\/store: /),
+    ]);
+  });
+
+  it('says that it kept an appVersion that the templates insist on', async () => {
+    const name = '{{ if ne .Chart.AppVersion `stable` }}{{ fail `unknown` }}{{ end }}a';
+    const report = await runTry(
+      chart([configMap(name)], { appVersion: 'stable' }),
+      '--phases=upgrade',
+    );
+    expect(report.code).toBe(0);
+    expect(report.coverage.notChecked).toContain(
+      'a new appVersion, because the chart rejects stable-1',
+    );
+  });
+
+  it('reads values from a pipe once', async () => {
+    const pipe = join(writeFiles({}), 'values');
+    execFileSync('mkfifo', [pipe]);
+    const [{ lines }] = await Promise.all([
+      runTry(input('values-from-pipe/chart'), '--values', pipe, '--phases=install'),
+      writeFile(pipe, await readFile(input('values-from-pipe/values.yaml'))),
+    ]);
+    expect(lines).toEqual([expect.stringContaining('missing-secret Pod/p: secret "typo"')]);
+  });
+
+  it("names the field of a claim that a chart's upgrade would clear", async () => {
+    expect((await runTry(input('claim-advice'), '--phases=upgrade')).lines).toEqual([
+      'immutable-field PersistentVolumeClaim/data: the upgrade changes spec.storageClassName, which cannot change; keep the stored value, or leave the field out if the cluster has filled it in',
+    ]);
+  });
+
+  it("keeps a value of --set-string a string, and repeats the user's flags in its advice", async () => {
+    const path = chart([configMap('{{ fail (kindOf .Values.tag) }}')]);
+    const { errors } = await runTry(path, '--set=a=b c', '--set-string=tag=1', '-n', 'shop');
+    const command = `helm template shop ${path} --set 'a=b c' --set-string 'tag=1' --namespace shop --debug`;
+    expect(errors[0].split('\n').filter(Boolean)).toEqual([
+      expect.stringMatching(/: string$/),
+      `to see the templates, run: ${command}`,
+    ]);
+  });
+
+  it("names --kubernetes-version if the chart's kubeVersion excludes the cluster", async () => {
+    const path = chart([configMap('a')], { kubeVersion: '<1.33.0-0' });
+    expect((await runTry(path)).errors).toEqual([
+      expect.stringContaining('pass --kubernetes-version'),
+    ]);
+    expect((await runTry(path, '--kubernetes-version=1.32', '--phases=install')).code).toBe(0);
+  });
+
+  it('reports a kustomization that cannot be rendered as JUnit, and advises on helmCharts', async () => {
+    const { code, stdout } = await runCli(['try', input('broken-kustomization'), '-o', 'junit']);
+    expect(stdout).toMatch(/<failure message="kubectl kustomize .* failed: /);
+    expect(code).toBe(2);
+    const path = writeFiles({ 'kustomization.yaml': [{ helmCharts: [{ name: 'shop' }] }] });
+    expect((await runTry(path)).errors).toEqual([
+      expect.stringContaining(`run \`kubectl kustomize --enable-helm ${path} > rendered.yaml\``),
     ]);
   });
 

@@ -1,0 +1,109 @@
+// What the checks of an installation leave out. Where a check returns early and could thereby hide a
+// mistake, a row of this table says so under "Not checked", for the objects that it concerns.
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { isPodFinished } from '../../apiserver/kinds/objects.js';
+import { claimNamesOf } from '../../simulation/kubelet/attachment.js';
+import { objectsInSpec } from '../known-projects.js';
+import { customReferencesOf } from './checks/custom-references.js';
+import { Subject } from './checks/subject.js';
+import { isSingleNodeClaim } from './checks/volumes.js';
+import { listObjects, type Entry, type History } from './history.js';
+import { affinityTermsOf, allContainersOf } from './pods.js';
+import { Workloads } from './readiness.js';
+
+interface BlindSpot {
+  /** The start of the line. The names of the objects follow it. */
+  readonly phrase: string;
+  readonly appliesTo: (subject: Subject) => boolean;
+}
+
+const blindSpots: readonly BlindSpot[] = [
+  { phrase: 'the admission and scheduling of the future Pods of', appliesTo: hasNoPodsYet },
+  {
+    phrase: 'taints and Pod affinity for the future Pods of',
+    appliesTo: ({ entry }) => entry.type === 'CronJob',
+  },
+  { phrase: 'the subPathExpr mounts of', appliesTo: hasSubPathExpression },
+  { phrase: 'the Pod affinity to other namespaces of', appliesTo: hasAffinityAcrossNamespaces },
+  { phrase: 'whether one Node gets all Pods that use', appliesTo: isSharedSingleNodeClaim },
+  { phrase: 'the endpoints of', appliesTo: isServiceWithoutSelector },
+  {
+    phrase: 'which clients and destinations are allowed by',
+    appliesTo: ({ entry }) => entry.type === 'NetworkPolicy',
+  },
+  { phrase: 'the ports that are not given by name in', appliesTo: monitorsUnnamedPort },
+  {
+    phrase: 'the references in',
+    appliesTo: ({ entry }) =>
+      entry.resource?.isCustom === true && customReferencesOf(entry.type).length === 0,
+  },
+];
+
+/** Whether a workload has created no Pod. A CronJob has its own dry run. */
+function hasNoPodsYet(subject: Subject): boolean {
+  const { entry, pod } = subject;
+  if (pod === undefined || entry.type === 'Pod' || entry.type === 'CronJob') return false;
+  return !subject.hasPods(pod.metadata.uid);
+}
+
+function hasSubPathExpression({ pod }: Subject): boolean {
+  const mounts = allContainersOf(pod).flatMap(({ volumeMounts = [] }) => volumeMounts);
+  return mounts.some(({ subPathExpr = '' }) => subPathExpr !== '');
+}
+
+function hasAffinityAcrossNamespaces({ pod }: Subject): boolean {
+  return affinityTermsOf(pod).some(
+    ({ namespaces, namespaceSelector }) =>
+      namespaces !== undefined || namespaceSelector !== undefined,
+  );
+}
+
+/** `volume-multi-attach` sees only Pods that run at the same time, and that the scheduler has spread. */
+function isSharedSingleNodeClaim(subject: Subject): boolean {
+  const { entry, object, history, namespace } = subject;
+  if (entry.type !== 'PersistentVolumeClaim' || !isSingleNodeClaim(object, history)) return false;
+  const users = subject
+    .pods(namespace)
+    .filter((pod) => claimNamesOf(pod).includes(object.metadata.name));
+  const running = users.filter((pod) => pod.spec.nodeName !== undefined && !isPodFinished(pod));
+  const nodes = new Set(running.map(({ spec }) => spec.nodeName));
+  const workloads = new Set(users.map((pod) => history.ownerOf(pod)));
+  return nodes.size < 2 && (workloads.size > 1 || running.length > 1);
+}
+
+function isServiceWithoutSelector(subject: Subject): boolean {
+  const service = subject.as('Service');
+  if (service === undefined) return false;
+  const { type, selector = {} } = service.spec;
+  return type === 'ExternalName' || Object.keys(selector).length === 0;
+}
+
+function monitorsUnnamedPort({ entry, object }: Subject): boolean {
+  return customReferencesOf(entry.type)
+    .filter(({ usesSelector }) => usesSelector)
+    .flatMap(({ path }) => objectsInSpec(object, path))
+    .some((endpoint) => getString(endpoint, 'port') === '');
+}
+
+/** `checkWorkloads` reports a workload that is gone only if it had failed. */
+function findDeletedBeforeReady(history: History): Entry[] {
+  const workloads = new Workloads(history);
+  const remaining = new Set(history.installed);
+  return history.entries.filter((entry) => {
+    if (!entry.isUserCreated || entry.isHook || remaining.has(entry)) return false;
+    const readiness = workloads.readinessOf(entry.object.metadata.uid);
+    return readiness?.ready === false && readiness.status !== 'failed';
+  });
+}
+
+export function describeBlindSpots(history: History): string[] {
+  const subjects = history.installed.map((entry) => new Subject(history, entry));
+  const lines = blindSpots.flatMap(({ phrase, appliesTo }) => {
+    const entries = subjects.filter(appliesTo).map(({ entry }) => entry);
+    return entries.length === 0 ? [] : `${phrase} ${listObjects(entries)}`;
+  });
+  const deleted = findDeletedBeforeReady(history);
+  if (deleted.length > 0)
+    lines.push(`the readiness of what was deleted before it was ready: ${listObjects(deleted)}`);
+  return lines;
+}

@@ -1,0 +1,65 @@
+// Removes the values of Secrets from a report. A message may quote any field of any object, and a chart
+// may repeat a password in a command or a probe.
+import { getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { Redactor } from '../../console/report/redactor.js';
+import type { Trial } from './trial.js';
+import type { TryReport } from './types.js';
+
+/** Shortens a text. The ellipsis lets the redactor recognize a value that was cut off. */
+export const shorten = (text: string, maxLength: number): string =>
+  text.length > maxLength ? `${text.slice(0, maxLength)}…` : text;
+
+/** Returns a Secret's manifest as the server would store it, with `stringData` merged into `data`. */
+function withEncodedData(secret: KubeObject): JsonObject {
+  const data = { ...getStringMap(secret, 'data') };
+  for (const [key, text] of Object.entries(getStringMap(secret, 'stringData')))
+    data[key] = Buffer.from(text).toString('base64');
+  return { metadata: { name: secret.metadata.name }, data };
+}
+
+function createRedactor({ cluster, sentSecrets }: Trial): Redactor {
+  const stored = cluster.recorder
+    .list({ group: '', kind: 'Secret' })
+    .flatMap(({ writes }) => writes.map(({ object }) => object))
+    // No message quotes a release record, which is large and compressed.
+    .filter((secret) => secret['type'] !== 'helm.sh/release.v1');
+  const secrets = [...stored, ...sentSecrets].map(withEncodedData);
+  // Messages must name objects and keys, even if a default password is the word `password`.
+  const names = [
+    ...cluster.recorder.records.map(({ latest }) => latest.metadata.name),
+    ...secrets.flatMap((secret) => Object.keys(getStringMap(secret, 'data'))),
+  ];
+  return new Redactor(secrets, names);
+}
+
+export function redactReport(report: TryReport, trial: Trial): TryReport {
+  const redactor = createRedactor(trial);
+  const redact = (text: string): string => redactor.text(text);
+  const redactMessage = <T extends { message: string }>(item: T): T => ({
+    ...item,
+    message: redact(item.message),
+  });
+  const { command, lowestRelease } = report;
+  const waitingFor = command?.waitingFor?.map((it) => ({ ...it, reason: redact(it.reason) }));
+  return {
+    ...report,
+    command: command && {
+      ...command,
+      args: command.args.map(redact),
+      ...(waitingFor && { waitingFor }),
+    },
+    errors: report.errors.map(redact),
+    workloads: report.workloads.map((workload) => ({
+      ...workload,
+      reasons: workload.reasons.map(redact),
+      warnings: workload.warnings.map(redact),
+    })),
+    findings: report.findings.map(redactMessage),
+    notes: report.notes.map(redactMessage),
+    lowestRelease: lowestRelease && {
+      ...lowestRelease,
+      reason: lowestRelease.reason && redact(lowestRelease.reason),
+    },
+  };
+}

@@ -1,0 +1,87 @@
+// Runs one step of a project, and reports its failure: as findings where they explain it, and otherwise
+// in the words of the step's tool.
+import type { ObjectName } from '../report.js';
+import { checkObjects } from './checks/check-objects.js';
+import { checkHooks } from './checks/hooks.js';
+import { checkRejections, type Rejection } from './checks/rejections.js';
+import type { Target, TryProblem } from './problem.js';
+import type { ProjectStep, StepError } from './steps/step.js';
+import type { Trial } from './trial.js';
+
+/** Helm joins the errors of several objects with this text. */
+const helmSeparator = ' && ';
+const hookText = /\bhooks?\b|\b(pre|post)-(install|upgrade|delete)\b/i;
+
+/** The findings that may explain why a step has failed. */
+export interface FailureCauses {
+  readonly failedHooks: readonly TryProblem[];
+  readonly rejections: readonly Rejection[];
+}
+
+/** A manifest of a cluster-scoped object may have a namespace, which has no effect. */
+const isSameObject = (finding: ObjectName | undefined, manifest: Target): boolean =>
+  finding?.kind === manifest.kind &&
+  finding.name === manifest.name &&
+  (finding.namespace === undefined || finding.namespace === manifest.namespace);
+
+/** Whether each part of Helm's error quotes a rejection, or is about a failed hook. */
+function explainsHelmError(text: string, { failedHooks, rejections }: FailureCauses): boolean {
+  // The server's messages are replaced first, because a command in one may contain the separator.
+  const marker = '\0';
+  let marked = text;
+  for (const { serverMessage } of rejections)
+    marked = marked.replaceAll(serverMessage.trim(), marker);
+  const isAboutHook = (part: string): boolean =>
+    failedHooks.some(({ object }) => hookText.test(part) || part.includes(object?.name ?? marker));
+  return marked.split(helmSeparator).every((part) => part.includes(marker) || isAboutHook(part));
+}
+
+export function isExplained(error: StepError, causes: FailureCauses): boolean {
+  switch (error.type) {
+    case 'object':
+      return causes.rejections.some(({ object }) => isSameObject(object, error.object));
+    case 'helm':
+      return explainsHelmError(error.fullText, causes);
+    case 'unspecific':
+      return causes.failedHooks.length > 0;
+  }
+}
+
+/** A step has `failed` unless --ignore has `accepted` all findings that explain its errors. */
+export type StepEnd = 'succeeded' | 'accepted' | 'failed';
+
+export const oldVersionPrefix = 'the old version: ';
+
+export async function runStep(
+  trial: Trial,
+  step: ProjectStep,
+  version: 'old' | 'current' = 'current',
+): Promise<StepEnd> {
+  const sinceMs = trial.clock.monotonic();
+  trial.waitTimesMs.push(sinceMs);
+  const result = await step(trial);
+  if (result.ok) return 'succeeded';
+
+  const history = await trial.observe();
+  const causes = {
+    failedHooks: trial.settings.hasPhases ? [...checkHooks(history, sinceMs)] : [],
+    // In an installation, the tool's error names the file, and says as much as a finding would.
+    rejections: trial.phase === 'upgrade' ? checkRejections(history, sinceMs) : [],
+  };
+  const prefix = version === 'old' ? oldVersionPrefix : '';
+  const problems = [...causes.failedHooks, ...causes.rejections].map((problem) => ({
+    ...problem,
+    message: prefix + problem.message,
+  }));
+  trial.report(problems);
+  // A hook's own mistakes, such as a missing ServiceAccount, say why it has failed.
+  if (causes.failedHooks.length > 0 && version === 'current')
+    trial.report(await checkObjects(history, { ...trial.checkContext, sinceMs, onlyHooks: true }));
+
+  const unexplained = result.errors.filter((error) => !isExplained(error, causes));
+  trial.errors.push(...unexplained.map(({ message }) => prefix + message));
+  if (problems.length === 0 || unexplained.length > 0) return 'failed';
+  if (!trial.judge(problems).findings.every(({ ignored }) => ignored)) return 'failed';
+  trial.notChecked.push(`what ${trial.phase} would have applied without its accepted failure`);
+  return 'accepted';
+}

@@ -1,0 +1,100 @@
+// Reads a chart's files, and gives an unpacked copy of a chart the versions of a next release.
+// https://helm.sh/docs/topics/charts/#the-chartyaml-file
+import { existsSync } from 'node:fs';
+import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { Command } from '../../command.js';
+import { isArchive } from './sources.js';
+
+/** Resolves to a new directory below `parent` that has the chart. */
+export async function unpackChart(archive: string, parent: string): Promise<string> {
+  const cwd = await mkdtemp(join(parent, 'chart-'));
+  const args = ['tar', '-xzf', resolve(archive), '--strip-components=1'];
+  const end = await new Command(args, { env: process.env, cwd, output: { type: 'capture' } }).ended;
+  const isUnpacked = end.type === 'exited' && end.exitCode === 0;
+  if (isUnpacked && existsSync(join(cwd, 'Chart.yaml'))) return cwd;
+  const reason = isUnpacked ? 'it has no Chart.yaml' : `tar ${end.description}`;
+  throw new Error(`${archive} is not a chart archive: ${reason}`);
+}
+
+async function readYamlObject(file: string): Promise<JsonObject> {
+  const value = readDocuments(await readFile(file), file)[0]?.value;
+  return isJsonObject(value) ? value : {};
+}
+
+/** A field that the chart lacks is empty. */
+export interface ChartMetadata {
+  readonly name: string;
+  readonly version: string;
+  readonly appVersion: string;
+}
+
+export async function readChartMetadata(chart: string): Promise<ChartMetadata> {
+  const metadata = await readYamlObject(join(chart, 'Chart.yaml'));
+  // An unquoted version such as 1.2 is a number in YAML.
+  const field = (name: string): string => {
+    const value = metadata[name];
+    return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
+  };
+  return { name: field('name'), version: field('version'), appVersion: field('appVersion') };
+}
+
+const increment = (digits: string): string =>
+  String(BigInt(digits) + 1n).padStart(digits.length, '0');
+
+/**
+ * Returns another version of the same form: `v1.4.10-rc1` for `v1.4.9-rc1`, `0f9a1c2` for the commit
+ * `3f9a1c2`, `pg17` for `pg16`, and `latest-1` for `latest`. An empty version stays empty.
+ */
+export function nextVersion(version: string): string {
+  if (version === '') return '';
+  const [numbers, head = '', last = ''] = /^(v?(?:\d+\.){0,2})(\d+)(?![\da-z])/.exec(version) ?? [];
+  if (numbers !== undefined) return head + increment(last) + version.slice(numbers.length);
+  // Templates often shorten a commit, so its first character is the one to change.
+  if (/^[\da-f]{7,}$/.test(version))
+    return (version.startsWith('0') ? '1' : '0') + version.slice(1);
+  return /\d/.test(version) ? version.replace(/\d+/, increment) : `${version}-1`;
+}
+
+export async function hasSubcharts(chart: string): Promise<boolean> {
+  const names = await readdir(join(chart, 'charts')).catch(() => []);
+  return names.some(
+    (name) => isArchive(name) || existsSync(join(chart, 'charts', name, 'Chart.yaml')),
+  );
+}
+
+/**
+ * Changes `version` and `appVersion` of the subcharts at every depth. `chart` must be an unpacked
+ * result of `helm package`, in which each subchart is a directory.
+ */
+export async function raiseSubchartVersions(chart: string): Promise<void> {
+  const newVersions = new Map<string, string>();
+  for (const name of await readdir(join(chart, 'charts')).catch(() => [])) {
+    const subchart = join(chart, 'charts', name);
+    const file = join(subchart, 'Chart.yaml');
+    if (!existsSync(file)) continue;
+    const old = await readChartMetadata(subchart);
+    const versions = { version: nextVersion(old.version), appVersion: nextVersion(old.appVersion) };
+    // JSON is valid YAML.
+    await writeFile(file, JSON.stringify({ ...(await readYamlObject(file)), ...versions }));
+    newVersions.set(old.name, versions.version);
+    await raiseSubchartVersions(subchart);
+  }
+  // A chart with apiVersion v1 lists its dependencies in requirements.yaml.
+  for (const name of ['Chart.yaml', 'requirements.yaml'])
+    await requireVersions(join(chart, name), newVersions);
+}
+
+/** Helm applies a dependency's alias only to a subchart whose version meets its constraint. */
+async function requireVersions(file: string, versions: ReadonlyMap<string, string>): Promise<void> {
+  if (!existsSync(file)) return;
+  const content = await readYamlObject(file);
+  const dependencies = getObjects(content, 'dependencies').map((dependency) => ({
+    ...dependency,
+    version: versions.get(getString(dependency, 'name')) ?? dependency['version'],
+  }));
+  if (dependencies.length > 0) await writeFile(file, JSON.stringify({ ...content, dependencies }));
+}

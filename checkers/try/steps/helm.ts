@@ -1,0 +1,201 @@
+// Runs the user's Helm, version 3 or 4, for one release. It does not pass --wait, because Helm 4 would
+// wait for custom resources whose operators do not run here.
+import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import { openClient } from '../../../cluster/client/http-transport.js';
+import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
+import { fallBackOnError } from '../../command.js';
+import type { TrySettings } from '../options.js';
+import { shorten } from '../redact.js';
+import type { Trial } from '../trial.js';
+import { reportedRelease } from '../versions/version-check.js';
+import { commandEnvironment, drive } from './drive.js';
+import { provideStandIns } from './stand-ins.js';
+import type { StepResult } from './step.js';
+
+const maxErrorLength = 1500;
+
+/** The temporary files of a run. */
+export interface Workspace {
+  readonly directory: string;
+  /** The copy of each local values file, by the name that the user has given. */
+  readonly valuesCopies: ReadonlyMap<string, string>;
+}
+
+/** The values of an installation or an upgrade, as the user has given them. */
+export interface ChartValues {
+  readonly files: readonly string[];
+  readonly set: readonly string[];
+  readonly setString: readonly string[];
+}
+
+/** One `helm install` or `helm upgrade`. */
+export interface HelmOperation {
+  readonly verb: 'install' | 'upgrade';
+  /** The directory or archive to give to Helm. */
+  readonly chart: string;
+  readonly values: ChartValues;
+}
+
+const valueFlags = ({ files, set, setString }: ChartValues): string[] => [
+  ...files.flatMap((file) => ['--values', file]),
+  ...set.flatMap((value) => ['--set', value]),
+  ...setString.flatMap((value) => ['--set-string', value]),
+];
+
+/** Returns the entries of `.Capabilities.APIVersions` for a kind. */
+const capabilitiesOf = (group: string, version: string, kind: string): string[] => {
+  const apiVersion = apiVersionOf(group, version);
+  return [apiVersion, `${apiVersion}/${kind}`];
+};
+
+function capabilitiesOfCrd(crd: KubeObject): string[] {
+  const group = getString(crd, 'spec', 'group');
+  const kind = getString(crd, 'spec', 'names', 'kind');
+  return getObjects(crd, 'spec', 'versions')
+    .filter((version) => getBool(version, 'served'))
+    .flatMap((version) => capabilitiesOf(group, getString(version, 'name'), kind));
+}
+
+function servedCapabilities({ cluster, settings }: Trial): string[] {
+  const release = reportedRelease(settings.kubernetesVersion);
+  return cluster
+    .resources()
+    .filter(
+      ({ group, version, kind }) => release?.serves(apiVersionOf(group, version), kind) ?? true,
+    )
+    .flatMap(({ group, version, kind }) => capabilitiesOf(group, version, kind));
+}
+
+async function readGitVersion({ kubeconfigPath }: Trial): Promise<string> {
+  const client = await openClient(kubeconfigPath);
+  try {
+    // Safe because the version endpoint has this field.
+    return ((await client.json({ path: '/version' })) as { gitVersion: string }).gitVersion;
+  } finally {
+    client.close();
+  }
+}
+
+/** `helm template` starts each file with its source, such as `# Source: shop/crds/cart.yaml`. */
+const startOfFile = /^(?=# Source: )/m;
+const sourceInCrdsDirectory = /^# Source: [^/\n]+(\/charts\/[^/\n]+)*\/crds\//;
+
+export class HelmRelease {
+  readonly #name: string;
+  /** The chart as the user has named it. */
+  readonly #source: string;
+  readonly #workspace: Workspace;
+
+  constructor(name: string, source: string, workspace: Workspace) {
+    this.#name = name;
+    this.#source = source;
+    this.#workspace = workspace;
+  }
+
+  /** Provides the CRDs and Namespaces that the chart expects, and then installs or upgrades it. */
+  async deploy(trial: Trial, operation: HelmOperation): Promise<StepResult> {
+    // They must exist before the only attempt, because a second one would run the hooks again.
+    await this.#provideMissing(trial, operation);
+    return this.run(trial, [operation.verb, ...this.#argumentsOf(operation)], operation.values);
+  }
+
+  /** `values` are those that the command uses, for the advice after a failure. */
+  async run(trial: Trial, args: readonly string[], values?: ChartValues): Promise<StepResult> {
+    const { exitCode, stderr, isStuck } = await this.#helm(trial, args);
+    if (exitCode === 0) return { ok: true };
+    const failed = `helm ${args[0] ?? ''} failed`;
+    if (isStuck) {
+      const message = `${failed}: what it waited for could never happen`;
+      return { ok: false, errors: [{ type: 'unspecific', message }] };
+    }
+    // Helm's log lines come before its error.
+    let text = stderr.slice(Math.max(0, stderr.search(/^Error: /m))).replace(/^Error: /, '');
+    for (const [file, copy] of this.#workspace.valuesCopies) text = text.replaceAll(copy, file);
+    const advice = this.#advise(text, trial.settings, values);
+    const lines = [`${failed}: ${shorten(text.trim(), maxErrorLength)}`, ...advice];
+    return { ok: false, errors: [{ type: 'helm', message: lines.join('\n'), fullText: text }] };
+  }
+
+  /** Helm's errors have no codes, so the advice goes by their words. */
+  #advise(error: string, settings: TrySettings, values: ChartValues | undefined): string[] {
+    const { namespace, kubernetesVersion } = settings;
+    if (error.includes('missing in charts/'))
+      return [`run: helm dependency build ${shellQuote(this.#source)}`];
+    if (error.includes('chart requires kubeVersion'))
+      return ['to check the chart against a release that it supports, pass --kubernetes-version'];
+    if (values === undefined || !/templates\/|values don't meet/.test(error)) return [];
+    const args = [this.#name, this.#source, ...valueFlags(values)];
+    if (namespace !== undefined) args.push('--namespace', namespace);
+    if (kubernetesVersion !== undefined) args.push('--kube-version', kubernetesVersion);
+    return [`to see the templates, run: helm template ${args.map(shellQuote).join(' ')} --debug`];
+  }
+
+  #argumentsOf({ chart, values }: HelmOperation): string[] {
+    const files = values.files.map((file) => this.#workspace.valuesCopies.get(file) ?? file);
+    return [this.#name, chart, ...valueFlags({ ...values, files })];
+  }
+
+  /** Templates can ask which APIs exist, so the chart is rendered again whenever there are more. */
+  async #provideMissing(trial: Trial, operation: HelmOperation): Promise<void> {
+    const capabilities = new Set(servedCapabilities(trial));
+    let renderedCount: number;
+    do {
+      renderedCount = capabilities.size;
+      const { objects, earlyCrds } = await this.#render(trial, operation, capabilities);
+      trial.addSecrets(objects);
+      await provideStandIns(trial, objects);
+      for (const added of [...servedCapabilities(trial), ...earlyCrds.flatMap(capabilitiesOfCrd)])
+        capabilities.add(added);
+    } while (capabilities.size > renderedCount);
+  }
+
+  /**
+   * Returns the chart's objects, with its hooks, or none if it cannot be rendered. `earlyCrds` are
+   * those in `crds/`, which Helm installs before it renders the templates, and never upgrades:
+   * https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
+   */
+  async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
+    const { stdout } = await this.#helm(trial, [
+      'template',
+      ...this.#argumentsOf(operation),
+      '--include-crds',
+      '--skip-tests',
+      `--kube-version=${await readGitVersion(trial)}`,
+      `--is-upgrade=${operation.verb === 'upgrade'}`,
+      `--api-versions=${[...capabilities].join(',')}`,
+    ]);
+    const objects: KubeObject[] = [];
+    const earlyCrds: KubeObject[] = [];
+    for (const file of stdout.split(startOfFile)) {
+      // Helm itself reports an invalid manifest when it deploys the chart.
+      const manifests = fallBackOnError([], () => readManifests(Buffer.from(file), this.#source));
+      const found = manifests.map(({ object }) => object);
+      objects.push(...found);
+      if (operation.verb === 'install' && sourceInCrdsDirectory.test(file))
+        earlyCrds.push(...found.filter(isCrd));
+    }
+    return { objects, earlyCrds };
+  }
+
+  async #helm(trial: Trial, args: readonly string[]) {
+    const env = {
+      ...commandEnvironment(trial),
+      HELM_NAMESPACE: trial.settings.namespace ?? 'default',
+      HELM_CACHE_HOME: this.#workspace.directory,
+      HELM_DEBUG: 'false',
+      // Helm's own rate limit would only slow the run down.
+      HELM_QPS: '1000',
+      HELM_BURST_LIMIT: '1000',
+    };
+    const output = { type: 'capture' } as const;
+    const { end, isStuck } = await drive(trial, ['helm', ...args], { env, output });
+    if (end.type === 'exited') return { ...end, isStuck };
+    const reason = end.isMissing ? 'is not on PATH' : end.description;
+    throw new Error(
+      `${this.#source} is a chart, but helm ${reason}; see https://helm.sh/docs/intro/install/`,
+    );
+  }
+}

@@ -1,0 +1,31 @@
+// Helm runs several times, but a values file may be a pipe that can be read only once. So each local
+// values file is read once, and Helm gets a copy.
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { listOf } from '../options.js';
+import type { TryOptions } from '../types.js';
+
+/** Returns the files that options name. Helm splits each value at commas. */
+export const valuesFilesOf = (...options: TryOptions['values'][]): string[] =>
+  options.flatMap((option) => listOf(option)).flatMap((value) => value.split(','));
+
+/** Helm downloads a URL, or hands it to a plugin. */
+export const isUrl = (file: string): boolean => file.includes('://');
+
+export const isStandardInput = (file: string): boolean => file === '-' || file === '/dev/stdin';
+
+/** Returns the path of each copy, by the name that the user has given. */
+export async function copyValuesFiles(
+  { values, upgradeValues }: TryOptions,
+  directory: string,
+): Promise<ReadonlyMap<string, string>> {
+  const copies = new Map<string, string>();
+  for (const file of new Set(valuesFilesOf(values, upgradeValues))) {
+    if (isUrl(file)) continue;
+    const copy = join(directory, `values-${copies.size}.yaml`);
+    await writeFile(copy, await (isStandardInput(file) ? buffer(process.stdin) : readFile(file)));
+    copies.set(file, copy);
+  }
+  return copies;
+}

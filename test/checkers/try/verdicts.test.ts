@@ -1,0 +1,221 @@
+// Tests whole runs on manifests, which need no other program, and the forms of their reports.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { runCli } from '../../cli/in-process.js';
+import { claim, claimTemplate, deployment, service, statefulSet } from '../../support/workloads.js';
+import { app, crd, nightly, object, secret, template, usesSecret } from './objects.js';
+import { fixture, runTry, write, writeFiles } from './run-try.js';
+
+const input = (name) => fixture(`inputs/${name}`);
+const upgrade = (from, to, ...flags) => [
+  write(...to),
+  '--upgrade-from',
+  write(...from),
+  '--phases=upgrade',
+  ...flags,
+];
+
+describe('try PATH', () => {
+  it.each([
+    [
+      'policy-blocks-one-port.yaml',
+      'install',
+      'policy-blocks-service Service/web: it targets 8080/TCP, but',
+    ],
+    ['typo-in-kube-system.yaml', 'install', 'selector-matches-nothing Service/exporter: '],
+    ['operator-as-statefulset.yaml', 'uninstall', 'deletion-hangs App/web: '],
+  ])('warns about %s', async (name, phases, finding) => {
+    const { lines, notes } = await runTry(input(name), '--phases', phases);
+    expect({ lines, notes }).toEqual({ lines: [expect.stringContaining(finding)], notes: [] });
+  });
+
+  it('takes the scope of an unknown kind from its manifests', async () => {
+    const { spec } = template('reader', usesSecret('creds-a'));
+    const reader = object('v1', 'Pod')('reader', { spec }, { namespace: 'b' });
+    const path = input('secret-provider-class.yaml');
+    expect((await runTry(path, '--phases=install')).lines).toEqual([]);
+    expect((await runTry(write(reader), '-f', path, '--phases=install')).lines).toEqual([
+      expect.stringContaining('missing-secret Pod/reader: secret "creds-a" not found'),
+    ]);
+  });
+
+  it("leaves a finalizer to the cluster's operator if only -f has its CRD", async () => {
+    const widget = object('example.com/v1', 'Widget')('a', {}, { finalizers: ['example.com/a'] });
+    const args = [write(app('web'), widget), '-f', write(crd('example.com', 'Widget'))];
+    expect(await runTry(...args, '--phases=uninstall')).toMatchObject({
+      lines: [],
+      notes: [{ assumption: 'controller-removes-finalizer' }],
+    });
+  });
+
+  it('names the immutable field, and advises a new name only for what holds no data', async () => {
+    const version = (storageClassName, size) => [
+      claim('data', { storageClassName }),
+      statefulSet('db', {
+        volumeClaimTemplates: [
+          claimTemplate('data', { resources: { requests: { storage: size } } }),
+        ],
+      }),
+      deployment('web', { selector: { matchLabels: { app: size } }, template: template(size) }),
+    ];
+    const { lines, errors } = await runTry(
+      ...upgrade(version('standard', '1Gi'), version('fast', '2Gi')),
+    );
+    expect(errors).toEqual([]);
+    expect(lines).toEqual([
+      expect.stringMatching(
+        /data: the upgrade changes spec.storageClassName, which cannot change; keep the stored/,
+      ),
+      expect.stringMatching(
+        /db: .* spec.volumeClaimTemplates\[0\].spec.resources.requests.storage, which .*--cascade=orphan/,
+      ),
+      expect.stringMatching(/web: .* spec.selector, which .*give the object a new name$/),
+    ]);
+    expect(lines.slice(0, 2).join()).not.toContain('new name');
+  });
+
+  it('labels a warning "in upgrade" only if the old version did not have it', async () => {
+    const old = app('web', usesSecret('db'));
+    const { findings } = await runTry(...upgrade([old], [old, app('api', usesSecret('token'))]));
+    expect(findings.map(({ phase, target }) => [phase, target.name])).toEqual([
+      ['install', 'db'],
+      ['upgrade', 'token'],
+    ]);
+  });
+});
+
+describe('the text report of try', () => {
+  it('says in the verdict that an upgrade hung', async () => {
+    const term = {
+      labelSelector: { matchLabels: { app: 'web' } },
+      topologyKey: 'kubernetes.io/hostname',
+    };
+    const affinity = {
+      podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] },
+    };
+    const version = (image) => [app('web', { image }, { affinity })];
+    const args = upgrade(version('web:1'), version('web:2'), '--simulated-nodes=1');
+    expect((await runCli(['try', ...args])).stdout).toMatch(
+      /^Passed: 0 workloads ready. But the upgrade of Deployment default\/web hung/m,
+    );
+  });
+
+  it('gives one line for each cause, while JSON has every finding and note', async () => {
+    const file = write(
+      ...['a', 'b', 'c'].map((name) => app(name, usesSecret('db'))),
+      app('d', usesSecret('token')),
+      deployment('web', { strategy: { type: 'Recreate' } }),
+      ...['web', 'web-2'].map((name) => service(name, { selector: { app: 'web' } })),
+    );
+    const { stdout } = await runCli(['try', file, '--phases=restart']);
+    expect(stdout.match(/^ +(warning in install|note): .*/gm)).toEqual([
+      expect.stringMatching(
+        /"db" .*2 more with this cause, in Deployment default\/b, Deployment default\/c\) \[missing-secret\]$/,
+      ),
+      expect.stringMatching(
+        /"token" not found \(environment of container app\) \[missing-secret\]$/,
+      ),
+      expect.stringMatching(
+        /1 more with this cause, in Service default\/web-2\) \[outage-by-design\]$/,
+      ),
+    ]);
+    const { findings, notes } = await runTry(file, '--phases=restart');
+    const group = 'Secret default/db is missing';
+    expect(findings.map((it) => it.group)).toEqual([group, group, group, undefined]);
+    expect(notes).toHaveLength(2);
+  });
+});
+
+describe('the coverage of try', () => {
+  it('does not claim the checks of an installation that has failed', async () => {
+    const { coverage } = await runTry(write(app('web'), { ...app('api'), specc: {} }));
+    expect(coverage.checked).toEqual(['install: the installation, up to the failure']);
+  });
+
+  it('counts what was restarted, and names what the checks have left out', async () => {
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+    const mounts = { volumeMounts: [{ name: 'data', mountPath: '/data', subPathExpr: 'a' }] };
+    const file = write(
+      claim('data'),
+      app('web', mounts, { volumes }),
+      nightly('backup', {}, { volumes }),
+      deployment('idle', { replicas: 0 }),
+      statefulSet('db', { updateStrategy: { type: 'OnDelete' } }),
+      service('external', { selector: undefined }),
+    );
+    const { coverage } = await runTry(file, '--phases=restart');
+    expect(coverage.checked).toContain('restart: a rollout of 1 workload');
+    expect(coverage.notChecked).toEqual(
+      expect.arrayContaining([
+        'a rollout of Deployment idle, because it has no Pods',
+        'a rollout of StatefulSet db, because its strategy is OnDelete',
+        'the admission and scheduling of the future Pods of Deployment idle',
+        'taints and Pod affinity for the future Pods of CronJob backup',
+        'the subPathExpr mounts of Deployment web',
+        'whether one Node gets all Pods that use PersistentVolumeClaim data',
+        'the endpoints of Service external',
+      ]),
+    );
+  });
+});
+
+describe("a Secret's value", () => {
+  it.each(['text', 'json', 'junit'])('is not in the %s report', async (format) => {
+    const args = ['try', '-f', input('probe-repeats-secret.yaml'), '-o', format];
+    const { stdout } = await runCli(args);
+    expect(stdout).toContain('mysqladmin ping -p[Secret s/pw]');
+    expect(stdout).not.toContain('Zq7');
+  });
+
+  it('is not in an error, even if the server has rejected the Secret, but a key is', async () => {
+    const stringData = { password: 'password', url: 'Xk29 fjq/81' };
+    const labeled = object('v1', 'ConfigMap')('a', {}, { labels: { a: stringData.url } });
+    const env = [{ name: 'A', valueFrom: { secretKeyRef: { name: 'other', key: 'password' } } }];
+    const file = write(
+      secret('db', { stringData, typo: 1 }),
+      labeled,
+      secret('other'),
+      app('web', { env }),
+    );
+    const { errors, lines } = await runTry('-f', file);
+    expect(errors).toEqual([
+      expect.stringContaining('typo'),
+      expect.stringContaining('"[Secret db/url]"'),
+    ]);
+    expect(lines).toEqual([expect.stringContaining('has no key "password"')]);
+  });
+});
+
+describe('a run that cannot start', () => {
+  it.each([
+    [['missing'], 2, 'missing does not exist'],
+    [['-f', 'missing.yaml'], 1, 'missing.yaml does not exist'],
+    [['--', 'no-such-program'], 1, 'command not found'],
+    [['oci://example.com/shop'], 2, 'run `helm pull oci://example.com/shop`, and pass the archive'],
+    [['stable/shop'], 2, 'for a chart of a Helm repository, run `helm pull stable/shop`'],
+    [[fixture('charts/job'), '--values=-', '-f', '-'], 2, 'either manifests or values'],
+    [
+      [fixture('charts/job'), '--set-string=tag=1', '--upgrade-set=tag=2'],
+      2,
+      'use --upgrade-set-string',
+    ],
+  ])('has a JSON report, and keeps its exit code: %j', async (args, code, message) => {
+    const error = expect.stringContaining(message);
+    expect(await runTry(...args)).toMatchObject({
+      code,
+      ok: false,
+      errors: [error],
+      stderr: error,
+    });
+  });
+
+  it('has an HTML report', async () => {
+    const path = join(writeFiles({}), 'report.html');
+    expect(await runCli(['try', 'missing', '--report', path])).toMatchObject({
+      code: 2,
+      stdout: '',
+    });
+    expect(readFileSync(path, 'utf8')).toMatch(/^<!doctype html>/i);
+  });
+});
