@@ -1,5 +1,6 @@
 // Validates the options of a run, for both the library and the command line.
 import { existsSync } from 'node:fs';
+import { parseRelease } from '../../apiserver/releases/release.js';
 import { durationIn, integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { UsageError } from '../../runtime/flag-parser.js';
@@ -16,9 +17,8 @@ import {
 } from '../../runtime/option-validation.js';
 import { parseIgnorePattern, type IgnorePattern } from './ignore.js';
 import { formatOf, requireLocalProject } from './steps/sources.js';
-import { isStandardInput, isUrl, valuesFilesOf } from './steps/values-files.js';
+import { isStandardInput, isUrl, listOf, valuesFilesOf } from './steps/values-files.js';
 import type { TryOptions, TryPhase } from './types.js';
-import { parseRelease } from '../../apiserver/releases/release.js';
 
 export const allPhases: readonly TryPhase[] = [
   'install',
@@ -145,9 +145,6 @@ function choosePhases(
 }
 
 type OptionName = keyof TryOptions;
-
-/** Returns the values of an option that takes one string or several. */
-export const listOf = (value: string | readonly string[] = []): string[] => [value].flat();
 
 const exclusiveOptions: readonly (readonly OptionName[])[] = [
   ['path', 'kustomize', 'command'],

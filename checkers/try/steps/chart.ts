@@ -2,7 +2,7 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isRead, isUserRequest } from '../history.js';
-import { listOf, type TrySettings } from '../options.js';
+import type { TrySettings } from '../options.js';
 import type { Trial } from '../trial.js';
 import {
   hasSubcharts,
@@ -14,7 +14,7 @@ import {
 import { HelmRelease, type Workspace } from './helm.js';
 import { chartPathOf, isArchive } from './sources.js';
 import type { Project, ProjectStep, StepResult } from './step.js';
-import { valuesFilesOf } from './values-files.js';
+import { listOf, valuesFilesOf } from './values-files.js';
 
 /** Helm limits the name of a release to 53 characters. */
 const validReleaseName = /^[a-z][a-z\d-]{0,51}[a-z\d]$/;

@@ -3,8 +3,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { listOf } from '../options.js';
 import type { TryOptions } from '../types.js';
+
+/** Returns the values of an option that takes one string or several. */
+export const listOf = (value: string | readonly string[] = []): string[] => [value].flat();
 
 /** Returns the files that options name. Helm splits each value at commas. */
 export const valuesFilesOf = (...options: TryOptions['values'][]): string[] =>
