@@ -9,7 +9,7 @@ import { Subject } from './checks/subject.js';
 import { isSingleNodeClaim } from './checks/volumes.js';
 import { listObjects, type Entry, type History } from './history.js';
 import { affinityTermsOf, allContainersOf } from './pods.js';
-import { Workloads } from './readiness.js';
+import { hasFailed, Workloads } from './readiness.js';
 
 interface BlindSpot {
   /** The start of the line. The names of the objects follow it. */
@@ -92,7 +92,7 @@ function findDeletedBeforeReady(history: History): Entry[] {
   return history.entries.filter((entry) => {
     if (!entry.isUserCreated || entry.isHook || remaining.has(entry)) return false;
     const readiness = workloads.readinessOf(entry.object.metadata.uid);
-    return readiness?.ready === false && readiness.status !== 'failed';
+    return readiness?.ready === false && !hasFailed(entry);
   });
 }
 

@@ -17,6 +17,7 @@ import { checkWorkloads } from './checks/statuses.js';
 import { labelOf, nameOf, type Entry, type History } from './history.js';
 import { rolloutKinds } from './pods.js';
 import type { TryProblem } from './problem.js';
+import { hasSucceeded } from './readiness.js';
 import { oldVersionPrefix, runStep } from './run-step.js';
 import type { Plan } from './steps/plan.js';
 import { findRestartObstacle, restartWorkload } from './steps/restart.js';
@@ -73,13 +74,13 @@ export class Phases {
       drain: (before: Outcome) => this.#drain(before),
       uninstall: (before: Outcome) => this.#uninstall(before),
     };
-    const hasFailed = (): boolean => this.results.some(({ result }) => result === 'failed');
+    const hasFailedPhase = (): boolean => this.results.some(({ result }) => result === 'failed');
     let current = await this.#runPhase('install', () => this.#install());
     // From here on, a Pod waits for a ReadWriteOnce volume that another Node holds.
     if (trial.cluster.simulation) trial.cluster.simulation.settings.attachment.isExclusive = true;
     for (const name of trial.settings.phases.filter((it) => it !== 'install')) {
       const before = current;
-      const isKept = name === 'uninstall' && keepsFailure && hasFailed();
+      const isKept = name === 'uninstall' && keepsFailure && hasFailedPhase();
       if (before === 'stopped' || isKept) this.#ends.set(name, 'skipped');
       else current = await this.#runPhase(name, () => laterPhases[name](before));
     }
@@ -117,14 +118,14 @@ export class Phases {
     const isPrepared = await this.#prepare();
     trial.projectStartMs = trial.clock.monotonic();
     if (isPrepared && installOld !== undefined) return this.#installOld(installOld);
-    const hasFailed = !isPrepared || (await runStep(trial, project.install)) === 'failed';
+    const isIncomplete = !isPrepared || (await runStep(trial, project.install)) === 'failed';
     // A project that is only half installed would give untrue findings.
-    if (hasFailed && trial.settings.hasPath) return this.#stopAtFailure('the installation');
+    if (isIncomplete && trial.settings.hasPath) return this.#stopAtFailure('the installation');
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
     trial.report(await this.#checkInstalled(outcome, 0));
     this.#addChecked(describeObjectChecks(outcome));
-    return hasFailed ? 'stopped' : outcome;
+    return isIncomplete ? 'stopped' : outcome;
   }
 
   /** Applies the manifests that accompany the project, and resolves to whether all were accepted. */
@@ -224,7 +225,7 @@ export class Phases {
     const expiring = history
       .list('Job')
       .filter(({ isGone, object }) => !isGone && isSet(object, 'spec', 'ttlSecondsAfterFinished'))
-      .filter((job) => readinessOf(job, installed)?.status === 'complete');
+      .filter(hasSucceeded);
     // The TTL controller may delete a Job first.
     for (const { object } of expiring)
       await trial.client.delete(object, { propagationPolicy: 'Background' }).catch(() => undefined);

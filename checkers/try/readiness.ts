@@ -1,5 +1,6 @@
 // Decides whether a workload is ready, and explains from its Pods and Events why it is not.
-import type { CoreV1 } from '../../schemas/built-in-types.js';
+import { getBool, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import {
   controllerOf,
   isPodReady,
@@ -7,9 +8,9 @@ import {
   type Observed,
   type Pod,
 } from '../../apiserver/kinds/objects.js';
-import { getBool } from '../../apiserver/apimachinery/field-accessors.js';
+import type { CoreV1 } from '../../schemas/built-in-types.js';
 import { append } from '../append.js';
-import type { Entry, History } from './history.js';
+import type { AnyObject, Entry, History } from './history.js';
 import type { Readiness } from './types.js';
 
 type Progress = Pick<Readiness, 'ready' | 'status'>;
@@ -51,12 +52,11 @@ const progressByKind = {
     replicaProgress(spec.replicas, status.availableReplicas),
   ReplicationController: ({ spec, status }: Objects['ReplicationController']) =>
     replicaProgress(spec.replicas, status.availableReplicas),
-  Job: ({ status: { conditions = [] } }: Objects['Job']) => {
-    const state = ['Complete', 'Failed', 'Suspended'].find((name) =>
-      conditions.some(({ type, status }) => type === name && status === 'True'),
-    );
-    const ready = state === 'Complete' || state === 'Suspended';
-    return { ready, status: state?.toLowerCase() ?? 'not complete' };
+  Job: (job: Objects['Job']) => {
+    if (hasCondition(job, 'Complete')) return { ready: true, status: 'complete' };
+    if (hasCondition(job, 'Failed')) return { ready: false, status: 'failed' };
+    if (hasCondition(job, 'Suspended')) return { ready: true, status: 'suspended' };
+    return { ready: false, status: 'not complete' };
   },
   Pod: (pod: Pod) => {
     if (pod.status.phase === 'Succeeded') return { ready: true, status: 'complete' };
@@ -64,6 +64,20 @@ const progressByKind = {
     return { ready: false, status: pod.status.phase === 'Failed' ? 'failed' : 'not ready' };
   },
 };
+
+export const conditionsOf = (object: AnyObject): readonly JsonObject[] =>
+  getObjects(object, 'status', 'conditions');
+
+export const hasCondition = (object: AnyObject, wanted: string): boolean =>
+  conditionsOf(object).some(({ type, status }) => type === wanted && status === 'True');
+
+/** Whether a Job or a Pod has run to its end. */
+export const hasSucceeded = ({ object }: Entry): boolean =>
+  hasCondition(object, 'Complete') || getString(object, 'status', 'phase') === 'Succeeded';
+
+/** Whether a Job or a Pod has failed for good. */
+export const hasFailed = ({ object }: Entry): boolean =>
+  hasCondition(object, 'Failed') || getString(object, 'status', 'phase') === 'Failed';
 
 /** The types that `Workloads` reads. */
 export const readinessTypes = [...Object.keys(progressByKind), 'Event'];

@@ -7,9 +7,8 @@ import {
   getString,
 } from '../../apiserver/apimachinery/field-accessors.js';
 import { isTerminating } from '../../apiserver/kinds/objects.js';
-import { conditionsOf } from './checks/statuses.js';
 import { nameOf, type Entry, type History } from './history.js';
-import { describeReadiness, Workloads } from './readiness.js';
+import { conditionsOf, describeReadiness, hasSucceeded, Workloads } from './readiness.js';
 import type { AwaitedObject } from './types.js';
 
 const noOperatorSuffix = 'and no operator runs here to write it';
@@ -75,7 +74,7 @@ export function findUnfinishedHooks(history: History): { entry: Entry; reason: s
   const workloads = new Workloads(history);
   return [...history.list('Job'), ...history.list('Pod')].flatMap((entry) => {
     const readiness = entry.isHook ? workloads.readinessOf(entry.object.metadata.uid) : undefined;
-    if (readiness === undefined || readiness.status === 'complete') return [];
+    if (readiness === undefined || hasSucceeded(entry)) return [];
     const reason = readiness.ready ? 'it never ends' : describeReadiness(readiness);
     return { entry, reason };
   });

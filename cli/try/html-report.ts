@@ -1,7 +1,7 @@
 // The HTML form of the report of `frontdesk try`: its phases, its findings and its requests.
 import type { CheckedCluster } from '../../checkers/checked-cluster.js';
 import { describeObject } from '../../checkers/report.js';
-import type { TryReport } from '../../checkers/try/types.js';
+import type { TryFinding, TryReport } from '../../checkers/try/types.js';
 import type { ReportFinding, ReportSummary } from '../../console/report/report-types.js';
 import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';
 
@@ -22,44 +22,47 @@ export class OutputTail {
   };
 }
 
-function summarize({ report, argv, text, output }: TryResult): ReportSummary {
-  const { ok, errors, command, phases, notes } = report;
-  const active = report.findings
-    .filter(({ ignored }) => !ignored)
-    .sort((a, b) => Number(a.severity !== 'error') - Number(b.severity !== 'error'));
+/** Returns an entry for each error, and for a failed command. Each ends with the last output. */
+function describeFailures({ errors, command }: TryReport, output: OutputTail): ReportFinding[] {
   const failures = [...errors];
   if (command !== undefined && command.exitCode !== 0) {
     const awaited = (command.waitingFor ?? []).map((it) => `${describeObject(it)}: ${it.reason}`);
     failures.push([`The command exited with code ${command.exitCode}`, ...awaited].join('\n'));
   }
   const lastLines = output.lines.length > 0 ? ['', 'The output ended with:', ...output.lines] : [];
-  const findings: ReportFinding[] = [
-    ...active.map(({ severity, object, rule, message, phase }) => ({
-      outcome: severity,
-      title: `${describeObject(object)}: ${rule}${phase === undefined ? '' : ` (${phase})`}`,
-      text: message,
-      objectName: object?.name,
-    })),
-    ...findingsOfNotes(notes),
-  ];
-  // A shortened title could end in a part of a Secret's value, which would not be recognized.
-  findings.unshift(
-    ...failures.map((error) => ({
-      outcome: 'error' as const,
-      title: error.replace(/(?:: |\n)[^]*/, ''),
-      text: [error, ...lastLines].join('\n'),
-    })),
+  return failures.map((error) => ({
+    outcome: 'error',
+    // The title ends at a colon. A fixed length could cut a Secret's value, and hide it from redaction.
+    title: error.replace(/(?:: |\n)[^]*/, ''),
+    text: [error, ...lastLines].join('\n'),
+  }));
+}
+
+const toEntry = ({ severity, object, rule, message, phase }: TryFinding): ReportFinding => ({
+  outcome: severity,
+  title: `${describeObject(object)}: ${rule}${phase === undefined ? '' : ` (${phase})`}`,
+  text: message,
+  objectName: object?.name,
+});
+
+function summarize({ report, argv, text, output }: TryResult): ReportSummary {
+  const failures = describeFailures(report, output);
+  const findings = ['error', 'warning'].flatMap((severity) =>
+    report.findings.filter((finding) => !finding.ignored && finding.severity === severity),
   );
-  const rows = phases.map(({ name, result }) => {
-    const index = active.findIndex(({ phase }) => phase === name);
+  const rows = report.phases.map(({ name, result }) => {
+    // A cell links to the first finding of its phase, by its position among all entries.
+    const index = findings.findIndex(({ phase }) => phase === name);
     const finding = index < 0 ? undefined : failures.length + index;
     return { title: name, cells: [[{ label: result, outcome: phaseOutcomes[result], finding }]] };
   });
   return {
     title: formatCommand('try', argv),
-    verdict: ok ? { label: 'Passed', outcome: 'passed' } : { label: 'Failed', outcome: 'error' },
+    verdict: report.ok
+      ? { label: 'Passed', outcome: 'passed' }
+      : { label: 'Failed', outcome: 'error' },
     grid: { title: 'Phase', columns: ['Result'], rows },
-    findings,
+    findings: [...failures, ...findings.map(toEntry), ...findingsOfNotes(report.notes)],
     sections: [{ title: 'The whole output', text }],
   };
 }

@@ -3,8 +3,8 @@ import { getObjects, getString } from '../../../apiserver/apimachinery/field-acc
 import { append } from '../../append.js';
 import { labelOf, nameOf, type AnyObject, type Entry, type History } from '../history.js';
 import type { TryProblem } from '../problem.js';
+import { conditionsOf } from '../readiness.js';
 import { findScaleTarget } from './autoscalers.js';
-import { conditionsOf } from './statuses.js';
 import { Subject } from './subject.js';
 
 const hasFalseCondition = (object: AnyObject, event: AnyObject): boolean =>

@@ -1,10 +1,15 @@
 // Finds problems that the controllers have reported in the status of a workload or a CRD.
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { namesConflictOf } from '../../../cluster/server/initial-objects/apply-order.js';
-import { nameOf, type AnyObject, type History } from '../history.js';
+import { nameOf, type History } from '../history.js';
 import type { TryProblem } from '../problem.js';
-import { describeReadiness, Workloads } from '../readiness.js';
+import {
+  conditionsOf,
+  describeReadiness,
+  hasCondition,
+  hasFailed,
+  Workloads,
+} from '../readiness.js';
 import type { Readiness } from '../types.js';
 import type { Subject } from './subject.js';
 
@@ -24,23 +29,15 @@ export function* checkWorkloads(
     const object = nameOf(entry);
     const message = describeReadiness(readiness);
     if (results.has(uid)) yield { rule: 'workload-not-ready', severity: 'error', object, message };
-    else if (readiness.status === 'failed')
-      yield { rule: 'deleted-workload-failed', object, message };
+    else if (hasFailed(entry)) yield { rule: 'deleted-workload-failed', object, message };
   }
 }
 
 /** The server establishes a CRD at once, unless its names conflict with those of another one. */
 export function* checkCrd({ entry, object }: Subject): Iterable<TryProblem> {
   if (entry.type !== 'CustomResourceDefinition' || entry.isGone) return;
-  const conditions = conditionsOf(object);
-  const isEstablished = conditions.some(
-    ({ type, status }) => type === 'Established' && status === 'True',
-  );
-  if (isEstablished || namesConflictOf(object) === undefined) return;
-  const namesAccepted = conditions.find(({ type }) => type === 'NamesAccepted');
+  if (hasCondition(object, 'Established') || namesConflictOf(object) === undefined) return;
+  const namesAccepted = conditionsOf(object).find(({ type }) => type === 'NamesAccepted');
   const message = `the CRD is never established, because its names conflict with another's: ${getString(namesAccepted, 'message')}`;
   yield { rule: 'crd-not-established', severity: 'error', message };
 }
-
-export const conditionsOf = (object: AnyObject): readonly JsonObject[] =>
-  getObjects(object, 'status', 'conditions');

@@ -63,9 +63,7 @@ function servedCapabilities({ cluster, settings }: Trial): string[] {
   const release = reportedRelease(settings.kubernetesVersion);
   return cluster
     .resources()
-    .filter(
-      ({ group, version, kind }) => release?.serves(apiVersionOf(group, version), kind) ?? true,
-    )
+    .filter(({ group, version, kind }) => release.serves(apiVersionOf(group, version), kind))
     .flatMap(({ group, version, kind }) => capabilitiesOf(group, version, kind));
 }
 
