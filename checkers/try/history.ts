@@ -40,6 +40,10 @@ export const nameOf = ({ object: { apiVersion, kind, metadata } }: Entry): Objec
 /** Names an object in a message, as in `Deployment web`. */
 export const labelOf = ({ kind, metadata }: AnyObject): string => `${kind} ${metadata.name}`;
 
+/** Whether the object is the Secret in which Helm stores a revision of a release. */
+export const isReleaseRecord = (object: AnyObject): boolean =>
+  object['type'] === 'helm.sh/release.v1';
+
 const maxListedObjects = 3;
 
 /** Names objects in one line, as in `Secret a, Secret b, Secret c and 2 more`. */

@@ -3,6 +3,7 @@
 import { getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { Redactor } from '../../console/report/redactor.js';
+import { isReleaseRecord } from './history.js';
 import type { Trial } from './trial.js';
 import type { TryReport } from './types.js';
 
@@ -23,7 +24,7 @@ function createRedactor({ cluster, sentSecrets }: Trial): Redactor {
     .list({ group: '', kind: 'Secret' })
     .flatMap(({ writes }) => writes.map(({ object }) => object))
     // No message quotes a release record, which is large and compressed.
-    .filter((secret) => secret['type'] !== 'helm.sh/release.v1');
+    .filter((secret) => !isReleaseRecord(secret));
   const secrets = [...stored, ...sentSecrets].map(withEncodedData);
   // Messages must name objects and keys, even if a default password is the word `password`.
   const names = [

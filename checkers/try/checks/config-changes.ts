@@ -4,7 +4,15 @@
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
 import { describeObject } from '../../report.js';
-import { isLive, labelOf, listObjects, nameOf, type Entry, type History } from '../history.js';
+import {
+  isLive,
+  isReleaseRecord,
+  labelOf,
+  listObjects,
+  nameOf,
+  type Entry,
+  type History,
+} from '../history.js';
 import { runningPods } from '../pods.js';
 import type { TryProblem } from '../problem.js';
 import type { Outcome } from '../trial.js';
@@ -116,8 +124,8 @@ export function describeUncheckedSecrets(
   const reportedNames = reported.map(({ object }) => describeObject(object));
   const replaced = after.installed.filter((entry) => {
     const { namespace, name } = entry.object.metadata;
-    if (entry.type !== 'Secret' || reportedNames.includes(describeObject(nameOf(entry))))
-      return false;
+    if (entry.type !== 'Secret' || isReleaseRecord(entry.object)) return false;
+    if (reportedNames.includes(describeObject(nameOf(entry)))) return false;
     const oldData = dataOf(before.latest('Secret', namespace, name)?.object);
     const newData = dataOf(entry.object);
     return Object.keys(oldData).some((key) => key in newData && newData[key] !== oldData[key]);

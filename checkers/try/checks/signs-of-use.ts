@@ -9,6 +9,7 @@ import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/lab
 import { selectorOf } from '../../../controllers/framework/reconcile/object-cache.js';
 import type { CoreV1 } from '../../../schemas/built-in-types.js';
 import { objectsInSpec } from '../../known-projects.js';
+import type { AnyObject } from '../history.js';
 import { allContainersOf, podOf, textsOf } from '../pods.js';
 import { customReferencesOf } from './custom-references.js';
 import { listReferences } from './list-references.js';
@@ -89,14 +90,20 @@ export function isPortUsed(subject: Subject, port: CoreV1.ServicePort): boolean 
 export function isGoverningServiceUsed(subject: Subject, name: string): boolean {
   const { history, namespace, pod } = subject;
   const existsElsewhere = history.named('Service', undefined, name).length > 0;
-  const isMisspelled = findSimilarName(name, subject.names('Service', namespace)) !== undefined;
-  const hasOtherHeadlessService = subject
-    .list('Service', namespace)
-    .filter((service) => getString(service, 'spec', 'clusterIP') === 'None')
-    .some((service) => labelSelectorFrom(selectorOf(service)).matches(pod?.metadata.labels));
+  const isHeadless = (service: AnyObject): boolean =>
+    getString(service, 'spec', 'clusterIP') === 'None';
+  const selectsPods = (service: AnyObject): boolean =>
+    labelSelectorFrom(selectorOf(service)).matches(pod?.metadata.labels);
+  const hasSimilarName = ({ metadata }: AnyObject): boolean =>
+    findSimilarName(name, [metadata.name]) !== undefined;
+  // One trait alone also fits an unrelated Service, such as one for metrics.
+  const meansOtherService = subject.list('Service', namespace).some((service) => {
+    const traits = [isHeadless, selectsPods, hasSimilarName].filter((test) => test(service));
+    return traits.length >= 2;
+  });
   // Such a name is chosen for a Service that is meant to exist.
   const isNamedForDns = /(^|-)(headless|hl|discovery|peers?)$/.test(name);
-  if (existsElsewhere || isMisspelled || hasOtherHeadlessService || isNamedForDns) return true;
+  if (existsElsewhere || meansOtherService || isNamedForDns) return true;
 
   const service = `${escapeRegExp(name)}(?![\\w-])`;
   const addresses = [

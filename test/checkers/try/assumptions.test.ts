@@ -480,6 +480,12 @@ const cases = [
     namedInRole('cache'),
     namedInRole('cache-password'),
   ],
+  [
+    'pods-need-no-dns',
+    'missing-service',
+    governed('store', app('stores'), service('stores')),
+    governed('store', service('stores', { selector: { app: 'db' } })),
+  ],
   ['pods-need-no-dns', 'missing-service', governed('db'), governed('db-headless')],
   [
     'pods-need-no-dns',

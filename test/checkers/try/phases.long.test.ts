@@ -191,6 +191,7 @@ describe('frontdesk try PATH', () => {
       '--fail-on-note',
     ]);
     expect(stdout).toContain('The upgrade restarted Deployment default/app.\n');
+    expect(stdout).not.toContain('the values that the upgrade replaced');
     expect(stderr).toContain('frontdesk: uninstall (5 of 5)\n');
     expect(code).toBe(0);
   });

@@ -133,6 +133,12 @@ describe('the coverage of try', () => {
     expect(coverage.checked).toEqual(['install: the installation, up to the failure']);
   });
 
+  it('names a Secret whose values an upgrade replaces, although no Pod keeps them', async () => {
+    const version = (key) => [secret('db', { stringData: { key } })];
+    const { coverage } = await runTry(...upgrade(version('first'), version('second')));
+    expect(coverage.notChecked).toContainEqual(expect.stringMatching(/replaced in Secret db$/));
+  });
+
   it('counts what was restarted, and names what the checks have left out', async () => {
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
     const mounts = { volumeMounts: [{ name: 'data', mountPath: '/data', subPathExpr: 'a' }] };
