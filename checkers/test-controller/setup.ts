@@ -55,7 +55,7 @@ export async function loadSetup(options: SetupOptions): Promise<Setup> {
       ? undefined
       : planPod(asPod, objects, { sandbox: await probeSandbox(), command, fillVolume });
   const isProject = kustomization !== undefined || pod !== undefined;
-  const unknownKinds = isProject ? findUnknownKinds(objects) : [];
+  const unknownKinds = isProject ? findUnknownKinds(manifests.map(({ object }) => object)) : [];
   const standIns = unknownKinds.map((it) => ({ object: standInCrd(it), source: it.kind }));
   const assumedKinds = unknownKinds.filter((it) => pod === undefined || !isEmulatedKind(it));
   const notes = [

@@ -243,7 +243,9 @@ describe('frontdesk try PATH', () => {
     workload.spec.template.metadata.labels = labels;
     const parent = chart([], { dependencies: [{ name: 'db', version: '1.0.0', alias: 'store' }] });
     const subchart = chart([workload], { name: 'db', appVersion: 'stable' });
-    execFileSync('helm', ['package', subchart, '-d', join(parent, 'charts')]);
+    execFileSync('helm', ['package', subchart, '-d', join(parent, 'charts')], {
+      env: { ...process.env, HELM_DRIVER: '' },
+    });
     expect((await runTry(parent, '--phases=upgrade')).lines).toEqual([
       expect.stringMatching(/^immutable-field Deployment\/store: /),
     ]);
