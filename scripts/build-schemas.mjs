@@ -1,127 +1,124 @@
-// Regenerates schemas/ from the published data files of a Kubernetes release.
+// Adds the types and fields of a Kubernetes release to schemas/. One schema serves all releases, so
+// nothing that exists is changed or removed: the script only reports where the release differs.
 // schemas/SOURCE.md gives the procedure and the source of each fact.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { formatKindTypes } from './kind-types.mjs';
-import { readJsonFile, readRelease, shortName } from './kubernetes-release.mjs';
+import { readDefinitions, readJsonFile, readMessages, shortName } from './kubernetes-release.mjs';
 import { fromRoot } from './project.mjs';
 
 /**
- * @import { Field, Messages, OpenApi, Schema } from './kubernetes-release.mjs'
- * @typedef {'omitempty' | 'nilable' | { zero: unknown }} GoEncoding
+ * @import { Definitions, Field, GroupVersionKind, Messages, Schema } from './kubernetes-release.mjs'
  * @typedef {Record<string, Record<string, (number | string)[]>>} Descriptors
- * @typedef {{ source: string, definitions: Record<string, Schema> }} Types
+ * @typedef {{ group?: string, version: string, kind: string }} Resource
  *
  * @typedef {object} Overrides
  * @property {Record<string, string>} jsonNames
  * @property {string[]} extraMessages
  * @property {Record<string, unknown>} constants
- * @property {Record<string, GoEncoding>} goEncodings
- * @property {Record<string, string[]>} pinned
+ * @property {Record<string, string[]>} enums
+ * @property {Record<string, Omit<Field, 'name' | 'markers'>>} fields
  *
- * @typedef {object} Inputs
- * @property {OpenApi} openApi
+ * @typedef {object} Release
+ * @property {Definitions} definitions
  * @property {Messages} messages
  * @property {Overrides} overrides
- * @property {Types} currentTypes
- * @property {Descriptors} currentDescriptors
- * @property {Set<string>} undecided Collects the new fields that have no entry in `goEncodings`.
  */
 
 /** The markers that OpenAPI expresses as keywords, or that say nothing about a valid value. */
 const ignoredMarker =
   /^(?:optional|default|featureGate|list|patch|mapType|structType|protobuf|k8s:(?:alpha|beta|optional|list|if))/;
 
-const resourcePath =
-  /^\/(?:api|apis\/(?<group>[^/]+))\/(?<version>[^/]+)(?<scope>\/namespaces\/\{namespace\})?\/(?<plural>\w+)(?:\/\{name\}(?:\/(?<subresource>\w+))?)?$/;
+/** The keywords that come from markers and Go declarations, and not from the definitions. */
+const addedKeywords = ['default', 'x-markers', 'x-omitted-zeros', 'x-zero-values'];
 
-/** @param {OpenApi} openApi */
-function buildResources({ paths }) {
-  /** @type {Map<string, { namespaced: boolean, verbs: string[], [key: string]: unknown }>} */
-  const resources = new Map();
-  for (const [path, operations] of Object.entries(paths)) {
-    const { group, version, scope, plural, subresource } = resourcePath.exec(path)?.groups ?? {};
-    for (const operation of Object.values(operations)) {
-      const verb = operation['x-kubernetes-action'];
-      const kind = operation['x-kubernetes-group-version-kind'];
-      if (plural === undefined || verb === undefined || kind === undefined) continue;
-      const key = [group, version, plural, subresource].join('/');
-      const known = resources.get(key);
-      resources.set(key, {
-        group,
-        version,
-        plural,
-        subresource,
-        namespaced: scope !== undefined || known?.namespaced === true,
-        verbs: [...new Set([...(known?.verbs ?? []), verb])].sort(),
-        kind: kind.kind,
-        kindGroup: kind.group === '' ? undefined : kind.group,
-        kindVersion: kind.version,
-      });
-    }
-  }
-  return [...resources.values()];
+/** @param {string} name */
+const isStable = (name) => /\.v\d+\./.test(name);
+
+/**
+ * Returns the names of the stable definitions, and of the others that they refer to.
+ *
+ * @param {Definitions} definitions
+ */
+function selectDefinitions(definitions) {
+  const names = new Set(Object.keys(definitions).filter(isStable));
+  for (const name of names)
+    for (const [target] of JSON.stringify(definitions[name]).matchAll(
+      /(?<=#\/definitions\/)[^"]+/g,
+    ))
+      names.add(target);
+  return names;
 }
 
 /**
  * Returns the messages that the kinds of stable versions reach. List kinds share one encoding.
  *
- * @param {Inputs} inputs
+ * @param {Release} release
  */
-function selectMessages({ openApi, messages, overrides }) {
-  const kinds = Object.entries(openApi.definitions)
+function selectMessages({ definitions, messages, overrides }) {
+  const kinds = Object.entries(definitions)
     .filter(([, schema]) => 'x-kubernetes-group-version-kind' in schema)
     .filter(([, schema]) => schema.properties?.['items'] === undefined)
     .map(([name]) => shortName(name))
-    .filter((name) => /\.v\d+\./.test(name) && name !== 'meta.v1.WatchEvent');
+    .filter((name) => isStable(name) && name !== 'meta.v1.WatchEvent');
   const names = new Set([...kinds, ...overrides.extraMessages]);
   for (const name of names) {
     const fields = messages.get(name);
     if (fields === undefined) throw new Error(`no generated.proto file declares ${name}`);
     for (const { type } of fields) if (type.includes('.')) names.add(type);
   }
-  return [...names].sort();
-}
-
-/** @param {Inputs} inputs */
-function buildDescriptors(inputs) {
-  const { messages, overrides, currentDescriptors, undecided } = inputs;
-  /** @type {Descriptors} */
-  const descriptors = {};
-  for (const message of selectMessages(inputs)) {
-    const fields = messages.get(message) ?? [];
-    const known = currentDescriptors[message] ?? {};
-    // A message keeps its current order until its set of fields changes.
-    const isSame =
-      fields.length === Object.keys(known).length && fields.every(({ name }) => name in known);
-    const descriptor = (descriptors[message] = isSame ? { ...known } : {});
-    for (const { name, number, type, shape } of fields) {
-      const encoding = overrides.goEncodings[`${message}.${name}`];
-      const current = known[name];
-      if (encoding === undefined && current === undefined && shape !== 'inline')
-        undecided.add(`${message}.${name}`);
-      const keepsZero = encoding === undefined ? current?.[2] === 'keep' : encoding !== 'omitempty';
-      const mark = shape ?? (keepsZero && !type.includes('.') ? 'keep' : undefined);
-      descriptor[name] = mark === undefined ? [number, type] : [number, type, mark];
-    }
-  }
-  return descriptors;
+  return names;
 }
 
 /**
- * Returns the fields that a message has in JSON, each with the name that overrides use for it.
+ * @param {Field} field
+ * @param {string} message
+ */
+function requireEncoding({ name, encoding }, message) {
+  if (encoding !== undefined) return encoding;
+  throw new Error(
+    `no Go file declares ${message}.${name}. If its JSON name differs, add it to "jsonNames" in overrides.json.`,
+  );
+}
+
+/**
+ * Field numbers are never reused, so a message keeps its removed fields and suits every release.
+ *
+ * @param {Descriptors} descriptors Modified in place.
+ * @param {Release} release
+ */
+function addDescriptors(descriptors, release) {
+  for (const message of selectMessages(release)) {
+    const descriptor = (descriptors[message] ??= {});
+    for (const field of release.messages.get(message) ?? []) {
+      const { name, number, type, shape } = field;
+      if (name in descriptor) continue;
+      const isScalar = shape === undefined && !type.includes('.');
+      const mark = isScalar && requireEncoding(field, message) !== 'omitempty' ? 'keep' : shape;
+      descriptor[name] = mark === undefined ? [number, type] : [number, type, mark];
+    }
+  }
+}
+
+/**
+ * Returns the fields that a message has in JSON, which include those of its embedded structs.
  *
  * @param {Messages} messages
  * @param {string} message
- * @returns {(Field & { path: string })[]}
+ * @returns {Field[]}
  */
 const jsonFields = (messages, message) =>
   (messages.get(message) ?? []).flatMap((field) =>
-    field.shape === 'inline'
-      ? jsonFields(messages, field.type)
-      : [{ ...field, path: `${message}.${field.name}` }],
+    field.shape === 'inline' ? jsonFields(messages, field.type) : [field],
   );
+
+/**
+ * @param {string[]} markers
+ * @param {string} name
+ */
+const markerValue = (markers, name) =>
+  markers.find((marker) => marker.startsWith(`${name}=`))?.slice(name.length + 1);
 
 /**
  * Parses the value of a `default` marker: JSON, or `ref(Name)` for a Go constant.
@@ -138,120 +135,135 @@ function parseDefault(text, { constants }) {
 }
 
 /**
+ * @param {Schema} published
  * @param {string[]} markers
  * @param {Overrides} overrides
  * @returns {Schema}
  */
-function markerKeywords(markers, overrides) {
-  const value = markers.find((marker) => marker.startsWith('default='))?.slice('default='.length);
+function buildProperty(published, markers, overrides) {
+  const value = markerValue(markers, 'default');
   const kept = markers.filter((marker) => !ignoredMarker.test(marker));
   return {
+    ...published,
+    description: undefined,
     default: value === undefined ? undefined : parseDefault(value, overrides),
     'x-markers': kept.length > 0 ? kept : undefined,
   };
 }
 
 /**
- * Returns `schema` with the value that `keyword` has in `current`, also for items and map values.
+ * Returns the definition `current` with the fields that the release adds, or a new definition.
  *
- * @param {Schema} schema
- * @param {Schema} current
- * @param {string} keyword
+ * @param {string} message
+ * @param {Schema} published
+ * @param {Schema | undefined} current
+ * @param {Release} release
  * @returns {Schema}
  */
-function withCurrentKeyword(schema, current, keyword) {
-  const result = { ...schema, [keyword]: current[keyword] };
-  for (const key of /** @type {const} */ (['items', 'additionalProperties']))
-    if (schema[key] && current[key])
-      result[key] = withCurrentKeyword(schema[key], current[key], keyword);
-  return result;
-}
-
-/**
- * Keeps the current value of each pinned keyword, and reports where the release has another.
- *
- * @param {string} path
- * @param {Schema} published
- * @param {Schema} current
- * @param {Overrides} overrides
- */
-function applyPins(path, published, current, { pinned }) {
-  let schema = published;
-  for (const [keyword, prefixes] of Object.entries(pinned)) {
-    if (!prefixes.some((prefix) => `${path}.`.startsWith(`${prefix}.`))) continue;
-    const kept = withCurrentKeyword(schema, current, keyword);
-    if (JSON.stringify(kept) !== JSON.stringify(schema))
-      console.log(`pinned: ${keyword} of ${path} differs from the release`);
-    schema = kept;
-  }
-  return schema;
-}
-
-/**
- * @param {string} name
- * @param {Schema} published
- * @param {Descriptors} descriptors
- * @param {Inputs} inputs
- * @returns {Schema}
- */
-function buildDefinition(name, published, descriptors, inputs) {
-  const { messages, overrides, currentTypes, undecided } = inputs;
-  const definition = { ...published, description: undefined };
+function buildDefinition(message, published, current, { messages, overrides }) {
+  const definition = current ?? { ...published, description: undefined };
   if (published.properties === undefined) return definition;
-  const message = shortName(name);
   const fields = jsonFields(messages, message);
-  const current = currentTypes.definitions[name];
-  const omitted = new Set(/** @type {string[] | undefined} */ (current?.['x-omitted-zeros']));
-  const currentZeros = /** @type {Schema | undefined} */ (current?.['x-zero-values']);
-  const zeros = new Map(Object.entries(currentZeros ?? {}));
-  /** @type {Record<string, Schema>} */
-  const properties = {};
-  for (const [property, schema] of Object.entries(published.properties)) {
-    const field = fields.find((candidate) => candidate.name === property);
-    const path = `${message}.${property}`;
-    const markers = field?.path === path ? field.markers : [];
-    const built = { ...schema, description: undefined, ...markerKeywords(markers, overrides) };
-    const known = current?.properties?.[property];
-    properties[property] = known === undefined ? built : applyPins(path, built, known, overrides);
-
+  const properties = { ...current?.properties };
+  const omitted = [.../** @type {string[]} */ (current?.['x-omitted-zeros'] ?? [])];
+  for (const [name, schema] of Object.entries(published.properties)) {
+    if (name in properties) continue;
+    const field = fields.find((candidate) => candidate.name === name);
     // The protobuf envelope holds apiVersion and kind.
-    if (field === undefined && message in descriptors && !['apiVersion', 'kind'].includes(property))
-      throw new Error(`${path} has no protobuf field. Add it to "jsonNames" in overrides.json.`);
-    if (field === undefined) continue;
-    const encoding = overrides.goEncodings[field.path];
-    if (encoding === undefined) {
-      if (known === undefined && message in descriptors) undecided.add(field.path);
-      continue;
-    }
-    omitted.delete(property);
-    zeros.delete(property);
-    if (encoding === 'omitempty') omitted.add(property);
-    else if (encoding !== 'nilable') zeros.set(property, encoding.zero);
+    if (field === undefined && name !== 'apiVersion' && name !== 'kind')
+      throw new Error(
+        `${message}.${name} has no protobuf field. Add it to "jsonNames" or "fields" in overrides.json.`,
+      );
+    const markers = field?.markers ?? [];
+    properties[name] = buildProperty(schema, markers, overrides);
+    if (field !== undefined && requireEncoding(field, message) === 'omitempty') omitted.push(name);
+    const gate = markerValue(markers, 'featureGate');
+    if (current !== undefined)
+      console.log(`new field: ${message}.${name}${gate === undefined ? '' : ` (gate ${gate})`}`);
   }
-  const omittedNames = Object.keys(properties).filter((property) => omitted.has(property));
-  // Zero values are served in the order of the Go struct, which the protobuf message follows.
-  const zeroValues = fields
-    .filter((f) => zeros.has(f.name))
-    .map((f) => /** @type {const} */ ([f.name, zeros.get(f.name)]));
+  for (const [name, property] of Object.entries(properties))
+    properties[name] = {
+      ...property,
+      enum: overrides.enums[`${message}.${name}`] ?? property['enum'],
+    };
   return {
     ...definition,
     properties,
-    'x-omitted-zeros': omittedNames.length > 0 ? omittedNames : undefined,
-    'x-zero-values': zeroValues.length > 0 ? Object.fromEntries(zeroValues) : undefined,
+    'x-omitted-zeros': omitted.length > 0 ? omitted.sort() : undefined,
+    // An existing type gains no zero value, because older releases would serve it too.
+    'x-zero-values': current === undefined ? zeroValues(fields) : current['x-zero-values'],
   };
 }
 
 /**
- * @param {Descriptors} descriptors
- * @param {Inputs} inputs
+ * Zero values are served in the order of the Go struct, which the protobuf message follows.
+ *
+ * @param {Field[]} fields
  */
-function formatTypes(descriptors, inputs) {
-  const definitions = Object.entries(inputs.openApi.definitions).map(
-    ([name, schema]) =>
-      /** @type {const} */ ([name, buildDefinition(name, schema, descriptors, inputs)]),
+function zeroValues(fields) {
+  const entries = fields.flatMap(({ name, encoding }) =>
+    typeof encoding === 'object' ? [/** @type {const} */ ([name, encoding.zero])] : [],
   );
-  const types = { ...inputs.currentTypes, definitions: Object.fromEntries(definitions) };
-  return `${JSON.stringify(types, sortKeys)}\n`;
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined;
+}
+
+/**
+ * Prints each keyword and field of an existing type that the release changed or removed.
+ *
+ * @param {string} path
+ * @param {Schema} published
+ * @param {Schema} current
+ */
+function reportDifferences(path, published, current) {
+  for (const keyword of Object.keys({ ...current, ...published })) {
+    if (['description', 'properties', 'items', 'additionalProperties'].includes(keyword)) continue;
+    // Not every document has enums.
+    if (addedKeywords.includes(keyword) || (keyword === 'enum' && !('enum' in published))) continue;
+    if (!isDeepStrictEqual(published[keyword], current[keyword]))
+      console.log(`differs: ${keyword} of ${path}`);
+  }
+  for (const key of /** @type {const} */ (['items', 'additionalProperties']))
+    if (published[key] && current[key]) reportDifferences(path, published[key], current[key]);
+  for (const [name, property] of Object.entries(current.properties ?? {})) {
+    const next = published.properties?.[name];
+    if (next === undefined) console.log(`removed: ${path}.${name}`);
+    else reportDifferences(`${path}.${name}`, next, property);
+  }
+}
+
+/**
+ * @param {Definitions} definitions Modified in place.
+ * @param {Release} release
+ */
+function addDefinitions(definitions, release) {
+  const selected = selectDefinitions(release.definitions);
+  for (const [name, published] of Object.entries(release.definitions)) {
+    if (!selected.has(name)) continue;
+    const current = definitions[name];
+    // JSON Schema describes types without properties, such as Quantity, differently from OpenAPI.
+    if (current?.properties !== undefined) reportDifferences(shortName(name), published, current);
+    definitions[name] = buildDefinition(shortName(name), published, current, release);
+  }
+}
+
+/**
+ * The definitions do not give a kind's plural or scope, so resources.json is edited directly.
+ *
+ * @param {Definitions} definitions
+ * @param {Resource[]} resources
+ */
+function checkResources(definitions, resources) {
+  const listed = new Set(resources.map((it) => `${it.group ?? ''}/${it.version} ${it.kind}`));
+  const missing = Object.entries(definitions)
+    .filter(([name]) => name.startsWith('io.k8s.api.') && `${name}List` in definitions)
+    .flatMap(
+      ([, schema]) =>
+        /** @type {GroupVersionKind[]} */ (schema['x-kubernetes-group-version-kind'] ?? []),
+    )
+    .map(({ group, version, kind }) => `${group}/${version} ${kind}`)
+    .filter((kind) => !listed.has(kind));
+  if (missing.length > 0)
+    throw new Error(`these kinds need an entry in resources.json:\n  ${missing.join('\n  ')}`);
 }
 
 /**
@@ -266,10 +278,27 @@ function sortKeys(key, value) {
 
 /** @param {Descriptors} descriptors */
 function formatDescriptors(descriptors) {
-  const lines = Object.entries(descriptors).map(
-    ([name, fields]) => `  "${name}": ${JSON.stringify(fields)}`,
-  );
+  const lines = Object.keys(descriptors)
+    .sort()
+    .map((name) => `  "${name}": ${JSON.stringify(descriptors[name])}`);
   return `{\n${lines.join(',\n')}\n}\n`;
+}
+
+/**
+ * @param {string} directory
+ * @param {Overrides} overrides
+ * @returns {Release}
+ */
+function readRelease(directory, overrides) {
+  const definitions = readDefinitions(directory);
+  const messages = readMessages(directory, definitions, overrides.jsonNames);
+  for (const [path, field] of Object.entries(overrides.fields)) {
+    const dot = path.lastIndexOf('.');
+    const message = path.slice(0, dot);
+    const added = { ...field, name: path.slice(dot + 1), markers: [] };
+    messages.set(message, [...(messages.get(message) ?? []), added]);
+  }
+  return { definitions, messages, overrides };
 }
 
 function main() {
@@ -282,35 +311,22 @@ function main() {
     throw new Error('usage: npm run schemas -- DIR [--schemas DIR]');
   /** @param {string} file */
   const read = (file) => readJsonFile(join(values.schemas, file));
-  const overrides = /** @type {Overrides} */ (read('overrides.json'));
-  for (const [path, encoding] of Object.entries(overrides.goEncodings))
-    if (!/^(?:"omitempty"|"nilable"|\{"zero":.+\})$/.test(JSON.stringify(encoding)))
-      throw new Error(`the encoding of ${path} must be "omitempty", "nilable" or {"zero": VALUE}`);
-  /** @type {Inputs} */
-  const inputs = {
-    undecided: new Set(),
-    ...readRelease(directory, overrides.jsonNames),
-    overrides,
-    currentTypes: /** @type {Types} */ (read('kubernetes-types.json')),
-    currentDescriptors: /** @type {Descriptors} */ (read('protobuf.json')),
-  };
+  const release = readRelease(directory, /** @type {Overrides} */ (read('overrides.json')));
+  const descriptors = /** @type {Descriptors} */ (read('protobuf.json'));
+  const types = /** @type {{ definitions: Definitions }} */ (read('kubernetes-types.json'));
+  addDescriptors(descriptors, release);
+  addDefinitions(types.definitions, release);
+  checkResources(types.definitions, /** @type {Resource[]} */ (read('resources.json')));
+
   // All files are built before any is written, so that an error leaves them unchanged.
-  const descriptors = buildDescriptors(inputs);
-  const types = formatTypes(descriptors, inputs);
+  const typesText = `${JSON.stringify(types, sortKeys)}\n`;
   /** @type {unknown} */
-  const parsed = JSON.parse(types);
+  const sorted = JSON.parse(typesText);
   const files = {
     'protobuf.json': formatDescriptors(descriptors),
-    'kubernetes-types.json': types,
-    'built-in-types.d.ts': formatKindTypes(/** @type {Types} */ (parsed).definitions),
-    'resources.json': JSON.stringify(buildResources(inputs.openApi), null, 1).replace(/^ +/gm, ''),
+    'kubernetes-types.json': typesText,
+    'built-in-types.d.ts': formatKindTypes(/** @type {typeof types} */ (sorted).definitions),
   };
-  if (inputs.undecided.size > 0) {
-    const list = [...inputs.undecided].sort().join('\n  ');
-    throw new Error(
-      `these new fields need an entry in "goEncodings" in overrides.json:\n  ${list}`,
-    );
-  }
   for (const [file, text] of Object.entries(files)) writeFileSync(join(values.schemas, file), text);
 }
 

@@ -49,7 +49,9 @@ export function formatKindTypes(definitions) {
   function formatType(schema) {
     const name = nameOf(schema);
     const target = definitions[name];
-    if (target?.properties) return `${namespaceOf(name)}.${typeNameOf(name)}`;
+    const namespace = namespaceOf(name);
+    // A stable type may refer to a struct of an alpha version, which is declared as any object.
+    if (target?.properties && namespace) return `${namespace}.${typeNameOf(name)}`;
     if (target) return formatType(target);
     const { type = '', items = {}, additionalProperties: values } = schema;
     if (schema.format === 'int-or-string') return '(number | string)';

@@ -1,14 +1,15 @@
-// Reads the published data files of a Kubernetes release, for build-schemas.mjs: the OpenAPI v2
-// document and the generated.proto files.
-import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+// Reads the published files of a Kubernetes release, for build-schemas.mjs: the type definitions,
+// the generated.proto files and the struct tags in the Go files beside them.
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import protobuf from 'protobufjs';
+import { encodingOf, parseGoFields } from './go-encodings.mjs';
 
 /**
+ * @import { GoEncoding } from './go-encodings.mjs'
  * @typedef {{ properties?: Record<string, Schema>, items?: Schema, additionalProperties?: Schema, [keyword: string]: unknown }} Schema
  * @typedef {{ group: string, version: string, kind: string }} GroupVersionKind
- * @typedef {{ 'x-kubernetes-action'?: string, 'x-kubernetes-group-version-kind'?: GroupVersionKind }} Operation
- * @typedef {{ definitions: Record<string, Schema>, paths: Record<string, Record<string, Operation>> }} OpenApi
+ * @typedef {Record<string, Schema>} Definitions
  *
  * @typedef {object} Field
  * @property {string} name The JSON name, or the protobuf name of an embedded struct.
@@ -16,6 +17,7 @@ import protobuf from 'protobufjs';
  * @property {string} type A scalar type, or a message such as `core.v1.Pod`.
  * @property {'list' | 'map' | 'inline' | undefined} shape
  * @property {string[]} markers The comment lines that start with `+`, without it.
+ * @property {GoEncoding} [encoding] Unset if no Go file declares the field.
  *
  * @typedef {Map<string, Field[]>} Messages
  */
@@ -49,36 +51,68 @@ export const readJsonFile = (path) =>
   parseFile(path, (text) => /** @type {unknown} */ (JSON.parse(text)));
 
 /**
+ * Reads the definitions from an OpenAPI v2 document, or from the JSON Schema that
+ * kubernetes-validate derives from one.
+ *
  * @param {string} directory
+ */
+export function readDefinitions(directory) {
+  const swagger = join(directory, 'swagger.json');
+  if (existsSync(swagger))
+    return /** @type {{ definitions: Definitions }} */ (readJsonFile(swagger)).definitions;
+  const document = parseFile(
+    join(directory, '_definitions.json'),
+    (text) => /** @type {unknown} */ (JSON.parse(text, toOpenApiKeyword)),
+  );
+  return /** @type {{ $defs: Definitions }} */ (document).$defs;
+}
+
+/**
+ * Undoes the conversion to JSON Schema, which allows null for each optional field and adds an enum
+ * to `apiVersion` and `kind`. The arrays tell these keywords from fields of the same name.
+ *
+ * @param {string} key
+ * @param {unknown} value
+ * @returns {unknown}
+ */
+function toOpenApiKeyword(key, value) {
+  if (key === '$ref' && typeof value === 'string') return value.replace('/$defs/', '/definitions/');
+  if (key === 'type' && Array.isArray(value)) return /** @type {unknown} */ (value[0]);
+  return key === 'enum' && Array.isArray(value) ? undefined : value;
+}
+
+/**
+ * @param {string} directory
+ * @param {Definitions} definitions
  * @param {Record<string, string>} jsonNames The JSON names that differ from the protobuf names.
  */
-export function readRelease(directory, jsonNames) {
-  const path = join(directory, 'swagger.json');
-  const openApi = /** @type {OpenApi} */ (readJsonFile(path));
-  if (!JSON.stringify(openApi).includes('"enum":['))
-    throw new Error(`${path} has no enums. schemas/SOURCE.md names the document to use.`);
-
+export function readMessages(directory, definitions, jsonNames) {
   /** @type {Messages} */
   const messages = new Map();
   for (const file of readdirSync(directory, { recursive: true, encoding: 'utf8' }))
-    if (basename(file) === 'generated.proto') addMessages(messages, join(directory, file));
-  for (const [message, fields] of messages)
-    for (const field of fields) field.name = jsonNames[`${message}.${field.name}`] ?? field.name;
+    if (basename(file) === 'generated.proto')
+      addMessages(messages, join(directory, file), jsonNames);
 
   // Protobuf has a field for an embedded Go struct, while JSON has only the struct's fields.
-  for (const [name, { properties }] of Object.entries(openApi.definitions)) {
+  for (const [name, { properties }] of Object.entries(definitions)) {
     if (properties === undefined) continue;
     for (const field of messages.get(shortName(name)) ?? [])
       if (!(field.name in properties) && messages.has(field.type)) field.shape ??= 'inline';
   }
-  return { openApi, messages };
+  return messages;
 }
 
 /**
  * @param {Messages} messages
  * @param {string} path
+ * @param {Record<string, string>} jsonNames
  */
-function addMessages(messages, path) {
+function addMessages(messages, path, jsonNames) {
+  const goFields = new Map(
+    readdirSync(dirname(path))
+      .filter((file) => file.endsWith('.go') && !file.includes('generated'))
+      .flatMap((file) => [...parseFile(join(dirname(path), file), parseGoFields)]),
+  );
   const options = { keepCase: true, alternateCommentMode: true };
   const { root, package: prefix = '' } = parseFile(path, (text) => protobuf.parse(text, options));
   const namespace = root.lookup(prefix);
@@ -92,12 +126,16 @@ function addMessages(messages, path) {
     if (!(message instanceof protobuf.Type)) continue;
     /** @type {Field[]} */
     const fields = message.fieldsArray.map(({ name, id, type, repeated, map, comment }) => ({
-      name,
+      name: jsonNames[`${qualify(message.name)}.${name}`] ?? name,
       number: id,
       type: qualify(type),
       shape: map ? 'map' : repeated ? 'list' : undefined,
       markers: (comment ?? '').match(/(?<=^\+).*/gm) ?? [],
     }));
+    for (const field of fields) {
+      const goField = goFields.get(`${message.name}.${field.name}`);
+      if (goField !== undefined) field.encoding = encodingOf(field, goField);
+    }
     messages.set(qualify(message.name), fields);
   }
 }

@@ -8,34 +8,30 @@ import { root } from '../docs/pages.js';
 import { onTestFinished } from '../support/cleanup.js';
 
 const widget = 'io.k8s.api.toys.v1.Widget';
+const link = 'io.k8s.api.toys.v1.Link';
 const kind = { group: 'toys', version: 'v1', kind: 'Widget' };
-const action = (name) => ({ 'x-kubernetes-action': name, 'x-kubernetes-group-version-kind': kind });
 
-const swagger = {
-  definitions: {
-    [widget]: {
-      description: 'A widget.',
-      properties: {
-        color: { description: 'The color.', enum: ['Blue', 'Red'], type: 'string' },
-        size: { type: 'integer' },
-        tags: { items: { type: 'string' }, type: 'array' },
-        url: { type: 'string' },
-      },
-      'x-kubernetes-group-version-kind': [kind],
+const definitions = {
+  [link]: {
+    description: 'A link.',
+    properties: { title: { type: 'string' }, url: { description: 'The URL.', type: 'string' } },
+  },
+  [widget]: {
+    properties: {
+      color: { enum: ['Blue', 'Red'], type: 'string' },
+      link: { $ref: `#/definitions/${link}` },
+      size: { type: 'integer' },
     },
+    'x-kubernetes-group-version-kind': [kind],
   },
-  paths: {
-    '/apis/toys/v1/namespaces/{namespace}/widgets': { post: action('post'), parameters: [] },
-    '/apis/toys/v1/namespaces/{namespace}/widgets/{name}/status': { put: action('put') },
-    '/apis/toys/v1/watch/widgets': { get: action('watchlist') },
-    '/apis/toys/v1/widgets': { get: action('list') },
-  },
+  'io.k8s.api.toys.v1alpha1.Gadget': { properties: {} },
 };
 
 const proto = `syntax = "proto2";
 package k8s.io.api.toys.v1;
 message Link {
   optional string uRL = 1;
+  optional string title = 2;
 }
 message Widget {
   optional string color = 1;
@@ -43,46 +39,56 @@ message Widget {
   // The size.
   // +optional
   // +default=3
+  // +featureGate=Sizes
   // +k8s:minimum=1
   optional int32 size = 4;
-  repeated string tags = 2;
   optional Link link = 3;
 }
 `;
 
-const decided = {
+const goTypes = `package v1
+type Link struct {
+\tURL   string \`json:"url"\`
+\tTitle string \`json:"title,omitempty"\`
+}
+type Widget struct {
+\tSize *int32 \`json:"size,omitempty"\`
+\tLink \`json:"link,omitempty"\`
+}
+`;
+
+const overrides = {
   jsonNames: { 'toys.v1.Link.uRL': 'url' },
   extraMessages: [],
   constants: {},
-  goEncodings: {
-    'toys.v1.Link.url': 'omitempty',
-    'toys.v1.Widget.size': { zero: 0 },
-    'toys.v1.Widget.tags': 'nilable',
-  },
-  pinned: {},
+  enums: {},
+  fields: {},
 };
 
+const currentMessages = { 'toys.v1.Widget': { color: [1, 'string'], removed: [9, 'string'] } };
+
 /** Runs the script on schemas in which a Widget has a color and a field that the release removed. */
-function regenerate(overrides, files = {}) {
+function regenerate(changedOverrides = {}, files = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'frontdesk-schemas-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   mkdirSync(join(directory, 'toys'));
   const properties = { color: { enum: ['Red'], type: 'string' }, removed: { type: 'string' } };
+  const current = { properties, 'x-kubernetes-group-version-kind': [kind] };
   for (const [name, content] of Object.entries({
-    'swagger.json': swagger,
+    'swagger.json': { definitions },
     'toys/generated.proto': proto,
-    'overrides.json': { ...decided, ...overrides },
-    'kubernetes-types.json': {
-      definitions: { [widget]: { properties, 'x-omitted-zeros': ['color', 'removed'] } },
-    },
-    'protobuf.json': { 'toys.v1.Widget': { color: [1, 'string'], removed: [9, 'string'] } },
+    'toys/types.go': goTypes,
+    'overrides.json': { ...overrides, ...changedOverrides },
+    'kubernetes-types.json': { definitions: { [widget]: current } },
+    'protobuf.json': currentMessages,
     'resources.json': [],
     ...files,
   }))
-    writeFileSync(
-      join(directory, name),
-      typeof content === 'string' ? content : JSON.stringify(content),
-    );
+    if (content !== undefined)
+      writeFileSync(
+        join(directory, name),
+        typeof content === 'string' ? content : JSON.stringify(content),
+      );
   const script = join(root, 'scripts/build-schemas.mjs');
   const result = spawnSync(process.execPath, [script, directory, '--schemas', directory], {
     encoding: 'utf8',
@@ -90,80 +96,92 @@ function regenerate(overrides, files = {}) {
   return { ...result, read: (name) => JSON.parse(readFileSync(join(directory, name), 'utf8')) };
 }
 
-it('build-schemas combines the release, the current schemas and the overrides', () => {
-  const windowsProto = `\uFEFF${proto.replaceAll('\n', '\r\n')}`;
-  const { status, stderr, read } = regenerate({}, { 'toys/generated.proto': windowsProto });
-  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
-  expect(read('kubernetes-types.json').definitions[widget]).toEqual({
+const expectedDefinitions = {
+  [link]: {
+    properties: { title: { type: 'string' }, url: { type: 'string' } },
+    'x-omitted-zeros': ['title'],
+    'x-zero-values': { url: '' },
+  },
+  [widget]: {
     properties: {
-      color: { enum: ['Blue', 'Red'], type: 'string' },
+      color: { enum: ['Red'], type: 'string' },
+      link: { $ref: `#/definitions/${link}` },
+      removed: { type: 'string' },
       size: { default: 3, type: 'integer', 'x-markers': ['k8s:minimum=1'] },
-      tags: { items: { type: 'string' }, type: 'array' },
-      url: { type: 'string' },
     },
     'x-kubernetes-group-version-kind': [kind],
-    'x-omitted-zeros': ['color', 'url'],
-    'x-zero-values': { size: 0 },
-  });
+  },
+};
+
+it('build-schemas adds new types and fields, and only reports changes to existing ones', () => {
+  const forWindows = (text) => `\uFEFF${text.replaceAll('\n', '\r\n')}`;
+  const files = { 'toys/generated.proto': forWindows(proto), 'toys/types.go': forWindows(goTypes) };
+  const { status, stdout, stderr, read } = regenerate({}, files);
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+  expect(stdout.trim().split('\n')).toEqual([
+    'differs: enum of toys.v1.Widget.color',
+    'removed: toys.v1.Widget.removed',
+    'new field: toys.v1.Widget.link',
+    'new field: toys.v1.Widget.size (gate Sizes)',
+  ]);
+  expect(read('kubernetes-types.json').definitions).toEqual(expectedDefinitions);
   expect(read('protobuf.json')).toEqual({
-    'toys.v1.Link': { url: [1, 'string'] },
+    'toys.v1.Link': { url: [1, 'string', 'keep'], title: [2, 'string'] },
     'toys.v1.Widget': {
-      color: [1, 'string'],
+      ...currentMessages['toys.v1.Widget'],
       size: [4, 'int32', 'keep'],
-      tags: [2, 'string', 'list'],
-      link: [3, 'toys.v1.Link', 'inline'],
+      link: [3, 'toys.v1.Link'],
     },
   });
-  const resource = {
-    ...kind,
-    plural: 'widgets',
-    namespaced: true,
-    kindGroup: 'toys',
-    kindVersion: 'v1',
-  };
-  expect(read('resources.json')).toEqual([
-    { ...resource, verbs: ['list', 'post'] },
-    { ...resource, subresource: 'status', verbs: ['put'] },
-  ]);
 });
 
-it('build-schemas keeps a pinned keyword and reports that the release differs', () => {
-  const { stdout, read } = regenerate({ pinned: { enum: ['toys.v1'] } });
-  expect(stdout).toBe('pinned: enum of toys.v1.Widget.color differs from the release\n');
-  expect(read('kubernetes-types.json').definitions[widget].properties.color.enum).toEqual(['Red']);
+it('build-schemas reads the JSON Schema of kubernetes-validate like an OpenAPI document', () => {
+  const jsonSchema = JSON.stringify({ $defs: definitions })
+    .replaceAll('#/definitions/', '#/$defs/')
+    .replace(/"type":("\w+")/g, '"type":[$1,"null"]');
+  const { read } = regenerate({}, { 'swagger.json': undefined, '_definitions.json': jsonSchema });
+  expect(read('kubernetes-types.json').definitions).toEqual(expectedDefinitions);
+});
+
+it('build-schemas takes enums, constants and undeclared fields from the overrides', () => {
+  const { read } = regenerate(
+    {
+      enums: { 'toys.v1.Widget.color': ['Blue', 'Red'] },
+      constants: { DefaultSize: 5 },
+      fields: { 'toys.v1.Link.title': { number: 7, type: 'string', encoding: 'nilable' } },
+    },
+    {
+      'toys/generated.proto': proto
+        .replace('default=3', 'default=ref(DefaultSize)')
+        .replace('optional string title = 2;', ''),
+    },
+  );
+  const { color, size } = read('kubernetes-types.json').definitions[widget].properties;
+  expect([color.enum, size.default]).toEqual([['Blue', 'Red'], 5]);
+  expect(read('protobuf.json')['toys.v1.Link'].title).toEqual([7, 'string', 'keep']);
 });
 
 it.each([
-  [
-    'undecided fields',
-    { goEncodings: {} },
-    {},
-    ':\n  toys.v1.Link.url\n  toys.v1.Widget.size\n  toys.v1.Widget.tags\n',
-  ],
-  ['an unknown encoding', { goEncodings: { a: 'pointer' } }, {}, 'the encoding of a must be'],
-  [
-    'a JSON name without a protobuf field',
-    { jsonNames: {} },
-    {},
-    'Widget.url has no protobuf field',
-  ],
+  ['a field without a Go declaration', {}, { 'toys/types.go': '' }, 'declares toys.v1.Widget.size'],
+  ['a JSON name without a protobuf field', { jsonNames: {} }, {}, 'declares toys.v1.Link.uRL'],
   ['a missing message', {}, { 'toys/generated.proto': '' }, 'declares toys.v1.Widget'],
-  ['a document without enums', {}, { 'swagger.json': {} }, 'swagger.json has no enums'],
-])('build-schemas reports %s and writes nothing', (_title, overrides, files, message) => {
-  const { status, stderr, read } = regenerate(overrides, files);
+  [
+    'a default that names an unknown constant',
+    {},
+    { 'toys/generated.proto': proto.replace('default=3', 'default=ref(DefaultSize)') },
+    'the default ref(DefaultSize) needs an entry in "constants"',
+  ],
+  [
+    'a kind without a resource',
+    {},
+    { 'swagger.json': { definitions: { ...definitions, [`${widget}List`]: {} } } },
+    'need an entry in resources.json:\n  toys/v1 Widget\n',
+  ],
+])('build-schemas reports %s and writes nothing', (_title, changedOverrides, files, message) => {
+  const { status, stderr, read } = regenerate(changedOverrides, files);
   expect(stderr).toContain(message);
   expect(status).toBe(1);
-  expect(read('resources.json')).toEqual([]);
-  expect(Object.keys(read('protobuf.json'))).toEqual(['toys.v1.Widget']);
-});
-
-it('build-schemas resolves a default that names a Go constant, and rejects an unknown one', () => {
-  const files = { 'toys/generated.proto': proto.replace('default=3', 'default=ref(DefaultSize)') };
-  const { read } = regenerate({ constants: { DefaultSize: 5 } }, files);
-  expect(read('kubernetes-types.json').definitions[widget].properties.size.default).toBe(5);
-  expect(regenerate({}, files).stderr).toBe(
-    'error: the default ref(DefaultSize) needs an entry in "constants" in overrides.json\n',
-  );
+  expect(read('protobuf.json')).toEqual(currentMessages);
 });
 
 it('schemas/built-in-types.d.ts is what the current schemas generate', async () => {
