@@ -5,13 +5,14 @@
 import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
 import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
 import { storageProtectionFinalizers } from '../apiserver/kinds/storage/protection-finalizers.js';
-import { getObject, getObjects, getString } from '../apiserver/apimachinery/field-accessors.js';
+import { getString } from '../apiserver/apimachinery/field-accessors.js';
 import type { InformerEvent } from '../apiserver/storage/informer.js';
 import { controllerIdentity } from './framework/client.js';
 import { resourceFor, type ListedKind } from './framework/listed-kinds.js';
 import { startReconciler } from './framework/reconcile/start-reconciler.js';
 import { removeFinalizer } from './framework/reconcile/writes.js';
 import type { Controller, ControllerContext } from './framework/types.js';
+import { claimNamesOf, startClaimUsage } from './pvc-usage.js';
 
 interface Protection {
   readonly name: string;
@@ -28,13 +29,7 @@ const protections: readonly Protection[] = [
     kind: 'PersistentVolumeClaim',
     userKinds: ['Pod'],
     uses: (pod, name) =>
-      getString(pod, 'spec', 'nodeName') !== '' &&
-      getObjects(pod, 'spec', 'volumes').some(
-        (volume) =>
-          getString(volume, 'persistentVolumeClaim', 'claimName') === name ||
-          (getObject(volume, 'ephemeral') !== undefined &&
-            `${pod.metadata.name ?? ''}-${getString(volume, 'name')}` === name),
-      ),
+      getString(pod, 'spec', 'nodeName') !== '' && claimNamesOf(pod).includes(name),
   },
   { name: 'pv-protection-controller', kind: 'PersistentVolume', userKinds: [], uses: () => false },
   {
@@ -49,7 +44,12 @@ const protections: readonly Protection[] = [
 
 export const protectionControllers: readonly Controller[] = protections.map((protection) => ({
   name: protection.name,
-  start: (context) => startProtection(context, protection),
+  start: async (context) => {
+    await startProtection(context, protection);
+    const isForClaims = protection.kind === 'PersistentVolumeClaim';
+    if (isForClaims && context.api.release.isEnabled('PersistentVolumeClaimUnusedSinceTime'))
+      await startClaimUsage(context, controllerIdentity(protection.name));
+  },
 }));
 
 /** A new object cannot end a use, but an update or a deletion can. */

@@ -28,7 +28,7 @@ import { keyFor } from '../apiserver/kinds/objects.js';
  */
 export function startRbacReconciler(context: ControllerContext): void {
   const reconcileAll = async (): Promise<void> => {
-    for (const desired of defaultRbac()) await reconcile(context, desired);
+    for (const desired of defaultRbac(context.api.release)) await reconcile(context, desired);
   };
   new WorkQueue(() => reconcileKubeletBinding(context), context, 1).add(kubeletGroup, undefined);
   new WorkQueue(reconcileAll, context, 1).add('all', undefined);

@@ -12,6 +12,14 @@ import {
 import { csrApproverName, startCsrApprover } from './certificates/csr-approver.js';
 import { csrCleanerName, startCsrCleaner } from './certificates/csr-cleaner.js';
 import { csrSignerName, startCsrSigner } from './certificates/csr-signer.js';
+import {
+  podCertificateCleanerName,
+  startPodCertificateCleaner,
+} from './certificates/pod-certificate-cleaner.js';
+import {
+  startTrustBundlePublisher,
+  trustBundlePublisherName,
+} from './certificates/trust-bundle-publisher.js';
 import { startCompactor } from './compactor.js';
 import type { Controller, ControllerSettings } from './framework/types.js';
 import { startCrdControllers } from './crd/crd-controllers.js';
@@ -87,6 +95,8 @@ const controllers: readonly Controller[] = [
   { name: csrSignerName, start: startCsrSigner },
   { name: csrApproverName, start: startCsrApprover },
   { name: csrCleanerName, start: startCsrCleaner },
+  { name: podCertificateCleanerName, start: startPodCertificateCleaner },
+  { name: trustBundlePublisherName, start: startTrustBundlePublisher },
   { name: serviceCidrControllerName, start: startServiceCidrs },
   ...protectionControllers,
   { name: quotaControllerName, start: startResourceQuotas },

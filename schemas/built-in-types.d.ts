@@ -483,6 +483,7 @@ export namespace AuthenticationV1 {
     status?: AuthenticationV1.TokenRequestStatus | undefined;
   };
   type TokenRequestSpec = {
+    attestations?: Record<string, string[]> | undefined;
     audiences?: string[] | undefined;
     boundObjectRef?: AuthenticationV1.BoundObjectReference | undefined;
     expirationSeconds?: number | undefined;
@@ -713,6 +714,7 @@ export namespace AutoscalingV2 {
   type HorizontalPodAutoscalerCondition = {
     lastTransitionTime?: string | undefined;
     message?: string | undefined;
+    observedGeneration?: number | undefined;
     reason?: string | undefined;
     status: string;
     type: string;
@@ -852,6 +854,12 @@ export namespace BatchV1 {
     kind?: Known<'JobList'> | undefined;
     metadata?: MetaV1.ListMeta | undefined;
   };
+  type JobSchedulingConfiguration = {
+    disruptionMode?: JsonObject | undefined;
+    resourceClaims?: JsonObject[] | undefined;
+    schedulingConstraints?: JsonObject | undefined;
+    schedulingPolicy?: JsonObject | undefined;
+  };
   type JobSpec = {
     activeDeadlineSeconds?: number | undefined;
     backoffLimit?: number | undefined;
@@ -864,6 +872,7 @@ export namespace BatchV1 {
     parallelism?: number | undefined;
     podFailurePolicy?: BatchV1.PodFailurePolicy | undefined;
     podReplacementPolicy?: Known<'Failed' | 'TerminatingOrFailed'> | undefined;
+    scheduling?: BatchV1.JobSchedulingConfiguration | undefined;
     selector?: MetaV1.LabelSelector | undefined;
     successPolicy?: BatchV1.SuccessPolicy | undefined;
     suspend?: boolean | undefined;
@@ -954,6 +963,58 @@ export namespace CertificatesV1 {
   type CertificateSigningRequestStatus = {
     certificate?: string | undefined;
     conditions?: CertificatesV1.CertificateSigningRequestCondition[] | undefined;
+  };
+  type ClusterTrustBundle = {
+    readonly [objectType]?: ClusterTrustBundle;
+    apiVersion?: Known<'certificates.k8s.io/v1'> | undefined;
+    kind?: Known<'ClusterTrustBundle'> | undefined;
+    metadata?: MetaV1.ObjectMeta | undefined;
+    spec: CertificatesV1.ClusterTrustBundleSpec;
+  };
+  type ClusterTrustBundleList = {
+    readonly [objectType]?: ClusterTrustBundleList;
+    apiVersion?: Known<'certificates.k8s.io/v1'> | undefined;
+    items: CertificatesV1.ClusterTrustBundle[];
+    kind?: Known<'ClusterTrustBundleList'> | undefined;
+    metadata?: MetaV1.ListMeta | undefined;
+  };
+  type ClusterTrustBundleSpec = {
+    signerName?: string | undefined;
+    trustBundle: string;
+  };
+  type PodCertificateRequest = {
+    readonly [objectType]?: PodCertificateRequest;
+    apiVersion?: Known<'certificates.k8s.io/v1'> | undefined;
+    kind?: Known<'PodCertificateRequest'> | undefined;
+    metadata?: MetaV1.ObjectMeta | undefined;
+    spec: CertificatesV1.PodCertificateRequestSpec;
+    status?: CertificatesV1.PodCertificateRequestStatus | undefined;
+  };
+  type PodCertificateRequestList = {
+    readonly [objectType]?: PodCertificateRequestList;
+    apiVersion?: Known<'certificates.k8s.io/v1'> | undefined;
+    items: CertificatesV1.PodCertificateRequest[];
+    kind?: Known<'PodCertificateRequestList'> | undefined;
+    metadata?: MetaV1.ListMeta | undefined;
+  };
+  type PodCertificateRequestSpec = {
+    maxExpirationSeconds?: number | undefined;
+    nodeName: string;
+    nodeUID: string;
+    podName: string;
+    podUID: string;
+    serviceAccountName: string;
+    serviceAccountUID: string;
+    signerName: string;
+    stubPKCS10Request: string;
+    unverifiedUserAnnotations?: Record<string, string> | undefined;
+  };
+  type PodCertificateRequestStatus = {
+    beginRefreshAt?: string | undefined;
+    certificateChain?: string | undefined;
+    conditions?: MetaV1.Condition[] | undefined;
+    notAfter?: string | undefined;
+    notBefore?: string | undefined;
   };
 }
 
@@ -1089,6 +1150,7 @@ export namespace CoreV1 {
     optional?: boolean | undefined;
     path: string;
     signerName?: string | undefined;
+    user?: number | undefined;
   };
   type ComponentCondition = {
     error?: string | undefined;
@@ -1149,6 +1211,7 @@ export namespace CoreV1 {
   };
   type ConfigMapVolumeSource = {
     defaultMode?: number | undefined;
+    defaultUser?: number | undefined;
     items?: CoreV1.KeyToPath[] | undefined;
     name?: string | undefined;
     optional?: boolean | undefined;
@@ -1260,13 +1323,16 @@ export namespace CoreV1 {
     mode?: number | undefined;
     path: string;
     resourceFieldRef?: CoreV1.ResourceFieldSelector | undefined;
+    user?: number | undefined;
   };
   type DownwardAPIVolumeSource = {
     defaultMode?: number | undefined;
+    defaultUser?: number | undefined;
     items?: CoreV1.DownwardAPIVolumeFile[] | undefined;
   };
   type EmptyDirVolumeSource = {
     medium?: string | undefined;
+    mode?: number | undefined;
     sizeLimit?: string | undefined;
   };
   type EndpointAddress = {
@@ -1383,6 +1449,10 @@ export namespace CoreV1 {
     component?: string | undefined;
     host?: string | undefined;
   };
+  type EvictionResponder = {
+    name: string;
+    priority: number;
+  };
   type ExecAction = {
     command?: string[] | undefined;
   };
@@ -1424,6 +1494,7 @@ export namespace CoreV1 {
     readOnly?: boolean | undefined;
   };
   type GRPCAction = {
+    mode?: Known<'Plaintext' | 'TLS'> | undefined;
     port: number;
     service?: string | undefined;
   };
@@ -1448,6 +1519,7 @@ export namespace CoreV1 {
     httpHeaders?: CoreV1.HTTPHeader[] | undefined;
     path?: string | undefined;
     port: (number | string);
+    protocol?: Known<'HTTP1' | 'HTTP2'> | undefined;
     scheme?: Known<'HTTP' | 'HTTPS'> | undefined;
   };
   type HTTPHeader = {
@@ -1502,6 +1574,7 @@ export namespace CoreV1 {
     key: string;
     mode?: number | undefined;
     path: string;
+    user?: number | undefined;
   };
   type Lifecycle = {
     postStart?: CoreV1.LifecycleHandler | undefined;
@@ -1614,8 +1687,19 @@ export namespace CoreV1 {
     preferredDuringSchedulingIgnoredDuringExecution?: CoreV1.PreferredSchedulingTerm[] | undefined;
     requiredDuringSchedulingIgnoredDuringExecution?: CoreV1.NodeSelector | undefined;
   };
+  type NodeAllocatableMappedResources = {
+    name: string;
+    quantity: string;
+  };
+  type NodeAllocatableOverheadResources = {
+    name: string;
+    perContainer?: string | undefined;
+    perPod?: string | undefined;
+  };
   type NodeAllocatableResourceClaimStatus = {
     containers?: string[] | undefined;
+    mapping?: CoreV1.NodeAllocatableMappedResources[] | undefined;
+    overhead?: CoreV1.NodeAllocatableOverheadResources[] | undefined;
     resourceClaimName: string;
     resources: Record<string, string>;
   };
@@ -1649,6 +1733,9 @@ export namespace CoreV1 {
     kind?: Known<'NodeList'> | undefined;
     metadata?: MetaV1.ListMeta | undefined;
   };
+  type NodePodPreemptionPolicy = {
+    disableResizePreemption?: string[] | undefined;
+  };
   type NodeRuntimeHandler = {
     features?: CoreV1.NodeRuntimeHandlerFeatures | undefined;
     name?: string | undefined;
@@ -1674,6 +1761,7 @@ export namespace CoreV1 {
     externalID?: string | undefined;
     podCIDR?: string | undefined;
     podCIDRs?: string[] | undefined;
+    podPreemptionPolicy?: CoreV1.NodePodPreemptionPolicy | undefined;
     providerID?: string | undefined;
     taints?: CoreV1.Taint[] | undefined;
     unschedulable?: boolean | undefined;
@@ -1707,6 +1795,7 @@ export namespace CoreV1 {
     machineID: string;
     operatingSystem: string;
     osImage: string;
+    runningInUserNamespace?: boolean | undefined;
     swap?: CoreV1.NodeSwapStatus | undefined;
     systemUUID: string;
   };
@@ -1772,6 +1861,7 @@ export namespace CoreV1 {
     capacity?: Record<string, string> | undefined;
     conditions?: CoreV1.PersistentVolumeClaimCondition[] | undefined;
     currentVolumeAttributesClassName?: string | undefined;
+    healthStatus?: CoreV1.VolumeHealthStatus | undefined;
     modifyVolumeStatus?: CoreV1.ModifyVolumeStatus | undefined;
     phase?: Known<'Bound' | 'Lost' | 'Pending'> | undefined;
   };
@@ -1864,6 +1954,7 @@ export namespace CoreV1 {
     keyType: string;
     maxExpirationSeconds?: number | undefined;
     signerName: string;
+    user?: number | undefined;
     userAnnotations?: Record<string, string> | undefined;
   };
   type PodCondition = {
@@ -1943,6 +2034,7 @@ export namespace CoreV1 {
     dnsPolicy?: Known<'ClusterFirst' | 'ClusterFirstWithHostNet' | 'Default' | 'None'> | undefined;
     enableServiceLinks?: boolean | undefined;
     ephemeralContainers?: CoreV1.EphemeralContainer[] | undefined;
+    evictionResponders?: CoreV1.EvictionResponder[] | undefined;
     hostAliases?: CoreV1.HostAlias[] | undefined;
     hostIPC?: boolean | undefined;
     hostNetwork?: boolean | undefined;
@@ -2000,6 +2092,7 @@ export namespace CoreV1 {
     resourceClaimStatuses?: CoreV1.PodResourceClaimStatus[] | undefined;
     resources?: CoreV1.ResourceRequirements | undefined;
     startTime?: string | undefined;
+    volumeHealth?: CoreV1.PodVolumeHealth[] | undefined;
   };
   type PodTemplate = {
     readonly [objectType]?: PodTemplate;
@@ -2018,6 +2111,11 @@ export namespace CoreV1 {
   type PodTemplateSpec = {
     metadata?: MetaV1.ObjectMeta | undefined;
     spec?: CoreV1.PodSpec | undefined;
+  };
+  type PodVolumeHealth = {
+    healthConditions?: CoreV1.VolumeHealthCondition[] | undefined;
+    lastTransitionTime?: string | undefined;
+    name: string;
   };
   type PortStatus = {
     error?: string | undefined;
@@ -2047,6 +2145,7 @@ export namespace CoreV1 {
   };
   type ProjectedVolumeSource = {
     defaultMode?: number | undefined;
+    defaultUser?: number | undefined;
     sources?: CoreV1.VolumeProjection[] | undefined;
   };
   type QuobyteVolumeSource = {
@@ -2239,6 +2338,7 @@ export namespace CoreV1 {
   };
   type SecretVolumeSource = {
     defaultMode?: number | undefined;
+    defaultUser?: number | undefined;
     items?: CoreV1.KeyToPath[] | undefined;
     optional?: boolean | undefined;
     secretName?: string | undefined;
@@ -2285,6 +2385,7 @@ export namespace CoreV1 {
     audience?: string | undefined;
     expirationSeconds?: number | undefined;
     path: string;
+    user?: number | undefined;
   };
   type ServiceList = {
     readonly [objectType]?: ServiceList;
@@ -2433,7 +2534,17 @@ export namespace CoreV1 {
     devicePath: string;
     name: string;
   };
+  type VolumeHealthCondition = {
+    message?: string | undefined;
+    reason: string;
+    status: string;
+  };
+  type VolumeHealthStatus = {
+    healthConditions?: CoreV1.VolumeHealthCondition[] | undefined;
+    lastTransitionTime?: string | undefined;
+  };
   type VolumeMount = {
+    bindMountOptions?: string[] | undefined;
     mountPath: string;
     mountPropagation?: Known<'Bidirectional' | 'HostToContainer' | 'None'> | undefined;
     name: string;
@@ -3067,6 +3178,7 @@ export namespace ResourceV1 {
     consumesCounters?: ResourceV1.DeviceCounterConsumption[] | undefined;
     name: string;
     nodeAllocatableResourceMappings?: Record<string, ResourceV1.NodeAllocatableResourceMapping> | undefined;
+    nodeAllocatableResources?: Record<string, ResourceV1.NodeAllocatableResource> | undefined;
     nodeName?: string | undefined;
     nodeSelector?: CoreV1.NodeSelector | undefined;
     taints?: ResourceV1.DeviceTaint[] | undefined;
@@ -3131,8 +3243,13 @@ export namespace ResourceV1 {
     requests?: string[] | undefined;
   };
   type DeviceCounterConsumption = {
+    compatibilityGroups?: string[] | undefined;
     counterSet: string;
     counters: Record<string, ResourceV1.Counter>;
+  };
+  type DeviceDerivedAttribute = {
+    expression: string;
+    name: string;
   };
   type DeviceRequest = {
     exactly?: ResourceV1.ExactDeviceRequest | undefined;
@@ -3149,6 +3266,7 @@ export namespace ResourceV1 {
     pool: string;
     request: string;
     shareID?: string | undefined;
+    skipNodeOperations?: string[] | undefined;
     tolerations?: ResourceV1.DeviceToleration[] | undefined;
   };
   type DeviceSelector = {
@@ -3158,6 +3276,7 @@ export namespace ResourceV1 {
     allocationMode?: string | undefined;
     capacity?: ResourceV1.CapacityRequirements | undefined;
     count?: number | undefined;
+    derivedAttributes?: ResourceV1.DeviceDerivedAttribute[] | undefined;
     deviceClassName: string;
     name: string;
     selectors?: ResourceV1.DeviceSelector[] | undefined;
@@ -3168,6 +3287,33 @@ export namespace ResourceV1 {
     key: string;
     timeAdded?: string | undefined;
     value?: string | undefined;
+  };
+  type DeviceTaintRule = {
+    readonly [objectType]?: DeviceTaintRule;
+    apiVersion?: Known<'resource.k8s.io/v1'> | undefined;
+    kind?: Known<'DeviceTaintRule'> | undefined;
+    metadata?: MetaV1.ObjectMeta | undefined;
+    spec: ResourceV1.DeviceTaintRuleSpec;
+    status?: ResourceV1.DeviceTaintRuleStatus | undefined;
+  };
+  type DeviceTaintRuleList = {
+    readonly [objectType]?: DeviceTaintRuleList;
+    apiVersion?: Known<'resource.k8s.io/v1'> | undefined;
+    items: ResourceV1.DeviceTaintRule[];
+    kind?: Known<'DeviceTaintRuleList'> | undefined;
+    metadata?: MetaV1.ListMeta | undefined;
+  };
+  type DeviceTaintRuleSpec = {
+    deviceSelector?: ResourceV1.DeviceTaintSelector | undefined;
+    taint: ResourceV1.DeviceTaint;
+  };
+  type DeviceTaintRuleStatus = {
+    conditions?: MetaV1.Condition[] | undefined;
+  };
+  type DeviceTaintSelector = {
+    device?: string | undefined;
+    driver?: string | undefined;
+    pool?: string | undefined;
   };
   type DeviceToleration = {
     effect?: Known<'NoExecute' | 'NoSchedule' | 'None'> | undefined;
@@ -3181,6 +3327,7 @@ export namespace ResourceV1 {
     allocationMode?: string | undefined;
     capacity?: ResourceV1.CapacityRequirements | undefined;
     count?: number | undefined;
+    derivedAttributes?: ResourceV1.DeviceDerivedAttribute[] | undefined;
     deviceClassName: string;
     selectors?: ResourceV1.DeviceSelector[] | undefined;
     tolerations?: ResourceV1.DeviceToleration[] | undefined;
@@ -3189,6 +3336,19 @@ export namespace ResourceV1 {
     hardwareAddress?: string | undefined;
     interfaceName?: string | undefined;
     ips?: string[] | undefined;
+  };
+  type NodeAllocatableMapping = {
+    capacityKey?: string | undefined;
+    capacityMultiplier?: string | undefined;
+    deviceMultiplier?: string | undefined;
+  };
+  type NodeAllocatableOverhead = {
+    perContainer?: string | undefined;
+    perPod?: string | undefined;
+  };
+  type NodeAllocatableResource = {
+    mapping?: ResourceV1.NodeAllocatableMapping | undefined;
+    overhead?: ResourceV1.NodeAllocatableOverhead | undefined;
   };
   type NodeAllocatableResourceMapping = {
     allocationMultiplier?: string | undefined;
@@ -3270,9 +3430,11 @@ export namespace ResourceV1 {
     driver: string;
     nodeName?: string | undefined;
     nodeSelector?: CoreV1.NodeSelector | undefined;
+    partitionTypeAttribute?: string | undefined;
     perDeviceNodeSelection?: boolean | undefined;
     pool: ResourceV1.ResourcePool;
     sharedCounters?: ResourceV1.CounterSet[] | undefined;
+    skipNodeOperations?: string[] | undefined;
   };
 }
 
@@ -3330,6 +3492,7 @@ export namespace StorageV1 {
     kind?: Known<'CSINode'> | undefined;
     metadata?: MetaV1.ObjectMeta | undefined;
     spec: StorageV1.CSINodeSpec;
+    status?: StorageV1.CSINodeStatus | undefined;
   };
   type CSINodeDriver = {
     allocatable?: StorageV1.VolumeNodeResources | undefined;
@@ -3346,6 +3509,9 @@ export namespace StorageV1 {
   };
   type CSINodeSpec = {
     drivers: StorageV1.CSINodeDriver[];
+  };
+  type CSINodeStatus = {
+    storageHealth?: StorageV1.StorageHealth[] | undefined;
   };
   type CSIStorageCapacity = {
     readonly [objectType]?: CSIStorageCapacity;
@@ -3383,6 +3549,18 @@ export namespace StorageV1 {
     items: StorageV1.StorageClass[];
     kind?: Known<'StorageClassList'> | undefined;
     metadata?: MetaV1.ListMeta | undefined;
+  };
+  type StorageHealth = {
+    healthConditions?: StorageV1.StorageHealthCondition[] | undefined;
+    name: string;
+  };
+  type StorageHealthCondition = {
+    accessMode?: string | undefined;
+    lastTransitionTime?: string | undefined;
+    message?: string | undefined;
+    reason: string;
+    status: string;
+    volumeMode?: string | undefined;
   };
   type TokenRequest = {
     audience: string;
@@ -3440,6 +3618,31 @@ export namespace StorageV1 {
   };
   type VolumeNodeResources = {
     count?: number | undefined;
+  };
+}
+
+export namespace StoragemigrationV1 {
+  type StorageVersionMigration = {
+    readonly [objectType]?: StorageVersionMigration;
+    apiVersion?: Known<'storagemigration.k8s.io/v1'> | undefined;
+    kind?: Known<'StorageVersionMigration'> | undefined;
+    metadata?: MetaV1.ObjectMeta | undefined;
+    spec: StoragemigrationV1.StorageVersionMigrationSpec;
+    status?: StoragemigrationV1.StorageVersionMigrationStatus | undefined;
+  };
+  type StorageVersionMigrationList = {
+    readonly [objectType]?: StorageVersionMigrationList;
+    apiVersion?: Known<'storagemigration.k8s.io/v1'> | undefined;
+    items: StoragemigrationV1.StorageVersionMigration[];
+    kind?: Known<'StorageVersionMigrationList'> | undefined;
+    metadata?: MetaV1.ListMeta | undefined;
+  };
+  type StorageVersionMigrationSpec = {
+    resource: MetaV1.GroupResource;
+  };
+  type StorageVersionMigrationStatus = {
+    conditions?: MetaV1.Condition[] | undefined;
+    resourceVersion?: string | undefined;
   };
 }
 

@@ -21,8 +21,6 @@ import type { SimulationSettings } from './settings.js';
 import { anyVersion, type ControllerApi } from '../controllers/framework/controller-api.js';
 
 const group = 'metrics.k8s.io';
-const version = 'v1beta1';
-const apiVersion = `${group}/${version}`;
 
 const stringSchema: SchemaNode = { type: 'string' };
 const usageSchema: SchemaNode = { type: 'object', additionalProperties: stringSchema };
@@ -46,8 +44,17 @@ function coreResource({ resources }: Pick<ControllerApi, 'resources'>, plural: s
   return resource;
 }
 
+type MetricsApiDeps = Pick<ControllerApi, 'release' | 'resources' | 'types'>;
+
 /** Adds the group to discovery and OpenAPI. Like custom resources, it has no protobuf encoding. */
-export function registerMetricsApi(api: Pick<ControllerApi, 'resources' | 'types'>): void {
+export function registerMetricsApi(api: MetricsApiDeps): void {
+  // Kubernetes 1.37 promotes the group without changes.
+  if (api.release.minor >= 37) registerVersion(api, 'v1');
+  registerVersion(api, 'v1beta1');
+}
+
+function registerVersion(api: MetricsApiDeps, version: string): void {
+  const apiVersion = `${group}/${version}`;
   for (const { plural, kind, fields } of kinds) {
     const schema = `io.k8s.metrics.pkg.apis.metrics.${version}.${kind}`;
     api.types.put(schema, {
@@ -138,7 +145,8 @@ export async function readMetrics(
   read: ReadObjects,
   podUsage: SimulationSettings['podUsage'],
 ): Promise<RestReply> {
-  const { kind, plural } = request.resource;
+  const { kind, plural, version } = request.resource;
+  const apiVersion = `${group}/${version}`;
   const source = withRequestChanges(request, { resource: coreResource(api, plural) });
   const reply = await read(source);
   const measure = await createMeasure(api, plural, podUsage);

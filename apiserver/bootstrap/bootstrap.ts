@@ -6,18 +6,22 @@ import { formatTime } from '../apimachinery/time.js';
 import { localApiServices } from '../kinds/apiregistration/local-api-services.js';
 import type { ApiDeps } from '../api-deps.js';
 import { bootstrapFlowControlObjects } from '../kinds/flowcontrol/bootstrap-config.js';
+import type { Release } from '../releases/release.js';
 import { defaultRbac } from './default-rbac.js';
 import { asSeedTemplate, nowPlaceholder, seed } from './seed.js';
 
-/** The objects common to all clusters. Built once per process. */
-let commonObjects: readonly KubeObject[] | undefined;
+/** The objects common to all clusters of a release. Built once per process. */
+const commonObjectsByRelease = new WeakMap<Release, readonly KubeObject[]>();
 
 /** Seeds the cluster. `extraObjects` are those that controllers would otherwise create at once. */
 export async function bootstrap(
   deps: ApiDeps,
   extraObjects: readonly KubeObject[] = [],
 ): Promise<void> {
-  commonObjects ??= buildCommonObjects().map(asSeedTemplate);
+  const { release } = deps;
+  const commonObjects =
+    commonObjectsByRelease.get(release) ?? buildCommonObjects(release).map(asSeedTemplate);
+  commonObjectsByRelease.set(release, commonObjects);
   const now = formatTime(deps.clock.now());
   const services = localApiServices(deps.resources.served, now);
   await seed(deps, [
@@ -39,11 +43,11 @@ const legacyTokenTrackingConfigMap = (now: string): KubeObject => ({
   data: { since: now.slice(0, 'yyyy-mm-dd'.length) },
 });
 
-const buildCommonObjects = (): KubeObject[] => [
+const buildCommonObjects = (release: Release): KubeObject[] => [
   ...systemNamespaces,
   priorityClass('system-cluster-critical', 2_000_000_000, clusterCritical),
   priorityClass('system-node-critical', 2_000_001_000, nodeCritical),
-  ...defaultRbac(),
+  ...defaultRbac(release),
   ...bootstrapFlowControlObjects(nowPlaceholder),
 ];
 

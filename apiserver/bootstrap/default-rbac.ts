@@ -2,6 +2,8 @@
 // documents its own notation. Aggregated ClusterRoles have their rules filled in.
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
 import { readPackageFile } from '../paths.js';
+import { isGateName } from '../releases/gates.js';
+import { defaultRelease, type Release } from '../releases/release.js';
 
 /** [groups, resources, verbs, names?] or [urls, verbs]. */
 type CompactRule = readonly string[];
@@ -14,11 +16,18 @@ interface CompactRole {
 }
 
 interface RbacTable {
-  readonly clusterRoles: Readonly<Record<string, CompactRole>>;
-  readonly clusterRoleBindings: Readonly<Record<string, readonly string[]>>;
+  readonly clusterRoles: Record<string, CompactRole>;
+  readonly clusterRoleBindings: Record<string, readonly string[]>;
   readonly roles: Readonly<Record<string, readonly CompactRule[]>>;
   /** [role, ...subjects] */
   readonly roleBindings: Readonly<Record<string, readonly string[]>>;
+  readonly byGate: Readonly<Record<string, GatedRbac>>;
+}
+
+/** The rules are appended to those of a role that exists. */
+interface GatedRbac {
+  readonly clusterRoles: Readonly<Record<string, readonly CompactRule[]>>;
+  readonly clusterRoleBindings?: Readonly<Record<string, readonly string[]>>;
 }
 
 const apiGroup = 'rbac.authorization.k8s.io';
@@ -28,15 +37,31 @@ export const rbacAutoUpdateAnnotation = 'rbac.authorization.kubernetes.io/autoup
 const aggregateLabel = (roleName: string): string =>
   `rbac.authorization.k8s.io/aggregate-to-${roleName}`;
 
-let sharedDefaults: readonly KubeObject[] | undefined;
+const defaultsByRelease = new WeakMap<Release, readonly KubeObject[]>();
 
 /** The default roles and bindings. All callers share them, so they must not be modified. */
-export const defaultRbac = (): readonly KubeObject[] => (sharedDefaults ??= readDefaultRbac());
+export function defaultRbac(release = defaultRelease): readonly KubeObject[] {
+  const objects = defaultsByRelease.get(release) ?? buildObjects(readTable(release));
+  defaultsByRelease.set(release, objects);
+  return objects;
+}
 
-function readDefaultRbac(): KubeObject[] {
+function readTable(release: Release): RbacTable {
   const file = 'manifests/bootstrap/rbac.json';
   // Safe because the file ships with this package.
   const table = JSON.parse(readPackageFile(file)) as RbacTable;
+  for (const [gate, added] of Object.entries(table.byGate)) {
+    if (!isGateName(gate) || !release.isEnabled(gate)) continue;
+    for (const [name, rules] of Object.entries(added.clusterRoles)) {
+      const role = table.clusterRoles[name];
+      table.clusterRoles[name] = { ...role, rules: [...(role?.rules ?? []), ...rules] };
+    }
+    Object.assign(table.clusterRoleBindings, added.clusterRoleBindings);
+  }
+  return table;
+}
+
+function buildObjects(table: RbacTable): KubeObject[] {
   const objects: KubeObject[] = [];
   for (const [name, role] of Object.entries(table.clusterRoles)) {
     objects.push(clusterRole(table, name, role));

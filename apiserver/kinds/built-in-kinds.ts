@@ -9,6 +9,8 @@ import {
 } from './admissionregistration/admission-policy.js';
 import { apiService } from './apiregistration/api-service.js';
 import { certificateSigningRequest } from './certificates/certificate-signing-request.js';
+import { clusterTrustBundle } from './certificates/cluster-trust-bundle.js';
+import { podCertificateRequest } from './certificates/pod-certificate-request.js';
 import { componentStatus } from './core/component-status.js';
 import { configMap } from './core/config-map.js';
 import { controllerRevision } from './apps/controller-revision.js';
@@ -19,6 +21,7 @@ import { csiStorageCapacity } from './storage/csi-storage-capacity.js';
 import { daemonSet } from './apps/daemon-set.js';
 import { deployment } from './apps/deployment.js';
 import { deviceClass, resourceClaim, resourceClaimTemplate } from './dra/resource-claim.js';
+import { deviceTaintRule } from './dra/device-taint-rule.js';
 import { endpointSlice } from './discovery/endpoint-slice.js';
 import { endpoints } from './core/endpoints.js';
 import { event, eventsV1Event } from './core/event/event.js';
@@ -43,6 +46,7 @@ import { priorityClass } from './scheduling/priority-class.js';
 import { priorityLevel } from './flowcontrol/priority-level-configuration.js';
 import { forbidPrivileged } from './core/pod/privileged.js';
 import type { Release } from '../releases/release.js';
+import { withReleaseChanges } from './release-changes.js';
 import { replicaSet } from './apps/replica-set.js';
 import { replicationController } from './core/replication-controller.js';
 import { resourceQuota } from './core/resource-quota.js';
@@ -70,6 +74,7 @@ export interface BuiltInKindsOptions extends ServiceKindOptions {
    */
   readonly customResourceDefinition: Kind;
   readonly release: Release;
+  /** Whether storagemigration.k8s.io/v1beta1 is served. */
   readonly storageMigration?: boolean;
   /** Whether containers may be privileged. The default is true. */
   readonly allowPrivileged?: boolean;
@@ -121,6 +126,8 @@ const table: Readonly<Record<string, Kind | ((config: BuiltInKindsOptions) => Ki
   'jobs.batch': job,
 
   'certificatesigningrequests.certificates.k8s.io': certificateSigningRequest,
+  'clustertrustbundles.certificates.k8s.io': clusterTrustBundle,
+  'podcertificaterequests.certificates.k8s.io': podCertificateRequest,
 
   'ingressclasses.networking.k8s.io': ingressClass,
   'ingresses.networking.k8s.io': ingress,
@@ -161,24 +168,25 @@ const table: Readonly<Record<string, Kind | ((config: BuiltInKindsOptions) => Ki
   'endpointslices.discovery.k8s.io': endpointSlice,
 
   'deviceclasses.resource.k8s.io': deviceClass,
+  'devicetaintrules.resource.k8s.io': deviceTaintRule,
   'resourceclaims.resource.k8s.io': resourceClaim,
   'resourceclaimtemplates.resource.k8s.io': resourceClaimTemplate,
   'resourceslices.resource.k8s.io': resourceSlice,
 
   'flowschemas.flowcontrol.apiserver.k8s.io': flowSchema,
   'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io': priorityLevel,
+
+  'storageversionmigrations.storagemigration.k8s.io': ({ storageMigration }) =>
+    storageMigration === true
+      ? { ...storageVersionMigration, betaVersions: ['v1beta1'] }
+      : storageVersionMigration,
 };
 
-export const builtInKinds = (config: BuiltInKindsOptions): Readonly<Record<string, Kind>> => ({
-  ...Object.fromEntries(
+export const builtInKinds = (config: BuiltInKindsOptions): Readonly<Record<string, Kind>> =>
+  Object.fromEntries(
     Object.entries(table).map(([name, entry]) => {
-      const kind = typeof entry === 'function' ? entry(config) : entry;
+      const base = typeof entry === 'function' ? entry(config) : entry;
+      const kind = withReleaseChanges(name, base, config.release);
       return [name, config.allowPrivileged === false ? forbidPrivileged(name, kind) : kind];
     }),
-  ),
-  ...(config.storageMigration === true ? migrationKinds : {}),
-});
-
-const migrationKinds: Readonly<Record<string, Kind>> = {
-  'storageversionmigrations.storagemigration.k8s.io': storageVersionMigration,
-};
+  );

@@ -44,11 +44,16 @@ const maxElements = 2_500;
 /** Returns undefined if the CSR is malformed, too long or not signed by its own key. */
 export function parseCsr(pem: string): CertificateRequest | undefined {
   if (pem.length > maxBytes) return undefined;
+  const [block] = pemBlocks(pem);
+  return block?.label === 'CERTIFICATE REQUEST'
+    ? parseDerCsr(Buffer.from(block.content, 'base64'))
+    : undefined;
+}
+
+/** Like `parseCsr`, for a request that is not wrapped in PEM. */
+export function parseDerCsr(der: Buffer): CertificateRequest | undefined {
   try {
-    const [block] = pemBlocks(pem);
-    return block?.label === 'CERTIFICATE REQUEST'
-      ? parseAndVerify(Buffer.from(block.content, 'base64'))
-      : undefined;
+    return parseAndVerify(der);
   } catch {
     return undefined;
   }

@@ -269,6 +269,18 @@ const otherFields = [
     since: 33,
     gate: 'HPAConfigurableTolerance',
   }),
+  fields(
+    [
+      'autoscaling.v1.HorizontalPodAutoscalerSpec minReplicas',
+      'autoscaling.v2.HorizontalPodAutoscalerSpec minReplicas',
+    ],
+    {
+      value: /^0$/,
+      gate: 'HPAScaleToZero',
+      whenOff: 'rejects',
+      message: 'must be greater than or equal to 1',
+    },
+  ),
   field('core.v1.NodeSpec configSource', { gate: 'DynamicKubeletConfig' }),
   field('core.v1.ServiceSpec trafficDistribution', { gate: 'ServiceTrafficDistribution' }),
   field('core.v1.ServiceSpec trafficDistribution', {
@@ -334,6 +346,64 @@ const otherFields = [
   field('meta.v1.ListMeta shardInfo', { since: 36 }),
 ];
 
+const addedIn37 = (gate: GateName, ...paths: string[]): Feature[] =>
+  fields(paths, { since: 37, gate });
+
+const fieldsOf37 = [
+  field('autoscaling.v2.HorizontalPodAutoscalerCondition observedGeneration', { since: 37 }),
+  field('core.v1.NodeSystemInfo runningInUserNamespace', { since: 37 }),
+  addedIn37(
+    'APIServerWebhookAuthenticationToken',
+    'authentication.v1.TokenRequestSpec attestations',
+  ),
+  addedIn37(
+    'AtomicWriteVolumeUserFields',
+    'core.v1.ClusterTrustBundleProjection user',
+    'core.v1.ConfigMapVolumeSource defaultUser',
+    'core.v1.DownwardAPIVolumeFile user',
+    'core.v1.DownwardAPIVolumeSource defaultUser',
+    'core.v1.KeyToPath user',
+    'core.v1.PodCertificateProjection user',
+    'core.v1.ProjectedVolumeSource defaultUser',
+    'core.v1.SecretVolumeSource defaultUser',
+    'core.v1.ServiceAccountTokenProjection user',
+  ),
+  addedIn37(
+    'CSIVolumeHealth',
+    'core.v1.PersistentVolumeClaimStatus healthStatus',
+    'core.v1.PodStatus volumeHealth',
+    'storage.v1.CSINode status',
+  ),
+  addedIn37(
+    'DRADerivedAttributes',
+    'resource.v1.DeviceSubRequest derivedAttributes',
+    'resource.v1.ExactDeviceRequest derivedAttributes',
+  ),
+  addedIn37(
+    'DRADeviceCompatibilityGroups',
+    'resource.v1.DeviceCounterConsumption compatibilityGroups',
+  ),
+  addedIn37(
+    'DRANodeAllocatableResources',
+    'core.v1.NodeAllocatableResourceClaimStatus mapping',
+    'core.v1.NodeAllocatableResourceClaimStatus overhead',
+    'resource.v1.Device nodeAllocatableResources',
+  ),
+  addedIn37(
+    'DRAOptionalNodeOperations',
+    'resource.v1.DeviceRequestAllocationResult skipNodeOperations',
+    'resource.v1.ResourceSliceSpec skipNodeOperations',
+  ),
+  addedIn37('DRAPartitionableDevicesType', 'resource.v1.ResourceSliceSpec partitionTypeAttribute'),
+  addedIn37('EmptyDirVolumeMode', 'core.v1.EmptyDirVolumeSource mode'),
+  addedIn37('EvictionRequestAPI', 'core.v1.PodSpec evictionResponders'),
+  addedIn37('GRPCContainerProbeTLS', 'core.v1.GRPCAction mode'),
+  addedIn37('H2CContainerProbe', 'core.v1.HTTPGetAction protocol'),
+  addedIn37('InPlacePodVerticalScalingSchedulerPreemption', 'core.v1.NodeSpec podPreemptionPolicy'),
+  addedIn37('VolumeBindMountOptions', 'core.v1.VolumeMount bindMountOptions'),
+  addedIn37('WorkloadWithJob', 'batch.v1.JobSpec scheduling'),
+];
+
 const kindFeatures = [
   kinds('v1', ['Pod'], { subresource: 'resize', since: 32, gate: 'InPlacePodVerticalScaling' }),
   kinds('networking.k8s.io/v1', ['ServiceCIDR', 'IPAddress'], {
@@ -354,6 +424,19 @@ const kindFeatures = [
     ['MutatingAdmissionPolicy', 'MutatingAdmissionPolicyBinding'],
     { since: 36, gate: 'MutatingAdmissionPolicy' },
   ),
+  kinds('certificates.k8s.io/v1', ['ClusterTrustBundle'], {
+    since: 37,
+    gate: 'ClusterTrustBundle',
+  }),
+  kinds('certificates.k8s.io/v1', ['PodCertificateRequest'], {
+    since: 37,
+    gate: 'PodCertificateRequest',
+  }),
+  kinds('resource.k8s.io/v1', ['DeviceTaintRule'], { since: 37, gate: 'DRADeviceTaintRules' }),
+  kinds('storagemigration.k8s.io/v1', ['StorageVersionMigration'], {
+    since: 37,
+    gate: 'StorageVersionMigrator',
+  }),
 ];
 
 const formats =
@@ -377,6 +460,7 @@ export const features: readonly Feature[] = [
   ...statusFeatures,
   ...deviceFeatures,
   ...otherFields,
+  ...fieldsOf37,
   ...kindFeatures,
   ...celFeatures,
 ].flat();

@@ -5,7 +5,7 @@ import { gates, type GateName } from './gates.js';
 
 export const oldestMinor = 30;
 export const defaultMinor = 36;
-export const newestMinor: number = 36;
+export const newestMinor = 37;
 
 /** An unknown field is dropped too, but strict field validation also reports it. */
 export type Effect = 'keeps' | 'drops' | 'unknown' | 'rejects';

@@ -5,7 +5,18 @@ import { shortTypeName } from './feature-finder.js';
 import { features } from './features.js';
 import type { Release } from './release.js';
 
+/** The OpenAPI caches compare types by identity, so each release has one result for a type. */
+const published = new WeakMap<Release, WeakMap<SchemaNode, SchemaNode>>();
+
 export function schemaInRelease(release: Release, name: SchemaName, node: SchemaNode): SchemaNode {
+  const nodes = published.get(release) ?? new WeakMap<SchemaNode, SchemaNode>();
+  published.set(release, nodes);
+  const result = nodes.get(node) ?? withoutMissingFeatures(release, name, node);
+  nodes.set(node, result);
+  return result;
+}
+
+function withoutMissingFeatures(release: Release, name: SchemaName, node: SchemaNode): SchemaNode {
   const type = shortTypeName(name);
   const missing = features.filter((feature) => feature.type === type && !release.knows(feature));
   if (missing.length === 0) return node;

@@ -15,6 +15,7 @@ const compatibleVersions: readonly (readonly [stored: RegExp, stable: string])[]
   [/^admissionregistration\.k8s\.io\/v1beta1 \w+AdmissionPolicy(?:Binding)?$/, 'v1'],
   [/^autoscaling\/v2beta2 /, 'v2'],
   [/^(?:batch|policy)\/v1beta1 /, 'v1'],
+  [/^certificates\.k8s\.io\/v1beta1 (?:ClusterTrustBundle|PodCertificateRequest)$/, 'v1'],
   [/^(?:coordination|discovery|node|scheduling|storage)\.k8s\.io\/v1beta1 /, 'v1'],
   [/^flowcontrol\.apiserver\.k8s\.io\/v1beta[123] /, 'v1'],
   [/^networking\.k8s\.io\/v1beta1 (?:IPAddress|IngressClass|ServiceCIDR)$/, 'v1'],

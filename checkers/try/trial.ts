@@ -103,7 +103,13 @@ export class Trial {
 
   get checkContext(): Omit<CheckContext, 'sinceMs'> {
     const { client, waitTimesMs, cluster, settings } = this;
-    return { client, waitTimesMs, resources: cluster.resources(), skipsWebhooks: settings.hasPath };
+    return {
+      client,
+      waitTimesMs,
+      resources: cluster.resources(),
+      skipsWebhooks: settings.hasPath,
+      newestMinor: this.versions.newestMinor,
+    };
   }
 
   report(problems: Iterable<TryProblem>, phase = this.phase): void {

@@ -10,11 +10,10 @@ const namesOf = (text: string): ReadonlySet<string> => new Set(text.trim().split
 
 /** Gates that are always enabled here. They are on by default in 1.36, and many are locked. */
 const alwaysEnabled = namesOf(`
-  APIResponseCompression APIServerIdentity APIServerTracing AggregatedDiscoveryRemoveBetaType
-  AllowParsingUserUIDFromCertAuth AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AuthorizeNodeWithSelectors
-  AuthorizePodWebsocketUpgradeCreatePermission AuthorizeWithSelectors BtreeWatchCache CPUManagerPolicyOptions
-  CRDValidationRatcheting ClearingNominatedNodeNameAfterBinding ComponentFlagz ComponentStatusz
-  ConsistentListFromCache DRAResourceClaimDeviceStatus DRAResourceClaimGranularStatusAuthorization
+  APIResponseCompression APIServerIdentity AggregatedDiscoveryRemoveBetaType AllowParsingUserUIDFromCertAuth
+  AnonymousAuthConfigurableEndpoints AuthorizeNodeWithSelectors AuthorizePodWebsocketUpgradeCreatePermission
+  AuthorizeWithSelectors CPUManagerPolicyOptions CRDValidationRatcheting ClearingNominatedNodeNameAfterBinding
+  ComponentFlagz ComponentStatusz DRAResourceClaimDeviceStatus DRAResourceClaimGranularStatusAuthorization
   DeclarativeValidation DisableAllocatorDualWrite DisableNodeKubeProxyVersion ExecProbeTimeout
   ExtendWebSocketsToKubelet ExternalServiceAccountTokenSigner ImageMaximumGCAge InOrderInformers
   InPlacePodVerticalScalingInitContainers JobBackoffLimitPerIndex JobPodReplacementPolicy KubeletCgroupDriverFromCRI
@@ -22,13 +21,11 @@ const alwaysEnabled = namesOf(`
   KubeletServiceAccountTokenForCredentialProviders KubeletTracing LogarithmicScaleDown
   MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge MutablePodResourcesForSuspendedJobs
   MutableSchedulingDirectivesForSuspendedJobs NFTablesProxyMode NodeInclusionPolicyInPodTopologySpread NodeLogQuery
-  NodeSwap OpenAPIEnums OrderedNamespaceDeletion PodDeletionCost PodLifecycleSleepAction PodSchedulingReadiness
-  PodTopologyLabelsAdmission PortForwardWebsockets RecoverVolumeExpansionFailure RemoteRequestHeaderUID
-  ResilientWatchCacheInitialization RetryGenerateName SELinuxMountReadWriteOncePod SchedulerQueueingHints
-  SeparateTaintEvictionController ServiceAccountNodeAudienceRestriction ServiceAccountTokenJTI
+  NodeSwap OpenAPIEnums PodDeletionCost PodLifecycleSleepAction PodSchedulingReadiness PodTopologyLabelsAdmission
+  PortForwardWebsockets RecoverVolumeExpansionFailure RemoteRequestHeaderUID SELinuxMountReadWriteOncePod
+  SchedulerQueueingHints SeparateTaintEvictionController ServiceAccountNodeAudienceRestriction ServiceAccountTokenJTI
   ServiceAccountTokenNodeBinding ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo
-  ServiceCIDRStatusFieldWiping SidecarContainers StorageVersionHash StreamingCollectionEncodingToJSON
-  StreamingCollectionEncodingToProtobuf StrictIPCIDRValidation StructuredAuthenticationConfiguration
+  ServiceCIDRStatusFieldWiping StorageVersionHash StrictIPCIDRValidation StructuredAuthenticationConfiguration
   StructuredAuthenticationConfigurationEgressSelector SystemdWatchdog TokenRequestServiceAccountUIDValidation
   TopologyManagerPolicyOptions TranslateStreamCloseWebsocketRequests UnknownVersionInteroperabilityProxy WinDSR
   WinOverlay`);
@@ -36,37 +33,34 @@ const alwaysEnabled = namesOf(`
 /** Gates that are off by default in 1.36 and not implemented here. */
 const alwaysDisabled = namesOf(`
   AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowOverwriteTerminationGracePeriodSeconds
-  AllowUnsafeMalformedObjectDeletion CBORServingAndStorage ClusterTrustBundle DRADeviceTaintRules
-  DRAResourcePoolStatus DRAWorkloadResourceClaims GitRepoVolumeDriver KMSv1 ManifestBasedAdmissionControlConfig
-  MutablePVNodeAffinity PodLogsQuerySplitStreams SELinuxMount ShardedListAndWatch StorageVersionAPI
-  TaintTolerationComparisonOperators TopologyAwareWorkloadScheduling UserNamespacesHostNetworkSupport
-  WorkloadAwarePreemption WorkloadWithJob`);
+  AllowUnsafeMalformedObjectDeletion CBORServingAndStorage DRAResourcePoolStatus DRAWorkloadResourceClaims
+  GitRepoVolumeDriver KMSv1 ManifestBasedAdmissionControlConfig MutablePVNodeAffinity PodLogsQuerySplitStreams
+  SELinuxMount ShardedListAndWatch StorageVersionAPI TaintTolerationComparisonOperators
+  TopologyAwareWorkloadScheduling UserNamespacesHostNetworkSupport`);
 
 /** Gates of the scheduler, the kubelet and clients, or of internals such as caches. */
 const withoutEffect = namesOf(`
   APIServingWithRoutine AllowDNSOnlyNodeCSR AllowServiceExternalIPs AtomicFIFO CPUManagerPolicyAlphaOptions
-  CPUManagerPolicyBetaOptions CRIListStreaming CSIVolumeHealth ChangeContainerStatusOnKubeletRestart
-  ClientsAllowCARotation ClientsAllowCBOR ClientsAllowTLSCacheGC ClientsPreferCBOR
-  CloudControllerManagerWatchBasedRoutesReconciliation CloudControllerManagerWebhook ConcurrentWatchObjectDecode
-  ContainerCheckpoint ContextualLogging ControllerManagerReleaseLeaderElectionLockOnExit CustomCPUCFSQuotaPeriod
-  DRASchedulerFilterTimeout DeclarativeValidationBeta DeclarativeValidationTakeover DetectCacheInconsistency
-  DisableCPUQuotaWithExclusiveCPUs EventedPLEG GangScheduling GracefulNodeShutdown
-  GracefulNodeShutdownBasedOnPodPriority InOrderInformersBatchProcess InPlacePodVerticalScalingExclusiveCPUs
-  InPlacePodVerticalScalingExclusiveMemory InformerResourceVersion KubeletCrashLoopBackOffMax
-  KubeletEnsureSecretPulledImages KubeletInUserNamespace KubeletPodResourcesListUseActivePods
-  KubeletRegistrationGetOnExistsOnly KubeletSeparateDiskGC ListFromCacheSnapshot
+  CPUManagerPolicyBetaOptions CRIListStreaming ChangeContainerStatusOnKubeletRestart ClientsAllowCARotation
+  ClientsAllowCBOR ClientsAllowTLSCacheGC ClientsPreferCBOR CloudControllerManagerWatchBasedRoutesReconciliation
+  CloudControllerManagerWebhook ConcurrentWatchObjectDecode ContainerCheckpoint ContextualLogging
+  ControllerManagerReleaseLeaderElectionLockOnExit CustomCPUCFSQuotaPeriod DRASchedulerFilterTimeout
+  DeclarativeValidationBeta DeclarativeValidationTakeover DetectCacheInconsistency DisableCPUQuotaWithExclusiveCPUs
+  EventedPLEG GracefulNodeShutdown GracefulNodeShutdownBasedOnPodPriority InOrderInformersBatchProcess
+  InPlacePodVerticalScalingExclusiveCPUs InPlacePodVerticalScalingExclusiveMemory InformerResourceVersion
+  KubeletCrashLoopBackOffMax KubeletEnsureSecretPulledImages KubeletInUserNamespace
+  KubeletPodResourcesListUseActivePods KubeletRegistrationGetOnExistsOnly KubeletSeparateDiskGC ListFromCacheSnapshot
   LocalStorageCapacityIsolationFSQuotaMonitoring LoggingAlphaOptions LoggingBetaOptions MemoryQoS NativeHistograms
-  NominatedNodeNameForExpectation OpportunisticBatching PLEGOnDemandRelist PersistentVolumeClaimUnusedSinceTime
-  PodAndContainerStatsFromCRI PodLevelResourceManagers PodReadyToStartContainersCondition PodsAPI
-  PreventStaticPodAPIReferences QOSReserved ReduceDefaultCrashLoopBackOffDecay ReloadKubeletClientCAFile
-  ReloadKubeletServerCertificateFile RotateKubeletServerCertificate RuntimeClassInImageCriApi SchedulerAsyncAPICalls
-  SchedulerAsyncPreemption SchedulerPopFromBackoffQ SeparateCacheWatchRPC SizeBasedListCostEstimate
-  StaleControllerConsistencyDaemonSet StaleControllerConsistencyJob StaleControllerConsistencyReplicaSet
-  StaleControllerConsistencyStatefulSet StatefulSetSemanticRevisionComparison StorageCapacityScoring
-  StorageNamespaceIndex StructuredAuthenticationConfigurationJWKSMetrics TopologyManagerPolicyAlphaOptions
-  TopologyManagerPolicyBetaOptions UnauthenticatedHTTP2DOSMitigation UnlockWhileProcessingFIFO
-  WatchCacheInitializationPostStartHook WatchListClient WindowsCPUAndMemoryAffinity WindowsGracefulNodeShutdown
-  WindowsHostNetwork`);
+  NominatedNodeNameForExpectation OpportunisticBatching PLEGOnDemandRelist PodAndContainerStatsFromCRI
+  PodLevelResourceManagers PodReadyToStartContainersCondition PodsAPI QOSReserved ReduceDefaultCrashLoopBackOffDecay
+  ReloadKubeletClientCAFile ReloadKubeletServerCertificateFile RotateKubeletServerCertificate
+  RuntimeClassInImageCriApi SchedulerAsyncAPICalls SchedulerAsyncPreemption SchedulerPopFromBackoffQ
+  SeparateCacheWatchRPC SizeBasedListCostEstimate StaleControllerConsistencyDaemonSet StaleControllerConsistencyJob
+  StaleControllerConsistencyReplicaSet StaleControllerConsistencyStatefulSet StatefulSetSemanticRevisionComparison
+  StorageCapacityScoring StorageNamespaceIndex StructuredAuthenticationConfigurationJWKSMetrics
+  TopologyManagerPolicyAlphaOptions TopologyManagerPolicyBetaOptions UnauthenticatedHTTP2DOSMitigation
+  UnlockWhileProcessingFIFO WatchCacheInitializationPostStartHook WatchListClient WindowsCPUAndMemoryAffinity
+  WindowsGracefulNodeShutdown WindowsHostNetwork`);
 
 /** Gates that only some releases have. `removed` is the first minor release without them. */
 interface GateGroup {
@@ -124,6 +118,29 @@ const gateGroups: readonly GateGroup[] = [
     disabled: namesOf(`AllowServiceLBStatusOnNonLB InPlacePodVerticalScalingAllocatedStatus
       InTreePluginPortworxUnregister UserNamespacesPodSecurityStandards WatchFromStorageWithoutResourceVersion`),
   },
+  {
+    removed: 37,
+    enabled: namesOf(`
+      APIServerTracing AnyVolumeDataSource BtreeWatchCache ConsistentListFromCache OrderedNamespaceDeletion
+      ResilientWatchCacheInitialization RetryGenerateName SidecarContainers StreamingCollectionEncodingToJSON
+      StreamingCollectionEncodingToProtobuf`),
+    disabled: namesOf(`WorkloadAwarePreemption`),
+    // CSIVolumeHealth concerned only the kubelet until 1.37 gave it fields.
+    withoutEffect: namesOf(`CSIVolumeHealth GangScheduling PreventStaticPodAPIReferences`),
+  },
+  {
+    since: 37,
+    enabled: namesOf(`ExcludeAdmissionWebhookVirtualResources`),
+    disabled: namesOf(`
+      CompositePodGroup InPlacePodVerticalScalingMemoryBackedVolumes NodeLifecycleConditions PodGroupPreemptionPolicy
+      PodLevelResourcesFixDefaulting StatefulSetRecreateStrategy`),
+    withoutEffect: namesOf(`
+      ConsistentListFromCacheSkipTimeoutFallback DefaultPodSysctls EtcdRangeStream HPAOptimizedSelectorStore
+      HugepageAwareEviction InterPodAffinityHostnameFastPath KubeProxyIPVS KubeProxyNFTablesLocalhostNodePorts
+      KubeletAllocatedPodsEndpoint NFTablesNetlink NodeControllerLeaseCircuitBreaker
+      PodLevelResourcesFixKubeletQOSClass SchedulerPreQueueingHints StaleControllerConsistencyHPA WatchListCompression
+      WebhookRoundTripLoadBalancing`),
+  },
 ];
 
 /** Parses comma-separated `NAME=BOOL` pairs. A name may have the prefix `kube:`. */
@@ -163,6 +180,7 @@ function validateGate(name: string, isEnabled: boolean, minor: number): void {
   const groups = gateGroups.filter((group) => existsIn(minor, group));
   const isListed = (key: 'enabled' | 'disabled' | 'withoutEffect'): boolean =>
     groups.some((group) => group[key]?.has(name) === true);
+  if (isListed('withoutEffect')) return;
   if (isGateName(name)) {
     const { locked = Infinity, isImplemented } = gates[name];
     if (!existsIn(minor, gates[name]))
@@ -174,7 +192,7 @@ function validateGate(name: string, isEnabled: boolean, minor: number): void {
     if (!isEnabled) throw new Error(`${name} cannot be disabled`);
   } else if (isListed('disabled')) {
     if (isEnabled) throw new Error(`${name} is not implemented`);
-  } else if (!isListed('withoutEffect')) throw new Error(`unrecognized feature gate: ${name}`);
+  } else throw new Error(`unrecognized feature gate: ${name}`);
 }
 
 /** Returns whether each of the release's gates that affect the API is enabled. */

@@ -25,7 +25,7 @@ export const stableVersions: ReadonlySet<string> = new Set(
   authentication.k8s.io/v1 authorization.k8s.io/v1 autoscaling/v1 autoscaling/v2 batch/v1 certificates.k8s.io/v1
   coordination.k8s.io/v1 discovery.k8s.io/v1 events.k8s.io/v1 flowcontrol.apiserver.k8s.io/v1 networking.k8s.io/v1
   node.k8s.io/v1 policy/v1 rbac.authorization.k8s.io/v1 resource.k8s.io/v1 scheduling.k8s.io/v1
-  storage.k8s.io/v1`.split(/\s+/),
+  storage.k8s.io/v1 storagemigration.k8s.io/v1`.split(/\s+/),
 );
 
 /** Keys for whole stability levels. `api/legacy` and `api/v1` are other names of the core `v1`. */

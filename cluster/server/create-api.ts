@@ -49,7 +49,7 @@ export function createApi(
   const release = context.reportedRelease ?? config.release;
   const resources = createResourceRegistry({ ...config, release });
   const types = loadBuiltInTypes();
-  context.simulation?.registerMetricsApi({ resources, types });
+  context.simulation?.registerMetricsApi({ release: config.release, resources, types });
   const { storage, caches, store } = createStorage(context, resources, layout);
   if (store.isHistorical !== true) recordRevisions(caches, context);
   const validator = new Validator(types);

@@ -11,6 +11,7 @@ import {
   keyFor,
   keyOf,
   withCondition,
+  findCondition,
   type Objects,
   type Observed,
   type Pod,
@@ -36,6 +37,7 @@ import {
   withRecommendation,
   type History,
 } from './behavior.js';
+import { evaluateDeclaredMetric, metricsAnnotation } from './declared-metrics.js';
 import { evaluateMetric, toMillis, type PodUsage } from './metrics.js';
 
 type Autoscaler = Objects['HorizontalPodAutoscaler'];
@@ -44,7 +46,12 @@ type Condition = readonly [type: string, isTrue: boolean, reason: string, messag
 /** `state` outlives the pass. Its `warnings` are those of the last pass, which are not repeated. */
 interface AutoscalerContext extends ReconcileContext {
   readonly podUsage: PodUsage;
-  readonly state: { history?: History; warnings?: string };
+  readonly state: {
+    history?: History;
+    warnings?: string;
+    /** Stands in for the ScaledToZero condition if the write of the status failed. */
+    isAtZero?: boolean;
+  };
 }
 
 /** The replica count that the autoscaler wants, and what it reports about it. */
@@ -82,8 +89,12 @@ function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerC
   const toleranceOf = (direction: string): number =>
     (toMillis(getObject(hpa.spec, 'behavior', direction)?.['tolerance']) ?? 100) / 1000;
   const tolerance = { down: toleranceOf('scaleDown'), up: toleranceOf('scaleUp') };
+  const metricContext = { pods, replicas, podUsage, tolerance };
+  const declared = hpa.metadata.annotations?.[metricsAnnotation];
   const results = (hpa.spec.metrics ?? []).map((metric) =>
-    evaluateMetric(metric, { pods, replicas, podUsage, tolerance }),
+    declared !== undefined && (metric.object ?? metric.external) !== undefined
+      ? evaluateDeclaredMetric(metric, declared, metricContext)
+      : evaluateMetric(metric, metricContext),
   );
   const currentMetrics = results.map((each) => ('status' in each ? each.status : { type: '' }));
   const [best] = results.filter((each) => 'status' in each).sort((a, b) => b.replicas - a.replicas);
@@ -132,10 +143,25 @@ function describeStabilization(excess: number): Condition {
   return ['AbleToScale', true, `Scale${direction}Stabilized`, message];
 }
 
+const hasScaledToZero = ({ status }: Autoscaler): boolean =>
+  findCondition(status.conditions, 'ScaledToZero')?.status === 'True';
+
+/** Only an autoscaler that may scale to zero, or has done so, has this condition. */
+function describeZero(hpa: Autoscaler, replicas: number): Condition[] {
+  if (replicas === 0)
+    return [
+      ['ScaledToZero', true, 'ScaledToZero', 'the HPA controller scaled the workload to zero'],
+    ];
+  if (hpa.spec.minReplicas !== 0 && !hasScaledToZero(hpa)) return [];
+  const message = 'the HPA controller did not scale the workload to zero';
+  return [['ScaledToZero', false, 'NotScaledToZero', message]];
+}
+
 function planScale(hpa: Autoscaler, target: Scalable, context: AutoscalerContext): Plan {
   const { minReplicas = 1, maxReplicas } = hpa.spec;
   const { replicas = 1 } = target.spec;
-  if (replicas === 0 && minReplicas > 0) {
+  // A user pauses an autoscaler by scaling its target to zero (KEP-2021).
+  if (replicas === 0 && !context.state.isAtZero) {
     const message = 'scaling is disabled since the replica count of the target is zero';
     const conditions = [['ScalingActive', false, 'ScalingDisabled', message] as const];
     return { replicas, cause: '', conditions };
@@ -154,13 +180,20 @@ function writeStatus(
   updates: readonly Condition[],
   now: string,
 ) {
+  // An autoscaler has a generation from Kubernetes 1.37 on.
+  const { generation } = hpa.metadata;
+  const observed = generation === undefined ? {} : { observedGeneration: generation };
   // A later update of a type replaces an earlier one before the transition time is decided.
   const conditions = [...new Map(updates.map((update) => [update[0], update])).values()].reduce(
     (all, [type, isTrue, reason, message]) =>
-      withCondition(all, { type, status: isTrue ? 'True' : 'False', reason, message }, now),
+      withCondition(
+        all,
+        { type, status: isTrue ? 'True' : 'False', reason, message, ...observed },
+        now,
+      ),
     hpa.status.conditions ?? [],
   );
-  return updateStatus(hpa, { ...hpa.status, ...fields, conditions });
+  return updateStatus(hpa, { ...hpa.status, ...fields, ...observed, conditions });
 }
 
 function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Result {
@@ -178,6 +211,7 @@ function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Resul
   }
   const { replicas: currentReplicas = 1 } = target.spec;
   state.history ??= newHistory(currentReplicas);
+  state.isAtZero = currentReplicas === 0 && (state.isAtZero ?? hasScaledToZero(hpa));
   const plan = planScale(hpa, target, context);
   const { replicas, currentMetrics, cause } = plan;
   const desiredReplicas = plan.hasFailed ? hpa.status.desiredReplicas : replicas;
@@ -188,6 +222,7 @@ function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Resul
   const conditions = [
     ['AbleToScale', true, 'SucceededGetScale', gotScale] as const,
     ...plan.conditions,
+    ...(currentReplicas > 0 || state.isAtZero ? describeZero(hpa, currentReplicas) : []),
   ];
   if (replicas === currentReplicas) {
     const writes = [writeStatus(hpa, fields, conditions, now)];
@@ -211,11 +246,11 @@ function reconcileAutoscaler(hpa: Autoscaler, context: AutoscalerContext): Resul
     }
     const history = state.history ?? newHistory(replicas);
     state.history = withChange(history, replicas - currentReplicas, nowMs);
+    state.isAtZero = replicas === 0;
     const message = `the HPA controller was able to update the target scale to ${replicas}`;
     const scaled: Condition = ['AbleToScale', true, 'SucceededRescale', message];
-    return {
-      writes: [writeStatus(hpa, { ...fields, lastScaleTime: now }, [...conditions, scaled], now)],
-    };
+    const updates = [...conditions, scaled, ...describeZero(hpa, replicas)];
+    return { writes: [writeStatus(hpa, { ...fields, lastScaleTime: now }, updates, now)] };
   };
   return { writes: [write], andThen };
 }

@@ -24,11 +24,11 @@ const maxConcurrency = 5;
 
 export async function startStorageMigrations(context: ControllerContext): Promise<void> {
   const { api } = context;
-  const migrationResource = api.resources.find(
-    'storagemigration.k8s.io',
-    'v1beta1',
-    'storageversionmigrations',
-  );
+  const migrationResource = ['v1', 'v1beta1']
+    .map((version) =>
+      api.resources.served.find('storagemigration.k8s.io', version, 'storageversionmigrations'),
+    )
+    .find((resource) => resource !== undefined);
   if (migrationResource === undefined) return;
   const migrations = new StorageMigrations(context, migrationResource);
   await api.lister(migrationResource).watch({

@@ -20,6 +20,12 @@ export const skippedFiles: Record<string, string> = {
 export const exceptions: Record<string, Exception[]> = {
   '6a4228fd': [
     {
+      file: 'test/checkers/try/versions/version-check.test.ts',
+      title: /rejects a release outside the table, and gives the range/,
+      message: /expected a release from 1\.30 to 1\.37/,
+      reason: 'the range includes 1.37',
+    },
+    {
       file: 'test/cli/inputs.test.ts',
       title: /apply rejects a boolean where a string is required/,
       message: /env-yes\.yaml, document 1, line 11: /,

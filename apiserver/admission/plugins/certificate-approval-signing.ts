@@ -2,11 +2,26 @@
 // `approve` or `sign` verb on the `signers` resource, for the CSR's signerName or for `DOMAIN/*`.
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
 import { semanticDeepEqual, getString } from '../../apimachinery/field-accessors.js';
+import type { UserInfo } from '../../apimachinery/user-info.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
 import { admissionForbidden } from '../plugin-helpers.js';
 
 const group = 'certificates.k8s.io';
 const signers = { group, version: '*', plural: 'signers' };
+
+/** Checks a verb on the `signers` resource, for the signer's name or for `DOMAIN/*`. */
+export async function mayActForSigner(
+  authorizer: Authorizer,
+  user: UserInfo,
+  verb: string,
+  signer: string,
+): Promise<boolean> {
+  for (const name of [signer, `${signer.split('/')[0] ?? ''}/*`]) {
+    const resource = { ...signers, subresource: '', namespace: '', name };
+    if ((await authorizer.authorize({ user, verb, resource, path: '' })).allowed) return true;
+  }
+  return false;
+}
 
 interface SignerCheck {
   readonly plugin: string;
@@ -39,10 +54,7 @@ export const certificateApprovalAndSigning = (authorizer: Authorizer): readonly 
       const { user, oldObject } = request;
       if (!appliesTo(request)) return;
       const signer = getString(oldObject, 'spec', 'signerName');
-      for (const name of [signer, `${signer.split('/')[0] ?? ''}/*`]) {
-        const resource = { ...signers, subresource: '', namespace: '', name };
-        if ((await authorizer.authorize({ user, verb, resource, path: '' })).allowed) return;
-      }
+      if (await mayActForSigner(authorizer, user, verb, signer)) return;
       const message = `user not permitted to ${verb} requests with signerName ${JSON.stringify(signer)}`;
       throw admissionForbidden(request, message);
     },

@@ -3,7 +3,9 @@
 // Plugins that are off by default are in optional/optional-plugins.ts.
 import type { AdmissionPlugin } from '../chain.js';
 import type { Authorizer } from '../../auth/authorization/authorizer.js';
+import type { Release } from '../../releases/release.js';
 import { certificateApprovalAndSigning } from './certificate-approval-signing.js';
+import { clusterTrustBundleAttest } from './certificate-signers.js';
 import { certificateSubjectRestriction } from './certificate-subject-restriction.js';
 import { defaultStorageAndIngressClass } from './default-storage-ingress-class.js';
 import { defaultTolerationSeconds, type TolerationSeconds } from './default-toleration-seconds.js';
@@ -48,6 +50,7 @@ export interface PluginDeps {
 
 /** Settings from flags and from --admission-control-config-file. */
 export interface PluginOptions {
+  readonly release?: Release;
   readonly tolerationSeconds?: TolerationSeconds;
   readonly podSecurity?: PodSecuritySettings | undefined;
   /** Resources that may be consumed only under a covering quota. */
@@ -59,17 +62,18 @@ export const defaultPlugins = (
   extended?: ExtendedPluginDeps,
   settings: PluginOptions = {},
 ): readonly AdmissionPlugin[] => [
-  namespaceLifecycle(getEntry),
+  namespaceLifecycle(getEntry, settings.release),
   limitRanger(listObjects),
   ...(extended === undefined ? [] : [serviceAccount(getEntry, extended.serviceAccounts)]),
   taintNodesByCondition,
-  podSecurity(getEntry, iterateNamespace, settings.podSecurity),
+  podSecurity(getEntry, iterateNamespace, settings.podSecurity, settings.release),
   priority(getEntry, listObjects),
   defaultTolerationSeconds(settings.tolerationSeconds),
   storageObjectInUseProtection,
   persistentVolumeClaimResize(getEntry),
   runtimeClass(getEntry),
   ...certificateApprovalAndSigning(authorizer),
+  clusterTrustBundleAttest(authorizer),
   certificateSubjectRestriction,
   ...defaultStorageAndIngressClass(listObjects),
   podTopologyLabels(getEntry),

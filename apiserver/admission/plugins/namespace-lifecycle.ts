@@ -3,6 +3,7 @@
 // namespace is still unchanged.
 import { andThen } from '../../../runtime/maybe-promise.js';
 import { forbidden, notFound, isNamespaces } from '../../apimachinery/api-error.js';
+import { defaultRelease } from '../../releases/release.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
 import type { CacheEntry } from '../../storage/cache/watch-cache-types.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../chain.js';
@@ -11,7 +12,10 @@ import { admissionForbidden } from '../plugin-helpers.js';
 
 const immortal = new Set(['default', 'kube-system', 'kube-public']);
 
-export function namespaceLifecycle(getEntry: EntryGetter): AdmissionPlugin {
+export function namespaceLifecycle(
+  getEntry: EntryGetter,
+  release = defaultRelease,
+): AdmissionPlugin {
   return {
     name: 'NamespaceLifecycle',
     mutate: (request) => {
@@ -23,6 +27,8 @@ export function namespaceLifecycle(getEntry: EntryGetter): AdmissionPlugin {
         return undefined;
       }
       if (namespace === undefined || operation === 'DELETE' || resource.virtual) return undefined;
+      // From 1.37 on, an object that has outlived its namespace can be updated.
+      if (operation === 'UPDATE' && request.oldObject && release.minor >= 37) return undefined;
       return andThen(getEntry(namespaces, namespace), (entry) => {
         admitInto(request, namespace, entry);
       });

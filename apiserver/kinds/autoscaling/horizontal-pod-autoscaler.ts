@@ -170,10 +170,7 @@ const scalingRules = objectValidator({
 });
 
 const hpaSpec = objectValidator(
-  {
-    minReplicas: ifSet(atLeast(1)),
-    maxReplicas: atLeast(1, 'must be greater than 0'),
-  },
+  { maxReplicas: atLeast(1, 'must be greater than 0') },
   (spec, ctx) => {
     const max = getInt(spec, 'maxReplicas');
     if (max < (getOptionalInt(spec, 'minReplicas') ?? max))
@@ -218,6 +215,14 @@ const checkChangedTargetHasGroup: ObjectValidator<KubeObject> = (hpa, ctx) => {
     ctx.check(targetPath.join('.'), target, targetHasGroup);
 };
 
+/** `lowestMinimum` is the least `minReplicas`, which is 0 with the gate HPAScaleToZero. */
+export const createHpaValidator = (lowestMinimum: number): ((hpa: KubeObject) => FieldError[]) =>
+  validateAsV2(
+    createValidator({
+      spec: evenIfUnset([{ minReplicas: ifSet(atLeast(lowestMinimum)) }, hpaSpec]),
+    }),
+  );
+
 export const horizontalPodAutoscaler: Kind = {
   shortNames: ['hpa'],
   categories: ['all'],
@@ -240,7 +245,7 @@ export const horizontalPodAutoscaler: Kind = {
   prepareForStatusUpdate: mutateAsV2((hpa, old) => {
     copyField(hpa, old, 'spec');
   }),
-  validate: validateAsV2(createValidator({ spec: evenIfUnset(hpaSpec) })),
+  validate: createHpaValidator(1),
   validateCreate: validateAsV2(
     createValidator({ spec: evenIfUnset({ scaleTargetRef: targetHasGroup }) }),
   ),

@@ -166,13 +166,15 @@ export const withNameAndAge = (...columns: readonly Column[]): readonly Column[]
   ...columns.filter(({ priority }) => priority > 0),
 ];
 
+export const createdAtColumn: Column = column(
+  'Created At',
+  'When the object was created.',
+  'metadata.creationTimestamp',
+  { type: 'date' },
+);
+
 /** Columns for kinds that define none, such as Role and LimitRange. */
-export const defaultColumns: readonly Column[] = [
-  nameColumn,
-  column('Created At', 'When the object was created.', 'metadata.creationTimestamp', {
-    type: 'date',
-  }),
-];
+export const defaultColumns: readonly Column[] = [nameColumn, createdAtColumn];
 
 /** Returns a workload's `-o wide` columns: Containers, Images and, if provided, Selector. */
 export function podTemplateColumns(

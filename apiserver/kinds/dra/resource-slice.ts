@@ -132,7 +132,7 @@ const checkAttributes: ObjectValidator = (device, ctx) => {
   else for (const name of names) ctx.check(`attributes[${name}]`, attributes[name], attribute);
 };
 
-const taint = {
+export const deviceTaint = {
   key: qualifiedName,
   value: ifNonEmpty(labelValue),
   effect: mustBeNonEmpty(oneOf('NoExecute', 'NoSchedule', 'None')),
@@ -144,7 +144,7 @@ const device = allOf(
       name: [dnsLabel, unique],
       attributes: eachKey(deviceAttributeName),
       capacity: eachKey(deviceAttributeName),
-      taints: [maxItems(16), eachItem(taint)],
+      taints: [maxItems(16), eachItem(deviceTaint)],
       consumesCounters,
     },
     checkAttributes,

@@ -1,6 +1,6 @@
 // Strategy for StorageVersionMigration, which asks the migration controller to rewrite all objects
-// of a resource in the current storage version. As in Kubernetes 1.36, it is served only if
-// enabled.
+// of a resource in the current storage version. Kubernetes 1.37 serves v1 by default, and v1beta1
+// is served only if it is enabled.
 import type { Json, JsonObject } from '../../apimachinery/kube-object.js';
 import { column, nameColumn } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -64,7 +64,7 @@ const terminalConditions = [
 ];
 
 export const storageVersionMigration: Kind = {
-  betaVersions: ['v1beta1'],
+  storedVersion: 'storagemigration.k8s.io/v1beta1',
   columns: [
     nameColumn,
     column('Resource', 'Resource that is migrated.', migratedResource),

@@ -37,10 +37,13 @@ export function validateCaBundle(encoded: string): string | undefined {
   return `unable to load root certificates: ${detail}`;
 }
 
-export function isCertificate(pem: string): boolean {
+/** Returns undefined if the text is not an X.509 certificate. */
+export function parseCertificate(pem: string): X509Certificate | undefined {
   try {
-    return new X509Certificate(pem).raw.length > 0;
+    return new X509Certificate(pem);
   } catch {
-    return false;
+    return undefined;
   }
 }
+
+export const isCertificate = (pem: string): boolean => parseCertificate(pem) !== undefined;

@@ -38,6 +38,7 @@ export const plainForms: Readonly<Record<string, PlainForm>> = {
     toFields: (value) =>
       typeof value === 'string' ? { type: 1, strVal: value } : { type: 0, intVal: value },
   },
+  'authentication.v1.AttestationValue': stringList,
   'authentication.v1.ExtraValue': stringList,
   'authorization.v1.ExtraValue': stringList,
   'certificates.v1.ExtraValue': stringList,

@@ -4,6 +4,7 @@ import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { nameOf, type History } from '../history.js';
 import type { Check, TryProblem } from '../problem.js';
 import { checkScaleTarget } from './autoscalers.js';
+import { defaultMinor } from '../../../apiserver/releases/release.js';
 import { checkContainers, checkHandlers, checkSysctls } from './containers.js';
 import { checkCronJobPod } from './cron-jobs.js';
 import { checkCustomReferences } from './custom-references.js';
@@ -41,7 +42,6 @@ const checks: readonly Check[] = [
   checkContainers,
   checkHandlers,
   checkSubPaths,
-  checkSysctls,
   checkMultiAttach,
   checkCustomReferences,
   checkServicePorts,
@@ -64,6 +64,8 @@ export interface CheckContext {
   /** The start of the phase. An older object is left out if it is gone, or if `onlyHooks` is set. */
   readonly sinceMs: number;
   readonly onlyHooks?: boolean;
+  /** The release of the run, unless it is older than the default one. */
+  readonly newestMinor?: number;
 }
 
 export async function checkObjects(history: History, context: CheckContext): Promise<TryProblem[]> {
@@ -76,6 +78,7 @@ export async function checkObjects(history: History, context: CheckContext): Pro
     const subject = new Subject(history, entry);
     const found = [
       ...checks.flatMap((check) => [...check(subject)]),
+      ...checkSysctls(subject, context.newestMinor ?? defaultMinor),
       ...checkWebhooks(subject, waitTimesMs),
       ...checkRoleRules(subject, resources),
       ...checkServerWarnings(subject, sinceMs),

@@ -1,6 +1,6 @@
 // Finds mistakes in a Pod spec that the API server accepts, and that fail only on the Node. They
 // also matter in a template that has no Pods yet.
-import { safeSysctls } from '../../../apiserver/admission/plugins/pod-security/baseline.js';
+import { safeSysctlsOf } from '../../../apiserver/admission/plugins/pod-security/baseline.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import type { Container } from '../../../simulation/behaviors/container-plan.js';
 import {
@@ -92,9 +92,9 @@ export function* checkHandlers({ pod }: Subject): Iterable<TryProblem> {
 }
 
 /** See https://kubernetes.io/docs/tasks/administer-cluster/sysctl-cluster/#safe-and-unsafe-sysctls. */
-export function* checkSysctls({ pod }: Subject): Iterable<TryProblem> {
+export function* checkSysctls({ pod }: Subject, minor: number): Iterable<TryProblem> {
   for (const { name } of pod?.spec.securityContext?.sysctls ?? []) {
-    if (safeSysctls.has(name.replaceAll('/', '.'))) continue;
+    if (safeSysctlsOf(minor).has(name.replaceAll('/', '.'))) continue;
     const message = `a kubelet rejects the Pod with SysctlForbidden unless --allowed-unsafe-sysctls includes ${name}`;
     yield { rule: 'unsafe-sysctl', message };
   }

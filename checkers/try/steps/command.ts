@@ -43,8 +43,9 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
   const [program = ''] = args;
   const unknown: KubeObject[] = [];
   const output = chooseOutput(trial.settings, program, (line) => {
+    const [, name = ''] = /mapping not found for name: "([^"]*)"/.exec(line) ?? [];
     for (const [, kind = '', apiVersion = ''] of line.matchAll(noKindMatch))
-      unknown.push({ apiVersion, kind, metadata: {} });
+      unknown.push({ apiVersion, kind, metadata: { name } });
   });
   const { end, isStuck } = await drive(trial, args, { env: commandEnvironment(trial), output });
   if (end.type === 'not-started') {
@@ -52,6 +53,7 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
     const reason = end.isMissing ? `command not found${hint}` : end.description;
     throw new Error(`cannot run ${JSON.stringify(program)}: ${reason}`);
   }
+  for (const manifest of unknown) trial.versions.checkUnknownKind(manifest);
   if (isStuck) log(`frontdesk: ${stuckMessage}`);
   if (end.exitCode === 0 || !(await provideStandIns(trial, unknown))) return end.exitCode;
   log('frontdesk: running the command again, with CRDs for the unknown kinds');

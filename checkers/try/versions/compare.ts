@@ -37,6 +37,8 @@ const releases = Array.from(
   (_, index) => new Release({ minor: oldestMinor + index }),
 );
 
+const newestRelease = new Release({ minor: newestMinor });
+
 const isWithin = (path: string, parent: string): boolean =>
   path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
 
@@ -89,8 +91,15 @@ function describeUse(use: AffectedUse, otherCount: number, release: Release): st
   const isUnknown = effect === 'rejects' && release.effectOf(feature) === 'unknown';
   const what = isUnknown ? `the unknown field ${subject}` : subject;
   const others = otherCount > 0 ? ` and ${otherCount} more like it` : '';
-  return `${release.name} ${effect} ${what}${others}; it needs ${neededRelease ?? 'a feature gate'}`;
+  const { since = 0 } = feature;
+  const isTooNew = since > Math.max(release.minor, defaultMinor);
+  const gate = isTooNew ? `1.${since} and a feature gate` : 'a feature gate';
+  return `${release.name} ${effect} ${what}${others}; it needs ${neededRelease ?? gate}`;
 }
+
+/** Whether a release after the default one treats the feature differently. */
+export const isNewerThanDefault = ({ feature }: Use): boolean =>
+  newestRelease.effectOf(feature) !== defaultRelease.effectOf(feature);
 
 /** Returns one difference for each feature of the write that the release does not keep. */
 export function findDifferences(write: Write, name: string): Difference[] {
@@ -110,14 +119,14 @@ export function findDifferences(write: Write, name: string): Difference[] {
   });
 }
 
-/** Returns the oldest release from which on each one treats the writes as the default one does. */
+/** Returns the oldest release from which on each one treats the writes as the newest one does. */
 export function findLowestRelease(writes: readonly Write[]): LowestRelease {
-  const older = releases.filter(({ minor }) => minor < defaultMinor).reverse();
-  let lowest = defaultRelease.name;
+  const older = releases.filter(({ minor }) => minor < newestMinor).reverse();
+  let lowest = newestRelease.name;
   for (const release of older) {
     for (const write of writes) {
       const uses = write.uses.filter(
-        (use) => effectOf(use, write, release) !== effectOf(use, write, defaultRelease),
+        (use) => effectOf(use, write, release) !== effectOf(use, write, newestRelease),
       );
       const cause = findDifferences({ ...write, uses }, release.name).find((it) => !it.isHarmless);
       if (cause !== undefined)

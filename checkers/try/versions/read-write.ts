@@ -6,7 +6,7 @@ import { readSentFields } from '../../request-body.js';
 import type { Write } from './compare.js';
 import { findUses } from './find-uses.js';
 
-/** Returns undefined unless the request, which must have been accepted, uses a feature. */
+/** Returns undefined unless the request uses a feature. */
 export function readWrite(request: RestRequest): Write | undefined {
   const { verb, resource, subresource, contentType, query } = request;
   if (resource.isCustom === true || subresource !== undefined || verb.startsWith('delete'))

@@ -1,5 +1,7 @@
 // The rule `kubernetes-version`. It checks the user's writes against an older release, and does not
-// emulate it: the server accepts and stores what the default release would.
+// emulate it: the server accepts and stores what the default release would. A newer release is
+// emulated.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   defaultMinor,
@@ -7,11 +9,12 @@ import {
   minorOf,
   Release,
 } from '../../../apiserver/releases/release.js';
+import type { RestRequest } from '../../../apiserver/rest/rest-request.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
 import { isUserRequest } from '../history.js';
 import type { TryProblem } from '../problem.js';
 import type { LowestRelease } from '../types.js';
-import { findDifferences, findLowestRelease, type Write } from './compare.js';
+import { findDifferences, findLowestRelease, isNewerThanDefault, type Write } from './compare.js';
 import { findUses } from './find-uses.js';
 import { readWrite } from './read-write.js';
 
@@ -22,12 +25,35 @@ export function reportedRelease(release: string | undefined): Release {
   return new Release({ minor, isNominal: minor < defaultMinor });
 }
 
+function writeOf(manifest: KubeObject): Write {
+  const { apiVersion, kind, metadata } = manifest;
+  const object = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
+  return { object, uses: findUses(object, manifest), isStrict: true };
+}
+
+/** An unknown field is a 400, or a 500 in a server-side apply. An invalid value is a 422. */
+const isAboutContent = (error: unknown): boolean =>
+  error instanceof ApiError && [400, 422, 500].includes(error.code);
+
+/** Returns undefined if the body cannot be decoded. */
+function readRejectedWrite(request: RestRequest): Write | undefined {
+  try {
+    return readWrite(request);
+  } catch (error) {
+    if (error instanceof ApiError) return undefined;
+    throw error;
+  }
+}
+
+const onlyNewer = (write: Write | undefined): Write | undefined =>
+  write && { ...write, uses: write.uses.filter(isNewerThanDefault) };
+
 export class VersionCheck {
   readonly #release: string | undefined;
   readonly #onProblem: (problem: TryProblem) => void;
   readonly #writes: Write[] = [];
 
-  /** Without a release, it reports no problems and only finds the lowest one. */
+  /** Without a release, it reports only the features that are newer than the default release. */
   constructor(
     cluster: Pick<CheckedCluster, 'observeWrites'>,
     release: string | undefined,
@@ -37,14 +63,21 @@ export class VersionCheck {
     this.#onProblem = onProblem;
     cluster.observeWrites((request, reply) => {
       if (!isUserRequest({ user: request.user.name })) return;
-      // The client reports a write that the server rejects too.
       reply.then(
         () => {
           this.#add(readWrite(request));
         },
-        () => undefined,
+        // The client reports a rejection itself, but cannot know that a newer release differs.
+        (error: unknown) => {
+          if (isAboutContent(error)) this.#add(onlyNewer(readRejectedWrite(request)));
+        },
       );
     });
+  }
+
+  /** The release that the server behaves as. */
+  get newestMinor(): number {
+    return Math.max(reportedRelease(this.#release).minor, defaultMinor);
   }
 
   get lowestRelease(): LowestRelease {
@@ -53,19 +86,22 @@ export class VersionCheck {
 
   /** Returns false, and reports the manifest, if discovery hides its kind. */
   checkKind(manifest: KubeObject): boolean {
-    const { apiVersion, kind, metadata } = manifest;
-    if (this.#release === undefined || reportedRelease(this.#release).serves(apiVersion, kind))
-      return true;
-    const object = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
-    this.#add({ object, uses: findUses(object, manifest), isStrict: true });
+    if (reportedRelease(this.#release).serves(manifest.apiVersion, manifest.kind)) return true;
+    this.#add(writeOf(manifest));
     return false;
+  }
+
+  /** Reports a kind that kubectl or Helm did not find, if a newer release serves it. */
+  checkUnknownKind(manifest: KubeObject): void {
+    this.#add(onlyNewer(writeOf(manifest)));
   }
 
   #add(write: Write | undefined): void {
     if (write === undefined) return;
     this.#writes.push(write);
-    if (this.#release === undefined) return;
-    for (const { object, effect, isHarmless, message } of findDifferences(write, this.#release))
+    const checked = this.#release === undefined ? onlyNewer(write) : write;
+    const differences = checked && findDifferences(checked, this.#release ?? defaultRelease.name);
+    for (const { object, effect, isHarmless, message } of differences ?? [])
       this.#onProblem({
         rule: 'kubernetes-version',
         severity: effect === 'rejects' ? 'error' : 'warning',

@@ -5,6 +5,8 @@ import { withImpersonatorCheck } from '../../../apiserver/auth/authorization/imp
 import type { RbacAuthorizer } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
 import { AdmissionChain, type AdmissionPlugin } from '../../../apiserver/admission/chain.js';
 import { aggregationHint } from '../../../apiserver/admission/plugins/aggregation-hint.js';
+import { podCertificateSigning } from '../../../apiserver/admission/plugins/certificate-signers.js';
+import type { Clock } from '../../../runtime/clock.js';
 import { csrImpersonationCheck } from '../../../apiserver/admission/plugins/csr-impersonation-check.js';
 import { equivalentResourceMapper } from '../../../apiserver/admission/conversion.js';
 import { resourceClaimStatusAuthorization } from '../../../apiserver/admission/plugins/resource-claim-status-authorization.js';
@@ -109,13 +111,16 @@ export function createAdmission(
   const pluginDeps = { serviceAccounts: accounts, webhooks, mutatingPolicies, validatingPolicies };
 
   const { plugins, missing } = selectPlugins(
-    defaultPlugins(lookups, pluginDeps, readPluginSettings(config, setup)),
+    defaultPlugins(lookups, pluginDeps, {
+      ...readPluginSettings(config, setup),
+      release: config.release,
+    }),
     { ...lookups, resources, clock, imagePolicy, client, webhooks: webhookClients.client },
     config,
     setup,
   );
   for (const plugin of missing) log('admission plugin is not implemented', { plugin });
-  const mandatory = mandatoryPlugins({ ...deps, authorizer }, getEntry);
+  const mandatory = mandatoryPlugins({ ...deps, authorizer }, getEntry, clock);
   const simulated = context.simulation?.admissionPlugins ?? [];
   // The hint names --enable-aggregation, which is of no use to a server that never proxies.
   const hints = config.aggregation || context.neverProxies === true ? [] : [aggregationHint];
@@ -129,10 +134,12 @@ const hasServiceAccountController = ({ controllers }: Config): boolean =>
 const mandatoryPlugins = (
   { authorizer, resources, rbac }: AdmissionSetupDeps,
   getEntry: EntryGetter,
+  clock: Clock,
 ): readonly AdmissionPlugin[] => [
   rbacEscalationCheck(authorizer, rbac),
   policyParamAuthorization({ authorizer, resources, getEntry }),
   csrImpersonationCheck(authorizer),
+  podCertificateSigning(authorizer, clock),
   draAdminAccess(getEntry),
   resourceClaimStatusAuthorization(authorizer),
 ];

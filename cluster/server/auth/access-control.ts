@@ -46,6 +46,7 @@ export async function openAccessControl(
       credentials.proxyAuthorities,
     );
   const authorizers = await openAuthorizers(config.authorization, {
+    release: config.release,
     clock,
     log,
     signal: lifetime.signal,

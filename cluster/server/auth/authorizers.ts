@@ -15,6 +15,7 @@ import {
   RbacAuthorizer,
   type AuthorizerInformerDeps,
 } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
+import type { Release } from '../../../apiserver/releases/release.js';
 import { defaultRbac } from '../../../apiserver/bootstrap/default-rbac.js';
 import type { AuthorizationConfig } from '../../flags/authorization-flags.js';
 import { rethrowAsUsageError } from '../../../runtime/flag-parser.js';
@@ -36,7 +37,10 @@ export interface OpenedAuthorizers {
   readonly metrics: () => readonly MetricSource[];
 }
 
-export type AuthorizersDeps = Pick<FileWatchOptions<unknown>, 'clock' | 'log' | 'signal'>;
+export type AuthorizersDeps = Pick<FileWatchOptions<unknown>, 'clock' | 'log' | 'signal'> & {
+  /** Decides which permissions every node has. */
+  readonly release?: Release;
+};
 
 /** @throws UsageError if an authorizer's configuration is invalid. */
 export async function openAuthorizers(
@@ -133,7 +137,9 @@ class AuthorizerFactory {
       case 'Node': {
         const { NodeAuthorizer } =
           await import('../../../apiserver/auth/authorization/node/node-authorizer.js');
-        const role = defaultRbac().find(({ metadata }) => metadata.name === 'system:node');
+        const role = defaultRbac(this.#deps.release).find(
+          ({ metadata }) => metadata.name === 'system:node',
+        );
         const node = new NodeAuthorizer(readRules(role ?? {}));
         this.#informerUsers.push(node);
         if (this.#informerDeps !== undefined) node.start(this.#informerDeps);

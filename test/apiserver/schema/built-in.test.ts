@@ -47,15 +47,15 @@ describe('the schemas of built-in types', () => {
   });
 
   it('enforce the limits of validation markers', () => {
-    const name = 'resource.v1alpha3.ResourcePoolStatusRequest';
-    const spec = (limit: number): JsonObject => ({ spec: { driver: 'd', limit } });
-    expect(problems(spec(0), name)).toEqual([
-      'spec.limit: Invalid value: 0: must be greater than or equal to 1',
+    const name = 'core.v1.EvictionResponder';
+    const spec = (priority: number): JsonObject => ({ name: 'a.io/b', priority });
+    expect(problems(spec(-1), name)).toEqual([
+      'priority: Invalid value: -1: must be greater than or equal to 0',
     ]);
-    expect(problems(spec(1001), name)).toEqual([
-      'spec.limit: Invalid value: 1001: must be less than or equal to 1000',
+    expect(problems(spec(100_001), name)).toEqual([
+      'priority: Invalid value: 100001: must be less than or equal to 100000',
     ]);
-    expect(problems(spec(1000), name)).toEqual([]);
+    expect(problems(spec(100_000), name)).toEqual([]);
   });
 
   it('list at most a thousand violations and say so', () => {

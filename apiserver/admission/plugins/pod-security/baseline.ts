@@ -43,9 +43,10 @@ const sysctls: VersionedAllowlist = {
   27: 'net.ipv4.ip_local_reserved_ports',
   29: 'net.ipv4.tcp_keepalive_time net.ipv4.tcp_fin_timeout net.ipv4.tcp_keepalive_intvl net.ipv4.tcp_keepalive_probes',
   32: 'net.ipv4.tcp_rmem net.ipv4.tcp_wmem',
+  37: 'net.ipv4.tcp_slow_start_after_idle net.ipv4.tcp_notsent_lowat',
 };
-/** The sysctls that a kubelet allows without --allowed-unsafe-sysctls. */
-export const safeSysctls = allowedAt(sysctls, Infinity);
+/** Returns the sysctls that a kubelet of this release allows without --allowed-unsafe-sysctls. */
+export const safeSysctlsOf = (minor: number): ReadonlySet<string> => allowedAt(sysctls, minor);
 const selinuxTypes: VersionedAllowlist = {
   0: 'container_t container_init_t container_kvm_t',
   31: 'container_engine_t',

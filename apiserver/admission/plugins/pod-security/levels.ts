@@ -2,6 +2,7 @@
 // version.
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import type { Incremental } from '../../../apimachinery/incremental.js';
+import { defaultMinor } from '../../../releases/release.js';
 import { baseline } from './baseline.js';
 import { toPodView, type Control, type Violation } from './pod-view.js';
 import { restricted } from './restricted.js';
@@ -13,6 +14,8 @@ export interface Standard {
   readonly level: Level;
   /** The Kubernetes minor version, or undefined for `latest`. */
   readonly version: number | undefined;
+  /** The newest version that the server knows, if it is newer than the default release. */
+  readonly newest?: number;
 }
 
 /** Formats a standard as `restricted:latest` or `baseline:v1.20`. */
@@ -25,8 +28,9 @@ const maxContainersWithoutYield = 500;
 /** Returns the violations of a Pod or Pod template. */
 export function* findViolations(
   pod: JsonObject | undefined,
-  { level, version = Infinity }: Standard,
+  { level, version: requested = Infinity, newest = defaultMinor }: Standard,
 ): Incremental<readonly Violation[]> {
+  const version = Math.min(requested, newest);
   if (level === 'privileged') return [];
   const isInVersion = ({ since = 0 }: Control): boolean => since <= version;
   const restrictedChecks = level === 'restricted' ? restricted.filter(isInVersion) : [];

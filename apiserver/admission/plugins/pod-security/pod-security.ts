@@ -24,6 +24,7 @@ import {
   resolveStandards,
   type Standards,
 } from './labels.js';
+import { defaultMinor, defaultRelease } from '../../../releases/release.js';
 import { formatViolations, formatStandard, findViolations, type Standard } from './levels.js';
 import type { Violation } from './pod-view.js';
 import { defaultPodSecuritySettings, type PodSecuritySettings } from './settings.js';
@@ -44,14 +45,25 @@ const templatePaths: Readonly<Record<string, readonly string[]>> = {
   'cronjobs.batch': ['spec', 'jobTemplate', 'spec', 'template'],
 };
 
+/** Returns the standards of a namespace with these labels. */
+type StandardsResolver = (labels: Readonly<Record<string, string>>) => Standards;
+
 export function podSecurity(
   getEntry: EntryGetter,
   iterateNamespace: NamespaceIterator,
   settings: PodSecuritySettings = defaultPodSecuritySettings,
+  release = defaultRelease,
 ): AdmissionPlugin {
-  const standardsOf = memoizeByEntry(({ metadata }) =>
-    resolveStandards(metadata.labels ?? {}, settings.defaults),
-  );
+  const newest = Math.max(release.minor, defaultMinor);
+  const resolve: StandardsResolver = (labels) => {
+    const { enforce, audit, warn } = resolveStandards(labels, settings.defaults);
+    return {
+      enforce: { ...enforce, newest },
+      audit: { ...audit, newest },
+      warn: { ...warn, newest },
+    };
+  };
+  const standardsOf = memoizeByEntry(({ metadata }) => resolve(metadata.labels ?? {}));
   return {
     name: 'PodSecurity',
     resources: ['namespaces', 'pods', 'pods/ephemeralcontainers', ...Object.keys(templatePaths)],
@@ -59,7 +71,7 @@ export function podSecurity(
       const { resource, namespace, object } = request;
       if (object === undefined) return undefined;
       if (resource.plural === 'namespaces')
-        return validateNamespace(request, object, iterateNamespace, settings);
+        return validateNamespace(request, object, iterateNamespace, { ...settings, resolve });
       const podOrTemplate = valueAt(object, templatePaths[qualifiedName(resource)] ?? []);
       if (namespace === undefined || !isJsonObject(podOrTemplate)) return undefined;
       const exemption = settings.findExemption(request, podOrTemplate);
@@ -68,8 +80,7 @@ export function podSecurity(
         return undefined;
       }
       return andThen(getEntry(namespaces, namespace), (entry) => {
-        const standards =
-          entry === undefined ? resolveStandards({}, settings.defaults) : standardsOf(entry);
+        const standards = entry === undefined ? resolve({}) : standardsOf(entry);
         return checkStandards(request, podOrTemplate, standards);
       });
     },
@@ -149,7 +160,7 @@ async function validateNamespace(
   request: AdmissionRequest,
   namespace: KubeObject,
   iterateNamespace: NamespaceIterator,
-  settings: PodSecuritySettings,
+  settings: PodSecuritySettings & { readonly resolve: StandardsResolver },
 ): Promise<void> {
   const { labels = {}, name = '' } = namespace.metadata;
   const before = request.oldObject?.metadata.labels ?? {};
@@ -165,8 +176,8 @@ async function validateNamespace(
       );
     return;
   }
-  const { enforce } = resolveStandards(labels, settings.defaults);
-  const old = resolveStandards(before, settings.defaults);
+  const { enforce } = settings.resolve(labels);
+  const old = settings.resolve(before);
   if (request.oldObject === undefined || !isTightened(enforce, old.enforce)) return;
   const podNamesBySummary = new Map<string, string[]>();
   for await (const pod of iterateNamespace(pods, name)) {

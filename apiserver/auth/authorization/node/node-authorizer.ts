@@ -19,7 +19,7 @@ import { ownValue } from '../../../apimachinery/json/json.js';
 import type { UserInfo } from '../../../apimachinery/user-info.js';
 import { nodeNameOfUser } from './identity.js';
 import { NodeGraph } from './node-graph.js';
-import { nodeRulesByResource, type NodeRequest } from './rules.js';
+import { limitPodCertificateRequests, nodeRulesByResource, type NodeRequest } from './rules.js';
 import type { KubeObject } from '../../../apimachinery/kube-object.js';
 
 export class NodeAuthorizer implements Authorizer, RuleResolver {
@@ -52,10 +52,11 @@ export class NodeAuthorizer implements Authorizer, RuleResolver {
     const { user, verb, resource } = attributes;
     if (node === '') return { allowed: false, reason: `unknown node for user ${quote(user.name)}` };
     const rule = resource && ownValue(nodeRulesByResource, qualifiedName(resource));
-    if (resource === undefined || rule === undefined)
-      return this.#staticRules.some((rule) => ruleAllows(rule, attributes)) ? allowed : noOpinion;
+    if (rule === undefined && !this.#staticRules.some((rule) => ruleAllows(rule, attributes)))
+      return noOpinion;
+    if (resource === undefined) return allowed;
     const request: NodeRequest = { ...resource, node, verb, graph: this.#graph };
-    const reason = rule(request);
+    const reason = (rule ?? limitPodCertificateRequests)(request);
     return reason === undefined ? allowed : { allowed: false, reason };
   }
 

@@ -67,6 +67,17 @@ const slicesOnNode: NodeCheck = (request) =>
     ? undefined
     : 'can only list/watch/deletecollection resourceslices with nodeName field selector';
 
+/**
+ * The role system:node decides whether nodes have PodCertificateRequests at all. Of those, a node
+ * may only read its own, which a kubelet does with a list and a watch.
+ */
+export function limitPodCertificateRequests(request: NodeRequest): string | undefined {
+  if (request.plural !== 'podcertificaterequests' || request.verb === 'create') return undefined;
+  return isOnNode(request)
+    ? undefined
+    : 'can only list/watch podcertificaterequests with nodeName field selector';
+}
+
 const sliceVerbs =
   'only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, patch, delete, deletecollection';
 

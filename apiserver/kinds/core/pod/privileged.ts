@@ -10,11 +10,12 @@ import {
   getOptionalBool,
 } from '../../../apimachinery/field-accessors.js';
 
-type Path = readonly [string, ...string[]];
+export type PodSpecPath = readonly [string, ...string[]];
 
-const inTemplate: Path = ['spec', 'template', 'spec'];
+const inTemplate: PodSpecPath = ['spec', 'template', 'spec'];
 
-const podSpecPaths: ReadonlyMap<string, Path> = new Map<string, Path>([
+/** The path of the Pod spec in each resource that has one. */
+export const podSpecPaths: ReadonlyMap<string, PodSpecPath> = new Map<string, PodSpecPath>([
   ['pods', ['spec']],
   ['podtemplates', ['template', 'spec']],
   ['replicationcontrollers', inTemplate],
@@ -38,7 +39,7 @@ export function forbidPrivileged(resourceName: string, kind: Kind): Kind {
 
 const hostProcess = ['securityContext', 'windowsOptions', 'hostProcess'] as const;
 
-function findPrivileged(object: KubeObject, path: Path): FieldError[] {
+function findPrivileged(object: KubeObject, path: PodSpecPath): FieldError[] {
   const spec = getObject(object, ...path);
   const specField = path.join('.');
   const errors: FieldError[] = [];

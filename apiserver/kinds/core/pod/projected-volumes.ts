@@ -21,7 +21,9 @@ import {
   stringFormat,
   labelSelector,
   alwaysInvalid,
+  oneOf,
 } from '../../validation/value-validators.js';
+import { lifetimeRange, userAnnotations } from '../../certificates/pod-certificate-request.js';
 import { localPath } from './paths.js';
 import { downwardFile, fileMode, keyToPath } from './volume-files.js';
 
@@ -72,7 +74,12 @@ const serviceAccountToken = objectValidator(
 const namedBundle = objectValidator({
   name: mustBeNonEmpty(
     'must be a valid object name',
-    stringFormat((name) => (name.includes(':') ? [] : validateDns1123Subdomain(name))),
+    // The name of a signer's bundle starts with the signer name, which ends in a colon.
+    stringFormat((name) =>
+      validateDns1123Subdomain(name.slice(name.lastIndexOf(':') + 1)).map(
+        (detail) => `not a valid clustertrustbundlename: ${detail}`,
+      ),
+    ),
   ),
   labelSelector: ifSet(alwaysInvalid('labelSelector must be unset if name is specified')),
 });
@@ -93,13 +100,23 @@ const checkBundle: ObjectValidator = (bundle, ctx) => {
 const certificateFile = ifNonEmpty(localPath, uniquePath);
 
 const podCertificate = objectValidator<ProjectionScope>(
-  { signerName },
+  {
+    signerName,
+    keyType: oneOf('RSA3072', 'RSA4096', 'ECDSAP256', 'ECDSAP384', 'ECDSAP521', 'ED25519'),
+    userAnnotations,
+  },
   (certificate, ctx) => {
+    const { min, max } = lifetimeRange(certificate);
+    const lifetime = ifSet(
+      atLeast(min, `if provided, maxExpirationSeconds must be >= ${min}`),
+      atMost(max, `if provided, maxExpirationSeconds must be <= ${max}`),
+    );
+    ctx.check('maxExpirationSeconds', certificate['maxExpirationSeconds'], lifetime);
     const fields = ['credentialBundlePath', 'keyPath', 'certificateChainPath'];
     if (fields.every((field) => getString(certificate, field) === ''))
       ctx.required(
         '',
-        'specify at least one of `keyPath`, `certificateChainPath`, or `credentialBundlePath`',
+        'specify at least one of credentialBundlePath, keyPath, and certificateChainPath',
       );
   },
   {

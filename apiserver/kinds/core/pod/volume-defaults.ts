@@ -50,7 +50,6 @@ export const volumeDefaults = defaults(
       sources: itemDefaults({
         serviceAccountToken: defaults({ expirationSeconds: 3600 }),
         downwardAPI: defaults(files),
-        podCertificate: defaults({ maxExpirationSeconds: 86_400 }),
       }),
     }),
     image: defaults({

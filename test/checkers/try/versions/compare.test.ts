@@ -92,9 +92,22 @@ it.each([
   ['a value that asks for the default behavior', [pod({ hostUsers: true })], '1.30', undefined],
   [
     'a field that every release drops',
-    [firstOf('core.v1.VolumeProjection clusterTrustBundle')],
+    [
+      {
+        apiVersion: 'v1',
+        kind: 'Node',
+        metadata: { name: 'a' },
+        spec: { configSource: { configMap: { name: 'a' } } },
+      },
+    ],
     '1.30',
     undefined,
+  ],
+  [
+    'a field that only a release after the default one keeps',
+    [firstOf('core.v1.VolumeProjection clusterTrustBundle')],
+    '1.37',
+    'Pod web: 1.36 drops spec.volumes[0].projected.sources[0].clusterTrustBundle; it needs 1.37',
   ],
   [
     'the newest of several features',
@@ -119,9 +132,9 @@ it.each(['1.31', 'v1.31', '1.31.4', 'v1.31.4-eks-2d5f260', 'v1.31.4+k3s1'])(
   },
 );
 
-it.each(['1.29', '1.37', '1.3', '31', 'latest', ''])(
+it.each(['1.29', '1.38', '1.3', '31', 'latest', ''])(
   'parseRelease gives the range for %j',
   (text) => {
-    expect(() => parseRelease(text)).toThrow('expected a release from 1.30 to 1.36');
+    expect(() => parseRelease(text)).toThrow('expected a release from 1.30 to 1.37');
   },
 );

@@ -4,7 +4,7 @@ import { reportedRelease, VersionCheck } from '../../../../checkers/try/versions
 import { runCli } from '../../../cli/in-process.js';
 import { ApiClient } from '../../../support/api-client.js';
 import { onTestFinished } from '../../../support/cleanup.js';
-import { deployment } from '../../../support/workloads.js';
+import { autoscaler, deployment } from '../../../support/workloads.js';
 import { fixture, runTry, write } from '../run-try.js';
 
 const tooNew = ['-f', fixture('inputs/field-too-new.yaml')];
@@ -54,7 +54,7 @@ it('try --kubernetes-version fails for a rejection, and notes a harmless value',
 it('try rejects a release outside the table, and gives the range', async () => {
   const { code, stderr } = await runCli(['try', ...tooNew, '--kubernetes-version=1.29']);
   expect(stderr).toContain(
-    'invalid value "1.29" for --kubernetes-version: expected a release from 1.30 to 1.36',
+    'invalid value "1.29" for --kubernetes-version: expected a release from 1.30 to 1.37',
   );
   expect(code).toBe(2);
 });
@@ -120,4 +120,47 @@ it("VersionCheck reads each kind of the user's writes, and none of a controller"
     'Deployment web: 1.31 rejects "A:B" in spec.template.spec.containers[0].env[0].name; it needs 1.32',
     'Pod db: 1.31 rejects the unknown field spec.hostnameOverride; it needs 1.35',
   ]);
+});
+
+const taintRule = {
+  apiVersion: 'resource.k8s.io/v1',
+  kind: 'DeviceTaintRule',
+  metadata: { name: 't' },
+  spec: { taint: { key: 'a.io/b', effect: 'NoSchedule' } },
+};
+const external = { metric: { name: 'queue' }, target: { type: 'Value', value: '1' } };
+const scalesToZero = autoscaler('web', {
+  minReplicas: 0,
+  metrics: [{ type: 'External', external }],
+});
+const bundleVolume = {
+  name: 'ca',
+  projected: { sources: [{ clusterTrustBundle: { name: 'a', path: 'ca', optional: true } }] },
+};
+const only137 = [
+  taintRule,
+  deployment('web'),
+  scalesToZero,
+  pod('ca', { volumes: [bundleVolume] }),
+];
+
+it('try names 1.37 for what the default release rejects or drops', async () => {
+  const gated = pod('gated', { volumes: [{ name: 'v', emptyDir: { mode: 0o700 } }] });
+  const { code, lines } = await runTry('-f', write(...only137, gated));
+  expect(lines.toSorted()).toEqual([
+    'kubernetes-version DeviceTaintRule/t: 1.36 rejects the kind DeviceTaintRule of resource.k8s.io/v1; it needs 1.37',
+    'kubernetes-version HorizontalPodAutoscaler/web: 1.36 rejects 0 in spec.minReplicas; it needs 1.37',
+    'kubernetes-version Pod/ca: 1.36 drops spec.volumes[0].projected.sources[0].clusterTrustBundle; it needs 1.37',
+    'kubernetes-version Pod/gated: 1.36 rejects the unknown field spec.volumes[0].emptyDir.mode; it needs 1.37 and a feature gate',
+  ]);
+  expect(code).toBe(1);
+});
+
+it('try --kubernetes-version 1.37 accepts the kinds, values and sysctls of 1.37', async () => {
+  const sysctls = [{ name: 'net.ipv4.tcp_notsent_lowat', value: '1' }];
+  const file = write(...only137, pod('tuned', { securityContext: { sysctls } }));
+  expect(await runTry('-f', file, '--kubernetes-version', '1.37')).toMatchObject({
+    code: 0,
+    lines: [],
+  });
 });

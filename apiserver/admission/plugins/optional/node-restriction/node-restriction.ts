@@ -13,6 +13,7 @@ import {
   checkResourceSlice,
 } from './other-resources.js';
 import { checkNode } from './node.js';
+import { checkPodCertificateRequest } from './pod-certificates.js';
 import { checkPod } from './pods.js';
 import type { NodeRuleContext, NodeRestrictionDeps, NodeRule } from './types.js';
 import { checkToken } from './tokens.js';
@@ -26,6 +27,7 @@ const rules: Readonly<Record<string, NodeRule>> = {
   'csinodes.storage.k8s.io': checkCsiNode,
   'resourceslices.resource.k8s.io': checkResourceSlice,
   'certificatesigningrequests.certificates.k8s.io': checkCsr,
+  'podcertificaterequests.certificates.k8s.io': checkPodCertificateRequest,
 };
 
 export const nodeRestriction = (deps: NodeRestrictionDeps): AdmissionPlugin => ({

@@ -1,0 +1,57 @@
+// Strategy for DeviceTaintRule (KEP-5055), which taints the devices that a selector matches without
+// a change to their ResourceSlices.
+import { getObject, getString } from '../../apimachinery/field-accessors.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
+import { column, withNameAndAge } from '../columns/cells.js';
+import { formatAge } from '../columns/duration.js';
+import type { Kind } from '../kind.js';
+import { metaConditions } from '../validation/meta-conditions.js';
+import { clearStatus, keepStatus } from '../validation/status.js';
+import { createValidator, evenIfUnset, ifSet } from '../validation/validators.js';
+import { csiDriverName, dnsLabel, maxItems } from '../validation/value-validators.js';
+import { poolName } from './device-attributes.js';
+import { deviceTaint } from './resource-slice.js';
+
+/** Sets `timeAdded` if it is missing, or if the effect changed and the client left it as it was. */
+function recordTimeAdded(rule: KubeObject, old: KubeObject | undefined, now: string): void {
+  const taint = getObject(rule, 'spec', 'taint');
+  if (taint === undefined) return;
+  const before = getObject(old, 'spec', 'taint');
+  const timeAdded = getString(taint, 'timeAdded');
+  const isOutdated =
+    timeAdded === getString(before, 'timeAdded') && taint['effect'] !== before?.['effect'];
+  if (timeAdded === '' || isOutdated) taint['timeAdded'] = now;
+}
+
+export const deviceTaintRule: Kind = {
+  hasGeneration: true,
+  returnsDeletedObject: true,
+  columns: withNameAndAge(
+    column('Key', 'Key of the taint.', 'spec.taint.key'),
+    column('Value', 'Value of the taint.', 'spec.taint.value'),
+    column('Effect', 'Effect of the taint.', 'spec.taint.effect'),
+    column('TimeAdded', 'Time since the taint was added.', (rule, nowMs) =>
+      formatAge(getString(rule, 'spec', 'taint', 'timeAdded'), nowMs),
+    ),
+  ),
+
+  prepareForCreate: (rule, { now }) => {
+    clearStatus()(rule);
+    recordTimeAdded(rule, undefined, now);
+  },
+  prepareForUpdate: (rule, old, { now }) => {
+    keepStatus(rule, old);
+    recordTimeAdded(rule, old, now);
+  },
+  validate: createValidator({
+    spec: evenIfUnset({
+      deviceSelector: {
+        driver: ifSet(csiDriverName),
+        pool: ifSet(poolName),
+        device: ifSet(dnsLabel),
+      },
+      taint: evenIfUnset(deviceTaint),
+    }),
+  }),
+  validateStatusUpdate: createValidator({ status: { conditions: [maxItems(8), metaConditions] } }),
+};

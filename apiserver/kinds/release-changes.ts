@@ -1,0 +1,106 @@
+// The defaults, validation and columns that a kind gains after the default release, or with a gate
+// that is off in it. New fields and kinds are rows in releases/features.ts instead.
+import { getObjects, getString, isSet } from '../apimachinery/field-accessors.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
+import { required, type FieldError } from '../apimachinery/validation/field-error.js';
+import type { GateName } from '../releases/gates.js';
+import type { Release } from '../releases/release.js';
+import { crdColumns } from './apiextensions/columns.js';
+import { nonScalarSetWarnings } from './apiextensions/set-warnings.js';
+import { createHpaValidator } from './autoscaling/horizontal-pod-autoscaler.js';
+import { podSpecPaths, type PodSpecPath } from './core/pod/privileged.js';
+import type { Kind } from './kind.js';
+import { defaults, type Defaulter } from './validation/defaults.js';
+
+interface Change {
+  /** A key of the table in built-in-kinds.ts. */
+  readonly resource: string;
+  /** The minor release from which the change applies, or the gate that switches it. */
+  readonly when: number | GateName;
+  /** Returns the properties that replace those of the kind. */
+  readonly change: (kind: Kind) => Kind;
+}
+
+const addDefaults =
+  (fill: Defaulter): Change['change'] =>
+  ({ applyDefaults }) => ({
+    applyDefaults: (object) => {
+      applyDefaults?.(object);
+      fill(object);
+    },
+  });
+
+const findEmptyImageReferences = (object: KubeObject, path: PodSpecPath): FieldError[] =>
+  getObjects(object, ...path, 'volumes').flatMap((volume, index) =>
+    isSet(volume, 'image') && getString(volume, 'image', 'reference') === ''
+      ? required(`${path.join('.')}.volumes[${index}].image.reference`)
+      : [],
+  );
+
+/** Earlier releases require the reference only in a Pod, and not in a template. */
+const requiredImageReferences = [...podSpecPaths].map(([resource, path]): Change => ({
+  resource,
+  when: 37,
+  change: ({ validate }) => ({
+    validate: (object) => [
+      ...(validate?.(object) ?? []),
+      ...findEmptyImageReferences(object, path),
+    ],
+  }),
+}));
+
+const changes: readonly Change[] = [
+  ...requiredImageReferences,
+  {
+    resource: 'statefulsets.apps',
+    when: 'MaxUnavailableStatefulSet',
+    change: addDefaults(
+      defaults({
+        spec: defaults({
+          updateStrategy: defaults({ rollingUpdate: defaults({ maxUnavailable: 1 }) }),
+        }),
+      }),
+    ),
+  },
+  {
+    resource: 'horizontalpodautoscalers.autoscaling',
+    when: 'HPAGeneration',
+    change: () => ({ hasGeneration: true }),
+  },
+  {
+    resource: 'horizontalpodautoscalers.autoscaling',
+    when: 'HPAScaleToZero',
+    change: () => ({ validate: createHpaValidator(0) }),
+  },
+  {
+    resource: 'csidrivers.storage.k8s.io',
+    when: 'VolumeLimitScaling',
+    change: addDefaults(defaults({ spec: defaults({ preventPodSchedulingIfMissing: false }) })),
+  },
+  {
+    resource: 'customresourcedefinitions.apiextensions.k8s.io',
+    when: 37,
+    change: ({ warnings }) => ({
+      columns: crdColumns,
+      warnings: (crd, old) => [...(warnings?.(crd, old) ?? []), ...nonScalarSetWarnings(crd, old)],
+    }),
+  },
+  {
+    resource: 'resourceslices.resource.k8s.io',
+    when: 37,
+    change: ({ selectableFields }) => ({
+      selectableFields: { ...selectableFields, 'spec.pool.name': { whenUnset: '' } },
+    }),
+  },
+];
+
+/** Returns `kind` itself if the release does not change it, so that its descriptors are shared. */
+export function withReleaseChanges(resourceName: string, kind: Kind, release: Release): Kind {
+  let changed = kind;
+  for (const { resource, when, change } of changes) {
+    if (resource !== resourceName) continue;
+    const applies = typeof when === 'number' ? release.minor >= when : release.isEnabled(when);
+    if (applies) changed = { ...changed, ...change(changed) };
+  }
+  return changed;
+}

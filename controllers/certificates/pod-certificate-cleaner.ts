@@ -1,0 +1,24 @@
+// Deletes each PodCertificateRequest half an hour after its creation, whatever its state. By then
+// the kubelet has read the certificate or made a new request.
+import { controllerIdentity } from '../framework/client.js';
+import { startReconciler } from '../framework/reconcile/start-reconciler.js';
+import { remove } from '../framework/reconcile/writes.js';
+import type { ControllerContext } from '../framework/types.js';
+
+export const podCertificateCleanerName = 'podcertificaterequest-cleaner-controller';
+
+const kind = 'PodCertificateRequest';
+const ttlMs = 30 * 60_000;
+
+export async function startPodCertificateCleaner(context: ControllerContext): Promise<void> {
+  if (!context.api.release.serves('certificates.k8s.io/v1', kind)) return;
+  await startReconciler(context, {
+    kind,
+    identity: controllerIdentity('podcertificaterequestcleaner'),
+    filter: ({ metadata }) => metadata.deletionTimestamp === undefined,
+    reconcile: (request, { nowMs }) => {
+      const expiresAtMs = Date.parse(request.metadata.creationTimestamp) + ttlMs;
+      return nowMs < expiresAtMs ? { requeueAtMs: expiresAtMs } : { writes: [remove(request)] };
+    },
+  });
+}

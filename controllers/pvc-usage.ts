@@ -1,0 +1,68 @@
+// Keeps the `Unused` condition of each bound PersistentVolumeClaim (KEP-5541). Its transition time
+// says since when no Pod has needed the claim. It is a part of the PVC protection controller.
+import { yieldBeforeItem } from '../runtime/scheduler/yield.js';
+import { getObjects, getString, isSet } from '../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
+import { keyFor, withCondition, type Objects } from '../apiserver/kinds/objects.js';
+import type { InformerEvent } from '../apiserver/storage/informer.js';
+import type { Identity } from './framework/reconcile/reconciler.js';
+import { startReconciler, type Listers } from './framework/reconcile/start-reconciler.js';
+import { updateStatus } from './framework/reconcile/writes.js';
+import type { ControllerContext } from './framework/types.js';
+
+type Claim = Objects['PersistentVolumeClaim'];
+
+/** Returns the names of a Pod's claims, including those of its ephemeral volumes. */
+export const claimNamesOf = (pod: KubeObject): string[] =>
+  getObjects(pod, 'spec', 'volumes').flatMap((volume) => {
+    if (isSet(volume, 'ephemeral'))
+      return `${pod.metadata.name ?? ''}-${getString(volume, 'name')}`;
+    const name = getString(volume, 'persistentVolumeClaim', 'claimName');
+    return name === '' ? [] : name;
+  });
+
+function claimKeysOf({ before, after }: InformerEvent): string[] {
+  // The volumes of a Pod are immutable, so either state names the same claims.
+  const pod = (after ?? before)?.read();
+  if (pod === undefined) return [];
+  return claimNamesOf(pod).map((name) => keyFor(pod.metadata.namespace, name));
+}
+
+async function isInUse({ metadata }: Claim, cluster: Listers): Promise<boolean> {
+  for (const entry of await cluster('Pod').list(metadata.namespace)) {
+    await yieldBeforeItem(entry.sizeBytes);
+    const pod = entry.read();
+    const isFinished = ['Succeeded', 'Failed'].includes(getString(pod, 'status', 'phase'));
+    if (!isFinished && claimNamesOf(pod).includes(metadata.name)) return true;
+  }
+  return false;
+}
+
+const used = {
+  type: 'Unused',
+  status: 'False',
+  reason: 'PodUsingPVC',
+  message: 'A pod is currently referencing this PVC',
+};
+const unused = {
+  type: 'Unused',
+  status: 'True',
+  reason: 'NoPodsUsingPVC',
+  message: 'No pods are currently referencing this PVC',
+};
+
+export const startClaimUsage = (context: ControllerContext, identity: Identity): Promise<void> =>
+  startReconciler(context, {
+    kind: 'PersistentVolumeClaim',
+    identity,
+    // An earlier write would conflict with those that bind the claim.
+    filter: (entry) => getString(entry.read(), 'status', 'phase') === 'Bound',
+    watches: { Pod: claimKeysOf },
+    reconcile: async (listed, { cluster, now }) => {
+      // Safe because the reconciler lists claims, and a bound claim has a status.
+      const claim = listed as unknown as Claim;
+      const condition = (await isInUse(claim, cluster)) ? used : unused;
+      const conditions = withCondition(claim.status.conditions, condition, now);
+      return { writes: [updateStatus(claim, { ...claim.status, conditions })] };
+    },
+  });

@@ -1,0 +1,32 @@
+import { expect, it } from '@jest/globals';
+import { pemBlocks } from '../../apiserver/apimachinery/pem.js';
+import { certificateRequest } from '../support/certificate-request.js';
+import { cluster137 } from '../support/cluster-137.js';
+import { DeferredTimerClock } from '../support/deferred-timer-clock.js';
+import { until } from '../support/until.js';
+
+const clock = new DeferredTimerClock();
+let nowMs = Math.floor(Date.now() / 1000) * 1000;
+clock.now = () => nowMs;
+const cluster = cluster137({ clock });
+
+it('a PodCertificateRequest is deleted half an hour after its creation', async () => {
+  const client = cluster().client();
+  const [{ content }] = pemBlocks(atob(certificateRequest('a', 'b').request));
+  const pod = { podName: 'p', podUID: 'u', nodeName: 'n', nodeUID: 'u' };
+  const account = { serviceAccountName: 'a', serviceAccountUID: 'u' };
+  const request = await client.create({
+    apiVersion: 'certificates.k8s.io/v1',
+    kind: 'PodCertificateRequest',
+    metadata: { name: 'a', namespace: 'default' },
+    spec: { signerName: 'example.com/s', stubPKCS10Request: content, ...pod, ...account },
+  });
+  const ttlMs = 30 * 60_000;
+  await until(() => clock.holds(ttlMs));
+  expect(await client.get(request)).toEqual(request);
+
+  nowMs += ttlMs;
+  clock.pass(ttlMs);
+  await cluster().untilGone(request);
+  await expect(client.get(request)).rejects.toMatchObject({ code: 404 });
+});
