@@ -1,0 +1,160 @@
+// The playground, opened from disk in Chromium.
+import { readFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import { expect } from '@jest/globals';
+import { describeWithBrowser } from '../support/describe-with-browser.js';
+import { it } from './console-page.js';
+import { playgroundUrl, usePlayground } from './playground-page.js';
+
+const configMap = (name: string, value: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  key: ${value}\n`;
+
+describeWithBrowser('the playground', (executablePath) => {
+  const ui = usePlayground(executablePath);
+  const problems = () => ui.page.getByRole('list', { name: 'Problems' }).getByRole('listitem');
+  const editor = () => ui.page.getByRole('textbox', { name: 'Manifest' });
+  let lineCount = 0;
+
+  /** Runs a line in the first terminal, and waits for its end. */
+  async function run(line: string): Promise<void> {
+    await ui.untilIdle();
+    // The quotes keep the typed line from matching.
+    await ui.type(`clear; ${line}; echo "end of" ${++lineCount}`);
+    await ui.expectOutput(`end of ${lineCount}`);
+  }
+
+  it('is one file of at most 2 MB gzipped', async () => {
+    expect(gzipSync(readFileSync(new URL(playgroundUrl))).length).toBeLessThan(2e6);
+  });
+
+  it('applies the example with one click, and shows each key in the console and the watch', async () => {
+    await ui.open();
+    await ui.console.setSpeed('Real time');
+    await ui.button('Apply').click();
+    await ui.expectOutput(/pod\/web created.*service\/web created.*configmap\/site created/);
+    await ui.expectOutput('/registry/configmaps/default/site', 2);
+    const [, revision] = /(\d+) +create +\/registry\/pods\/default\/web/.exec(
+      await ui.terminalText(2),
+    )!;
+    await ui.console.row('pods/default/web').waitFor();
+    await ui.console.screenshot('playground-applied');
+    await run("kubectl get pod web -o jsonpath='version {.metadata.resourceVersion};'");
+    await ui.expectOutput(`version ${revision};`);
+  });
+
+  it("shows the server's error at the line of the invalid field", async () => {
+    const containers = '  containers:\n    - name: a\n      image: a\n      ports:\n';
+    await ui.setManifest(
+      `apiVersion: v1\nkind: Pod\nmetadata:\n  name: bad\nspec:\n${containers}        - containerPort: 99999\n`,
+    );
+    await ui.page.keyboard.press('ControlOrMeta+Enter');
+    expect(await problems().innerText()).toMatch(
+      /^Line 10.*containerPort: Invalid value: 99999: must be between 1 and 65535/s,
+    );
+    const underlined = await editor().locator('.cm-lintRange-error').allInnerTexts();
+    expect(underlined.join('')).toBe('- containerPort: 99999');
+    await ui.console.screenshot('playground-rejected');
+  });
+
+  it('rejects a manifest above 1 MiB with a message that names the limit', async () => {
+    await ui.open(`#${new URLSearchParams({ manifest: '# A comment.\n'.repeat(81_000) })}`);
+    await ui.button('Apply').click();
+    expect(await problems().innerText()).toBe('a manifest may have at most 1 MiB here');
+  });
+
+  it('loses no acknowledged write when the leader is killed, nor when all members restart', async () => {
+    await ui.open();
+    await ui.type('for n in {1..9999}; do kubectl create configmap w$n && echo w$n >> acked; done');
+    await ui.expectOutput(/w\d\d created/);
+    await ui.page.getByRole('textbox', { name: 'Terminal 2' }).press('Control+c');
+    await ui.type('frontdesk learn kill leader && sleep 4 && echo elec"ted"', 2);
+    await ui.expectOutput(/Killed member-\d, the leader.*elected/, 2);
+    // Wait for a write that the new leader has acknowledged.
+    const numbers = [...(await ui.terminalText()).matchAll(/w(\d+) created/g)].map(([, n]) => n);
+    const last = Number(numbers.at(-1) ?? 0);
+    await ui.page.waitForFunction(
+      `[...document.querySelector('[data-terminal="1"] .xterm-rows').textContent.matchAll(/w(\\d+).created/g)].some(([, n]) => n > ${last})`,
+    );
+    await ui.page.getByRole('textbox', { name: 'Terminal 1' }).press('Control+c');
+
+    await run('for n in 1 2 3; do frontdesk learn kill member-$n; done; kubectl get configmaps');
+    await ui.expectOutput('no member is running');
+    do await run('frontdesk learn heal; sleep 0.5');
+    while (!(await ui.terminalText()).includes('Nothing to heal'));
+    await run(
+      'echo $(wc -l < acked) acked, $(kubectl get configmap $(cat acked) -o name | wc -l) stored',
+    );
+    const [, acknowledged, stored] = /(\d+) acked, (\d+) stored/.exec(await ui.terminalText())!;
+    expect(Number(acknowledged)).toBeGreaterThan(10);
+    expect(stored).toBe(acknowledged);
+  });
+
+  it('shows markup in a link, a name and a value as text, and runs nothing from the link', async () => {
+    const markup = '<img src=x onerror=document.title=1>';
+    const role = `apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: "${markup}"\n`;
+    const manifest = [
+      role,
+      configMap('value', `"</script>${markup}"`),
+      configMap(`"${markup}"`, 'a'),
+    ].join('---\n');
+    await ui.open(`#${new URLSearchParams({ manifest })}`);
+    await ui.console.setSpeed('Real time');
+    expect(await editor().innerText()).toContain(`name: "${markup}"`);
+    await run('kubectl get configmap value');
+    await ui.expectOutput('NotFound');
+
+    await ui.button('Apply').click();
+    expect(await problems().innerText()).toContain(markup);
+    await ui.console.row('configmaps/default/value').click();
+    await ui.page.locator('#console').getByText(`</script>${markup}`).first().waitFor();
+    await ui.expectOutput(`/registry/clusterroles/${markup}`, 2);
+    expect(await ui.page.locator('img').count()).toBe(0);
+    expect(await ui.page.title()).toBe('frontdesk playground');
+  });
+
+  it('shares files between terminals, and Reset ends them with the cluster', async () => {
+    await ui.setManifest(configMap('kept', 'a'));
+    await run('echo shared > note');
+    await ui.button('New terminal').click();
+    await ui.type('cat note', 3);
+    await ui.expectOutput('shared', 3);
+
+    await ui.button('Reset').click();
+    await ui.untilReady();
+    await run('cat note; kubectl get configmap value');
+    await ui.expectOutput(/note does not exist.*NotFound/);
+    expect(await editor().innerText()).toContain('name: kept');
+    expect(ui.page.workers()).toHaveLength(4);
+    expect(await ui.console.row('configmaps/default/value').count()).toBe(0);
+  });
+
+  it('makes links to the manifest and to a lesson, and opens the lesson of a link', async () => {
+    await ui.button('Copy link').click();
+    const fragment = () => new URLSearchParams(new URL(ui.page.url()).hash.slice(1));
+    await ui.page.waitForURL(/#manifest=/);
+    expect(fragment().get('manifest')).toBe(configMap('kept', 'a'));
+
+    await ui.open('#lesson=6');
+    await ui.page.getByRole('heading', { name: 'Leader election' }).waitFor();
+    await ui.page.goto(`${playgroundUrl}#lesson=11`);
+    await ui.page.getByRole('status').filter({ hasText: 'there are 1 to 10' }).waitFor();
+    await ui.button('Copy link').click();
+    await ui.page.waitForURL(/#lesson=6$/);
+  });
+
+  it('lets Tab leave the editor and the terminals, and gives a small screen a notice', async () => {
+    await ui.page.getByRole('tab', { name: 'Manifest' }).press('Enter');
+    const visited: string[] = [];
+    for (let n = 0; n < 14; n++) {
+      await ui.page.keyboard.press('Tab');
+      visited.push(await ui.page.evaluate("document.activeElement.getAttribute('aria-label')"));
+    }
+    const stops = ['Manifest', 'Terminal 1', 'Terminal 2', 'Width of the editor'];
+    expect(visited.filter((label) => stops.includes(label))).toEqual(stops);
+
+    const notice = ui.page.getByRole('note');
+    expect(await notice.isVisible()).toBe(false);
+    await ui.page.setViewportSize({ width: 1024, height: 700 });
+    expect(await notice.innerText()).toContain('at least 1280 × 720');
+  });
+});
