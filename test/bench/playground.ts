@@ -78,19 +78,28 @@ async function readTerm(page: Page): Promise<number> {
   return Number((await label.textContent())!.slice('term '.length));
 }
 
+/** A headless browser keeps a background tab visible, but hides the page of a minimized window. */
+async function setWindowState(page: Page, windowState: 'minimized' | 'normal'): Promise<void> {
+  const session = await page.context().newCDPSession(page);
+  const { windowId } = await session.send('Browser.getWindowForTarget');
+  await session.send('Browser.setWindowBounds', { windowId, bounds: { windowState } });
+  await session.detach();
+}
+
 async function measureIdle(browser: Browser, page: Page, isHidden: boolean): Promise<string> {
   await open(page);
   await sleep(20_000);
   const firstTerm = await readTerm(page);
-  if (isHidden) await (await page.context().newPage()).bringToFront();
+  if (isHidden) await setWindowState(page, 'minimized');
   await sleep(5000);
+  const visibility = await page.evaluate('document.visibilityState');
+  if (isHidden && visibility !== 'hidden') throw new Error('the browser did not hide the page');
   const samples = [await sample(browser)];
   for (let n = 0; n < 5; n++) {
     await sleep((idleMinutes * 60_000) / 5);
     samples.push(await sample(browser));
   }
-  const visibility = await page.evaluate('document.visibilityState');
-  await page.bringToFront();
+  await setWindowState(page, 'normal');
   // The console must play what it has recorded meanwhile.
   await sleep(5000);
   await page.keyboard.press('End');
