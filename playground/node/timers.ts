@@ -24,17 +24,26 @@ export function clearTimeout(timer: Timer | undefined): void {
 
 export const clearInterval = clearTimeout;
 
-// A message is the only task that a browser runs without a minimum delay.
-const immediates: (() => void)[] = [];
-const { port1, port2 } = new MessageChannel();
-port1.onmessage = () => immediates.shift()?.();
+/** Returns a function that runs a task without the minimum delay of a timer. */
+function createTaskQueue(): (task: () => void) => void {
+  // A message is slower, because Firefox passes it through another process.
+  if ('scheduler' in globalThis) return (task) => void scheduler.postTask(task).catch(reportError);
+  const tasks: (() => void)[] = [];
+  const { port1, port2 } = new MessageChannel();
+  port1.onmessage = () => tasks.shift()?.();
+  return (task) => {
+    tasks.push(task);
+    port2.postMessage(undefined);
+  };
+}
+
+const enqueue = createTaskQueue();
 
 export function setImmediate<Args extends unknown[]>(
   task: (...args: Args) => void,
   ...args: Args
 ): void {
-  immediates.push(() => {
+  enqueue(() => {
     task(...args);
   });
-  port2.postMessage(undefined);
 }

@@ -18,7 +18,7 @@ import { Terminals } from './terminals.js';
 export type ClusterStatus =
   { readonly type: 'starting' | 'ready' } | { readonly type: 'failed'; readonly reason: string };
 
-const watchCommand = 'frontdesk inspect --watch /registry/';
+const watchCommand = 'frontdesk inspect -w /registry/ # time and resourceVersion';
 
 export class PlaygroundState {
   readonly console: ConsoleState;
