@@ -3,7 +3,7 @@
 import type { Exit } from './controller-process.js';
 import type { Deviation, Suspicion } from './fault-run.js';
 import { NeverFiredError, NotApplicableError } from './fault-context.js';
-import type { PlannedRun } from './plan.js';
+import type { PlannedRun } from './planned-run.js';
 import { InconclusiveError } from './settings.js';
 import { VariationError } from './variation-error.js';
 

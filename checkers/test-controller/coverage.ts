@@ -8,7 +8,7 @@ import { additionalFaultTypes, defaultFaultTypes, type FaultType } from './fault
 import { wholeItemsSuffix } from './flatten.js';
 import { wholeObject } from './journal.js';
 import { maskDescriptions, masks } from './masks.js';
-import type { PlannedRun } from './plan.js';
+import type { PlannedRun } from './planned-run.js';
 import { formatIgnoreRule } from './rule-flags.js';
 import { describeStep, type Scenario, type Step } from './scenario.js';
 import type { SweepRun } from './types.js';

@@ -4,7 +4,7 @@ import type {
   FaultHandle,
   FaultRule,
 } from '../../apiserver/apimachinery/test-control-types.js';
-import type { PlannedRun } from './plan.js';
+import type { PlannedRun } from './planned-run.js';
 import type { OnBlocked, Run } from './run.js';
 import { describeStep, type Step } from './scenario.js';
 import { InconclusiveError } from './settings.js';

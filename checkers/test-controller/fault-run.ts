@@ -15,7 +15,7 @@ import { isCorrectable, isPermanent, type Difference, type Subject } from './dif
 import { collectEvidence, summarizeWrites } from './evidence.js';
 import { NeverFiredError, type ActiveFault } from './fault-context.js';
 import { applyFault } from './faults.js';
-import type { PlannedRun } from './plan.js';
+import type { PlannedRun } from './planned-run.js';
 import { resourceNameOf } from './request-records.js';
 import type { Run } from './run.js';
 import { describeStep, type Step } from './scenario.js';

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { isKind } from '../recorder.js';
 import { isMaskedIn } from './compare.js';
 import type { ObjectHistory } from './journal.js';
-import type { PlannedRun, StepContext } from './plan.js';
+import type { PlannedRun, StepContext } from './planned-run.js';
 import { groupOf } from './state.js';
 import type { WritePoint } from './write-points.js';
 

@@ -3,7 +3,7 @@ import type { Span } from './assumptions.js';
 import type { Baseline } from './baseline.js';
 import type { RunType } from './fault-types.js';
 import { isDeletedByStep, isUpdatedByStep, wholeObject, type ObjectHistory } from './journal.js';
-import type { PlannedFields, PlannedRun, StepContext } from './plan.js';
+import type { PlannedFields, PlannedRun, StepContext } from './planned-run.js';
 import { findTargets } from './write-points.js';
 
 /** Whether a later step changes a field that an earlier one has set in the same object. */

@@ -3,7 +3,7 @@
 import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
 import { isUpdatedByStep } from './journal.js';
-import type { PlannedRun, StepContext } from './plan.js';
+import type { PlannedRun, StepContext } from './planned-run.js';
 import { acceptsStaleData, resourceNameOf, resourcesOf } from './request-records.js';
 
 const neverStale = 'the controller never lists with resourceVersion=0';

@@ -5,7 +5,7 @@ import type { Subject } from './difference.js';
 import type { Exit } from './controller-process.js';
 import { findLastError } from './evidence.js';
 import { groupByBug } from './finding-groups.js';
-import type { PlannedRun } from './plan.js';
+import type { PlannedRun } from './planned-run.js';
 import { describeStep } from './scenario.js';
 import type { ControllerFinding, ControllerWarning } from './types.js';
 

@@ -1,6 +1,6 @@
 // Gives each attempt of a sweep a slot and a new run, and repeats it if the machine was too slow.
 import type { Environment } from './environment.js';
-import type { PlannedRun } from './plan.js';
+import type { PlannedRun } from './planned-run.js';
 import { cleanRunId } from './results.js';
 import { OverloadError, Run } from './run.js';
 import { InconclusiveError, type Settings } from './settings.js';

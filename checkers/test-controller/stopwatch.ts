@@ -1,6 +1,16 @@
 // Measures one wait of a run, in idle time, in real time and in the controller's work.
-import type { Run } from './run.js';
+import type { Clock } from '../../runtime/clock.js';
 import { InconclusiveError } from './settings.js';
+
+/** The counters of a `Run` that a stopwatch reads. */
+interface MeasuredRun {
+  readonly settings: { readonly clock: Clock };
+  readonly idleMs: number;
+  readonly quietMs: number;
+  readonly writeCount: number;
+  readonly tracker: { readonly finishedCount: number };
+  readonly controller: { readonly exits: readonly unknown[] };
+}
 
 const exitsOfCrashLoop = 3;
 
@@ -12,10 +22,10 @@ export const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))
 
 /** Each value counts from the creation of the stopwatch. */
 export class Stopwatch {
-  readonly #run: Run;
+  readonly #run: MeasuredRun;
   readonly #start: Record<'ms' | 'idleMs' | 'writeCount' | 'requestCount' | 'exitCount', number>;
 
-  constructor(run: Run) {
+  constructor(run: MeasuredRun) {
     this.#run = run;
     this.#start = {
       ms: run.settings.clock.monotonic(),
