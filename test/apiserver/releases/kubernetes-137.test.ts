@@ -33,6 +33,7 @@ it.each([
   '/apis/metrics.k8s.io/v1/nodes',
   '/apis/resource.k8s.io/v1/resourceslices?fieldSelector=spec.pool.name=a',
   '/apis/rbac.authorization.k8s.io/v1/clusterroles/system:cluster-trust-bundle-discovery',
+  '/apis/rbac.authorization.k8s.io/v1/clusterroles/system:controller:storage-version-migrator-controller',
 ])('only 1.37 serves %s', async (path) => {
   expect(await inBoth(async (api) => (await api.get(path)).code === 200)).toEqual([false, true]);
 });
