@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import { WebSocket } from 'ws';
 
 const { values } = parseArgs({
   options: {
@@ -21,8 +21,35 @@ const { values } = parseArgs({
 const url = new URL('../../site/index.html', import.meta.url);
 const [starts, idleMinutes] = [Number(values.starts), Number(values['idle-minutes'])];
 
-/** Playwright's own launcher switches off the throttling of hidden tabs, and keeps them visible. */
-async function withBrowser<T>(use: (browser: Browser, page: Page) => Promise<T>): Promise<T> {
+/** Drives one tab with the DevTools protocol, because Playwright keeps every page visible. */
+async function connect(endpoint: string) {
+  const socket = new WebSocket(endpoint);
+  await once(socket, 'open');
+  const pending = new Map();
+  socket.on('message', (data) => {
+    const { id, result } = JSON.parse(String(data));
+    pending.get(id)?.(result);
+  });
+  const send = (method: string, params = {}, sessionId?: string) =>
+    new Promise((resolve) => {
+      const id = pending.size + 1;
+      pending.set(id, resolve);
+      socket.send(JSON.stringify({ id, method, params, sessionId }));
+    });
+  const { targetId } = await send('Target.createTarget', { url: 'about:blank' });
+  const { sessionId } = await send('Target.attachToTarget', { targetId, flatten: true });
+  return {
+    send,
+    targetId,
+    navigate: (url: string) => send('Page.navigate', { url }, sessionId),
+    evaluate: async (expression: string) =>
+      (await send('Runtime.evaluate', { expression }, sessionId))?.result.value,
+  };
+}
+
+type Tab = Awaited<ReturnType<typeof connect>>;
+
+async function withBrowser<T>(use: (tab: Tab) => Promise<T>): Promise<T> {
   const profile = mkdtempSync(join(tmpdir(), 'frontdesk-bench-'));
   const flags = [
     '--headless',
@@ -38,10 +65,10 @@ async function withBrowser<T>(use: (browser: Browser, page: Page) => Promise<T>)
     for await (const line of createInterface(child.stderr)) {
       const [endpoint] = /ws:\S+/.exec(line) ?? [];
       if (endpoint === undefined) continue;
-      const browser = await chromium.connectOverCDP(endpoint, { noDefaults: true });
+      const tab = await connect(endpoint);
       // The browser's own startup is not part of the page's.
       await sleep(2000);
-      return await use(browser, browser.contexts()[0].pages()[0]);
+      return await use(tab);
     }
     throw new Error(`${values.browser} did not start`);
   } finally {
@@ -52,18 +79,19 @@ async function withBrowser<T>(use: (browser: Browser, page: Page) => Promise<T>)
 }
 
 /** Resolves to the milliseconds from the start of the navigation until Apply is enabled. */
-async function open(page: Page): Promise<number> {
-  page.setDefaultTimeout(300_000);
-  await page.goto(url.href);
-  await page.locator('.primary[aria-disabled="false"]').waitFor();
-  return page.evaluate("performance.getEntriesByName('ready')[0].startTime");
+async function open(tab: Tab): Promise<number> {
+  await tab.navigate(url.href);
+  for (let tries = 0; tries < 1200; tries++) {
+    await sleep(250);
+    const readyMs = await tab.evaluate("performance.getEntriesByName('ready')[0]?.startTime");
+    if (readyMs !== undefined) return readyMs;
+  }
+  throw new Error('the cluster did not start within five minutes');
 }
 
 /** The CPU time of all the browser's processes, and the resident memory of its largest renderer. */
-async function sample(browser: Browser) {
-  const session = await browser.newBrowserCDPSession();
-  const { processInfo } = await session.send('SystemInfo.getProcessInfo');
-  await session.detach();
+async function sample(tab: Tab) {
+  const { processInfo } = await tab.send('SystemInfo.getProcessInfo');
   const residentMb = ({ id }) =>
     Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${id}/status`, 'utf8'))![1]) / 1024;
   return {
@@ -73,41 +101,34 @@ async function sample(browser: Browser) {
   };
 }
 
-async function readTerm(page: Page): Promise<number> {
-  const label = page.locator('#diagram').getByText(/^term \d+$/);
-  return Number((await label.textContent())!.slice('term '.length));
+async function readTerm(tab: Tab): Promise<number> {
+  const labels = await tab.evaluate(
+    "[...document.querySelectorAll('#diagram text')].map((label) => label.textContent).join('|')",
+  );
+  return Number(/\|term (\d+)\|/.exec(labels)![1]);
 }
 
-/** A headless browser keeps a background tab visible, but hides the page of a minimized window. */
-async function setWindowState(page: Page, windowState: 'minimized' | 'normal'): Promise<void> {
-  const session = await page.context().newCDPSession(page);
-  const { windowId } = await session.send('Browser.getWindowForTarget');
-  await session.send('Browser.setWindowBounds', { windowId, bounds: { windowState } });
-  await session.detach();
-}
-
-async function measureIdle(browser: Browser, page: Page, isHidden: boolean): Promise<string> {
-  await open(page);
+async function measureIdle(tab: Tab, isHidden: boolean): Promise<string> {
+  await open(tab);
   await sleep(20_000);
-  const firstTerm = await readTerm(page);
-  if (isHidden) await setWindowState(page, 'minimized');
+  const firstTerm = await readTerm(tab);
+  if (isHidden) await tab.send('Target.createTarget', { url: 'about:blank' });
   await sleep(5000);
-  const visibility = await page.evaluate('document.visibilityState');
-  if (isHidden && visibility !== 'hidden') throw new Error('the browser did not hide the page');
-  const samples = [await sample(browser)];
+  const visibility = await tab.evaluate('document.visibilityState');
+  const samples = [await sample(tab)];
   for (let n = 0; n < 5; n++) {
     await sleep((idleMinutes * 60_000) / 5);
-    samples.push(await sample(browser));
+    samples.push(await sample(tab));
   }
-  await setWindowState(page, 'normal');
-  // The console must play what it has recorded meanwhile.
+  await tab.send('Target.activateTarget', { targetId: tab.targetId });
+  // The End key skips the playback of what the console has recorded meanwhile.
   await sleep(5000);
-  await page.keyboard.press('End');
+  await tab.evaluate("dispatchEvent(new KeyboardEvent('keydown', { key: 'End' }))");
   await sleep(5000);
   const [first, last] = [samples[0], samples.at(-1)!];
   const cpu = (100 * (last.cpuSeconds - first.cpuSeconds)) / (last.atSeconds - first.atSeconds);
   const memory = samples.map(({ memoryMb }) => memoryMb.toFixed(0)).join(', ');
-  const terms = (await readTerm(page)) - firstTerm;
+  const terms = (await readTerm(tab)) - firstTerm;
   return `Idle for ${idleMinutes} min, ${visibility}: ${cpu.toFixed(1)}% of a core, ${terms} elections, memory ${memory} MB`;
 }
 
@@ -116,14 +137,12 @@ const megabytes = ({ length }: Uint8Array): string => `${(length / 1e6).toFixed(
 console.log(`Size: ${megabytes(html)}, ${megabytes(gzipSync(html))} gzipped`);
 
 const times: number[] = [];
-for (let n = 0; n < starts; n++) times.push(await withBrowser((_browser, page) => open(page)));
+for (let n = 0; n < starts; n++) times.push(await withBrowser(open));
 const seconds = times.sort((a, b) => a - b).map((ms) => (ms / 1000).toFixed(2));
 if (starts > 0) console.log(`Ready after: ${seconds.join(', ')} s, at load ${loadavg()[0]}`);
 
 if (idleMinutes > 0) {
-  const runs = [false, true].map((isHidden) =>
-    withBrowser((browser, page) => measureIdle(browser, page, isHidden)),
-  );
+  const runs = [false, true].map((isHidden) => withBrowser((tab) => measureIdle(tab, isHidden)));
   // A failed run must not end the process while the other one's browser is open.
   await Promise.allSettled(runs);
   for (const run of runs) console.log(await run);
