@@ -109,12 +109,8 @@ async function serve(
   context: ServerContext,
   controllers: readonly Controller[],
 ): Promise<RunningServer> {
-  const {
-    lifetime: { signal },
-    host,
-    leadership,
-    simulation,
-  } = context;
+  const { host, leadership, simulation } = context;
+  const { signal } = context.lifetime;
 
   // Build the API, and store the objects that the first request needs.
   const pki = await host.openPki(config);
