@@ -96,7 +96,7 @@ const table: Readonly<Record<string, Kind | ((config: BuiltInKindsOptions) => Ki
   nodes: node,
   persistentvolumeclaims: persistentVolumeClaim,
   persistentvolumes: persistentVolume,
-  pods: pod,
+  pods: ({ release }) => (release.knows({ since: 33 }) ? pod : { ...pod, hasGeneration: false }),
   podtemplates: podTemplate,
   replicationcontrollers: replicationController,
   resourcequotas: resourceQuota,

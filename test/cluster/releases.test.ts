@@ -84,6 +84,19 @@ describe('a server of an older release', () => {
     expect(logged).toEqual([]);
   });
 
+  it('establishes a CRD, without the newer observedGeneration', async () => {
+    const { api } = await start({
+      kubernetesVersion: '1.31',
+      crds: 'docs/examples/buggy-operator/crd.yaml',
+    });
+    const { items } = (await api.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions'))
+      .json;
+    expect(items[0].status.conditions).toContainEqual(
+      expect.objectContaining({ type: 'Established', status: 'True' }),
+    );
+    expect(JSON.stringify(items[0].status)).not.toContain('observedGeneration');
+  });
+
   it('comes from FRONTDESK_KUBERNETES_VERSION unless the option names one', async () => {
     const minorOf = async (options) =>
       (await (await start(options)).api.get('/version')).json.minor;

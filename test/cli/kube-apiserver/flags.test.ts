@@ -40,3 +40,13 @@ it.each([
   const flags = [`--advertise-address=${address}`, `--shutdown-delay-duration=${delay}`];
   expect(readConfig(['--etcd-servers=http://127.0.0.1:2379', ...flags])).toMatchObject(config);
 });
+
+it.each([
+  [[], '1.33'],
+  [['--emulated-version=1.31'], '1.31'],
+  [['--emulated-version=kube=1.32'], '1.32'],
+])('with FRONTDESK_KUBERNETES_VERSION=1.33, %j serves %s', (flags, name) => {
+  const env = { FRONTDESK_KUBERNETES_VERSION: '1.33' };
+  const config = readConfig(['--etcd-servers=http://127.0.0.1:2379', ...flags], env);
+  expect(config.release.name).toBe(name);
+});

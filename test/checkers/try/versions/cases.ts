@@ -1,6 +1,5 @@
-// The objects that record.ts sends to each release. The first object of a probe gives its feature a
-// row in schemas/kubernetes-versions.json. The other objects, and the probes without a feature, only
-// test the rule. A field is a candidate if a release's OpenAPI lacks it or mentions a feature gate.
+// The objects that record.ts sends to each release, to test apiserver/releases/features.ts. A field is
+// a candidate if a release's OpenAPI lacks it or mentions a feature gate.
 
 const object = (apiVersion, kind, fields, name = 'probe') => ({
   apiVersion,
@@ -147,32 +146,18 @@ const inCel = (expression) => [crd({ rule: expression }), ...inPolicy(expression
 
 interface Probe {
   name: string;
-  feature?: object;
   objects: object[];
-  /**
-   * No server of 1.35 is recorded. If 1.34 and 1.36 differ, this is the answer that follows from
-   * https://kubernetes.io/docs/reference/command-line-tools-reference/feature-gates/.
-   */
-  in135?: string;
 }
 
-/** `path` is a type and a field. `value` is a regular expression, and `noEffect` a harmless value. */
-function field(path, objects, { in135, ...conditions } = {}): Probe {
-  const [type, name] = path.split(' ');
-  const suffix = conditions.value === undefined ? '' : ` ${conditions.value}`;
-  return { name: path + suffix, feature: { type, field: name, ...conditions }, objects, in135 };
-}
-const control = (name, objects): Probe => ({ name, objects });
-const kind = (value, in135?): Probe => ({
-  name: `kind ${value.kind}`,
-  feature: { apiVersion: value.apiVersion, kind: value.kind },
-  objects: [value],
-  in135,
+/** `path` is a type and a field. `value` is a regular expression for the values that are tried. */
+const field = (path, objects, { value } = {}): Probe => ({
+  name: value === undefined ? path : `${path} ${value}`,
+  objects,
 });
-const cel = (name, expression, { place = inCel, in135 } = {}): Probe => ({
-  in135,
+const control = (name, objects): Probe => ({ name, objects });
+const kind = (value): Probe => ({ name: `kind ${value.kind}`, objects: [value] });
+const cel = (name, expression, { place = inCel } = {}): Probe => ({
   name: `CEL ${name}`,
-  feature: { cel: name },
   objects: place(expression),
 });
 
@@ -208,12 +193,11 @@ const certificate = {
 };
 
 const podProbes = [
-  field(
-    'core.v1.PodSpec hostUsers',
-    [...inPod({ hostUsers: false }), ...inPod({ hostUsers: true })],
-    { noEffect: true },
-  ),
-  field('core.v1.PodSpec hostnameOverride', inPod({ hostnameOverride: 'db' }), { in135: 'kept' }),
+  field('core.v1.PodSpec hostUsers', [
+    ...inPod({ hostUsers: false }),
+    ...inPod({ hostUsers: true }),
+  ]),
+  field('core.v1.PodSpec hostnameOverride', inPod({ hostnameOverride: 'db' })),
   field('core.v1.PodSpec resources', inPod({ resources: { limits: { cpu: '1' } } })),
   field('core.v1.PodSpec resourceClaims', inPod(gpu)),
   field('core.v1.PodResourceClaim resourceClaimName', inPod(gpu)),
@@ -225,28 +209,24 @@ const podProbes = [
     'core.v1.PodResourceClaim resourceClaimTemplateName',
     inPod(podClaims({ resourceClaimTemplateName: 'gpu' })),
   ),
-  field('core.v1.PodSpec schedulingGroup', inPod({ schedulingGroup: { podGroupName: 'a' } }), {
-    in135: 'dropped schedulingGroup',
-  }),
+  field('core.v1.PodSpec schedulingGroup', inPod({ schedulingGroup: { podGroupName: 'a' } })),
   field(
     'core.v1.PodSpec containers.restartPolicy',
     inPod({ containers: [{ ...app, restartPolicy: 'Never' }] }),
-    { in135: 'kept' },
   ),
   field(
     'core.v1.PodSpec initContainers.restartPolicy',
     inPod({ initContainers: [{ ...app, name: 'init', restartPolicy: 'Never' }] }),
-    { value: '^(?!Always$)', in135: 'kept' },
+    { value: '^(?!Always$)' },
   ),
   field(
     'core.v1.Container restartPolicyRules',
     inPod({ containers: [{ ...app, ...restartRule('Restart') }] }),
-    { in135: 'kept' },
   ),
   field(
     'core.v1.ContainerRestartRule action',
     inPod({ containers: [{ ...app, ...restartRule('RestartAllContainers') }] }),
-    { value: '^RestartAllContainers$', in135: 'rejected' },
+    { value: '^RestartAllContainers$' },
   ),
   field(
     'core.v1.Container resizePolicy',
@@ -291,7 +271,6 @@ const podProbes = [
       },
       scratch,
     ),
-    { in135: 'kept' },
   ),
   field(
     'core.v1.PodDNSConfig searches',
@@ -310,30 +289,23 @@ const podProbes = [
     ['Strict', 'Merge'].flatMap((value) =>
       inPod({ securityContext: { supplementalGroupsPolicy: value } }),
     ),
-    { noEffect: 'Merge' },
   ),
   field(
     'core.v1.PodSecurityContext seLinuxChangePolicy',
     inPod({ securityContext: { seLinuxChangePolicy: 'Recursive' } }),
-    { noEffect: 'Recursive' },
   ),
   field(
     'core.v1.VolumeMount recursiveReadOnly',
     ['Enabled', 'Disabled'].flatMap((value) =>
       inContainer(mount({ readOnly: true, recursiveReadOnly: value }), scratch),
     ),
-    { noEffect: 'Disabled' },
   ),
   field('core.v1.PodAffinityTerm matchLabelKeys', affinity({ matchLabelKeys: ['version'] })),
   field('core.v1.PodAffinityTerm mismatchLabelKeys', affinity({ mismatchLabelKeys: ['tenant'] })),
-  field(
-    'core.v1.Volume image',
-    [
-      ...inPod({ volumes: [{ name: 'data', image: { reference: 'model:1' } }] }),
-      ...inContainer(mount({}), { volumes: [{ name: 'data', image: { reference: 'model:1' } }] }),
-    ],
-    { in135: 'kept' },
-  ),
+  field('core.v1.Volume image', [
+    ...inPod({ volumes: [{ name: 'data', image: { reference: 'model:1' } }] }),
+    ...inContainer(mount({}), { volumes: [{ name: 'data', image: { reference: 'model:1' } }] }),
+  ]),
   field(
     'core.v1.VolumeProjection clusterTrustBundle',
     projected({ clusterTrustBundle: { name: 'a', path: 'ca' } }),
@@ -342,7 +314,6 @@ const podProbes = [
   field(
     'core.v1.PodCertificateProjection userAnnotations',
     projected({ podCertificate: { ...certificate, userAnnotations: { 'example.com/a': 'b' } } }),
-    { in135: 'dropped' },
   ),
   control(
     'an AppArmor profile',
@@ -388,16 +359,12 @@ const attributesClass = { volumeAttributesClassName: 'fast' };
 const toleration = { tolerations: [{ key: 'a', operator: 'Exists' }] };
 const capacity = { capacity: { requests: { memory: '1Gi' } } };
 const counters = { memory: { value: '1Gi' } };
-const since136 = { in135: 'dropped' };
 
 const otherProbes = [
-  field('batch.v1.JobSpec managedBy', inJob({ managedBy: 'example.com/queue' }), {
-    kinds: ['Job'],
-  }),
+  field('batch.v1.JobSpec managedBy', inJob({ managedBy: 'example.com/queue' })),
   field(
     'batch.v1.JobSpec successPolicy',
     inJob({ ...indexed, successPolicy: { rules: [{ succeededCount: 1 }] } }),
-    { kinds: ['Job'] },
   ),
   control(
     'a limit for each index',
@@ -419,7 +386,6 @@ const otherProbes = [
     [2, 1].map((maxUnavailable) =>
       statefulSet({ updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable } } }),
     ),
-    { noEffect: 1 },
   ),
   control('ordinals and claim retention', [
     statefulSet({
@@ -433,11 +399,9 @@ const otherProbes = [
       spec: { minAvailable: 1, unhealthyPodEvictionPolicy: 'AlwaysAllow' },
     }),
   ]),
-  field(
-    'autoscaling.v2.HPAScalingRules tolerance',
-    [autoscaler({ behavior: { scaleUp: { tolerance: '50m' } } })],
-    { in135: 'kept' },
-  ),
+  field('autoscaling.v2.HPAScalingRules tolerance', [
+    autoscaler({ behavior: { scaleUp: { tolerance: '50m' } } }),
+  ]),
   control('a metric of a container', [
     autoscaler({
       metrics: [
@@ -464,11 +428,9 @@ const otherProbes = [
   ),
   field('core.v1.Service metadata.name', [service({}, '3scale')], {
     value: String.raw`^\d`,
-    in135: 'rejected',
   }),
   field('networking.v1.IngressServiceBackend name', [ingress('3scale')], {
     value: String.raw`^\d`,
-    in135: 'rejected',
   }),
   control('a name with a digit', [service({}, 's3'), ingress('s3')]),
   field('discovery.v1.EndpointHints forNodes', [
@@ -477,24 +439,20 @@ const otherProbes = [
       endpoints: [{ addresses: ['10.0.0.1'], hints: { forNodes: [{ name: 'a' }] } }],
     }),
   ]),
-  field(
-    'core.v1.PersistentVolumeClaimSpec volumeAttributesClassName',
-    [
-      claim(attributesClass),
-      statefulSet({
-        volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec(attributesClass) }],
-      }),
-      ...inPod({
-        volumes: [
-          {
-            name: 'data',
-            ephemeral: { volumeClaimTemplate: { spec: claimSpec(attributesClass) } },
-          },
-        ],
-      }),
-    ],
-    { kinds: ['PersistentVolumeClaim'] },
-  ),
+  field('core.v1.PersistentVolumeClaimSpec volumeAttributesClassName', [
+    claim(attributesClass),
+    statefulSet({
+      volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claimSpec(attributesClass) }],
+    }),
+    ...inPod({
+      volumes: [
+        {
+          name: 'data',
+          ephemeral: { volumeClaimTemplate: { spec: claimSpec(attributesClass) } },
+        },
+      ],
+    }),
+  ]),
   field('core.v1.PersistentVolumeSpec volumeAttributesClassName', [
     object('v1', 'PersistentVolume', {
       spec: {
@@ -505,15 +463,11 @@ const otherProbes = [
       },
     }),
   ]),
-  field(
-    'core.v1.TypedObjectReference namespace',
-    [
-      claim({
-        dataSourceRef: { apiGroup: 'example.com', kind: 'Backup', name: 'a', namespace: 'other' },
-      }),
-    ],
-    { kinds: ['PersistentVolumeClaim'] },
-  ),
+  field('core.v1.TypedObjectReference namespace', [
+    claim({
+      dataSourceRef: { apiGroup: 'example.com', kind: 'Backup', name: 'a', namespace: 'other' },
+    }),
+  ]),
   field(
     'core.v1.ScopedResourceSelectorRequirement scopeName',
     [
@@ -542,17 +496,14 @@ const otherProbes = [
   field(
     'storage.v1.CSIDriverSpec nodeAllocatableUpdatePeriodSeconds',
     csiDriver({ nodeAllocatableUpdatePeriodSeconds: 60 }),
-    { in135: 'kept' },
   ),
   field(
     'storage.v1.CSIDriverSpec serviceAccountTokenInSecrets',
     csiDriver({ tokenRequests: [{ audience: 'a' }], serviceAccountTokenInSecrets: true }),
-    { in135: 'kept', noEffect: false },
   ),
   field(
     'storage.v1.CSIDriverSpec preventPodSchedulingIfMissing',
     csiDriver({ preventPodSchedulingIfMissing: true }),
-    { in135: 'dropped', noEffect: false },
   ),
   control('SELinux mounts', csiDriver({ seLinuxMount: true })),
   field('coordination.v1.LeaseSpec strategy', [
@@ -609,27 +560,21 @@ const otherProbes = [
         ],
       },
     }),
-    'rejected',
   ),
   kind(
     object('admissionregistration.k8s.io/v1', 'MutatingAdmissionPolicyBinding', {
       spec: { policyName: 'probe' },
     }),
-    'rejected',
   ),
 
-  field(
-    'resource.v1.DeviceClassSpec extendedResourceName',
-    [
-      object('resource.k8s.io/v1', 'DeviceClass', {
-        spec: { extendedResourceName: 'example.com/gpu' },
-      }),
-    ],
-    since136,
-  ),
+  field('resource.v1.DeviceClassSpec extendedResourceName', [
+    object('resource.k8s.io/v1', 'DeviceClass', {
+      spec: { extendedResourceName: 'example.com/gpu' },
+    }),
+  ]),
   control('tolerations of devices', [...exactly(toleration), ...firstAvailable(toleration)]),
-  field('resource.v1.ExactDeviceRequest capacity', exactly(capacity), since136),
-  field('resource.v1.DeviceSubRequest capacity', firstAvailable(capacity), since136),
+  field('resource.v1.ExactDeviceRequest capacity', exactly(capacity)),
+  field('resource.v1.DeviceSubRequest capacity', firstAvailable(capacity)),
   control('distinct devices', [
     object('resource.k8s.io/v1', 'ResourceClaim', {
       spec: {
@@ -641,36 +586,24 @@ const otherProbes = [
     }),
   ]),
   control('alternative devices', firstAvailable({})),
-  field(
-    'resource.v1.Device taints',
-    device({ taints: [{ key: 'a', effect: 'NoSchedule' }] }),
-    since136,
-  ),
-  field(
-    'resource.v1.Device allowMultipleAllocations',
-    device({ allowMultipleAllocations: true }),
-    since136,
-  ),
-  field('resource.v1.Device bindsToNode', device({ bindsToNode: true }), since136),
+  field('resource.v1.Device taints', device({ taints: [{ key: 'a', effect: 'NoSchedule' }] })),
+  field('resource.v1.Device allowMultipleAllocations', device({ allowMultipleAllocations: true })),
+  field('resource.v1.Device bindsToNode', device({ bindsToNode: true })),
   field(
     'resource.v1.Device bindingConditions',
     device({ bindingConditions: ['Ready'], bindingFailureConditions: ['Failed'] }),
-    since136,
   ),
   field(
     'resource.v1.Device consumesCounters',
     device({ consumesCounters: [{ counterSet: 'a', counters }] }),
-    since136,
   ),
   field(
     'resource.v1.ResourceSliceSpec sharedCounters',
     slice({ sharedCounters: [{ name: 'a', counters }] }),
-    since136,
   ),
   field(
     'resource.v1.ResourceSliceSpec perDeviceNodeSelection',
     slice({ perDeviceNodeSelection: true, devices: [{ name: 'gpu', allNodes: true }] }),
-    { in135: 'rejected' },
   ),
 ];
 
@@ -680,7 +613,6 @@ const formats =
   dns1035LabelPrefix qualifiedName labelValue uri uuid byte date datetime`.split(/\s+/);
 const podsCheck = 'authorizer.group("").resource("pods")';
 /** The library was introduced in 1.34, and new expressions may use it one release later. */
-const listLibrary = { in135: 'kept' };
 const semverTest = 'isSemver("1.0.0")';
 
 const celProbes: Probe[] = [
@@ -722,8 +654,8 @@ const celProbes: Probe[] = [
       '{"a": 1}.transformMapEntry(k, v, {v: k}) == {1: "a"}',
     ].flatMap(inCel),
   },
-  cel('.existsOne/2', '[1].existsOne(v, v > 0)', { in135: 'rejected' }),
-  cel('.sign/0', 'quantity("1").sign() == 1', { in135: 'rejected' }),
+  cel('.existsOne/2', '[1].existsOne(v, v > 0)'),
+  cel('.sign/0', 'quantity("1").sign() == 1'),
   cel('ip/1', 'ip("10.0.0.1").family() == 4'),
   cel('isIP/1', 'isIP("10.0.0.1")'),
   cel('ip.isCanonical/1', 'ip.isCanonical("10.0.0.1")'),
@@ -735,14 +667,14 @@ const celProbes: Probe[] = [
   cel('semver/2', 'semver("v1", true).major() == 1'),
   cel('isSemver/1', semverTest),
   cel('isSemver/2', 'isSemver("v1", true)'),
-  cel('lists.range/1', 'lists.range(2) == [0, 1]', listLibrary),
-  cel('.slice/2', '[1, 2].slice(0, 1) == [1]', listLibrary),
-  cel('.flatten/0', '[[1]].flatten() == [1]', listLibrary),
-  cel('.flatten/1', '[[1]].flatten(1) == [1]', listLibrary),
-  cel('.distinct/0', '[1, 1].distinct() == [1]', listLibrary),
-  cel('.reverse/0', '[1, 2].reverse() == [2, 1]', listLibrary),
-  cel('.sort/0', '[2, 1].sort() == [1, 2]', listLibrary),
-  cel('.sortBy/2', '[2, 1].sortBy(v, v) == [1, 2]', listLibrary),
+  cel('lists.range/1', 'lists.range(2) == [0, 1]'),
+  cel('.slice/2', '[1, 2].slice(0, 1) == [1]'),
+  cel('.flatten/0', '[[1]].flatten() == [1]'),
+  cel('.flatten/1', '[[1]].flatten(1) == [1]'),
+  cel('.distinct/0', '[1, 1].distinct() == [1]'),
+  cel('.reverse/0', '[1, 2].reverse() == [2, 1]'),
+  cel('.sort/0', '[2, 1].sort() == [1, 2]'),
+  cel('.sortBy/2', '[2, 1].sortBy(v, v) == [1, 2]'),
   cel('.first/0', '[1].first().hasValue()'),
   cel('.last/0', '[1].last().hasValue()'),
   cel('optional.unwrap/1', 'optional.unwrap([optional.of(1)]) == [1]'),

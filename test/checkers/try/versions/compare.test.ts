@@ -4,9 +4,8 @@ import { findDifferences, findLowestRelease } from '../../../../checkers/try/ver
 import { parseRelease } from '../../../../apiserver/releases/release.js';
 import { findUses } from '../../../../checkers/try/versions/find-uses.js';
 import { caseName, probes } from './cases.js';
-import { root } from '../../../docs/pages.js';
+import { answersFile } from './observe.js';
 
-const answersFile = `${root}/test/checkers/try/versions/answers.json`;
 const { answers } = JSON.parse(readFileSync(answersFile, 'utf8'));
 
 const writeOf = (object, isStrict = true) => ({
