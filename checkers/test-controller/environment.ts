@@ -127,6 +127,7 @@ async function startCluster(
 ): Promise<CheckedCluster> {
   const { simulatedNodes, podBehaviorFile, scenario } = settings;
   const options = {
+    kubernetesVersion: settings.kubernetesVersion,
     simulatedNodes,
     podBehaviorFile,
     controllers: ['*', ...scenario.disableControllers.map((name) => `-${name}`)],

@@ -26,6 +26,8 @@ import { allFaultTypes, defaultFaultTypes, faultTypes, type FaultType } from './
 import { parseExecRule, parseIgnoreRule } from './rule-flags.js';
 import type { IgnoreRule } from './scenario.js';
 import type { TestControllerOptions } from './types.js';
+import { parseRelease } from '../../apiserver/releases/release.js';
+import { releaseFromEnvironment } from '../../cluster/flags/runtime-config.js';
 
 export type OptionName = keyof TestControllerOptions;
 
@@ -77,6 +79,7 @@ export interface ResolvedOptions {
   readonly timeBudgetMs: number | undefined;
   readonly timeoutMs: number | undefined;
   readonly quietPeriodMs: number;
+  readonly kubernetesVersion: string | undefined;
   readonly simulatedNodes: number;
   readonly podBehaviorFile: string | undefined;
 }
@@ -110,6 +113,7 @@ const optionTypes: Readonly<Record<OptionName, OptionType>> = {
   timeBudget: aDuration,
   timeout: aDuration,
   quietPeriod: aDuration,
+  kubernetesVersion: aString,
   simulatedNodes: aCount,
   podBehaviorFile: aString,
   onProgress: aFunction,
@@ -179,6 +183,8 @@ export function resolveOptions(
     timeBudgetMs: parse('timeBudget', durationIn(1, dayMs)),
     timeoutMs: parse('timeout', durationIn(100, dayMs)),
     quietPeriodMs: parse('quietPeriod', durationIn(100, 3600_000)) ?? 3000,
+    kubernetesVersion:
+      parse('kubernetesVersion', parseRelease) ?? releaseFromEnvironment(process.env),
     simulatedNodes: parse('simulatedNodes', integerIn(1, 5000)) ?? 3,
     podBehaviorFile: parse('podBehaviorFile', nonEmpty),
   };

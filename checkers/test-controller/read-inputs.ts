@@ -81,6 +81,7 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
     namespace,
     serviceAccount:
       podAccount ?? (account && { namespace: account.namespace ?? namespace, name: account.name }),
+    kubernetesVersion: options.kubernetesVersion,
     simulatedNodes: options.simulatedNodes,
     podBehaviorFile: options.podBehaviorFile,
     quietMs: options.quietPeriodMs,

@@ -29,6 +29,7 @@ export interface Inputs {
   readonly scenario: Scenario;
   readonly namespace: string;
   readonly serviceAccount: ServiceAccountRef | undefined;
+  readonly kubernetesVersion: string | undefined;
   readonly simulatedNodes: number;
   readonly podBehaviorFile: string | undefined;
   /** The idle time without activity after which a step of a clean run is finished. */

@@ -49,6 +49,8 @@ export interface TestControllerOptions extends FailOptions {
   readonly timeout?: string | number | undefined;
   /** The time without a change that ends a step of a clean run. Default: 3 seconds. */
   readonly quietPeriod?: string | number | undefined;
+  /** The release to serve, such as `1.32`. Default: FRONTDESK_KUBERNETES_VERSION, or else 1.36. */
+  readonly kubernetesVersion?: string | undefined;
   /** Default: 3. */
   readonly simulatedNodes?: number | undefined;
   readonly podBehaviorFile?: string | undefined;

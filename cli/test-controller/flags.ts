@@ -152,6 +152,7 @@ export const testControllerFlags = {
     help: "Result of the commands that the controller runs in Pods, as in '{match: {command: pg_isready*}, stdout: ok}'. Repeatable.",
     ...separateValues,
   },
+  'kubernetes-version': { ...flags['kubernetes-version'], default: undefined },
   'simulated-nodes': {
     value: 'COUNT',
     default: '3',

@@ -36,6 +36,6 @@ export const testControllerHelp: CommandHelp = {
     { title: 'Runs', names: ['faults', 'upgrade-from', 'replay', 'parallel'] },
     { title: 'Time', names: ['timeout', 'quiet-period', 'time-budget'] },
     { title: 'Result', names: ['output', 'report', 'fail-on-*', 'accept', 'optional-permission'] },
-    { title: 'Simulated workloads', names: ['simulated-nodes', 'pod-behavior-file'] },
+    { title: 'The cluster', names: ['kubernetes-version', 'simulated-nodes', 'pod-behavior-file'] },
   ],
 };
