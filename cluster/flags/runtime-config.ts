@@ -118,6 +118,10 @@ export const enablesLevel = (items: readonly string[], level: string): boolean =
  */
 export function servesStorageMigration(items: readonly string[], release: Release): boolean {
   const setting = lastBooleanSetting(migrationVersion, items);
+  if (!release.knows({ since: 35 })) {
+    if (setting !== true) return false;
+    throw new UsageError(`--runtime-config: ${migrationVersion} needs Kubernetes 1.35`);
+  }
   if (setting === true && !release.isEnabled(migrationGate))
     throw new UsageError(
       `--runtime-config: ${migrationVersion} needs --feature-gates=${migrationGate}=true`,

@@ -198,6 +198,7 @@ describe('server flags', () => {
     ['--kubernetes-version=1.34 --feature-gates=JobManagedBy=false', 'no error'],
     ['--kubernetes-version=1.33 --feature-gates=EnvFiles=true', 'is not in Kubernetes 1.33'],
     ['--kubernetes-version=1.31 --feature-gates=ValidatingAdmissionPolicy=true', 'no error'],
+    ['--kubernetes-version=1.34 --runtime-config=storagemigration.k8s.io/v1beta1', 'needs Kube'],
     ['--kubernetes-version=1.29', 'expected a release from 1.30 to'],
     ['--feature-gates=AllBeta=false', 'AllBeta is not implemented'],
     ['--feature-gates=AggregatedDiscoveryEndpoint=false', 'unrecognized feature gate'],
