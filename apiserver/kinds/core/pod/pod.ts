@@ -84,7 +84,6 @@ function prepareForCreate(pod: KubeObject, { now, warn }: StrategyContext): void
       },
     ];
   pod['status'] = status;
-  pod.metadata.generation = 1;
   mergeLabelKeys(pod);
   applyAppArmorAnnotations(pod, warn);
 }

@@ -18,7 +18,7 @@ describe('defaults of a Pod', () => {
     expect(created(pods, nginxPod)).toEqual({
       apiVersion: 'v1',
       kind: 'Pod',
-      metadata: { name: 'nginx', namespace: 'default', uid: 'uid-1', generation: 1 },
+      metadata: { name: 'nginx', namespace: 'default', uid: 'uid-1' },
       spec: {
         containers: [
           {
