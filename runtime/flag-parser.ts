@@ -13,7 +13,7 @@ export interface Flag<T> {
   readonly help: string;
   /** If true, repeated values are joined with commas. Otherwise the last value wins. */
   readonly isRepeated?: boolean;
-  /** What joins repeated values in place of a comma. */
+  /** Joins repeated values. The default is a comma. */
   readonly separator?: string;
   /** @throws Error that describes why the value is invalid. */
   readonly parse: (text: string) => T;

@@ -14,7 +14,7 @@ export interface ClientHost {
   readonly stderr: (text: string) => void;
   /** Also receives each error and warning that is printed, so that an editor can mark it. */
   readonly onProblem?: ((severity: 'error' | 'warning', problem: unknown) => void) | undefined;
-  /** What stdout is connected to. */
+  /** The terminal, file or pipe behind stdout. */
   readonly screen: Screen;
   /** Aborts when the user interrupts the command. A process needs none, because it exits. */
   readonly signal?: AbortSignal;

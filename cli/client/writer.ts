@@ -1,5 +1,5 @@
-// What create, run, label, patch, replace and scale share: the connection, the options of their
-// requests, and the line or the object that they print.
+// The common part of create, run, label, patch, replace and scale: the connection, the options of
+// their requests, and the line or the object that they print.
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';

@@ -1,4 +1,4 @@
-// What a command's output is shown on.
+// Describes the terminal, file or pipe that receives a command's output.
 import { printable } from '../../runtime/sanitize.js';
 
 export interface Screen {

@@ -21,7 +21,7 @@ const quotedPatch = / +"" is invalid: patch: Invalid value: "map\[.*\]":/s;
 
 interface Cause {
   readonly path: FieldPath;
-  /** What the server's message leaves out. */
+  /** The field and its expected type, which the server's message leaves out. */
   readonly hint?: string;
 }
 

@@ -52,7 +52,7 @@ export interface LessonStep {
   readonly explanation: string;
 }
 
-/** What a step that keeps running needs on the learner's own machine. */
+/** Follows the instruction of a step that keeps running, except in the playground. */
 export const secondTerminalHint =
   'Open that terminal in the same directory, and paste the lines of `frontdesk learn` there too.';
 

@@ -36,7 +36,7 @@ export class Files {
     const chunks = this.#chunks.get(name) ?? [];
     this.#chunks.set(name, chunks);
     return (content) => {
-      // What is written to a removed file is lost, as on Unix.
+      // Writes to a removed file are discarded, as on Unix.
       if (this.#chunks.get(name) !== chunks) return;
       const bytes = Buffer.from(content);
       if (this.#totalBytes + bytes.length > maxStoredBytes)

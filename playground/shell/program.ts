@@ -1,4 +1,4 @@
-// What a command of the shell is given when it runs.
+// The interface of the shell's commands: their streams, files and variables.
 import type { ClientHost } from '../../cli/client/host.js';
 import type { Screen } from '../../cli/output/screen.js';
 import type { Files } from './files.js';
@@ -11,7 +11,7 @@ export interface ProgramContext {
   readonly stdin: Input | undefined;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  /** What stdout is connected to. */
+  /** The terminal, file or pipe behind stdout. */
   readonly screen: Screen;
   /** Aborts on Ctrl-C, or when the next command of a pipeline has ended. */
   readonly signal: AbortSignal;

@@ -1,4 +1,4 @@
-// What the shell needs from the page, and what it gives to the page's terminal and editor.
+// The interfaces between the shell and the page's cluster, terminals and editor.
 import type { HttpRequest, HttpResponse } from '../../cluster/client/transport.js';
 import type { ControlCommand } from '../../console/events.js';
 

@@ -5,7 +5,7 @@ import { describeWithBrowser } from '../support/describe-with-browser.js';
 import { expectVoteForLeader, it } from './console-page.js';
 import { usePlayground } from './playground-page.js';
 
-/** What the first terminal shows after a step, by lesson and step. It confirms the step's text. */
+/** The first terminal's output after a step, by lesson and step. It confirms the step's text. */
 const outputs = {
   '1.3': /create_revision \d+/,
   '2.3': /demo +0\/1 +Pending/,

@@ -56,7 +56,7 @@ function titleOf(
   }
 }
 
-/** Of the writes in a lesson on controllers, only those that create an object are notable. */
+/** In a lesson on controllers, only conflicts and new objects get a label. */
 function actionTitle({ type, key, revision }: Action, eventStore: EventStore): string | undefined {
   if (type === 'conflict') return 'Conflict';
   const isCreation = type === 'write' && eventStore.changeOf(key, revision)?.version === 1;
