@@ -113,6 +113,7 @@ export class ObjectWrite {
   /** A create passes `creation`, its new object, which is tried before `decide` is called. */
   run(creation?: Mutation): Promise<WriteResult> {
     const cached = creation === undefined ? this.#findCached() : undefined;
+    this.#isUnconfirmed = cached !== undefined;
     return cached === undefined ? this.#run(creation, false) : this.#runFromCache(cached);
   }
 
@@ -137,7 +138,6 @@ export class ObjectWrite {
 
   async #runFromCache(cached: CachedValue): Promise<WriteResult> {
     const { storageVersion } = this.#deps;
-    this.#isUnconfirmed = true;
     try {
       await yieldIfOverBudget(cached.value.length);
       this.#current = await storageVersion.decode(this.#location.key, cached, this.#options.user);

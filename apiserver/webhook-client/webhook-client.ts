@@ -16,7 +16,7 @@ import { queueFullError } from './queue-full.js';
 import { parseWebhookResponse, type WebhookResponse } from './response.js';
 import { tlsOptionsFor, WebhookAgent, type WebhookTlsConfig } from './webhook-agent.js';
 import { toGoErrorMessage, maxHeaderBytes } from './webhook-error.js';
-import { withAnySignal } from './any-signal.js';
+import { withAnySignal } from '../../runtime/any-signal.js';
 
 export interface WebhookEndpoint extends WebhookTlsConfig {
   /** The URL for the request line and for error messages. */

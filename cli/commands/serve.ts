@@ -34,12 +34,7 @@ export async function run(
   config: Config & ProcessConfig,
   beforeReady?: (server: RunningServer, stopping: AbortSignal) => Promise<void>,
 ): Promise<number> {
-  exitOnUncaughtError(
-    (error, origin) => exitWithError('unexpected failure', { origin }, error),
-    (warning) => {
-      logLine('Node.js runtime warning', {}, warning);
-    },
-  );
+  logUncaughtErrors();
   const { tracingConfigFile, crds, objects } = config;
   const tracing =
     tracingConfigFile === undefined ? undefined : await readTracingConfig(tracingConfigFile);
@@ -66,11 +61,7 @@ export async function run(
   });
   // A signal arrived, or the member was removed, while the server was waiting for a quorum.
   if (server === undefined) return 0;
-  monitorEventLoopStalls(systemClock, ({ heldMs, cpuMs }) => {
-    const requests = server.requestsSince(systemClock.monotonic() - heldMs);
-    const timings = { heldMs: heldMs.toFixed(), cpuMs: cpuMs.toFixed() };
-    logLine('event loop blocked', { ...timings, requests: requests.join(', ') });
-  });
+  logEventLoopStalls(server);
   // A running server would keep the process alive after the error is printed.
   const stopAndRethrow = async (error: unknown): Promise<never> => {
     shutdown.abort();
@@ -99,6 +90,23 @@ export async function run(
     await Promise.race([spans?.close(), sleep(systemClock, spanFlushTimeoutMs)]);
   });
   return 0;
+}
+
+function logUncaughtErrors(): void {
+  exitOnUncaughtError(
+    (error, origin) => exitWithError('unexpected failure', { origin }, error),
+    (warning) => {
+      logLine('Node.js runtime warning', {}, warning);
+    },
+  );
+}
+
+function logEventLoopStalls(server: RunningServer): void {
+  monitorEventLoopStalls(systemClock, ({ heldMs, cpuMs }) => {
+    const requests = server.requestsSince(systemClock.monotonic() - heldMs);
+    const timings = { heldMs: heldMs.toFixed(), cpuMs: cpuMs.toFixed() };
+    logLine('event loop blocked', { ...timings, requests: requests.join(', ') });
+  });
 }
 
 async function startSpanExport(

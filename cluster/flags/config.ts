@@ -244,15 +244,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
       automaticReload: requireFlag(values, 'encryption-provider-config-automatic-reload'),
     },
     audit: auditConfig(values),
-    inFlight: {
-      maxReadOnlyInFlight: requireFlag(values, 'max-requests-inflight'),
-      maxMutatingInFlight: requireFlag(values, 'max-mutating-requests-inflight'),
-    },
-    isApfEnabled: requireFlag(values, 'enable-priority-and-fairness'),
-    maxConnections: requireFlag(values, 'max-connections'),
-    maxHttp2Streams: maxHttp2Streams(values),
-    requestTimeoutMs: requireFlag(values, 'request-timeout'),
-    watchTimeoutMinMs: requireFlag(values, 'min-request-timeout') * 1000,
+    ...requestLimits(values),
     admissionPlugins: admissionConfig(values),
     webhookServiceUrls: parseServiceUrls(values['webhook-service-url']),
     kubelet: kubeletConfig(values),
@@ -279,6 +271,18 @@ type Values = FlagValues<typeof flags>;
 function advertiseAddress({ 'advertise-address': address }: Values): string | undefined {
   return address === '0.0.0.0' || address === '::' ? undefined : address;
 }
+
+const requestLimits = (values: Values) => ({
+  inFlight: {
+    maxReadOnlyInFlight: requireFlag(values, 'max-requests-inflight'),
+    maxMutatingInFlight: requireFlag(values, 'max-mutating-requests-inflight'),
+  },
+  isApfEnabled: requireFlag(values, 'enable-priority-and-fairness'),
+  maxConnections: requireFlag(values, 'max-connections'),
+  maxHttp2Streams: maxHttp2Streams(values),
+  requestTimeoutMs: requireFlag(values, 'request-timeout'),
+  watchTimeoutMinMs: requireFlag(values, 'min-request-timeout') * 1000,
+});
 
 const simulationConfig = (values: Values): SimulationConfig => ({
   nodeCount: requireFlag(values, 'simulated-nodes'),

@@ -6,7 +6,7 @@ import { decodeUtf8, encodeUtf8 } from '../../runtime/utf8.js';
 import { sleep, type Clock } from '../../runtime/clock.js';
 import { StoreError, type KeyValueStore, type Revision } from '../../store/index.js';
 import type { Fence } from '../../apiserver/storage/fence.js';
-import { withAnySignal } from '../../apiserver/webhook-client/any-signal.js';
+import { withAnySignal } from '../../runtime/any-signal.js';
 import { isTimeout, type Leadership } from './leader-election.js';
 
 export interface LeaseOptions {

@@ -22,6 +22,7 @@ import { CoreRoutes } from '../../../apiserver/http/endpoints/core-routes.js';
 import { createFilterChain, type TestHooks } from '../../../apiserver/http/filter-chain.js';
 import { rejectWriteToBackup } from '../../../apiserver/http/filters/time-travel.js';
 import type { FailureLog } from '../../../apiserver/http/filters/error-to-status.js';
+import type { MetricsDeps } from '../../../apiserver/http/metrics/endpoint.js';
 import type { RequestMetrics } from '../../../apiserver/http/filters/request-metrics.js';
 import type { RequestInfo } from '../../../apiserver/http/filters/request-info.js';
 import { ResourceRoutes } from '../../../apiserver/http/endpoints/resource-routes.js';
@@ -158,21 +159,7 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
         jwksUrl: () => config.accountTokens.jwksUrl ?? `https://${address()}${jwksPath}`,
         keys: () => apiDeps.accountTokens.keys.all,
       },
-      metrics: {
-        requests: handlerDeps.metrics,
-        flowControl: handlerDeps.flowControl,
-        store: apiDeps.store,
-        storedObjects: () => countObjects(apiDeps),
-        auditDropped: () => handlerDeps.auditLog?.dropped ?? 0,
-        authMetrics: () => [
-          ...handlerDeps.authenticators.metrics(),
-          ...handlerDeps.authorizationMetrics(),
-        ],
-        version: versionInfo(release),
-        featureGates: () => gateStates(release),
-        node: handlerDeps.node,
-        lifetime: handlerDeps.lifetime.signal,
-      },
+      metrics: metricsDeps(handlerDeps),
       debugTrace: async (context) => {
         const { debugTrace } = await loadDebugTrace();
         return debugTrace(
@@ -194,6 +181,26 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
         ),
     },
   });
+}
+
+function metricsDeps(handlerDeps: HandlerDeps): MetricsDeps {
+  const { deps: apiDeps } = handlerDeps;
+  const { release } = apiDeps;
+  return {
+    requests: handlerDeps.metrics,
+    flowControl: handlerDeps.flowControl,
+    store: apiDeps.store,
+    storedObjects: () => countObjects(apiDeps),
+    auditDropped: () => handlerDeps.auditLog?.dropped ?? 0,
+    authMetrics: () => [
+      ...handlerDeps.authenticators.metrics(),
+      ...handlerDeps.authorizationMetrics(),
+    ],
+    version: versionInfo(release),
+    featureGates: () => gateStates(release),
+    node: handlerDeps.node,
+    lifetime: handlerDeps.lifetime.signal,
+  };
 }
 
 const documentRequest = (context: RequestContext): DocumentRequest => ({

@@ -59,6 +59,7 @@ export async function serveApi(
   const logFailure: FailureLog = (message, error, { method, rawPath: path, auditId }) => {
     context.log(message, { method, path, auditId }, error);
   };
+  const checks = healthChecks({ ...context, caches: deps.caches }, config, state);
   const handlerDeps: HandlerDeps = {
     ...context,
     ...access,
@@ -69,10 +70,7 @@ export async function serveApi(
     flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufRenderer(),
     proxy: proxyDeps(config, context, pki),
-    health: withFailureLog(
-      healthChecks({ ...context, caches: deps.caches }, config, state),
-      context.log,
-    ),
+    health: withFailureLog(checks, context.log),
     failures: logFailure,
     address: () => addressOf(ip),
     testHooks: {},

@@ -35,16 +35,7 @@ export async function openEtcdStore(
       log('etcd endpoint changed', { from, to });
     },
   };
-  const endpoints = etcd.endpoints.join(',');
-  const store = await connectEtcd({ ...options, connectTimeoutMs: firstAttemptTimeoutMs })
-    .catch((error: unknown) => {
-      if (!isUnreachable(error)) throw error;
-      log('etcd cannot be reached yet', { endpoints }, error);
-      return connectEtcd({ ...options, connectTimeoutMs });
-    })
-    .catch((error: unknown) => {
-      throw isUnreachable(error) ? new EtcdUnreachableError(endpoints, error) : error;
-    });
+  const store = await connectWithRetry(options, log);
   const campaigning = new AbortController();
   const identity = `${hostname()}_${randomUUID()}`;
   const leadership = startLeaseElection({
@@ -84,6 +75,22 @@ export async function openEtcdStore(
     failed: new Promise<never>(() => undefined),
     removed: new Promise<void>(() => undefined),
   };
+}
+
+async function connectWithRetry(
+  options: EtcdClientOptions,
+  log: OpenStoreDeps['log'],
+): Promise<OpenStore['store']> {
+  const endpoints = options.endpoints.join(',');
+  return connectEtcd({ ...options, connectTimeoutMs: firstAttemptTimeoutMs })
+    .catch((error: unknown) => {
+      if (!isUnreachable(error)) throw error;
+      log('etcd cannot be reached yet', { endpoints }, error);
+      return connectEtcd({ ...options, connectTimeoutMs });
+    })
+    .catch((error: unknown) => {
+      throw isUnreachable(error) ? new EtcdUnreachableError(endpoints, error) : error;
+    });
 }
 
 const isUnreachable = (error: unknown): boolean =>

@@ -12,7 +12,7 @@ import { checkResponseKind } from '../../../webhook-client/response-kind.js';
 import { isQueueFull } from '../../../webhook-client/queue-full.js';
 import { callWithRetry } from '../../../webhook-client/retry.js';
 import type { WebhookClient, WebhookEndpoint } from '../../../webhook-client/webhook-client.js';
-import { withAnySignal } from '../../../webhook-client/any-signal.js';
+import { withAnySignal } from '../../../../runtime/any-signal.js';
 import type { Attributes, Decision, ResolvedRules } from '../authorizer.js';
 import { emptyResolvedRules, type Mode } from '../always-allow-deny.js';
 import { evaluateMatchConditions } from './match-conditions.js';
