@@ -9,7 +9,7 @@ import type { PlannedRun, StepContext } from './planned-run.js';
 import type { Step } from './scenario.js';
 import { findChangesOf, findTargets, findWrites, sample, type WritePoint } from './write-points.js';
 
-/** The idle time for which a lag or a stale view holds events back. */
+/** The time for which a lag or a stale view holds events back. */
 export const watchLagMs = 500;
 const maxLaterWrites = 4;
 

@@ -17,8 +17,7 @@ import { watchLagMs } from './plan.js';
 import { describeStep, type Step } from './scenario.js';
 
 /** A lag ends after this many rounds, even if each of them has led to further events. */
-const maxKindLagRounds = 5;
-const maxWatchLagRounds = 20;
+const maxRounds = 5;
 
 /** A state in which the controller learns nothing about the cluster. */
 interface Suspension {
@@ -104,12 +103,15 @@ export async function stallWatches(context: FaultContext): Promise<ActiveFault> 
   return expectPromptReaction(context, () => stall.count > 0);
 }
 
-export const lagWatches = (context: FaultContext): Promise<ActiveFault> =>
-  lag(context, {
-    match: {},
-    maxRounds: maxWatchLagRounds,
-    countEvents: () => context.run.changeCount,
-  });
+/**
+ * The lag is in real time, which keeps the intervals between events. The rounds of `lagKind` would
+ * deliver an outdated event together with its successor, and a controller such as kopf then skips it.
+ */
+export async function lagWatches(context: FaultContext): Promise<ActiveFault> {
+  const rule = inject(context, { type: 'watch-lag', ms: watchLagMs });
+  await context.run.perform(context.planned.step);
+  return { hasFired: () => rule.count > 0, quietMs: context.run.settings.quietMs / 3 + watchLagMs };
+}
 
 export function lagKind(context: FaultContext): Promise<ActiveFault> {
   const { laggingKind: match = {} } = context.planned;
@@ -118,13 +120,12 @@ export function lagKind(context: FaultContext): Promise<ActiveFault> {
     const isLagging = resource.plural === match.resource && resource.group === match.group;
     if (isLagging && effect !== 'unchanged') eventCount += 1;
   });
-  return lag(context, { match, maxRounds: maxKindLagRounds, countEvents: () => eventCount });
+  return lag(context, { match, countEvents: () => eventCount });
 }
 
 interface LagOptions {
   /** Selects the watches. */
   readonly match: RequestMatch;
-  readonly maxRounds: number;
   /** Returns the number of events so far for those watches. */
   readonly countEvents: () => number;
 }
@@ -135,7 +136,7 @@ interface LagOptions {
  */
 async function lag(context: FaultContext, options: LagOptions): Promise<ActiveFault> {
   const { run, planned } = context;
-  const { match, maxRounds, countEvents } = options;
+  const { match, countEvents } = options;
   let hasFired = false;
   for (let round = 0; round < maxRounds; round++) {
     const earlierEvents = countEvents();

@@ -47,7 +47,12 @@ describe('frontdesk test-controller', () => {
   );
 
   it.concurrent.each([
-    ['trusts-cache', '1/watch-lag', 'extra-creations', /^ConfigMap default\/demo-\*: \d+ created/],
+    [
+      'trusts-cache',
+      '1/kind-lag/configmaps',
+      'extra-creations',
+      /^ConfigMap default\/demo-\*: \d+ created/,
+    ],
     ['no-reconnect', '1/watch-close', 'no-recovery', /^Secret default\/demo: is missing$/],
     [
       'no-reconnect',
