@@ -74,6 +74,8 @@ async function withBrowser<T>(use: (tab: Tab) => Promise<T>): Promise<T> {
   } finally {
     child.kill();
     await once(child, 'exit');
+    // The browser's helper processes still write to the profile for a moment.
+    await sleep(2000);
     rmSync(profile, { recursive: true, force: true, maxRetries: 10 });
   }
 }
