@@ -37,7 +37,8 @@ import type {
   SwaggerParameter,
   SwaggerPath,
 } from './swagger-document.js';
-import { defaultRelease, type Release } from '../../releases/release.js';
+import { gitVersionOf } from '../endpoints/version.js';
+import type { Release } from '../../releases/release.js';
 
 const json = 'application/json';
 const protobufV1 = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
@@ -56,15 +57,14 @@ export class OpenApiV2 {
   /** Keyed by media type. Concurrent requests share one build. */
   readonly #documents = new Map<string, Promise<CachedDocument>>();
 
-  /** `version` is the server's gitVersion. */
   constructor(
     resources: ResourceRegistry,
     types: TypeRegistry,
     descriptions: Descriptions,
-    version: string,
+    release: Release,
     aggregated = noAggregatedVersions,
-    release = defaultRelease,
   ) {
+    const version = gitVersionOf(release);
     this.#release = release;
     this.#findAggregated = aggregated;
     this.#resources = resources;

@@ -29,7 +29,8 @@ import {
 } from './openapi-operations.js';
 import type { Parameter } from './openapi-parameters.js';
 import { definitionsFor, TypeWriter } from './openapi-types.js';
-import { defaultRelease, type Release } from '../../releases/release.js';
+import { gitVersionOf } from '../endpoints/version.js';
+import type { Release } from '../../releases/release.js';
 
 const json = 'application/json';
 
@@ -64,15 +65,14 @@ export class OpenApiV3 {
   readonly #findAggregated: AggregatedVersions;
   #aggregated: readonly AggregatedVersion[] = [];
 
-  /** `version` is the server's gitVersion. */
   constructor(
     resources: ResourceRegistry,
     types: TypeRegistry,
     descriptions: Descriptions,
-    version: string,
+    release: Release,
     aggregated = noAggregatedVersions,
-    release = defaultRelease,
   ) {
+    const version = gitVersionOf(release);
     this.#release = release;
     this.#findAggregated = aggregated;
     this.#resources = resources;

@@ -2,7 +2,6 @@
 import type { OpenApiV2 } from '../../../apiserver/http/openapi/openapi-v2.js';
 import type { OpenApiV3 } from '../../../apiserver/http/openapi/openapi-v3.js';
 import type { AggregatedVersions } from '../../../apiserver/http/proxy/aggregated-documents.js';
-import { gitVersionOf } from '../../../apiserver/http/endpoints/version.js';
 import type { ResourceRegistry } from '../../../apiserver/kinds/resource-registry.js';
 import type { Release } from '../../../apiserver/releases/release.js';
 import type { TypeRegistry } from '../../../apiserver/schema/type-registry.js';
@@ -19,10 +18,9 @@ export const openApiDocuments = (
     const { OpenApiV2 } = await import('../../../apiserver/http/openapi/openapi-v2.js');
     const { OpenApiV3 } = await import('../../../apiserver/http/openapi/openapi-v3.js');
     const { Descriptions } = await import('../../../apiserver/schema/field-descriptions.js');
-    const version = gitVersionOf(release);
     const descriptions = new Descriptions();
     return {
-      v2: new OpenApiV2(resources, types, descriptions, version, aggregated, release),
-      v3: new OpenApiV3(resources, types, descriptions, version, aggregated, release),
+      v2: new OpenApiV2(resources, types, descriptions, release, aggregated),
+      v3: new OpenApiV3(resources, types, descriptions, release, aggregated),
     };
   });

@@ -9,6 +9,7 @@ import type { Resource } from '../../../apiserver/kinds/resource.js';
 import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js';
 import { loadBuiltInTypes, type TypeRegistry } from '../../../apiserver/schema/type-registry.js';
 import { kinds } from '../../support/kinds.js';
+import { defaultRelease } from '../../../apiserver/releases/release.js';
 
 export type Tree = { [name: string]: Tree } & Tree[] & string;
 
@@ -16,9 +17,9 @@ export const types = loadBuiltInTypes();
 export const builtInRegistry = (): ResourceRegistry =>
   new ResourceRegistry(builtInResources(kinds));
 export const v3 = (rows = builtInRegistry(), known = types): OpenApiV3 =>
-  new OpenApiV3(rows, known, new Descriptions(), 'v1.36.0');
+  new OpenApiV3(rows, known, new Descriptions(), defaultRelease);
 export const v2 = (rows = builtInRegistry(), known = types): OpenApiV2 =>
-  new OpenApiV2(rows, known, new Descriptions(), 'v1.36.0');
+  new OpenApiV2(rows, known, new Descriptions(), defaultRelease);
 export const read = async (reply: Promise<DocumentReply | undefined>): Promise<Tree> =>
   JSON.parse(Buffer.from((await reply)!.body).toString()) as Tree;
 

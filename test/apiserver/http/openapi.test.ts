@@ -14,6 +14,7 @@ import {
   v3,
   withWidget,
 } from './openapi-documents.js';
+import { defaultRelease } from '../../../apiserver/releases/release.js';
 
 describe('OpenAPI v3', () => {
   let core: Tree;
@@ -132,12 +133,12 @@ describe('OpenAPI v3', () => {
     const pages = ['/openapi/v3', '/openapi/v3/api/v1'];
     for (const page of pages) {
       opened = 0;
-      const documents = new OpenApiV3(builtInRegistry(), types, texts(), 'v1.36.0');
+      const documents = new OpenApiV3(builtInRegistry(), types, texts(), defaultRelease);
       await expect(documents.answer(page, null, {})).rejects.toThrow('EMFILE');
       expect((await documents.answer(page, null, {}))!.code).toBe(200);
     }
     opened = 0;
-    const older = new OpenApiV2(builtInRegistry(), types, texts(), 'v1.36.0');
+    const older = new OpenApiV2(builtInRegistry(), types, texts(), defaultRelease);
     await expect(older.answer({})).rejects.toThrow('EMFILE');
     expect((await older.answer({})).code).toBe(200);
   });
@@ -147,7 +148,7 @@ describe('OpenAPI v3', () => {
       builtInRegistry(),
       types,
       new Descriptions(() => undefined),
-      'v1.36.0',
+      defaultRelease,
     );
     const document = await read(bare.answer('/openapi/v3/api/v1', null, {}));
     const pod = document['components']!['schemas']!['io.k8s.api.core.v1.Pod']!;
