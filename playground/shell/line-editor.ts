@@ -6,7 +6,6 @@ const maxHistory = 500;
 
 /** Splits a terminal's input into escape sequences, control characters and runs of text. */
 export const splitKeys = (data: string): readonly string[] =>
-  // eslint-disable-next-line no-control-regex -- A terminal sends keys as control characters.
   data.match(/\u001b(?:\[[\d;]*[@-~]|O.|.)?|\r\n|\p{Cc}|\P{Cc}+/gsu) ?? [];
 
 /** The keys that have the effect of a control character or of Alt with a letter. */

@@ -122,7 +122,6 @@ export class TerminalSession implements Session {
     if (text === '' || this.#isClosed) return;
     // Colors and the sequence of `clear` pass. Other control characters in an object's data could
     // change the terminal's state, or make it answer as if the user had typed.
-    // eslint-disable-next-line no-control-regex -- The pattern selects escape sequences.
     const safe = text.replace(
       /(\u001b\[(?:[\d;]*m|H|[23]J)|[\n\t])|\p{Cc}/gu,
       (_all, kept?: string) => kept ?? '\ufffd',
