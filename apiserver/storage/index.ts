@@ -28,4 +28,4 @@ export type {
   WriteOptions,
   WriteResult,
 } from './storage-types.js';
-export { toApiError } from './store-errors.js';
+export { isStoreFull, toApiError } from './store-errors.js';

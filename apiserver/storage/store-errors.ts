@@ -57,6 +57,10 @@ export function toWriteError(error: unknown): unknown {
     : mapped;
 }
 
+/** Returns true if a write was rejected because of the NOSPACE alarm. */
+export const isStoreFull = (error: unknown): boolean =>
+  error instanceof ApiError && error.cause instanceof StoreError && error.cause.code === 'no-space';
+
 function unavailable(error: StoreError): ApiError {
   // Omit retryAfterSeconds, with which kubectl would keep retrying for 90 seconds.
   if (error.cause instanceof NoQuorumError)

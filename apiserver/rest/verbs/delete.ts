@@ -13,7 +13,13 @@ import { cloneJson, equalJson } from '../../apimachinery/json/json.js';
 import type { KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
 import { formatTime, parseTime } from '../../apimachinery/time.js';
 import type { Resource } from '../../kinds/resource.js';
-import type { Mutation, Outcome, StoredObject, WriteResult } from '../../storage/index.js';
+import {
+  isStoreFull,
+  type Mutation,
+  type Outcome,
+  type StoredObject,
+  type WriteResult,
+} from '../../storage/index.js';
 import { admissionRequestOf } from '../admission-request.js';
 import { crdPreconditions } from '../crd-precondition.js';
 import { deleteOptions, toAdmissionDeleteOptions, type DeleteOptions } from '../delete-options.js';
@@ -66,7 +72,7 @@ export async function removeObject(
   const storage = deps.storage.for(resource);
   const location = storage.locate(namespace, name);
   const storageOptions = writeOptions(request, options);
-  const written = await storage.delete(location, storageOptions, async (current) => {
+  const decide = async (current: StoredObject, marksFirst: boolean): Promise<Outcome> => {
     const preconditions = [...((await request.preconditions?.(current.object)) ?? [])];
     const admission = admissionRequestOf(request, {
       operation: 'DELETE',
@@ -86,12 +92,21 @@ export async function removeObject(
     const yielder = new WriteYielder(current.sizeBytes, request);
     if (yielder.isLarge) await yielder.next();
     const nowMs = objectTimeMs(deps);
-    const removal = decideRemoval(resource, current, options, nowMs);
+    const removal = decideRemoval(resource, current, options, { nowMs, marksFirst });
     if (removal?.type === 'put') onMarked?.(removal.object, formatTime(nowMs));
     if (yielder.isLarge) await yielder.next();
     if (removal === undefined) return { type: 'unchanged', preconditions };
     if (removal.type === 'put') preconditions.push(...crdPreconditions(deps, resource));
     return { type: removal.type, object: removal.object, preconditions };
+  };
+  const write = (marksFirst: boolean): Promise<WriteResult> =>
+    storage.delete(location, storageOptions, (current) => decide(current, marksFirst));
+  // A Pod is first stored with its deletionTimestamp, which watchers rely on, and then removed.
+  const marksFirst = resource.strategy.graceSeconds !== undefined && !options.isDryRun;
+  const written = await write(marksFirst).catch((error: unknown) => {
+    // A full store accepts only deletions, which are how its operator frees space.
+    if (marksFirst && isStoreFull(error)) return write(false);
+    throw error;
   });
   if (written.type !== 'updated' || !isReadyForRemoval(written.object)) return written;
 
@@ -115,7 +130,7 @@ function decideRemoval(
   resource: Resource,
   { object: old }: StoredObject,
   options: DeleteOptions,
-  nowMs: number,
+  { nowMs, marksFirst }: { readonly nowMs: number; readonly marksFirst: boolean },
 ): Pick<Mutation, 'type' | 'object'> | undefined {
   const object = copyForDeletion(old);
   const wasMarked = object.metadata.deletionTimestamp !== undefined;
@@ -129,8 +144,7 @@ function decideRemoval(
   if (isReadyForRemoval(object)) {
     if (wasMarked) return { type: 'delete', object };
     if (resource.strategy.graceSeconds === undefined) return { type: 'delete', object: old };
-    // A Pod is first stored with its deletionTimestamp, which watchers rely on, and then removed.
-    return { type: options.isDryRun ? 'delete' : 'put', object };
+    return { type: marksFirst ? 'put' : 'delete', object };
   }
   // A repeated delete that changes nothing is a no-op, because controllers retry deletes.
   return wasMarked && equalJson(object, old) ? undefined : { type: 'put', object };
