@@ -1,6 +1,6 @@
 // Deletes all objects of the given resources concurrently, in one namespace or in all. Reports the
 // objects that remain because of finalizers, a grace period or a rejected deletion. Objects that
-// are already terminating are not deleted again.
+// are waiting for a finalizer or a grace period are not deleted again.
 import {
   ApiError,
   StaleObjectError,
@@ -89,14 +89,16 @@ export function throwFirstDeletionError(remaining: readonly RemainingObject[]): 
 const deletionMarker = Buffer.from('"deletionTimestamp"');
 
 /**
- * Returns the finalizers of a terminating object, or undefined if it is not terminating or cannot
+ * Returns the finalizers of a terminating object, or undefined if it still needs a DELETE or cannot
  * be decoded.
  */
 function terminatingFinalizers(entry: StoredEntry | undefined): readonly string[] | undefined {
   try {
     if (entry === undefined || !viewOf(entry.bytes).includes(deletionMarker)) return undefined;
-    const { deletionTimestamp, finalizers = [] } = entry.metadata;
-    return deletionTimestamp === undefined ? undefined : finalizers;
+    const { deletionTimestamp, deletionGracePeriodSeconds, finalizers = [] } = entry.metadata;
+    // A Pod's deletion takes two writes, and a restart or a change of leader can come between them.
+    const wasInterrupted = deletionGracePeriodSeconds === 0 && finalizers.length === 0;
+    return deletionTimestamp === undefined || wasInterrupted ? undefined : finalizers;
   } catch {
     return undefined;
   }

@@ -1,0 +1,62 @@
+// Tests the two writes that delete an unscheduled Pod, and what happens if one of them fails.
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { createControllerApi } from '../../../../cluster/server/create-controller-api.js';
+import { optionalControllers, startControllers } from '../../../../controllers/registry.js';
+import { StoreError } from '../../../../store/index.js';
+import type { LocalStore } from '../../../support/local-store.js';
+import { RestFixture } from '../../../support/rest-fixture.js';
+import { until } from '../../../support/until.js';
+
+describe('the deletion of an unscheduled Pod', () => {
+  const namespace = { resource: 'namespaces', name: 'team' };
+  const pods = { resource: 'pods', namespace: 'team' };
+  const pod = { ...pods, name: 'web' };
+  let fixture: RestFixture;
+  afterEach(() => fixture.close());
+
+  async function createPod(): Promise<void> {
+    fixture = await new RestFixture().open();
+    await fixture.create({ resource: 'namespaces', body: { metadata: { name: 'team' } } });
+    const account = { metadata: { name: 'default' } };
+    await fixture.create({ resource: 'serviceaccounts', namespace: 'team', body: account });
+    const spec = { containers: [{ name: 'web', image: 'nginx' }] };
+    await fixture.create({ ...pods, body: { metadata: { name: 'web' }, spec } });
+  }
+
+  it('sends MODIFIED with the deletionTimestamp, and then DELETED', async () => {
+    await createPod();
+    const watch = await fixture.watch(pods);
+    const { object } = await fixture.request('delete', pod);
+    await fixture.settle();
+    expect(watch.lines).toEqual(['ADDED web', 'MODIFIED web', 'DELETED web']);
+    expect(object.metadata.deletionTimestamp).toBe('2026-01-01T00:00:00Z');
+    expect(watch.events[1]?.object.metadata.deletionTimestamp).toBe('2026-01-01T00:00:00Z');
+  });
+
+  it('succeeds during a NOSPACE alarm', async () => {
+    await createPod();
+    const store = fixture.store as LocalStore;
+    store.command({ type: 'alarm', action: 'activate', alarm: 'nospace', member: 1n });
+    expect((await fixture.request('delete', pod)).code).toBe(200);
+    expect((await fixture.list(pods)).names).toEqual([]);
+  });
+
+  it('is finished by the deletion of its namespace if its second write has failed', async () => {
+    await createPod();
+    const txn = fixture.store.txn.bind(fixture.store);
+    jest
+      .spyOn(fixture.store, 'txn')
+      .mockImplementationOnce(txn)
+      .mockRejectedValueOnce(new StoreError('no-leader'));
+    expect((await fixture.refusal('delete', pod)).code).toBe(503);
+    expect((await fixture.get(pod)).metadata.deletionGracePeriodSeconds).toBe(0);
+
+    await startControllers(
+      { api: createControllerApi(fixture.deps), signal: fixture.signal },
+      optionalControllers.filter(({ name }) => name === 'namespace'),
+    );
+    await fixture.request('delete', namespace);
+    await until(async () => (await fixture.list(pods)).names.length === 0);
+    expect((await fixture.refusal('get', pod)).code).toBe(404);
+  });
+});
