@@ -265,6 +265,7 @@ export const mayImport = {
   checkers: [
     'cluster',
     'console/report/redactor',
+    'console/report/secret-forms',
     'simulation',
     'controllers',
     'apiserver',

@@ -5,6 +5,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { bundlePath } from '../../apiserver/paths.js';
+import { encodingsOf } from '../../console/report/secret-forms.js';
 import type { Clock } from '../../runtime/clock.js';
 import { dayMs } from '../../runtime/time-units.js';
 import { findProgram, fallBackOnError } from '../command.js';
@@ -44,15 +45,15 @@ function keyOf(settings: Inputs): string {
 /** A shorter value would occur in other text by chance. */
 const minSecretLength = 6;
 
-/** Returns the values of all Secrets, as text and as base64. Names and certificates are public. */
+/** Returns the values of all Secrets, in their common encodings. Names and certificates are public. */
 function findSecretValues({ runs }: Baseline): string[] {
   const objects = runs.flat().flatMap(({ snapshot }) => snapshot.histories.map((it) => it.latest));
   const names = new Set(objects.flatMap(({ metadata }) => [metadata.namespace, metadata.name]));
   return [...new Set(objects.flatMap(secretTextsOf))]
-    .filter((text) => text.length >= minSecretLength && !names.has(text))
+    .filter((text) => text.trim().length >= minSecretLength && !names.has(text.trim()))
     .filter((text) => !text.startsWith('-----BEGIN CERTIFICATE') || text.includes('PRIVATE KEY'))
     .map((text) => Buffer.from(text, 'latin1'))
-    .flatMap((bytes) => [bytes.toString('utf8'), bytes.toString('base64')]);
+    .flatMap((bytes) => [bytes.toString('base64'), ...encodingsOf(bytes.toString('utf8').trim())]);
 }
 
 /** Searches all strings in plain data. */

@@ -35,3 +35,12 @@ it.each([
   const { cache } = await cacheOf(baselineOf(() => [secret('correct horse'), ...copies], { log }));
   expect(cache.read()).toBeUndefined();
 });
+
+it.each([
+  ['correct horse\n', 'logging in with correct horse'],
+  ['correct&horse', '{"password":"correct\\u0026horse"}'],
+  ['correct/horse', 'dialing db://app:correct%2Fhorse@db'],
+])('runs whose log has the value %j in another form are not cached', async (value, line) => {
+  const { cache } = await cacheOf(baselineOf(() => [secret(value)], { log: [line] }));
+  expect(cache.read()).toBeUndefined();
+});
