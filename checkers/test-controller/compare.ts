@@ -93,6 +93,10 @@ function compareFields(comparison: Comparison): Difference[] {
 
 const isBlank = (value: string | undefined): boolean => value === undefined || value === '""';
 
+/** Tools such as kubectl and kopf keep a copy of the whole Secret in an annotation. */
+const mayHoldSecretValues = (field: string): boolean =>
+  /^data\b|^metadata\.annotations\b.*(?:last-|original)/.test(field);
+
 function compareField(comparison: Comparison, field: string): Difference[] {
   const { object, clean } = comparison;
   const cleanValues = clean.map((group) => valueAt(group.fields(), field));
@@ -103,7 +107,7 @@ function compareField(comparison: Comparison, field: string): Difference[] {
   const isLost = isBlank(value) && !cleanValues.some(isBlank);
   if (isMasked && !isLost) return compareChanges(comparison, field);
   if (value === cleanValue) return [];
-  const isHidden = isMasked || (isSecret(comparison.actual) && /^data\b/.test(field));
+  const isHidden = isMasked || (isSecret(comparison.actual) && mayHoldSecretValues(field));
   const { actual, expected } = (isHidden ? hideValues : shortenValues)(value, cleanValue);
   const message = `${object}: ${field} is ${actual}, expected ${expected}`;
   let side: Difference['side'];

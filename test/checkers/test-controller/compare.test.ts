@@ -107,6 +107,17 @@ describe('the comparison with clean runs', () => {
     ]);
   });
 
+  it('does not show the copy of a Secret in its annotation', () => {
+    const key = 'kubectl.kubernetes.io/last-applied-configuration';
+    const secret = (password) => () => {
+      const annotations = { [key]: JSON.stringify({ stringData: { password } }) };
+      return [object('Secret', { name: 's', annotations })];
+    };
+    expect(differences(secret('new'), secret('old'))).toEqual([
+      `Secret default/s: metadata.annotations["${key}"] is different, expected a value (not shown)`,
+    ]);
+  });
+
   it('skips objects and status that only built-in controllers write', () => {
     const build = (run) => [
       object('Deployment', { name: 'web' }, { status: { replicas: Number(run === 3) } }),
