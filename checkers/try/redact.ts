@@ -1,6 +1,10 @@
 // Removes the values of Secrets from a report. A message may quote any field of any object, and a chart
 // may repeat a password in a command or a probe.
-import { getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getStringMap,
+} from '../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { Redactor } from '../../console/report/redactor.js';
 import { isReleaseRecord } from './history.js';
@@ -19,6 +23,16 @@ function withEncodedData(secret: KubeObject): JsonObject {
   return { metadata: { name: secret.metadata.name }, data };
 }
 
+/** Returns the port numbers that a Service or a Pod declares. */
+function portsOf(object: KubeObject): string[] {
+  const owners = [getObject(object, 'spec'), ...getObjects(object, 'spec', 'containers')];
+  return owners
+    .flatMap((owner) => getObjects(owner, 'ports'))
+    .flatMap(({ port, targetPort, containerPort }) => [port, targetPort, containerPort])
+    .filter((port) => typeof port === 'number')
+    .map(String);
+}
+
 function createRedactor({ cluster, sentSecrets }: Trial): Redactor {
   const stored = cluster.recorder
     .list({ group: '', kind: 'Secret' })
@@ -26,9 +40,11 @@ function createRedactor({ cluster, sentSecrets }: Trial): Redactor {
     // No message quotes a release record, which is large and compressed.
     .filter((secret) => !isReleaseRecord(secret));
   const secrets = [...stored, ...sentSecrets].map(withEncodedData);
-  // Messages must name objects and keys, even if a default password is the word `password`.
+  // Messages must name objects, keys and ports, even if a default password is the word `password`,
+  // or a Secret holds the port of a database.
   const names = [
     ...cluster.recorder.records.map(({ latest }) => latest.metadata.name),
+    ...cluster.recorder.records.flatMap(({ latest }) => portsOf(latest)),
     ...secrets.flatMap((secret) => Object.keys(getStringMap(secret, 'data'))),
   ];
   return new Redactor(secrets, names);

@@ -191,6 +191,13 @@ describe("a Secret's value", () => {
     ]);
     expect(lines).toEqual([expect.stringContaining('has no key "password"')]);
   });
+
+  it('stays in a message if it is the port of a Service', async () => {
+    const binding = secret('binding', { stringData: { port: '8080' } });
+    const path = input('policy-blocks-one-port.yaml');
+    const { lines } = await runTry(path, '-f', write(binding), '--phases=install');
+    expect(lines).toEqual([expect.stringContaining('it targets 8080/TCP, but')]);
+  });
 });
 
 describe('a run that cannot start', () => {
