@@ -1,7 +1,7 @@
 // Reads a chart's files, and gives an unpacked copy of a chart the versions of a next release.
 // https://helm.sh/docs/topics/charts/#the-chartyaml-file
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -15,7 +15,11 @@ export async function unpackChart(archive: string, parent: string): Promise<stri
   const args = ['tar', '-xzf', resolve(archive), '--strip-components=1'];
   const end = await new Command(args, { env: process.env, cwd, output: { type: 'capture' } }).ended;
   const isUnpacked = end.type === 'exited' && end.exitCode === 0;
-  if (isUnpacked && existsSync(join(cwd, 'Chart.yaml'))) return cwd;
+  if (isUnpacked && existsSync(join(cwd, 'Chart.yaml'))) {
+    // Packaging has applied this file already. In a directory, it would also apply to the subcharts.
+    await rm(join(cwd, '.helmignore'), { force: true });
+    return cwd;
+  }
   const reason = isUnpacked ? 'it has no Chart.yaml' : `tar ${end.description}`;
   throw new Error(`${archive} is not a chart archive: ${reason}`);
 }

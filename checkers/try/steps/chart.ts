@@ -1,5 +1,5 @@
 // The steps of a chart. Nothing is written to the chart's own directory.
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isRead, isUserRequest } from '../history.js';
 import type { TrySettings } from '../options.js';
@@ -55,8 +55,6 @@ export async function loadChart(
     newChart = join(destination, archive);
     if (changes.changesSubcharts) {
       newChart = await unpackChart(newChart, workspace.directory);
-      // Packaging has applied this file already, and it must not apply to what the subcharts have.
-      await rm(join(newChart, '.helmignore'), { force: true });
       await raiseSubchartVersions(newChart);
     }
     return upgrade(trial);

@@ -1,5 +1,8 @@
+import { execFileSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { nextVersion } from '../../../checkers/try/steps/chart-files.js';
+import { nextVersion, unpackChart } from '../../../checkers/try/steps/chart-files.js';
+import { writeFiles } from '../../support/backend-server.js';
 
 it.each([
   ['1.4.9', '1.4.10'],
@@ -13,4 +16,11 @@ it.each([
   ['', ''],
 ])('nextVersion changes %j to %j', (version, next) => {
   expect(nextVersion(version)).toBe(next);
+});
+
+it('unpackChart leaves out .helmignore, which Helm does not apply to an archive', async () => {
+  const source = await writeFiles({ 'Chart.yaml': 'name: shop', '.helmignore': 'files/' });
+  const path = await writeFiles({});
+  execFileSync('tar', ['-czf', path('shop.tgz'), '.'], { cwd: source('') });
+  expect(readdirSync(await unpackChart(path('shop.tgz'), path('')))).toEqual(['Chart.yaml']);
 });
