@@ -1,5 +1,8 @@
 // Performs one step of a run without a fault, and records its result. If the controller does not
 // finish the step, the error says why.
+//
+// A step is finished once nothing has happened for the quiet period (--quiet-period). That period and
+// the timeout count idle time, in which the controller could act but does not; see idle-time.ts.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { describeUnreadyPods } from '../../cluster/test-controls/diagnosis.js';
 import { writeVerbs } from '../../cluster/test-controls/match.js';
@@ -38,20 +41,23 @@ const manyWrites = 200;
 /** A field that changes this often in one step is probably updated periodically. */
 const manyChanges = 4;
 
+/** The wait is shorter where little is left to happen, as after the controller has opened its watches. */
+const shortQuietPeriodMs = (run: Run): number => run.settings.quietMs / 3;
+
 /** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
 export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint> {
   await run.perform(step);
-  const { quietMs, timeoutMs } = run.settings;
+  const { quietMs: quietPeriodMs, timeoutMs } = run.settings;
   const stopwatch = new Stopwatch(run);
   for (;;) {
     await run.tick();
     checkProcess(run, stopwatch);
-    // The start step needs a shorter quiet period once the controller has started its watches.
     const isStarted = step.action.type === 'start' && run.tracker.watches().length > 0;
-    const isQuiet = run.quietMs >= (isStarted ? quietMs / 3 : quietMs);
+    const isQuiet = run.quietMs >= (isStarted ? shortQuietPeriodMs(run) : quietPeriodMs);
+    // A controller in a write loop is never idle, so real time limits it instead.
     const isLooping =
       !isQuiet && stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > manyWrites;
-    const isExpired = isLooping || stopwatch.idleMs >= timeoutMs + quietMs;
+    const isExpired = isLooping || stopwatch.idleMs >= timeoutMs + quietPeriodMs;
     if ((isQuiet || isExpired) && run.tracker.isConnected) {
       const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) break;
@@ -175,7 +181,7 @@ export async function waitForLateWrites(
 ): Promise<{ snapshot: Snapshot; longestPauseMs: number }> {
   const stopwatch = new Stopwatch(run);
   let longestPauseMs = 0;
-  while (stopwatch.idleMs < timeoutMs || run.quietMs < run.settings.quietMs / 3) {
+  while (stopwatch.idleMs < timeoutMs || run.quietMs < shortQuietPeriodMs(run)) {
     const { quietMs, changeCount } = run;
     await run.tick();
     if (run.changeCount > changeCount) longestPauseMs = Math.max(longestPauseMs, quietMs);

@@ -1,5 +1,8 @@
 // Plans the runs in which the controller finishes a step, restarts, and fills its cache from an API
 // server that lags behind. In a cluster with several API servers, any earlier state can be shown.
+//
+// A view shows one `edge` of a step's action. `before` is the settled state that the action found.
+// `after` is the start of the step: the action is done, and the controller has not reacted yet.
 import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
 import { isUpdatedByStep } from './journal.js';
@@ -23,40 +26,46 @@ export function planStaleList({ baseline, steps, step, index, plan }: StepContex
  * a controller from doing harm.
  */
 export function planStaleViews({ baseline, steps, step, index, plan }: StepContext): PlannedRun[] {
-  const streamed = baseline.runs.flat().flatMap((checkpoint) => checkpoint.streamedResources);
+  const streamedResources = baseline.runs
+    .flat()
+    .flatMap((checkpoint) => checkpoint.streamedResources);
   const scenarioObjects = steps.flatMap((_, each) => baseline.changedByStep(each));
   // These runs refuse streaming lists, so a client that streams falls back to a stale list.
   const reads = baseline.requests
     .filter((record) => scenarioObjects.some((history) => isKind(history, record)))
-    .filter((record) => acceptsStaleData(record) || streamed.includes(resourceNameOf(record)));
+    .filter(
+      (record) => acceptsStaleData(record) || streamedResources.includes(resourceNameOf(record)),
+    );
   const matches = [...resourcesOf(reads).values()];
   const notApplicable = matches.length === 0 ? `${neverStale} what the steps write` : undefined;
   const changed = baseline.changedByStep(index);
+  // A view from before an update makes even a correct controller roll back for a moment, so the
+  // traces of that are only warnings. See `stale-rollback` in assumptions.ts.
   const isUpdate = changed.length > 0 && changed.every(isUpdatedByStep);
   const previous = steps[index - 1] ?? step;
-  const subject = "restart onto a view of the scenario's objects from";
+  const prefix = "restart onto a view of the scenario's objects from";
   const runs = [
     plan('stale-view', 'previous', {
-      description: `${subject} the start of the previous step`,
+      description: `${prefix} the start of the previous step`,
       staleView: { matches, step: previous, edge: 'after' },
       hidesUpdate: isUpdate,
       notApplicable,
     }),
     // Here the objects have their finalizers and status, so no conflicting write stops the controller.
     plan('stale-view', 'settled', {
-      description: `${subject} the settled state before this step`,
+      description: `${prefix} the settled state before this step`,
       staleView: { matches, step, edge: 'before' },
       hidesUpdate: isUpdate,
       notApplicable,
     }),
     plan('stale-view', 'current', {
-      description: `${subject} the start of this step`,
+      description: `${prefix} the start of this step`,
       staleView: { matches, step, edge: 'after' },
       notApplicable,
     }),
   ];
   // `stale-list` covers all kinds for a client that does not stream its lists.
-  if (streamed.length === 0) return runs;
+  if (streamedResources.length === 0) return runs;
   const allKinds = plan('stale-view', 'all', {
     description: 'restart onto a view of all objects from the start of the previous step',
     staleView: { matches: allResources, step: previous, edge: 'after' },

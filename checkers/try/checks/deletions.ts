@@ -13,6 +13,7 @@ const garbageCollectorFinalizers = ['foregroundDeletion', 'orphan'];
 /** Kubernetes removes such a finalizer from a built-in object once nothing uses that object. */
 const kubernetesFinalizer = /(^|\.)(kubernetes|k8s)\.io(\/|$)/;
 
+/** @param projectStartMs When the project's installation began. Older objects come from -f. */
 export function* checkDeletions(history: History, projectStartMs = 0): Iterable<TryProblem> {
   for (const entry of history.installed) {
     if (entry.isGone || !isTerminating(entry.object)) continue;
@@ -60,8 +61,9 @@ function* checkFinalizers(
   if (finalizers.length === 0) return;
   // An operator names its finalizers after its API group, as in `example.com/cleanup`.
   const groups = finalizers.map((name) => name.replace(/\/.*/s, ''));
-  if (entry.resource?.isCustom === true) groups.push(entry.resource.group);
+  if (isCustom) groups.push(entry.resource.group);
   const isOperatorRemoved = groups.some((it) => removesOperatorOf(it, history, projectStartMs));
+  // Unless the operator is removed, an assumption turns this into a note, which omits the advice.
   yield {
     rule: 'deletion-hangs',
     object: nameOf(entry),
@@ -73,12 +75,12 @@ function* checkFinalizers(
 
 /** Whether the uninstallation has removed a workload that is likely the operator of an API group. */
 function removesOperatorOf(group: string, history: History, projectStartMs: number): boolean {
-  const removedPods = history.entries
+  const removedLongRunningPods = history.entries
     .filter((entry) => entry.isUserCreated && !entry.isHook && !isLive(entry))
     .flatMap((entry) => podOf(entry) ?? [])
     .filter(({ spec }) => (spec.restartPolicy ?? 'Always') === 'Always');
   // A CRD that only accompanies the project, as with -f, belongs to an operator of the cluster.
-  const bringsCrd = history
+  const projectHasCrd = history
     .list('CustomResourceDefinition')
     .filter(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs > projectStartMs)
     .some(({ object }) => getString(object, 'spec', 'group') === group);
@@ -86,5 +88,5 @@ function removesOperatorOf(group: string, history: History, projectStartMs: numb
     rulesOf(pod, pod.metadata.namespace ?? '', history)
       .filter(({ apiGroups }) => apiGroups.includes(group))
       .some(({ verbs }) => verbs.some((verb) => ['update', 'patch', '*'].includes(verb)));
-  return removedPods.some((pod) => bringsCrd || mayUpdateGroup(pod));
+  return removedLongRunningPods.some((pod) => projectHasCrd || mayUpdateGroup(pod));
 }
