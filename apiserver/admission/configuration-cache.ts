@@ -17,7 +17,7 @@ export class ConfigurationCache<T> {
   readonly #compileObject: (object: KubeObject) => Incremental<T>;
   readonly #cache = new WeakMap<StoredEntry, { readonly value: T } | Promise<T>>();
 
-  /** @param plural a resource in admissionregistration.k8s.io/v1 */
+  /** @param plural a resource in admissionregistration.k8s.io/v1. If `resources` lacks it, the cache is empty. */
   constructor(
     resources: ResourceRegistry,
     caches: WatchCacheManager,
@@ -32,12 +32,7 @@ export class ConfigurationCache<T> {
 
   /** Returns all compiled objects, sorted by name. */
   all(): readonly T[] | Promise<readonly T[]> {
-    const resource = this.#resources.served.find(
-      'admissionregistration.k8s.io',
-      'v1',
-      this.#plural,
-    );
-    // A configuration that no client can see or delete must not take effect.
+    const resource = this.#resources.find('admissionregistration.k8s.io', 'v1', this.#plural);
     if (resource === undefined) return none;
     const cache = this.#caches.for(resource);
     const loading = cache.ready({ type: 'any' });

@@ -18,6 +18,14 @@ async function start(options) {
   return { cluster, api, client: cluster.client(), logged };
 }
 
+function createDataDir() {
+  const dataDir = mkdtempSync(join(tmpdir(), 'frontdesk-releases-'));
+  onTestFinished(() => {
+    rmSync(dataDir, { recursive: true });
+  });
+  return dataDir;
+}
+
 const pods = '/api/v1/namespaces/default/pods';
 const app = { name: 'app', image: 'shop:1' };
 const labels = { app: 'web' };
@@ -144,6 +152,33 @@ describe('--runtime-config', () => {
     expect(responses.map(({ code }) => code)).toEqual([200, 404, 404, 404]);
   });
 
+  it('keeps a stored webhook in force while its API is switched off', async () => {
+    const dataDir = createDataDir();
+    const apiVersion = 'admissionregistration.k8s.io/v1';
+    const first = await start({ dataDir });
+    const webhook = {
+      name: 'pods.example.com',
+      clientConfig: { service: { namespace: 'default', name: 'missing' } },
+      rules: [
+        { operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] },
+      ],
+      sideEffects: 'None',
+      admissionReviewVersions: ['v1'],
+    };
+    await first.client.create({
+      apiVersion,
+      kind: 'ValidatingWebhookConfiguration',
+      metadata: { name: 'pods' },
+      webhooks: [webhook],
+    });
+    await first.cluster.stop();
+
+    const { client } = await start({ dataDir, runtimeConfig: [`${apiVersion}=false`] });
+    await expect(client.create(pod({}))).rejects.toThrow(
+      'failed calling webhook "pods.example.com"',
+    );
+  });
+
   it('warns of the versions that api/beta=true does not get', async () => {
     const { logged } = await start({ runtimeConfig: ['api/beta=true'] });
     expect(logged).toMatchObject([
@@ -162,10 +197,7 @@ describe('--runtime-config', () => {
 });
 
 it('a directory loses nothing when an older release opens it in between', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'frontdesk-releases-'));
-  onTestFinished(() => {
-    rmSync(dataDir, { recursive: true });
-  });
+  const dataDir = createDataDir();
   const newerFields = {
     hostnameOverride: 'db',
     hostUsers: false,

@@ -76,6 +76,7 @@ export function createAdmission(
   const { credentialsFor, imagePolicy } = setup.webhookConfig;
   const authorizer = withImpersonatorCheck(deps.authorizer);
   const getEntry = createEntryGetter(resources, caches);
+  // Stored webhooks and validating policies stay in force if --runtime-config switches their API off.
   const configurationCache = <T>(
     plural: string,
     read: (object: KubeObject) => Incremental<T>,
@@ -98,9 +99,21 @@ export function createAdmission(
     bindings: configurationCache('validatingadmissionpolicybindings', readBinding),
     policyDeps,
   };
+  // Not every release has mutating policies, so they apply only while they are served.
+  const { served } = resources;
   const mutatingPolicies = {
-    policies: configurationCache('mutatingadmissionpolicies', readMutatingPolicy),
-    bindings: configurationCache('mutatingadmissionpolicybindings', readBinding),
+    policies: new ConfigurationCache(
+      served,
+      caches,
+      'mutatingadmissionpolicies',
+      readMutatingPolicy,
+    ),
+    bindings: new ConfigurationCache(
+      served,
+      caches,
+      'mutatingadmissionpolicybindings',
+      readBinding,
+    ),
     policyDeps,
     typeOf: (resource: Resource, kind: string) =>
       typeOf(kindAndSchemaOf(resource, kind).schema ?? resource.schema, deps.types),
