@@ -59,6 +59,13 @@ describe('a server of an older release', () => {
     expect(fields).not.toContain('hostnameOverride');
   });
 
+  it('rejects a newer kind in the option `objects`', async () => {
+    const objects = [{ ...deviceClass, metadata: { name: 'gpu' }, spec: {} }];
+    await expect(start({ kubernetesVersion: '1.32', objects })).rejects.toThrow(
+      'no matches for kind "DeviceClass"',
+    );
+  });
+
   it('treats a newer field as unknown in each kind of write', async () => {
     const { api } = await start({ kubernetesVersion: '1.33' });
     const newer = pod({ hostnameOverride: 'db' });

@@ -71,14 +71,15 @@ export async function prepareForTests(
   deps: ApiDeps,
   hooks: TestHooks,
 ): Promise<TestSupport> {
-  const client = localClient(deps, admin, { onAnyWarning: context.onWarning });
+  const options = { onAnyWarning: context.onWarning };
   if (context.initialObjects !== undefined) {
     const { createInitialObjects } = await import('../initial-objects/initial-objects.js');
-    await createInitialObjects(client, context.initialObjects, context.starting);
+    const external = localClient(deps, admin, { ...options, isExternal: true });
+    await createInitialObjects(external, context.initialObjects, context.starting);
     context.starting.throwIfAborted();
   }
   const startRequestLog = lazyRequestLog(deps, hooks);
-  const controlsDeps = { deps, hooks, startRequestLog, client };
+  const controlsDeps = { deps, hooks, startRequestLog, client: localClient(deps, admin, options) };
   return { startRequestLog, testControls: await startTestControls(config, context, controlsDeps) };
 }
 
