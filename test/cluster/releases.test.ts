@@ -255,3 +255,13 @@ it('a directory loses nothing when an older release opens it in between', async 
   expect((await client.list({ apiVersion, kind })).items).toEqual([claim]);
   expect(await client.get(dependent)).toMatchObject(dependent);
 });
+
+it('1.37 can update a template whose image volume was stored without a reference', async () => {
+  const dataDir = createDataDir();
+  const first = await start({ dataDir });
+  const web = await first.client.create(deployment({ volumes: [{ name: 'v', image: {} }] }));
+  await first.cluster.stop();
+
+  const { client } = await start({ dataDir, kubernetesVersion: '1.37' });
+  expect(await client.patch(web, { spec: { replicas: 0 } })).toHaveProperty('spec.replicas', 0);
+});

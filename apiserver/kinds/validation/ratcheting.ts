@@ -41,6 +41,8 @@ const commonRatchets: readonly Ratchet[] = [
   previouslyInvalid(/\.initContainers\[\d+\]\.resizePolicy\[\d+\]\.restartPolicy$/),
   previouslyInvalid(/\.volumeDevices$/, /when `hostUsers` is false/),
   previouslyInvalid(/\.volumes\[\d+\]\.projected\.path$/),
+  // Before 1.37, a template's image volume needed no reference.
+  previouslyInvalid(/\.volumes\[\d+\]\.image\.reference$/),
   previouslyInvalid(/\.securityContext\.sysctls\[\d+\]\.name$/, /may not be specified when/),
   previouslyInvalid(/\.tolerations\[\d+\]\.operator$/),
   previouslyInvalid(/\.annotations\[controller\.kubernetes\.io\/pod-deletion-cost\]$/),
