@@ -170,10 +170,10 @@ function classifyObject(node: SchemaNode): ObjectShape {
   return additionalProperties === true || keepsUnknown(node) ? 'any' : 'struct';
 }
 
-/** Fields are compiled lazily, because most of a large type is never used and types may recurse. */
 /** These lists get their default only if they are missing, and are invalid if they are empty. */
 const listsWithDefault: ReadonlySet<string> = new Set(['v2.HPAScalingRules.policies']);
 
+/** Fields are compiled lazily, because most of a large type is never used and types may recurse. */
 class CompiledMap implements MapType {
   readonly isStruct: boolean;
   readonly isAtomic: boolean;
