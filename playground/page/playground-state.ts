@@ -7,7 +7,7 @@ import { setServerConnection } from '../../console/ui/state/server-connection.js
 import { errorMessage } from '../../runtime/error-message.js';
 import type { Assets } from '../cluster/protocol.js';
 import { Shell } from '../shell/shell.js';
-import type { ApplyResult, Session } from '../shell/types.js';
+import type { ApplyResult } from '../shell/types.js';
 import { ClusterConnection } from './cluster-connection.js';
 import { consoleConnection } from './console-connection.js';
 import { Editor } from './editor.js';
@@ -31,8 +31,6 @@ export class PlaygroundState {
   readonly notice = signal('');
   readonly #assets: Assets;
   readonly #cluster: Signal<ClusterConnection>;
-  /** The session in which `watchCommand` is running. */
-  #firstWatch: Session | undefined;
 
   constructor(assets: Assets, cluster: ClusterConnection) {
     this.#assets = assets;
@@ -50,10 +48,6 @@ export class PlaygroundState {
       },
       interruptSecondTerminal: () => {
         this.terminals.value.second.session.interrupt();
-      },
-      onLessonChange: (lesson) => {
-        // A lesson counts the watchers, and must not see the one of the first screen.
-        if (lesson !== undefined) this.#firstWatch?.interrupt();
       },
     };
     // The URL belongs to the playground, so the console has no permalinks here.
@@ -160,10 +154,6 @@ export class PlaygroundState {
 
   #startWatch(): void {
     const { session } = this.terminals.value.second;
-    if (session.isBusy) return;
-    this.#firstWatch = session;
-    void session.run(watchCommand).then(() => {
-      if (this.#firstWatch === session) this.#firstWatch = undefined;
-    });
+    if (!session.isBusy) void session.run(watchCommand);
   }
 }

@@ -6,8 +6,6 @@ export interface Embedder {
   runCommand(command: string, terminal: 'first' | 'second'): void;
   /** Presses Ctrl-C in the second terminal, if it is open. */
   interruptSecondTerminal(): void;
-  /** Receives the number of the open lesson, from 1. */
-  onLessonChange?(lesson: number | undefined): void;
 }
 
 /** While this is set, each lesson step has a Run button. */

@@ -151,9 +151,8 @@ export class LessonsState {
       progress,
     };
     this.#update({});
-    // A watch of the previous lesson would appear in this one.
+    // A watch of the previous lesson or of the playground's first screen would appear in this one.
     if (lesson) embedder.peek()?.interruptSecondTerminal();
-    embedder.peek()?.onLessonChange?.(lesson && lessons.indexOf(lesson) + 1);
   }
 
   setLacksKubectl(lacksKubectl: boolean): void {
