@@ -96,6 +96,11 @@ export class LessonsState {
     const isSameCluster = kubeconfig !== '' && before?.kubeconfig === kubeconfig;
     const position = { ...(isSameCluster ? saved : { step: 0, skipped: [] }), since: now };
     const choice = isSameCluster ? open.choice : undefined;
+    if (!isSameCluster) {
+      // Revealing a step of the old cluster would show a later step than the one that is awaited.
+      this.unrevealed.value = [];
+      this.measured.value = [];
+    }
     this.current.value = {
       ...position,
       beganAt: now,
