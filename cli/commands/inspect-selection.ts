@@ -20,21 +20,26 @@ const kubernetesPaths: Readonly<Record<string, string>> = {
   replicationcontrollers: 'controllers',
 };
 
-/** Accepts `RESOURCE/NAME` and `RESOURCE NAME`. Any other argument is a prefix. */
+/**
+ * Accepts `RESOURCE/NAME` and `RESOURCE NAME`. Any other argument is a prefix, and so is one that
+ * has keys, because a client of the etcd API can write a key such as `services/web`.
+ */
 export async function selectKeys(
   client: ApiClient,
   words: readonly string[],
-  namespace = client.namespace,
+  namespace: string | undefined,
 ): Promise<KeySelection> {
   const [first = '/registry/'] = words;
   const [word = '', name = '', extra] = words.length === 2 ? words : first.split('/');
   const isObject = word !== '' && name !== '' && extra === undefined;
-  const resource = isObject ? await findResource(client, word) : undefined;
+  const mayBePrefix = words.length === 1 && namespace === undefined;
+  const isPrefix = !isObject || (mayBePrefix && (await hasKeys(client, first)));
+  const resource = isPrefix ? undefined : await findResource(client, word);
   if (resource === undefined) {
     if (words.length > 1) throw new UsageError('inspect takes one prefix, or RESOURCE NAME');
     return { prefix: first, isOneKey: false };
   }
-  const path = resource.namespaced ? `${namespace}/${name}` : name;
+  const path = resource.namespaced ? `${namespace ?? client.namespace}/${name}` : name;
   return { prefix: (await prefixOf(client, resource)) + path, isOneKey: true };
 }
 
@@ -64,10 +69,15 @@ async function prefixOf(client: ApiClient, resource: ServedResource): Promise<st
   const { group } = parseApiVersion(groupVersion);
   const isCustom = group.includes('.') && !group.endsWith('.k8s.io');
   for (const path of [`${group}/${plural}`, kubernetesPaths[plural] ?? plural]) {
-    const query = new URLSearchParams({ prefix: `/registry/${path}/`, limit: '1' });
-    const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
-    // Safe because this is the response of our own endpoint.
-    if (isCustom || (response as { count: number }).count > 0) return `/registry/${path}/`;
+    const prefix = `/registry/${path}/`;
+    if (isCustom || (await hasKeys(client, prefix))) return prefix;
   }
   return `/registry/${plural}/`;
+}
+
+async function hasKeys(client: ApiClient, prefix: string): Promise<boolean> {
+  const query = new URLSearchParams({ prefix, limit: '1' });
+  const response = await client.json({ path: `${inspectKeysPath}?${query.toString()}` });
+  // Safe because this is the response of our own endpoint.
+  return (response as { count: number }).count > 0;
 }

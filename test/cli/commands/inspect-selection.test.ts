@@ -1,5 +1,7 @@
 import { beforeEach, expect, it } from '@jest/globals';
-import { useCli } from '../in-process.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { TestServer } from '../../support/running-server.js';
+import { runCli, useCli } from '../in-process.js';
 
 const cli = useCli();
 beforeEach(async () => {
@@ -27,4 +29,19 @@ it.each([
   ['/registry/pods/', ''],
 ])('inspect %s finds no key, and says which prefix has them', async (prefix, stderr) => {
   expect(await cli.run('inspect', prefix)).toMatchObject({ code: 0, stderr });
+});
+
+it('inspect RESOURCE/NAME lists the keys with that prefix, if an etcd client wrote any', async () => {
+  const running = await TestServer.start();
+  onTestFinished(() => running.stop());
+  const { recorderSource, kubeconfigs } = running.server;
+  const put = {
+    type: 'put',
+    key: Buffer.from('services/web/1'),
+    value: Buffer.from('up'),
+  } as const;
+  await recorderSource.node.storeFor().txn({ compare: [], success: [put], failure: [] });
+  const kubeconfig = `--kubeconfig=${await cli.write('kubeconfig', kubeconfigs.forAdmin())}`;
+  const { stdout } = await runCli(['inspect', 'services/web', '-o', 'json', kubeconfig]);
+  expect(JSON.parse(stdout)).toMatchObject({ count: 1, keys: [{ key: 'services/web/1' }] });
 });
