@@ -73,7 +73,7 @@ export class ClientProgram {
     if (subcommand !== 'save' || file === undefined || extra !== undefined)
       throw new UsageError(`the playground has only ${snapshotUsage}`);
     const snapshot = await this.#cluster.saveSnapshot();
-    context.files.open(file)(snapshot);
+    context.files.write(file, snapshot);
     host.stdout(`Snapshot saved at ${file}\n`);
     return 0;
   }

@@ -39,15 +39,29 @@ export class Files {
       // Writes to a removed file are discarded, as on Unix.
       if (this.#chunks.get(name) !== chunks) return;
       const bytes = Buffer.from(content);
-      if (this.#totalBytes + bytes.length > maxStoredBytes)
-        throw new ShellError(`cannot write ${path}: the files may take at most 64 MiB`);
+      this.#checkSpace(path, bytes.length);
       this.#totalBytes += bytes.length;
       chunks.push(bytes);
     };
   }
 
+  /** Creates or replaces a file. If the content does not fit, the old file is kept. */
+  write(path: string, content: string | Uint8Array): void {
+    this.#checkSpace(path, Buffer.byteLength(content) - this.#sizeOf(path));
+    this.open(path)(content);
+  }
+
   remove(path: string): void {
-    for (const chunk of this.#chunks.get(nameOf(path)) ?? []) this.#totalBytes -= chunk.length;
+    this.#totalBytes -= this.#sizeOf(path);
     this.#chunks.delete(nameOf(path));
+  }
+
+  #sizeOf(path: string): number {
+    return (this.#chunks.get(nameOf(path)) ?? []).reduce((sum, { length }) => sum + length, 0);
+  }
+
+  #checkSpace(path: string, addedBytes: number): void {
+    if (this.#totalBytes + addedBytes > maxStoredBytes)
+      throw new ShellError(`cannot write ${path}: the files may take at most 64 MiB`);
   }
 }

@@ -65,7 +65,7 @@ export class Shell {
     try {
       if (Buffer.byteLength(text) > maxManifestBytes)
         throw new Error(`a manifest may have at most ${maxManifestBytes / 2 ** 20} MiB here`);
-      this.#files.open(manifestFile)(text);
+      this.#files.write(manifestFile, text);
     } catch (error) {
       onProblem('error', error);
       context.stderr(`frontdesk: ${describeFailure(error).line}\n`);
