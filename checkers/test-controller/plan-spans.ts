@@ -25,6 +25,10 @@ function describeSpan(baseline: Baseline, index: number): Span | undefined {
   };
 }
 
+/** A predicate such as controller-runtime's GenerationChangedPredicate drops that update. */
+const replacementDetail =
+  'an informer then reports each new object as an update of the old one, often with the same generation';
+
 export function planSpans(context: StepContext): PlannedRun[] {
   const { baseline, steps, step, index, writes, plan } = context;
   const next = steps[index + 1];
@@ -34,12 +38,13 @@ export function planSpans(context: StepContext): PlannedRun[] {
   const add = (type: RunType, path: string, fields: PlannedFields): void => {
     runs.push(plan(type, path, { endIndex: index + 1, span, ...fields }));
   };
+  const createsAgain = step.action.type === 'delete' && next.action.type === 'apply';
   // A creation that the controller does not see is the same as a fresh creation of the next step.
   if (!span.startsWithCreation) {
     const description = `the controller sees nothing until step ${next.number} has followed`;
-    add('skipped-step', '', { description });
+    add('skipped-step', '', { description, details: createsAgain ? [replacementDetail] : [] });
   }
-  if (step.action.type === 'delete' && next.action.type === 'apply') {
+  if (createsAgain) {
     const description = `step ${next.number} creates the objects again as soon as they are gone`;
     add('recreate', '', { description });
   }

@@ -48,3 +48,18 @@ it.each([
     ).toStrictEqual(expected);
   },
 );
+
+it.each([
+  ['delete', [expect.stringContaining('each new object as an update of the old one')]],
+  ['patch', []],
+])('planRuns describes a skipped %s that an apply follows', (type, details) => {
+  const checkpoint = {
+    snapshot: snapshotOf([{ latest: object('Widget', { name: 'demo' }), stepChanges: ['*'] }]),
+    requests: [],
+    streamedResources: [],
+  };
+  const steps = ['start', type, 'apply'].map((type, number) => ({ number, action: { type } }));
+  const baseline = new Baseline([steps.map(() => checkpoint)], { ignore: [], steps: [] });
+  const run = planRuns(baseline, steps).find(({ id }) => id === '1/skipped-step');
+  expect(run.details).toEqual(details);
+});
