@@ -35,6 +35,7 @@ export class ControllerProcess {
   #group: Command | undefined;
   /** After an exit, the monotonic time at which the controller is due to restart. */
   #restartAtMs: number | undefined;
+  #lineCount = 0;
 
   constructor(deps: ControllerDeps) {
     this.#deps = deps;
@@ -47,6 +48,17 @@ export class ControllerProcess {
   /** Whether it is computing, or waiting for a core or the disk. */
   get isRunnable(): boolean {
     return this.#group?.isRunnable === true;
+  }
+
+  /** The number of lines so far, including those that `log` has dropped. */
+  get lineCount(): number {
+    return this.#lineCount;
+  }
+
+  /** Returns what has been logged since `lineCount` had the given value. */
+  logSince(lineCount: number): string[] {
+    const droppedCount = this.#lineCount - this.log.length;
+    return this.log.slice(Math.max(0, lineCount - droppedCount));
   }
 
   async start(): Promise<void> {
@@ -85,6 +97,7 @@ export class ControllerProcess {
   }
 
   readonly #append = (line: string): void => {
+    this.#lineCount += 1;
     if (this.log.push(line) > maxLogLines) this.log.shift();
   };
 }

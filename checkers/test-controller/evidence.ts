@@ -169,15 +169,22 @@ export function excerptFaultLog(
   return excerptLog(unusual, maxLogLines);
 }
 
+interface EvidenceFocus {
+  /** The objects that differ. */
+  readonly objects?: readonly string[];
+  readonly cleanLogs?: readonly (readonly string[])[] | undefined;
+  /** The number of log lines before the fault. */
+  readonly earlierLines?: number;
+}
+
 /** Covers the requests after `afterId`, above all those to `objects`, and the log. */
 export const collectEvidence = (
   run: Run,
   afterId: number,
-  objects: readonly string[] = [],
-  cleanLogs: readonly (readonly string[])[] = [],
+  { objects = [], cleanLogs = [], earlierLines = 0 }: EvidenceFocus = {},
 ): Evidence => ({
   requests: excerptRequests(run.requests(afterId), run.crashRuleId, objects),
-  log: excerptFaultLog(run.controller.log, cleanLogs),
+  log: excerptFaultLog(run.controller.logSince(earlierLines), cleanLogs),
 });
 
 /** Returns the last error in a log, such as a panic, or else its last line. */

@@ -93,6 +93,8 @@ export class FaultRun {
   #faultDetails: readonly string[] = [];
   /** The ID of the last request before the fault. */
   #afterId = 0;
+  /** The number of log lines before the fault, which a reader would take for a reaction to it. */
+  #earlierLines = 0;
   /** For a fault that follows its step, the state before it. */
   #before: State | undefined;
   /** The latest state, with the value of `Run.activity` at which it was taken. */
@@ -142,6 +144,7 @@ export class FaultRun {
     const run = this.#run;
     const { type, index, endIndex, step } = planned;
     this.#afterId = run.tracker.lastId;
+    this.#earlierLines = run.controller.lineCount;
     return applyFault[type]({
       run,
       planned,
@@ -360,7 +363,11 @@ export class FaultRun {
       scheduledObject: shown.find(
         (it) => it.type === 'surplus' && groupOf(state, it.object).isScheduled,
       )?.object,
-      ...collectEvidence(run, this.#afterId, objects, cleanLogs),
+      ...collectEvidence(run, this.#afterId, {
+        objects,
+        cleanLogs,
+        earlierLines: this.#earlierLines,
+      }),
       recheck: () => {
         if (isBeyondCleanRuns(observation)) return deviation;
         const again = this.#compare(index, state, []);

@@ -76,7 +76,7 @@ export type ControllerFindingType =
 export interface Evidence {
   /** The writes and rejected requests that explain the result, oldest first. */
   readonly requests: readonly string[];
-  /** An excerpt of the controller's output. */
+  /** An excerpt of the controller's output. That of a finding starts with the fault. */
   readonly log: readonly string[];
 }
 
