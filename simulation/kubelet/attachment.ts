@@ -39,19 +39,31 @@ const hasStarted = ({ status }: Pod): boolean =>
     (it) => it.type === 'PodReadyToStartContainers' && it.status === 'True',
   ) ?? false;
 
-/** A Pod that has started holds its volumes. Among those that wait, the oldest is next. */
-const byPrecedence = (a: Pod, b: Pod): number =>
-  Number(hasStarted(b)) - Number(hasStarted(a)) ||
-  a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp) ||
-  a.metadata.name.localeCompare(b.metadata.name);
+/** A Pod that has got its volumes keeps them. Among those that wait, the oldest is next. */
+const byPrecedence =
+  (attachedUids: ReadonlySet<string>) =>
+  (a: Pod, b: Pod): number =>
+    Number(hasStarted(b) || attachedUids.has(b.metadata.uid)) -
+      Number(hasStarted(a) || attachedUids.has(a.metadata.uid)) ||
+    a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp) ||
+    a.metadata.name.localeCompare(b.metadata.name);
 
-/** Returns the message of the FailedAttachVolume Event for each volume that another Node holds. */
-export function findAttachErrors(pod: Pod, cluster: ClusterView): string[] {
+/**
+ * Returns the message of the FailedAttachVolume Event for each volume that another Node holds.
+ * @param attachedUids The Pods that have got their volumes, although their status may not show it yet.
+ */
+export function findAttachErrors(
+  pod: Pod,
+  cluster: ClusterView,
+  attachedUids: ReadonlySet<string>,
+): string[] {
   const { namespace } = pod.metadata;
   return claimNamesOf(pod).flatMap((name) => {
     const { volumeName = '' } = cluster.get('PersistentVolumeClaim', namespace, name)?.spec ?? {};
     if (!isSingleAttach(cluster.get('PersistentVolume', undefined, volumeName))) return [];
-    const users = cluster.byIndex('Pod', byClaim, keyFor(namespace, name)).sort(byPrecedence);
+    const users = cluster
+      .byIndex('Pod', byClaim, keyFor(namespace, name))
+      .sort(byPrecedence(attachedUids));
     const nodeName = users[0]?.spec.nodeName ?? pod.spec.nodeName;
     if (nodeName === pod.spec.nodeName) return [];
     const holders = users.filter(({ spec }) => spec.nodeName === nodeName);

@@ -44,6 +44,7 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
   const { attachment, behaviors, isStrict, timing, podMemories } = settings;
   podMemories.clear();
   const nextOffsets = new Map<number, number>();
+  const attachedUids = new Set<string>();
   return reconcilerFor({
     kind: 'Pod',
     identity: (key, cluster) =>
@@ -70,7 +71,9 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
       ...(isStrict ? awaitedKinds.map((kind) => watch(kind, podsAwaiting)) : []),
       watchChanges('Pod', (before, after) => {
         const uid = before?.metadata.uid;
-        if (uid !== undefined && uid !== after?.metadata.uid) podMemories.delete(uid);
+        if (uid === undefined || uid === after?.metadata.uid) return [];
+        podMemories.delete(uid);
+        attachedUids.delete(uid);
         return [];
       }),
     ],
@@ -84,7 +87,8 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
       const { uid, namespace, name } = pod.metadata;
       const memory = new Map(podMemories.get(uid));
       const isWaiting = attachment.isExclusive && pod.status.phase === 'Pending';
-      const attachErrors = isWaiting ? findAttachErrors(pod, cluster) : [];
+      const attachErrors = isWaiting ? findAttachErrors(pod, cluster, attachedUids) : [];
+      if (isWaiting && attachErrors.length === 0) attachedUids.add(uid);
       const options = { plan, isStrict, attachErrors, hostIp: addressOf(node), memory, allocateIp };
       // The memory must describe the stored status, so the copy is kept only if the write succeeds.
       const andThen = (error: unknown) => {
