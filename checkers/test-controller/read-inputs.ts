@@ -4,7 +4,7 @@ import { UsageError } from '../../runtime/flag-parser.js';
 import { allFaultTypes, defaultFaultTypes, type FaultType } from './fault-types.js';
 import type { ResolvedOptions } from './options.js';
 import { hasPortPlaceholder, webhookPortPlaceholder } from './placeholders.js';
-import { findSampleConflicts, readSample } from './samples.js';
+import { findSampleConflicts, readSample, type Sample } from './samples.js';
 import {
   loadScenario,
   scenarioFromSamples,
@@ -20,28 +20,10 @@ const defaultStallTimeoutMs = 11 * 60_000;
 
 /** @throws UsageError */
 export async function readInputs(options: ResolvedOptions, signal?: AbortSignal): Promise<Inputs> {
-  const { command, sample, scenario: path, serviceAccount: account, namespace, nameOf } = options;
+  const { command, namespace, nameOf } = options;
   if (command.length === 0 || command[0] === '')
     throw new UsageError("name the controller's command after --, as in -- ./bin/manager");
-  if (sample !== undefined && path !== undefined)
-    throw new UsageError(
-      `${nameOf('sample')} and ${nameOf('scenario')} cannot be combined`,
-      'sample',
-    );
-  const source = sample ?? path;
-  if (source === undefined)
-    throw new UsageError(
-      `name the objects to test with: ${nameOf('sample')} FILE or ${nameOf('scenario')} FILE`,
-      'sample',
-    );
-  const samplePaths = sample === undefined ? [] : splitPaths(sample);
-  const samples = await Promise.all(samplePaths.map((each) => readSample(each, signal)));
-  let scenario = path === undefined ? scenarioFromSamples(samples) : await loadScenario(path);
-  scenario = withRulesOf(options, scenario);
-  if (options.webhooks)
-    scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
-  if (sample !== undefined && needsRecreation(options, scenario.steps.length))
-    scenario = withRecreation(scenario);
+  const { scenario, samples } = await readScenario(options, signal);
   if (options.fillVolume.length > 0 && options.asPod === false)
     throw new UsageError(`${nameOf('fillVolume')} needs ${nameOf('asPod')}`, 'fillVolume');
   const upgradeFrom = readUpgradeCommand(options);
@@ -56,17 +38,6 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
     signal,
   });
   checkProgram(command);
-  if (pod !== undefined && account !== undefined)
-    throw new UsageError(
-      `${nameOf('asPod')} and ${nameOf('serviceAccount')} cannot be combined`,
-      'asPod',
-    );
-  const podAccount = pod && { namespace: pod.namespace, name: pod.serviceAccount };
-  if (scenario.optionalPermissions.length > 0 && (podAccount ?? account) === undefined)
-    throw new UsageError(
-      `${options.optionalPermission.length > 0 ? nameOf('optionalPermission') : `${source}: optionalPermissions`} needs ${nameOf('serviceAccount')}`,
-      'serviceAccount',
-    );
   return {
     command,
     upgradeFrom,
@@ -79,8 +50,7 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
     ],
     scenario,
     namespace,
-    serviceAccount:
-      podAccount ?? (account && { namespace: account.namespace ?? namespace, name: account.name }),
+    serviceAccount: chooseServiceAccount(options, pod, scenario),
     kubernetesVersion: options.kubernetesVersion,
     simulatedNodes: options.simulatedNodes,
     podBehaviorFile: options.podBehaviorFile,
@@ -97,6 +67,55 @@ const withRulesOf = (options: ResolvedOptions, scenario: Scenario): Scenario => 
   exec: [...options.exec, ...scenario.exec],
   optionalPermissions: [...options.optionalPermission, ...scenario.optionalPermissions],
 });
+
+async function readScenario(
+  options: ResolvedOptions,
+  signal: AbortSignal | undefined,
+): Promise<{ scenario: Scenario; samples: Sample[] }> {
+  const { sample, scenario: path, nameOf } = options;
+  if (sample !== undefined && path !== undefined)
+    throw new UsageError(
+      `${nameOf('sample')} and ${nameOf('scenario')} cannot be combined`,
+      'sample',
+    );
+  if (sample === undefined && path === undefined)
+    throw new UsageError(
+      `name the objects to test with: ${nameOf('sample')} FILE or ${nameOf('scenario')} FILE`,
+      'sample',
+    );
+  const samplePaths = sample === undefined ? [] : splitPaths(sample);
+  const samples = await Promise.all(samplePaths.map((each) => readSample(each, signal)));
+  let scenario = path === undefined ? scenarioFromSamples(samples) : await loadScenario(path);
+  scenario = withRulesOf(options, scenario);
+  if (options.webhooks)
+    scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
+  if (sample !== undefined && needsRecreation(options, scenario.steps.length))
+    scenario = withRecreation(scenario);
+  return { scenario, samples };
+}
+
+/** Returns undefined if the controller runs as an administrator. */
+function chooseServiceAccount(
+  options: ResolvedOptions,
+  pod: Inputs['pod'],
+  { optionalPermissions }: Scenario,
+): Inputs['serviceAccount'] {
+  const { serviceAccount: account, nameOf } = options;
+  if (pod !== undefined && account !== undefined)
+    throw new UsageError(
+      `${nameOf('asPod')} and ${nameOf('serviceAccount')} cannot be combined`,
+      'asPod',
+    );
+  if (pod !== undefined) return { namespace: pod.namespace, name: pod.serviceAccount };
+  if (account !== undefined)
+    return { namespace: account.namespace ?? options.namespace, name: account.name };
+  if (optionalPermissions.length === 0) return undefined;
+  const setting =
+    options.optionalPermission.length > 0
+      ? nameOf('optionalPermission')
+      : `${options.scenario ?? ''}: optionalPermissions`;
+  throw new UsageError(`${setting} needs ${nameOf('serviceAccount')}`, 'serviceAccount');
+}
 
 export function selectFaults(options: ResolvedOptions): readonly FaultType[] {
   const isPod = options.asPod !== false;

@@ -206,11 +206,6 @@ export function buildProcessConfig(values: FlagValues<typeof flags>): Config & P
 export function buildConfig(values: FlagValues<typeof flags>): Config {
   const dataDir = values['data-dir'];
   const store = memberConfig(values);
-  const release = releaseWithGates(
-    requireFlag(values, 'kubernetes-version'),
-    values['feature-gates'],
-  );
-  const runtimeConfig = values['runtime-config'] ?? [];
   if (requireFlag(values, 'in-memory') && store.peers.listenUrls.length > 0) {
     // After a restart, the member would have lost its Raft votes.
     throw new UsageError(
@@ -249,10 +244,7 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     webhookServiceUrls: parseServiceUrls(values['webhook-service-url']),
     kubelet: kubeletConfig(values),
     aggregation: aggregationConfig(values),
-    release,
-    runtimeConfig,
-    constrainedImpersonation: release.isEnabled('ConstrainedImpersonation'),
-    storageMigration: servesStorageMigration(runtimeConfig, release),
+    ...releaseConfig(values),
     allowPrivileged: requireFlag(values, 'allow-privileged'),
     controllers: requireFlag(values, 'controllers'),
     simulation: simulationConfig(values),
@@ -262,6 +254,20 @@ export function buildConfig(values: FlagValues<typeof flags>): Config {
     eventTtlMs: requireFlag(values, 'event-ttl'),
     etcd: etcdConfig(values, store),
     store,
+  };
+}
+
+function releaseConfig(
+  values: FlagValues<typeof flags>,
+): Pick<Config, 'release' | 'runtimeConfig' | 'constrainedImpersonation' | 'storageMigration'> {
+  const version = requireFlag(values, 'kubernetes-version');
+  const release = releaseWithGates(version, values['feature-gates']);
+  const runtimeConfig = values['runtime-config'] ?? [];
+  return {
+    release,
+    runtimeConfig,
+    constrainedImpersonation: release.isEnabled('ConstrainedImpersonation'),
+    storageMigration: servesStorageMigration(runtimeConfig, release),
   };
 }
 

@@ -173,15 +173,17 @@ function createPathRoutes(handlerDeps: HandlerDeps): CoreRoutes {
       flowControl: handlerDeps.flowControl,
       store: handlerDeps.store,
       keyRoot: apiDeps.layout.root,
-      apiPaths: () =>
-        servedGroups(resources, aggregated()).flatMap(({ name, versions }) =>
-          name === ''
-            ? versions.map((version) => `/api/${version}`)
-            : [`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`)],
-        ),
+      apiPaths: () => apiPathsOf(servedGroups(resources, aggregated())),
     },
   });
 }
+
+const apiPathsOf = (groups: ReturnType<typeof servedGroups>): string[] =>
+  groups.flatMap(({ name, versions }) =>
+    name === ''
+      ? versions.map((version) => `/api/${version}`)
+      : [`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`)],
+  );
 
 function metricsDeps(handlerDeps: HandlerDeps): MetricsDeps {
   const { deps: apiDeps } = handlerDeps;
