@@ -268,8 +268,10 @@ function formatTables(results: readonly Result[], output: Output, showKinds: boo
 const tablePrinter = (
   { resource, namespace, flags }: ResourceArgs,
   events?: boolean,
+  maxWidth = Infinity,
 ): TablePrinter =>
   new TablePrinter({
+    maxWidth,
     wide: flags.output === 'wide',
     namespaces: resource.namespaced && namespace === undefined,
     labels: flags['show-labels'] === true,
@@ -279,8 +281,9 @@ const tablePrinter = (
     expectsMoreRows: events !== undefined,
   });
 
-const customColumnsPrinter = (flags: Flags, events?: boolean): TablePrinter =>
+const customColumnsPrinter = (flags: Flags, events?: boolean, maxWidth = Infinity): TablePrinter =>
   new TablePrinter({
+    maxWidth,
     wide: false,
     namespaces: false,
     heading: flags['no-headers'] === true ? 'none' : 'verbatim',
@@ -304,7 +307,9 @@ async function listAndWatch(
     path: `${resourcePath(resource, namespace)}?${query.toString()}`,
     ...(isTable(format) ? { accept: tableMediaType } : {}),
   });
-  const printer = columns ? customColumnsPrinter(flags, events) : tablePrinter(args, events);
+  const printer = columns
+    ? customColumnsPrinter(flags, events, host.screen.columns)
+    : tablePrinter(args, events, host.screen.columns);
   const formatEvent = (type: string, object: unknown): string => {
     // Safe because the Accept header determines the type of the object.
     if (isTable(format)) return printer.print(object as Table, type);

@@ -26,6 +26,8 @@ export interface TableOptions {
   readonly events: boolean;
   /** More rows will follow, so the columns start with spare width. */
   readonly expectsMoreRows: boolean;
+  /** The width of the terminal. The spare width is left out if it would make the rows wrap. */
+  readonly maxWidth?: number;
   readonly resourceVersions?: boolean;
   readonly labels?: boolean;
   /** The column names are in upper case by default. */
@@ -33,6 +35,7 @@ export interface TableOptions {
 }
 
 const minWidth = 3;
+const columnGap = 3;
 
 /** The initial column widths of a watch. Most names and cells fit into them. */
 const watchWidths = { NAMESPACE: 16, NAME: 32, other: 8 } as const;
@@ -70,8 +73,14 @@ export class TablePrinter {
       ...(resourceVersions ? [cellText(object?.metadata?.resourceVersion)] : []),
       ...(labels ? [labelsText(object?.metadata?.labels)] : []),
     ]);
-    if (isFirst && this.#options.expectsMoreRows) this.#widths.push(...heading.map(watchWidthOf));
+    if (isFirst && this.#options.expectsMoreRows) this.#reserveWidths(heading);
     return this.#alignColumns(isFirst && style !== 'none' ? [heading, ...rows] : rows);
+  }
+
+  #reserveWidths(heading: readonly string[]): void {
+    const widths = heading.map(watchWidthOf);
+    const total = widths.reduce((sum, width) => sum + columnGap + width, -columnGap);
+    if (total <= (this.#options.maxWidth ?? Infinity)) this.#widths.push(...widths);
   }
 
   #alignColumns(rows: readonly (readonly string[])[]): string {
@@ -80,7 +89,7 @@ export class TablePrinter {
         this.#widths[index] = Math.max(this.#widths[index] ?? minWidth, text.length);
     }
     const pad = (text: string, index: number): string =>
-      text.padEnd((this.#widths[index] ?? 0) + 3);
+      text.padEnd((this.#widths[index] ?? 0) + columnGap);
     return rows.map((row) => `${row.map(pad).join('').trimEnd()}\n`).join('');
   }
 }
