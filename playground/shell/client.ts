@@ -13,6 +13,7 @@ import type { ClientTransport } from '../../cluster/client/transport.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import type { ControlCommand } from '../../console/events.js';
 import { UsageError } from '../../runtime/flag-parser.js';
+import { didYouMean } from '../../runtime/suggest.js';
 import { readAll } from './pipe.js';
 import { requireStdin, type ProgramContext } from './program.js';
 import type { ShellHost } from './types.js';
@@ -145,8 +146,12 @@ function findCommand(name: string): (typeof clientCommands)[string] {
   const command = Object.hasOwn(clientCommands, name) ? clientCommands[name] : undefined;
   if (command !== undefined) return command;
   const available = clientCommandNames.join(', ');
+  const hint =
+    name === 'describe'
+      ? '; use get -o yaml to see a whole object.'
+      : didYouMean(name, clientCommandNames) || '.';
   throw new UsageError(
-    `the playground has no command ${JSON.stringify(name)}. It has: ${available}`,
+    `the playground has no command ${JSON.stringify(name)}${hint} It has: ${available}`,
   );
 }
 

@@ -1,7 +1,9 @@
 // The playground's shell: the files and commands that its terminals and its editor share.
 import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
-import { plainScreen } from '../../cli/output/screen.js';
+import { plainScreen, type Screen } from '../../cli/output/screen.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
+import { wrap } from '../../cluster/flags/parser/help.js';
+import { didYouMean } from '../../runtime/suggest.js';
 import { clientCommandNames, ClientProgram } from './client.js';
 import { Files } from './files.js';
 import { builtinNames, Interpreter } from './interpreter.js';
@@ -17,12 +19,18 @@ import {
 } from './types.js';
 import { utilities } from './utilities.js';
 
-const helpText = `These commands work here:
-  frontdesk or kubectl: ${clientCommandNames.join(', ')}
-  utilities: ${[...utilities.keys(), ...builtinNames].sort().join(', ')}
-  syntax: quotes, | > >> < && || ; & $NAME $(…) {a,b} {1..5}, for loops
-For the flags of a command, type: frontdesk help COMMAND
-`;
+const utilityNames = [...utilities.keys(), ...builtinNames].sort();
+const clientHelp = `frontdesk or kubectl: ${clientCommandNames.join(', ')}`;
+const helpLines = [
+  clientHelp,
+  `Utilities: ${utilityNames.join(', ')}`,
+  'Syntax: for "…" | > >> < && || ; & $X $(…) {a,b} {1..5}',
+  'For the flags of a command, type: frontdesk help COMMAND',
+];
+
+/** Breaks the lines between words. The terminal would break them inside words. */
+const wrapLines = (lines: readonly string[], { columns }: Screen): string =>
+  `${lines.map((line) => wrap(line, columns - 2).join('\n  ')).join('\n')}\n`;
 
 export class Shell {
   readonly #files = new Files();
@@ -84,20 +92,22 @@ export class Shell {
     if (name === 'frontdesk' || name === 'kubectl')
       return (args, context) => this.#client.run(name, args, context);
     if (name === 'help')
-      return (_args, { stdout }) => {
-        stdout(helpText);
+      return (_args, { stdout, screen }) => {
+        stdout(wrapLines(helpLines, screen));
         return 0;
       };
     return utilities.get(name) ?? unknownProgram(name);
   }
 }
 
+/** The message is short, so that its first line stays visible in a terminal of eight rows. */
 const unknownProgram =
   (name: string): Program =>
-  (_args, { stderr }) => {
+  (_args, { stderr, screen }) => {
+    const suggestion = didYouMean(name, ['frontdesk', 'kubectl', 'help', ...utilityNames]);
     const reason = /^(?:etcdctl|etcdutl)$/.test(name)
-      ? 'needs a local cluster, because the playground has no etcd API; `frontdesk learn` starts one'
-      : 'not supported in the playground';
-    stderr(`${name}: ${reason}. ${helpText}`);
+      ? 'needs a local cluster, because the playground has no etcd API. To see the keys, type: frontdesk inspect'
+      : `not supported in the playground${suggestion || '.'}`;
+    stderr(wrapLines([`${name}: ${reason}`, clientHelp, 'For all commands, type: help'], screen));
     return 127;
   };

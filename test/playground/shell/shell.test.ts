@@ -33,9 +33,9 @@ beforeEach(() => {
   });
 });
 
-function openTerminal() {
+function openTerminal(columns = 1000) {
   let written = '';
-  const session = shell.openSession({ columns: 1000, write: (text) => (written += text) });
+  const session = shell.openSession({ columns, write: (text) => (written += text) });
   onTestFinished(() => session.close());
   /** The lines that were completed since the last call, without those of the line editor. */
   const takeOutput = (): string => {
@@ -102,9 +102,12 @@ describe('the language', () => {
 
 describe('the commands', () => {
   it.each([
-    ['vim a', 127, /^vim: not supported in the playground\.[^]*apply, get[^]*grep/],
+    ['vim a', 127, /^vim: not supported in the playground\.[^]*apply, get[^]*type: help/],
+    ['help', 0, /apply, get[^]*grep/],
+    ['kubctl get pods', 127, /did you mean kubectl\?/],
+    ['kubectl gte pods', 2, /no command "gte"; did you mean get\? It has: apply/],
     ['etcdctl get a', 127, /^etcdctl: needs a local cluster/],
-    ['kubectl describe pod a', 2, /no command "describe"\. It has: apply, get/],
+    ['kubectl describe pod a', 2, /no command "describe"; use get -o yaml.* It has: apply, get/],
     ['kubectl get pods -L a', 2, /unknown flag: -L; the playground has only a part of kubectl/],
     ['kubectl version', 0, /not the real kubectl/],
     ['kubectl scale --help', 0, /--current-replicas/],
@@ -114,6 +117,21 @@ describe('the commands', () => {
       code,
       output: expect.stringMatching(pattern),
     });
+  });
+
+  it.each(['help', 'vim a', 'etcdctl get a'])('%s fits a small terminal', async (line) => {
+    const rows = (await openTerminal(60).run(line)).output.trimEnd().split('\n');
+    expect(rows.filter((row) => row.length > 60)).toEqual([]);
+    expect(rows.length).toBeLessThanOrEqual(7);
+  });
+
+  it('a watch prints no spare column width that a small terminal would wrap', async () => {
+    const { session, takeOutput, waitFor } = openTerminal(60);
+    const watching = session.run('kubectl get services -w');
+    await waitFor('ClusterIP');
+    session.interrupt();
+    await watching;
+    expect(takeOutput()).toMatch(/^kubernetes {3}ClusterIP/m);
   });
 
   it('a watch streams into a file that another terminal reads, until Ctrl-C', async () => {
