@@ -1,6 +1,6 @@
 /** The editor's text when no link supplies another. */
 export const exampleManifest = `apiVersion: v1
-kind: Pod
+kind: Pod # It stays Pending, as there is no node.
 metadata:
   name: web
   labels: { app: web }

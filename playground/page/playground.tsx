@@ -45,7 +45,7 @@ function Header({ state }: StateProps) {
         frontdesk <span>playground</span>
       </strong>
       <p>A real Kubernetes API server and its three-member Raft store, running in this tab.</p>
-      <small>A reload resets the cluster too.</small>
+      <small>Reloading the page resets the cluster.</small>
       <button type="button" title="Start a new cluster" onClick={state.reset.bind(state)}>
         Reset
       </button>
