@@ -25,6 +25,8 @@ export async function create(argv: readonly string[], host: ClientHost): Promise
     case 'ns':
       return createNamespace(argv, host);
     default:
+      if (/\.(?:ya?ml|json)$/.test(kind))
+        throw new UsageError('name the manifests with -f: create -f FILE');
       throw new KubectlOnlyError(
         `create builds a configmap, deployment or namespace, but no ${JSON.stringify(kind)}`,
       );

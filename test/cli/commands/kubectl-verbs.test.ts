@@ -180,3 +180,10 @@ it('an invalid -o template is reported before the object is created', async () =
   expect((await cli.run('create', 'cm', 'a', '-o', 'jsonpath={')).code).toBe(2);
   expect((await cli.run('get', 'cm', 'a')).stderr).toContain('not found');
 });
+
+it('create with a file name but no -f points to -f', async () => {
+  expect(await cli.run('create', 'app.yaml')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('create -f FILE'),
+  });
+});
