@@ -43,8 +43,10 @@ export class Results {
     return [...this.#warnings.values()];
   }
 
+  /** A stuck step comes first, because it limits what every run has tested. */
   get notes(): Note[] {
-    return [...this.#notes.values()];
+    const rankOf = ({ assumption }: Note): number => (assumption === 'clean-runs-stuck' ? 0 : 1);
+    return [...this.#notes.values()].sort((a, b) => rankOf(a) - rankOf(b));
   }
 
   /** Whether the options make one of the warnings or notes a failure. */
