@@ -6,6 +6,8 @@ import { didYouMean } from './suggest.js';
 export interface Flag<T> {
   /** The placeholder for the value in --help. It is empty for a flag that takes no value. */
   readonly value: string;
+  /** Whether an empty environment variable counts as unset, and not as an empty value. */
+  readonly ignoresEmptyVariable?: boolean;
   /** The one-letter form, such as `n` for `-n`. */
   readonly shorthand?: string;
   /** The default in command-line syntax, or undefined if the flag is unset by default. */
@@ -64,7 +66,9 @@ export function parseArguments<Table extends FlagTable>(
 ): Parsed<Table> {
   const rawValues = new Map<string, string>();
   for (const [name, flag] of Object.entries(table)) {
-    const text = env[envVariableName(name, envPrefix)] ?? flag.default;
+    const variable = env[envVariableName(name, envPrefix)];
+    const isUnset = variable === undefined || (variable === '' && flag.ignoresEmptyVariable);
+    const text = isUnset === true ? flag.default : variable;
     if (text !== undefined) rawValues.set(name, text);
   }
   const positionals = readArguments(table, argv, rawValues);

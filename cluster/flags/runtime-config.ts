@@ -65,6 +65,8 @@ export const kubernetesVersionFlag = {
   default: defaultRelease.name,
   help: `Kubernetes release whose API is served, from 1.${oldestMinor} to 1.${newestMinor}.`,
   parse: parseRelease,
+  // GitHub Actions sets the variable to an empty string in a job whose matrix lacks the key.
+  ignoresEmptyVariable: true,
 } as const satisfies Flag<string>;
 
 export const releaseVariable = 'FRONTDESK_KUBERNETES_VERSION';
@@ -75,7 +77,7 @@ export const releaseVariable = 'FRONTDESK_KUBERNETES_VERSION';
  */
 export function releaseFromEnvironment(env: NodeJS.ProcessEnv): string | undefined {
   const text = env[releaseVariable];
-  if (text === undefined) return undefined;
+  if (text === undefined || text === '') return undefined;
   const source = `invalid value ${JSON.stringify(text)} for ${releaseVariable}`;
   return withUsageError(source, () => parseRelease(text));
 }

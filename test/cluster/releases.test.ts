@@ -120,6 +120,8 @@ describe('a server of an older release', () => {
     });
     process.env['FRONTDESK_KUBERNETES_VERSION'] = '1.31';
     expect([await minorOf({}), await minorOf({ kubernetesVersion: '1.35' })]).toEqual(['31', '35']);
+    process.env['FRONTDESK_KUBERNETES_VERSION'] = '';
+    expect(await minorOf({})).toBe('36');
     process.env['FRONTDESK_KUBERNETES_VERSION'] = '1.3';
     await expect(startCluster()).rejects.toThrow(
       'invalid value "1.3" for FRONTDESK_KUBERNETES_VERSION: expected a release from 1.30 to',

@@ -50,3 +50,8 @@ it.each([
   const config = readConfig(['--etcd-servers=http://127.0.0.1:2379', ...flags], env);
   expect(config.release.name).toBe(name);
 });
+
+it('serves the default release if FRONTDESK_KUBERNETES_VERSION is empty', () => {
+  const env = { FRONTDESK_KUBERNETES_VERSION: '' };
+  expect(readConfig(['--etcd-servers=http://127.0.0.1:2379'], env).release.name).toBe('1.36');
+});
