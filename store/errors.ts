@@ -1,5 +1,6 @@
 // The errors that the store reports, with etcd's messages and gRPC status codes. etcd clients match
 // on the message, so it must equal the one in etcd v3.6 rpctypes.
+import { errorMessage } from '../runtime/error-message.js';
 
 /** Maps each error code to its gRPC status and etcd message. */
 const table = {
@@ -110,8 +111,23 @@ export const storeErrorCodes = Object.keys(table) as StoreErrorCode[];
 
 /** No etcd server could be reached. A StoreError, by contrast, represents a server's response. */
 export class EtcdUnreachableError extends Error {
+  /** Why the last attempt to connect failed. */
+  readonly reason: string;
+
   constructor(url: string, cause: unknown) {
-    super(`no etcd answers at ${url}`, { cause });
+    const reason = connectionFailureOf(cause);
+    // A refused connection adds nothing to the message, unlike a certificate that was rejected.
+    const detail = reason.includes('ECONNREFUSED') ? '' : `: ${reason}`;
+    super(`no etcd answers at ${url}${detail}`, { cause });
     this.name = 'EtcdUnreachableError';
+    this.reason = reason;
   }
+}
+
+/** Extracts the network or TLS error from the gRPC status that caused a StoreError. */
+function connectionFailureOf(error: unknown): string {
+  const text = errorMessage(error instanceof Error ? (error.cause ?? error) : error);
+  const openSslReason = /SSL routines:[^:]*:([^:]+)/.exec(text)?.[1];
+  if (openSslReason !== undefined) return `TLS handshake failed: ${openSslReason}`;
+  return /Last error: (?:Error: )?(.+?)\.? Resolution note:/s.exec(text)?.[1] ?? text;
 }

@@ -65,7 +65,8 @@ export async function readCredentials(config: Config): Promise<MutableCredential
   };
 }
 
-async function readKeyPair({ certificate, key }: KeyPairFiles): Promise<KeyPair> {
+/** @throws UsageError if a file is invalid or the key does not match. */
+export async function readKeyPair({ certificate, key }: KeyPairFiles): Promise<KeyPair> {
   const pem = await readFlagFile(certificate.flag, certificate.path, checkCertificate);
   return readFlagFile(key.flag, key.path, (text) => parseKeyPair([pem, text]));
 }

@@ -6,6 +6,7 @@ import { hostname } from 'node:os';
 import type { Config } from '../../flags/config.js';
 import type { EtcdConfig } from '../../flags/etcd-config.js';
 import { startLeaseElection } from '../../../controllers/framework/lease-leader-election.js';
+import { readKeyPair } from '../certs/credential-files.js';
 import type { OpenStore, OpenStoreDeps } from './types.js';
 import {
   connectEtcd,
@@ -82,15 +83,15 @@ async function connectWithRetry(
   log: OpenStoreDeps['log'],
 ): Promise<OpenStore['store']> {
   const endpoints = options.endpoints.join(',');
-  return connectEtcd({ ...options, connectTimeoutMs: firstAttemptTimeoutMs })
-    .catch((error: unknown) => {
-      if (!isUnreachable(error)) throw error;
-      log('etcd cannot be reached yet', { endpoints }, error);
-      return connectEtcd({ ...options, connectTimeoutMs });
-    })
-    .catch((error: unknown) => {
+  const connect = (timeoutMs: number): Promise<OpenStore['store']> =>
+    connectEtcd({ ...options, connectTimeoutMs: timeoutMs }).catch((error: unknown) => {
       throw isUnreachable(error) ? new EtcdUnreachableError(endpoints, error) : error;
     });
+  return connect(firstAttemptTimeoutMs).catch((error: unknown) => {
+    if (!(error instanceof EtcdUnreachableError)) throw error;
+    log('etcd cannot be reached yet', { endpoints, reason: error.reason });
+    return connect(connectTimeoutMs);
+  });
 }
 
 const isUnreachable = (error: unknown): boolean =>
@@ -99,10 +100,13 @@ const isUnreachable = (error: unknown): boolean =>
 async function clientOptions(etcd: EtcdConfig): Promise<EtcdClientOptions> {
   const { endpoints, caFile, clientFiles } = etcd;
   if (caFile === undefined && clientFiles === undefined) return { endpoints };
-  const clientKeyPair = clientFiles && {
-    cert: await readFile(clientFiles.certificate),
-    key: await readFile(clientFiles.key),
-  };
+  const pair =
+    clientFiles &&
+    (await readKeyPair({
+      certificate: { flag: 'etcd-certfile', path: clientFiles.certificate },
+      key: { flag: 'etcd-keyfile', path: clientFiles.key },
+    }));
+  const clientKeyPair = pair && { cert: Buffer.from(pair.certificate), key: Buffer.from(pair.key) };
   const ca = caFile === undefined ? {} : { ca: await readFile(caFile) };
   return { endpoints, tls: { ...ca, ...clientKeyPair } };
 }
