@@ -2,7 +2,9 @@
 // The CLI entry point. Commands that start a cluster load a single bundle with a V8 code cache
 // (process/load-bundle.ts). Other commands import only the modules that they need.
 import module from 'node:module';
-import { splitCommand, startsCluster } from './command-name.js';
+import { isServerCommand, splitCommand, startsCluster } from './command-name.js';
+
+const exitGraceMs = 1000;
 
 const argv = process.argv.slice(2);
 const { program } =
@@ -10,6 +12,9 @@ const { program } =
 
 // Setting exitCode instead of calling exit() lets pending writes to a pipe finish.
 process.exitCode = await program(argv);
+// grpc-js cannot cancel a connection attempt, so one to a hung etcd member would keep a stopped
+// server's process alive.
+if (isServerCommand(argv)) setTimeout(() => process.exit(), exitGraceMs).unref();
 
 async function loadFromBundle() {
   const { loadBundle: loadCommonJsBundle } = await import('./process/load-bundle.js');

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -213,6 +213,21 @@ describe('serve', () => {
     expect(log).toContain(message);
     child.kill('SIGTERM');
     expect(await ended).toEqual([0, null]);
+  });
+
+  it('exits on SIGTERM while an etcd member leaves the TLS handshake unanswered', async () => {
+    const hung = createServer().listen(0, '127.0.0.1');
+    await once(hung, 'listening');
+    // Safe because the server listens on a TCP port.
+    const { port } = hung.address() as AddressInfo;
+    const args = ['apiserver', `--etcd-servers=https://127.0.0.1:${port}`, '--secure-port=0'];
+    const child = spawn(process.execPath, [main, ...args, `--data-dir=${join(dir, 'hung')}`]);
+    const ended = once(child, 'close');
+    const [socket] = (await once(hung, 'connection')) as [Socket];
+    child.kill('SIGTERM');
+    expect(await ended).toEqual([0, null]);
+    socket.destroy();
+    hung.close();
   });
 
   it('locks its data directory, stops promptly with a watch open, and retains objects', async () => {
