@@ -67,8 +67,10 @@ describe('the APIService of a group version', () => {
     await fixture.createCrd(crd([{}, { name: 'v2' }, { name: 'v3', served: false }]));
     await fixture.createCrd(crd([{}], { plural: 'gears', kind: 'Gear' }));
     await fixture.until(async () => (await listed()).join() === 'v1.example.com,v2.example.com');
-    const made = await fixture.get({ ...services, name: 'v1.example.com' });
-    expect(made).toMatchObject({
+    const read = () => fixture.get({ ...services, name: 'v1.example.com' });
+    // The status is a write of its own.
+    await fixture.until(async () => (await read()).status.conditions !== undefined);
+    expect(await read()).toMatchObject({
       metadata: { labels: { 'kube-aggregator.kubernetes.io/automanaged': 'true' } },
       spec: {
         group: 'example.com',

@@ -159,7 +159,11 @@ describe('concurrent evictions', () => {
     );
     const { names: left } = await fixture.list(pods);
     expect(left).toHaveLength(8);
-    expect(results.filter((result) => result.status === 'fulfilled')).toHaveLength(4);
+    // The second eviction of a Pod also succeeds if it finds the Pod terminating.
+    const evicted = names.filter((_, index) =>
+      results.slice(2 * index, 2 * index + 2).some(({ status }) => status === 'fulfilled'),
+    );
+    expect(evicted).toEqual(names.filter((name) => !left.includes(name)));
     // Safe because the status was set above.
     const spent = (await fixture.get(budget))['status'] as { disruptedPods: object };
     expect(spent).toMatchObject({ disruptionsAllowed: 0 });
