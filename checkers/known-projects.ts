@@ -1,4 +1,4 @@
-// What the checkers know about other projects. None of their controllers runs here, so a check looks
+// Facts about other projects, for the checkers. None of their controllers runs here, so a check looks
 // up what they would do. To teach the checks about a project, add a row with its documentation.
 import { getString, getStringMap, isSet } from '../apiserver/apimachinery/field-accessors.js';
 import {
@@ -43,9 +43,9 @@ export interface KnownProject {
   readonly routeTypes?: readonly string[];
   /** The kinds for which an operator runs servers, and creates objects that it names after them. */
   readonly serverKinds?: readonly string[];
-  /** Whether it restarts a workload with these annotations when a ConfigMap or Secret changes. */
+  /** Returns true if the project restarts a workload with these annotations after a change. */
   readonly restartsWorkload?: (annotations: Annotations, config: KubeObject) => boolean;
-  /** Whether it deletes an object with these labels and annotations before it applies a change. */
+  /** Returns true if the project deletes an object with these annotations before changing it. */
   readonly replacesObject?: (annotations: Annotations) => boolean;
   /** The name of an Ingress backend's port that means that the backend is not a Service. */
   readonly placeholderPort?: string;

@@ -63,7 +63,7 @@ const maxDiscardedChanges = 2;
 const retryDelayMs = 500;
 
 export class ConsoleBackend {
-  /** What the routes need to serve this console. */
+  /** The dependencies of this console's routes. */
   readonly routeDeps: RouteDeps;
   readonly #options: ConsoleBackendOptions;
   readonly #newLink: () => string;

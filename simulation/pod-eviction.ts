@@ -35,7 +35,7 @@ const patchStatus = (pod: Pod, status: Pod['status']): Write =>
 const evictingTaints = (node: Node | undefined): Taint[] =>
   node?.spec.taints?.filter(({ effect }) => effect === 'NoExecute') ?? [];
 
-/** What the NoExecute taints of a Node mean for one of its Pods. */
+/** How long a Pod tolerates the NoExecute taints of its Node. */
 type Tolerance =
   | { readonly type: 'none' }
   | { readonly type: 'limited'; readonly durationMs: number }

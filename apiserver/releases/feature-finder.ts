@@ -22,7 +22,7 @@ export interface Use {
   readonly description?: string;
 }
 
-/** What to look for in the values of one type. */
+/** The features to look for in the values of one type. */
 interface Plan {
   readonly checks: { readonly feature: Feature; readonly keys: readonly string[] }[];
   readonly celFields: readonly string[];

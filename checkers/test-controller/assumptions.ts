@@ -20,7 +20,7 @@ export interface Span {
   readonly final: State | undefined;
 }
 
-/** What is known about the run in which a difference occurs. */
+/** The facts about the run in which a difference occurs. */
 export interface Circumstances {
   /** Undefined before the fault is applied. */
   readonly fault: RunType | undefined;
@@ -31,7 +31,7 @@ export interface Circumstances {
   readonly span?: Span | undefined;
   /** Whether a stale view shows an older spec of objects that were only updated since. */
   readonly hidesUpdate?: boolean | undefined;
-  /** What the controller also writes in a clean run, from time to time and without a cause. */
+  /** The fields that the controller also writes periodically in a clean run, without a cause. */
   readonly periodicWrites: readonly Subject[];
   readonly variesInSomeStep: (subject: Subject) => boolean;
 }
@@ -197,7 +197,7 @@ function dependsOnHistory(difference: Difference, { span }: Circumstances): bool
   if (isPermanent(difference)) return true;
   // A status or an annotation often counts generations, or records the last transition.
   if (isStatusPath(field) || /metadata\.annotations\b/.test(field)) return true;
-  // What outlives a deletion may hold a value from before the step that the controller missed.
+  // An object that outlives a deletion may hold a value from before the missed step.
   if (span.endsWithDeletion) return type === 'field' && side !== 'extra';
   if (span.startsWithCreation) {
     // The clean runs kept what they built in the first step, and this run had a fresh creation.

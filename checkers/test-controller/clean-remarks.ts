@@ -1,4 +1,4 @@
-// What follows from the clean runs alone: objects that they leave behind, and signs that the scenario
+// Examines the clean runs alone, for objects that they leave behind and for signs that the scenario
 // tests less than it seems to.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
@@ -27,7 +27,7 @@ export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warni
 }
 
 function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Baseline): Warning[] {
-  // What the controller creates at its start does not belong to a sample.
+  // An object that the controller creates at its start does not belong to a sample.
   const initialUids = afterStart.histories.map(({ latest }) => latest.metadata.uid);
   const remaining = afterDeletion.histories.filter(({ exists, isTouched }) => exists && isTouched);
   return remaining.flatMap((history): Warning[] => {

@@ -24,7 +24,7 @@ export interface Checkpoint {
   readonly snapshot: Snapshot;
   /** The controller's requests during the step. */
   readonly requests: readonly RequestRecord[];
-  /** What each of those requests has changed in an existing object, by its ID. */
+  /** The changes that each of those requests made to an existing object, by the request's ID. */
   readonly changesByRequest: ReadonlyMap<number, readonly string[]>;
   /** The resources that it has read with streaming lists so far. */
   readonly streamedResources: readonly string[];

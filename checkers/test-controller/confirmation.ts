@@ -44,7 +44,7 @@ export interface ConfirmationDeps {
   readonly startsEarly: boolean;
 }
 
-/** What the attempts at one run have shown so far. */
+/** The results of the attempts at one run so far. */
 interface AttemptContext {
   /** The run as the current attempt performs it. */
   planned: PlannedRun;

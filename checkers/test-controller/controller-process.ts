@@ -45,7 +45,7 @@ export class ControllerProcess {
     return this.#group !== undefined;
   }
 
-  /** Whether it is computing, or waiting for a core or the disk. */
+  /** Whether the controller is computing, or waiting for a core or the disk. */
   get isRunnable(): boolean {
     return this.#group?.isRunnable === true;
   }

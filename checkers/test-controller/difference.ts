@@ -28,7 +28,7 @@ type PermanentType =
 
 export type DifferenceType = (typeof correctableTypes)[number] | PermanentType;
 
-/** What differs, without the values. */
+/** The object and the field that differ, without the values. */
 export interface Subject {
   /** The object's key in a State, such as `Secret default/db`, or a command. */
   readonly object: string;

@@ -1,4 +1,4 @@
-// What the implementation of a fault gets and returns, and the helpers that all of them share.
+// The input and the result of a fault's implementation, and the helpers that all faults share.
 import type {
   FaultAction,
   FaultHandle,

@@ -400,7 +400,7 @@ export class FaultRun {
 
 /** Whether a run goes on with a step after its fault, to see if the fault has a delayed effect. */
 function continuesWith({ type }: PlannedRun, step: Step): boolean {
-  // What these two leave behind is only a warning, and would turn into errors in later steps.
+  // The damage of these two faults is only a warning, and would cause errors in later steps.
   if (type === 'drift' || type === 'fresh-creation') return false;
   return step.isRecreation !== true;
 }

@@ -16,7 +16,7 @@ export interface IdleTime {
   readonly idleTicks: number;
 }
 
-/** What a run has observed during one tick. */
+/** A run's observations during one tick. */
 export interface Tick {
   readonly elapsedMs: number;
   /** Whether this process's event loop had nothing to do at some point. */

@@ -1,5 +1,5 @@
 // The placeholders that replace a part of a value, because that part differs between any two runs.
-// What they replace is not compared, so the report lists each field that has one.
+// The replaced values are not compared, so the report lists each field that has one.
 
 export const masks = {
   time: '<time>',

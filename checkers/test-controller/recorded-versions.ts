@@ -7,7 +7,7 @@ import type { ObjectRecord } from '../recorder.js';
 import { changedPaths, flatten, isStatusPath } from './flatten.js';
 import { secretTextsOf } from './secret-data.js';
 
-/** What a resourceVersion refers to. */
+/** The object version that a resourceVersion refers to. */
 export interface VersionTarget {
   readonly uid: string;
   /** Whether the object still exists, with the content that it had at that version. */

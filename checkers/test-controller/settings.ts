@@ -14,7 +14,7 @@ export interface ServiceAccountRef {
   readonly name: string;
 }
 
-/** What the user's options and files say. The clean runs depend on nothing else. */
+/** The user's options and files. The clean runs depend on nothing else. */
 export interface Inputs {
   /** The controller's command, with its placeholders. */
   readonly command: readonly string[];

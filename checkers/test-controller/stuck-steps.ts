@@ -17,7 +17,7 @@ export interface StuckStep {
 
 interface Sign {
   readonly reason: string;
-  /** What was observed, such as a line of the log. */
+  /** The observation, such as a line of the log. */
   readonly evidence: string;
 }
 

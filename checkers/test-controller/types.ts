@@ -86,7 +86,7 @@ export interface ControllerFinding extends Evidence {
   /** The ID of the run, or `clean`. */
   readonly run: string;
   readonly fault: string;
-  /** What a stale view held, or what a later write to the same object changes. */
+  /** The values in a stale view, or the changes of a later write to the same object. */
   readonly faultDetails?: readonly string[];
   readonly differences: readonly string[];
   /** The shell command that repeats the run. */

@@ -1,4 +1,4 @@
-// What the checks of an installation leave out. Where a check returns early and could thereby hide a
+// Lists the gaps in the checks of an installation. Where a check returns early and could thereby hide a
 // mistake, a row of this table says so under "Not checked", for the objects that it concerns.
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { isPodFinished } from '../../apiserver/kinds/objects.js';

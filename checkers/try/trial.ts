@@ -64,7 +64,7 @@ export class Trial {
   readonly standIns: UnknownKind[] = [];
   /** The manifests of the project's Secrets, which the server may never have stored. */
   readonly sentSecrets: KubeObject[] = [];
-  /** What each phase has checked. */
+  /** The lines of "Checked" that the phases have added. */
   readonly checked: string[] = [];
   /** What a step has had to leave out. */
   readonly notChecked: string[] = [];

@@ -203,7 +203,7 @@ function formatText(report: Report): string {
   const { result, findings, runs, diagnosis, coverage } = report;
   const hasFindings = findings.length > 0;
   const limits = hasFindings ? limitsWithFindings : textLimits;
-  // What was checked, and which permissions can go, matters once the findings are fixed.
+  // The lists of checked writes and unused permissions matter once the findings are fixed.
   const scope = hasFindings
     ? [coverageLines({ checked: [], notChecked: coverage.notChecked }, limits)]
     : [coverageLines(coverage, limits), toPrintable(permissionLines(report, limits))];

@@ -1,4 +1,4 @@
-// What a server takes from the environment that it runs in: its listener, credentials, disk and
+// The parts that a server takes from its environment: its listener, credentials, disk and
 // peer transport. Node.js is the default host, and the playground supplies one for a browser.
 import { join } from 'node:path';
 import { Listener } from '../../apiserver/http/transport/listener.js';

@@ -1,4 +1,4 @@
-// What the page, the supervisor and the members can ask of each other. Every call passes through
+// The calls between the page, the supervisor and the members. Every call passes through
 // the supervisor, which is the members' network and holds their disks.
 import type { ConsoleEvent, ControlCommand } from '../../console/events.js';
 import type { MemberControlCommand } from '../../console/member-link.js';
@@ -18,7 +18,7 @@ import type { DiskChange, DiskImage } from './disk-image.js';
 /** The name of the supervisor's worker. Any other worker is a member. */
 export const supervisorName = 'supervisor';
 
-/** What the build puts into the page for the workers. */
+/** The files that the build puts into the page for the workers. */
 export interface Assets {
   readonly workerScript: Blob;
   /** The package's data files, by path. */

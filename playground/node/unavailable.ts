@@ -1,4 +1,4 @@
-// What the server gets for the parts of Node.js that a browser cannot provide.
+// The stand-ins for the parts of Node.js that a browser cannot provide.
 
 export const unavailableError = (feature: string): Error =>
   new Error(

@@ -28,7 +28,7 @@ export class PlaygroundPage {
     return this.console.page;
   }
 
-  /** Loads the page anew, and waits for its cluster. */
+  /** Loads the page again, and waits for its cluster. */
   async open(fragment = ''): Promise<void> {
     await this.page.goto('about:blank');
     await this.page.goto(playgroundUrl + fragment);

@@ -21,7 +21,7 @@ import { configUsesOf, dataOf, type ConfigUse } from './config-uses.js';
 /** Matches a certificate or its key, and a bcrypt hash, whose salt is random. */
 const reissuableValue = /-----BEGIN |\$2[aby]\$\d\d\$/;
 
-/** What an upgrade has done to the keys of a ConfigMap or Secret that one container reads. */
+/** An upgrade's effect on the keys of a ConfigMap or Secret that one container reads. */
 interface ConfigChange {
   readonly config: Entry;
   /** The keys that were added, removed or given another value. */

@@ -14,7 +14,7 @@ import type { Subject } from './subject.js';
 /** One of the user's workloads that may create a Secret or ConfigMap. */
 interface CreatingWorkload {
   readonly label: string;
-  /** What it may create: the words in its containers' settings, and the names in its RBAC rules. */
+  /** The names that it may create: words in its containers' settings, and names in its RBAC rules. */
   readonly names: readonly string[];
 }
 

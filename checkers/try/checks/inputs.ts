@@ -55,7 +55,7 @@ async function readSkippedManifests(filename: string) {
   const paths = await expandFilename(filename);
   const topFiles = await findManifestFiles(paths, { recursive: false });
   const wasRead = new Set(topFiles.map((file) => resolve(file)));
-  // What cannot be read is no reason to fail, because the user did not ask for it.
+  // A directory that cannot be read is no reason to fail, because the user did not ask for it.
   const allFiles = await findManifestFiles(paths, { recursive: true }).catch(() => []);
   const skipped: { directory: string; kind: string }[] = [];
   for (const file of allFiles.filter((it) => !wasRead.has(resolve(it)))) {

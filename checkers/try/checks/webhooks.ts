@@ -71,7 +71,7 @@ function readsServer(request: RecordedRequest, server: Entry, history: History):
   return parseLabelSelector(query.get('labelSelector') ?? '').matches(metadata.labels);
 }
 
-/** What the installer has done to wait for a webhook's Pods. */
+/** The ways in which the installer has waited for a webhook's Pods. */
 interface Waits {
   /** The time from which they are certainly ready, or Infinity if nothing has waited for them. */
   readonly readyAtMs: number;

@@ -13,7 +13,7 @@ const maxBlockedMs = 2500;
 
 type Request = Pick<RecordedRequest, 'verb' | 'userAgent'>;
 
-/** What is known about the wait that began with the command's last write. */
+/** The state of the wait that began with the command's last write. */
 interface Wait {
   /** The simulated time that has been skipped for it. */
   readonly skippedMs: number;

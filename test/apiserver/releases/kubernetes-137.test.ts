@@ -1,4 +1,4 @@
-// What Kubernetes 1.37 changes, each beside the answer of the default release.
+// Tests the changes of Kubernetes 1.37, each beside the answer of the default release.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { TestServer } from '../../support/running-server.js';
 
