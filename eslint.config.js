@@ -18,7 +18,7 @@ export const mayImport = {
   runtime: [],
 
   'store/kv': [],
-  'store/errors': [],
+  'store/errors': ['runtime/error-message'],
   'store/trace': ['runtime', 'store/kv'],
   'store/fault-injection': ['runtime', 'store/errors'],
   'store/member-api': storeBase,

@@ -109,7 +109,7 @@ export async function describeWorkloadsWithoutNodes(client: LocalClient): Promis
     for (const workload of (await client.list(type)).items) {
       // Some counters of a status are zero by default.
       if (Object.values(getObject(workload, 'status') ?? {}).some(Boolean)) continue;
-      const { namespace = '', name = '' } = workload.metadata;
+      const { namespace = '', name } = workload.metadata;
       lines.push(`${type.kind} ${namespace}/${name} has no Pods: ${noNodes}`);
     }
   return limited(lines);

@@ -85,17 +85,7 @@ function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerC
     const warning = warningEvent(hpa, 'AmbiguousSelector', message);
     return fail(warning.reason, message, message, [warning]);
   }
-  /** Returns a fraction. The default is 10%. */
-  const toleranceOf = (direction: string): number =>
-    (toMillis(getObject(hpa.spec, 'behavior', direction)?.['tolerance']) ?? 100) / 1000;
-  const tolerance = { down: toleranceOf('scaleDown'), up: toleranceOf('scaleUp') };
-  const metricContext = { pods, replicas, podUsage, tolerance };
-  const declared = hpa.metadata.annotations?.[metricsAnnotation];
-  const results = (hpa.spec.metrics ?? []).map((metric) =>
-    declared !== undefined && (metric.object ?? metric.external) !== undefined
-      ? evaluateDeclaredMetric(metric, declared, metricContext)
-      : evaluateMetric(metric, metricContext),
-  );
+  const results = evaluateMetrics(hpa, { pods, replicas, podUsage });
   const currentMetrics = results.map((each) => ('status' in each ? each.status : { type: '' }));
   const [best] = results.filter((each) => 'status' in each).sort((a, b) => b.replicas - a.replicas);
   const failures = results.filter((each) => 'reason' in each);
@@ -131,6 +121,23 @@ function planFromMetrics(hpa: Autoscaler, target: Scalable, context: AutoscalerC
       ['ScalingLimited', limit !== 'DesiredWithinRange', limit, limitMessages[limit]],
     ],
   };
+}
+
+function evaluateMetrics(
+  hpa: Autoscaler,
+  usage: Omit<Parameters<typeof evaluateMetric>[1], 'tolerance'>,
+): ReturnType<typeof evaluateMetric>[] {
+  /** Returns a fraction. The default is 10%. */
+  const toleranceOf = (direction: string): number =>
+    (toMillis(getObject(hpa.spec, 'behavior', direction)?.['tolerance']) ?? 100) / 1000;
+  const tolerance = { down: toleranceOf('scaleDown'), up: toleranceOf('scaleUp') };
+  const metricContext = { ...usage, tolerance };
+  const declared = hpa.metadata.annotations?.[metricsAnnotation];
+  return (hpa.spec.metrics ?? []).map((metric) =>
+    declared !== undefined && (metric.object ?? metric.external) !== undefined
+      ? evaluateDeclaredMetric(metric, declared, metricContext)
+      : evaluateMetric(metric, metricContext),
+  );
 }
 
 /** `excess` is the stabilized replica count minus the one that the metrics recommend now. */

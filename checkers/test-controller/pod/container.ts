@@ -75,7 +75,7 @@ const defaultLimits: Readonly<Record<string, string>> = {
 const nanosPerUnit = 1_000_000_000n;
 
 function readResource({ pod, container }: PodContext, source: ResourceSource): string {
-  const { containers = [], initContainers = [] } = pod.spec;
+  const { containers, initContainers = [] } = pod.spec;
   const named = [...containers, ...initContainers].find((it) => it.name === source.containerName);
   const { limits, requests } = (named ?? container).resources ?? {};
   const [list, name = ''] = source.resource.split('.');

@@ -99,21 +99,8 @@ export function createAdmission(
     bindings: configurationCache('validatingadmissionpolicybindings', readBinding),
     policyDeps,
   };
-  // Not every release has mutating policies, so they apply only while they are served.
-  const { served } = resources;
   const mutatingPolicies = {
-    policies: new ConfigurationCache(
-      served,
-      caches,
-      'mutatingadmissionpolicies',
-      readMutatingPolicy,
-    ),
-    bindings: new ConfigurationCache(
-      served,
-      caches,
-      'mutatingadmissionpolicybindings',
-      readBinding,
-    ),
+    ...mutatingPolicyCaches(deps),
     policyDeps,
     typeOf: (resource: Resource, kind: string) =>
       typeOf(kindAndSchemaOf(resource, kind).schema ?? resource.schema, deps.types),
@@ -139,6 +126,12 @@ export function createAdmission(
   const hints = config.aggregation || context.neverProxies === true ? [] : [aggregationHint];
   return new AdmissionChain([...plugins, ...mandatory, ...simulated, ...hints], trace);
 }
+
+/** Not every release has mutating policies, so they apply only while they are served. */
+const mutatingPolicyCaches = ({ resources: { served }, caches }: AdmissionSetupDeps) => ({
+  policies: new ConfigurationCache(served, caches, 'mutatingadmissionpolicies', readMutatingPolicy),
+  bindings: new ConfigurationCache(served, caches, 'mutatingadmissionpolicybindings', readBinding),
+});
 
 const hasServiceAccountController = ({ controllers }: Config): boolean =>
   isControllerEnabled(controllers, 'serviceaccount-controller');

@@ -104,7 +104,9 @@ const Text = ({ title, text }: TextSection) => (
 /** The grid of a long scenario scrolls, and the selected result must not be hidden. */
 function scrollIntoGrid(button: HTMLButtonElement | null): void {
   // The element is not in the page until rendering has finished.
-  queueMicrotask(() => button?.scrollIntoView({ block: 'nearest', inline: 'nearest' }));
+  void Promise.resolve().then(() =>
+    button?.scrollIntoView({ block: 'nearest', inline: 'nearest' }),
+  );
 }
 
 const Grid = ({ grid, selection, onSelect }: SelectionProps & { grid: ResultGrid }) => (

@@ -19,7 +19,7 @@ it.each([
 });
 
 describe('resolveVariables', () => {
-  const pod = { metadata: { name: 'web-1', namespace: 'system' }, spec: {} };
+  const pod = { metadata: { name: 'web-1', namespace: 'system' }, spec: { containers: [] } };
   const readData = async (kind, name) =>
     name === 'present' ? new Map([['KEY', Buffer.from(kind)]]) : undefined;
   const resolve = async (container) => (await resolveVariables({ pod, container, readData })).env;
