@@ -21,12 +21,16 @@ function declarationFiles(root) {
  */
 export function findTypeBreaks(oldRoot, newRoot, runtimeExports) {
   const [oldFiles, newFiles] = [oldRoot, newRoot].map(declarationFiles);
-  const program = ts.createProgram([...oldFiles, ...newFiles], {
+  const options = {
     strict: true,
     module: ts.ModuleKind.NodeNext,
     lib: ['lib.es2023.d.ts', 'lib.dom.d.ts'],
     types: [],
-  });
+  };
+  const host = ts.createCompilerHost(options);
+  // Each copy of the package has a unique symbol of its own, but a program only ever sees one copy.
+  host.readFile = (path) => ts.sys.readFile(path)?.replace('[objectType]?', 'objectType?');
+  const program = ts.createProgram([...oldFiles, ...newFiles], options, host);
   const checker = program.getTypeChecker();
   const exportsOf = (file) =>
     new Map(
