@@ -8,12 +8,4 @@ export const knownCodeDifferences: readonly { readonly cases: RegExp; readonly w
     cases: /^Service \d+ spec\.(ports\.0\.nodePort|healthCheckNodePort) /,
     why: 'the recorded server neither allocates nor checks node ports in a dry run',
   },
-  {
-    cases: /^ValidatingAdmissionPolicy \d+ spec\.variables repeating$/,
-    why: 'a duplicate variable name is rejected',
-  },
-  {
-    cases: /^HorizontalPodAutoscaler \d+ spec\.behavior\.scaleDown\.policies/,
-    why: 'an empty list is treated as absent',
-  },
 ];
