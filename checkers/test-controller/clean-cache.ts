@@ -1,5 +1,6 @@
-// Keeps the clean runs of recent sweeps, so that --replay need not repeat them. A CI job may save
-// the directory, so an entry holds only digests of the values of Secrets.
+// Caches the clean runs, which are the runs without a fault that all others are compared with, so
+// that --replay need not repeat them. A CI job may save the directory,
+// so an entry holds only digests of the values of Secrets.
 import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
@@ -22,6 +23,7 @@ const volatileVariables = ['_', 'OLDPWD', 'SHLVL'];
 function keyOf(settings: Inputs): string {
   const { command, podBehaviorFile = '' } = settings;
   const words = command.flatMap((word) => [word, ...word.split(/[\s=]+/)]);
+  // commit.txt is written by each build of frontdesk, so another build has other keys.
   const paths = [findProgram(command[0] ?? '') ?? '', podBehaviorFile, bundlePath('commit.txt')];
   const volumeFiles = Object.values(settings.pod?.volumeContents ?? {}).flatMap((directory) =>
     fs

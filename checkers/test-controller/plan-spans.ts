@@ -1,4 +1,9 @@
-// Plans the runs in which a step follows before the controller has finished, or seen, the one before.
+// Plans the faults that span two steps. Normally, a step begins when the controller has finished the
+// previous one. If step 2 sets 3 replicas and step 3 sets 5, these runs do not wait in between:
+//
+//   skipped-step   The controller sees no event until step 3 is done, so it never sees 3 replicas.
+//   overlap        Step 3 begins right after one of the controller's writes for step 2.
+//   recreate       For a deletion and an apply: the objects return as soon as they are gone.
 import type { Span } from './assumptions.js';
 import type { Baseline } from './baseline.js';
 import type { RunType } from './fault-types.js';
@@ -20,12 +25,16 @@ function describeSpan(baseline: Baseline, index: number): Span | undefined {
     startsWithCreation: first.every(({ isNew }) => isNew),
     isOverwritten: first.some((earlier) => second.some((later) => overwrites(earlier, later))),
     endsWithDeletion: second.some(isDeletedByStep),
+    // There is one state for each clean run. They agree, so the first stands for all.
     intermediate: baseline.states(index)[0],
     final: baseline.states(index + 1)[0],
   };
 }
 
-/** A predicate such as controller-runtime's GenerationChangedPredicate drops that update. */
+/**
+ * Explains a missed deletion and creation. A controller that ignores updates with an unchanged
+ * generation, as with controller-runtime's GenerationChangedPredicate, then misses the new object.
+ */
 const replacementDetail =
   'an informer then reports each new object as an update of the old one, often with the same generation';
 
@@ -49,17 +58,22 @@ export function planSpans(context: StepContext): PlannedRun[] {
     add('recreate', '', { description });
   }
   if (next.isRecreation === true) return runs;
+  // Each point is a kind of write in the clean runs. The next step follows its first commit.
+  const isAfterCommit = true;
   for (const point of writes.points)
     add('overlap', point.path, {
       description: `step ${next.number} starts right after ${point.label}`,
       write: point.label,
-      target: findTargets(baseline.checkpoints(index), point.match, true)[0],
+      target: findTargets(baseline.checkpoints(index), point.match, isAfterCommit)[0],
       isSampledOut: writes.sampledOut.has(point),
     });
   return runs;
 }
 
-/** For an update, all steps from the first to this one happen unseen. */
+/**
+ * If the step is an update, plans a run in which the controller sees an object for the first time in
+ * its updated form. That run spans all steps from step 1, because step 0 only starts the controller.
+ */
 export function planFreshCreation({ baseline, index, plan }: StepContext): PlannedRun[] {
   if (index <= 1 || !baseline.changedByStep(index).some(isUpdatedByStep)) return [];
   const description = 'the controller sees only the result of all steps so far';

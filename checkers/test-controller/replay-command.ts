@@ -47,7 +47,10 @@ function groupArguments(args: readonly string[]): Argument[] {
 /** These flags select runs or the output. */
 const droppedFlags = ['--faults', '--replay', '--time-budget', '--output', '-o', '--report'];
 
-/** `skipped-work` adds a check to each run, so a replay must select it if the sweep did. */
+/**
+ * A replay names its run, so --faults matters only for `skipped-work`, which adds a check to each
+ * run. The set `all` includes it, and the set `default` does not.
+ */
 function faultArguments({ faults, asPod }: ResolvedOptions): string[] {
   if (faults === undefined) return [];
   if (faults.includes('skipped-work')) return ['--faults', 'all'];
@@ -55,6 +58,7 @@ function faultArguments({ faults, asPod }: ResolvedOptions): string[] {
   return asPod === false ? [] : ['--faults', 'default'];
 }
 
+/** @param usesDefaultTimeout Leaves out --timeout, for a hint that doubts a short one. */
 export function formatReplayCommand(
   { options, args }: Invocation,
   id: string,

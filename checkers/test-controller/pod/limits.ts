@@ -1,4 +1,5 @@
-// Lists what the command does not get, although the container would. Each line becomes a note.
+// Lists the limits of --as-pod: what the user's command does not get, although the container in the
+// Deployment would. Each line becomes a note.
 import {
   isFromApi,
   isReservedVariable,
@@ -51,6 +52,7 @@ function findMountLimits(target: Target, command: readonly string[]): string[] {
     const obstacle = findMountObstacle(mountPath, command);
     if (obstacle !== undefined) return [`${mountPath} is not mounted, because ${obstacle}`];
     const volume = spec.volumes?.find((it) => it.name === name) ?? { name };
+    // The command gets the real files of a Secret, ConfigMap, projected or downward API volume.
     if (isFromApi(volume) || filledVolumes.includes(name)) return [];
     // A volume has one field beside its name, which gives its type.
     const type = Object.keys(volume).find((key) => key !== 'name') ?? 'emptyDir';

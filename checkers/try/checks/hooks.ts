@@ -4,6 +4,7 @@ import { nameOf, type History } from '../history.js';
 import type { TryProblem } from '../problem.js';
 import { findUnfinishedHooks } from '../waiting-for.js';
 
+/** @param sinceMs The start of the current Helm command. Older hooks belong to an earlier one. */
 export function* checkHooks(history: History, sinceMs: number): Iterable<TryProblem> {
   for (const { entry, reason } of findUnfinishedHooks(history)) {
     if (entry.createdAtMs < sinceMs) continue;
@@ -13,6 +14,7 @@ export function* checkHooks(history: History, sinceMs: number): Iterable<TryProb
       severity: 'error',
       object: nameOf(entry),
       message: `this ${events} hook does not succeed: ${reason}`,
+      // The report appends the advice to the message.
       advice:
         '; what a hook needs must exist already, or be a hook with a lower helm.sh/hook-weight',
     };
