@@ -7,7 +7,10 @@ import {
   parseApiVersion,
   type Json,
 } from '../../apiserver/apimachinery/kube-object.js';
-import { readDocuments, type SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+import {
+  readDocuments,
+  type SourceManifest,
+} from '../../apiserver/apimachinery/manifest-reader.js';
 import { findManifestFiles } from '../../cluster/server/initial-objects/glob.js';
 import { loadSources } from '../../cluster/server/initial-objects/manifests.js';
 import { UsageError } from '../../runtime/flag-parser.js';

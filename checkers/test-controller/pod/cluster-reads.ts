@@ -8,7 +8,10 @@ import type { DataReader } from './container.js';
 import type { PodPlan } from './plan.js';
 
 /** @throws OptionError if the Deployment has no Pod. */
-export async function findPod(client: LocalClient, { namespace, deployment }: PodPlan): Promise<Pod> {
+export async function findPod(
+  client: LocalClient,
+  { namespace, deployment }: PodPlan,
+): Promise<Pod> {
   const list = async <T>(apiVersion: string, kind: string): Promise<readonly T[]> =>
     (await client.list<T>({ apiVersion, kind, namespace })).items;
   const replicaSets = await list<Objects['ReplicaSet']>('apps/v1', 'ReplicaSet');
@@ -43,7 +46,10 @@ export const dataReader =
   };
 
 /** The tokens outlast any `advanceTime` step, and are not bound to the Pod, which a step may delete. */
-export function tokenIssuer(client: LocalClient, { namespace, serviceAccount: name }: PodPlan): (audience: string | undefined) => Promise<string> {
+export function tokenIssuer(
+  client: LocalClient,
+  { namespace, serviceAccount: name }: PodPlan,
+): (audience: string | undefined) => Promise<string> {
   const tokens = new Map<string | undefined, string>();
   const account = client.subresource(
     { apiVersion: 'v1', kind: 'ServiceAccount', namespace, name },
@@ -78,7 +84,9 @@ export async function readServiceVariables(
   const services = withLinks ? (await client.list<Objects['Service']>(type)).items : [];
   return new Map([
     ...services.flatMap(({ metadata, spec: { clusterIP = 'None', ports = [] } }) =>
-      clusterIP === 'None' || metadata.name === 'kubernetes' ? [] : variablesOfService(metadata.name, clusterIP, ports),
+      clusterIP === 'None' || metadata.name === 'kubernetes'
+        ? []
+        : variablesOfService(metadata.name, clusterIP, ports),
     ),
     // The command reaches the API server here, and not at its Service's simulated address.
     ...variablesOfService('kubernetes', '127.0.0.1', [{ name: 'https', port: apiPort }]),

@@ -141,7 +141,9 @@ function parseFillVolume(value: string, spec: PodSpec, container: Container): [s
     .filter((volume) => !isFromApi(volume) && isMounted(volume.name))
     .map((volume) => volume.name);
   if (choices.length === 0)
-    throw new OptionError('fillVolume', `container ${container.name} has no volume that starts empty`,
+    throw new OptionError(
+      'fillVolume',
+      `container ${container.name} has no volume that starts empty`,
     );
   if (!choices.includes(name)) {
     const expected = choices.map((choice) => `${choice}=DIRECTORY`).join(' or ');

@@ -32,7 +32,12 @@ export const ownerReferences = (
       const { user } = request;
       const { allowed, reason } = await authorizer.authorize({ user, verb, resource, path: '' });
       // kube-apiserver's message ends with the authorizer's error, which Go prints as `<nil>`.
-      if (!allowed) throw markDenied(admissionForbidden(request, `${message}: ${reason}, <nil>`), verb, resource);
+      if (!allowed)
+        throw markDenied(
+          admissionForbidden(request, `${message}: ${reason}, <nil>`),
+          verb,
+          resource,
+        );
     };
     if (operation === 'UPDATE')
       await requirePermission(
