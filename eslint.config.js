@@ -290,6 +290,7 @@ export const mayImport = {
     'cli',
     'cluster/client',
     'cluster/describe-failure',
+    'cluster/flags/parser/help',
     'console/events',
   ],
   'playground/node': [],
