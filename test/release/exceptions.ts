@@ -17,8 +17,40 @@ export const skippedFiles: Record<string, string> = {
   'test/checkers/test-controller/kopf.long.test.ts': kopf,
 };
 
+const spiesOnInternals: Exception[] = [
+  {
+    file: 'test/cli/commands/apply.test.ts',
+    title: /^keeps an item that another client adds/,
+    message: /"value": "other"/,
+    reason: 'the other client writes from a spy on an internal class, which is never called',
+  },
+  {
+    file: 'test/cli/commands/delete.test.ts',
+    title: /waits for finalizers only with --wait/,
+    message: /timed out waiting for .*reads\.mock/,
+    reason: 'it counts requests with a spy on an internal class',
+  },
+];
+
+const startsInternalServer = (file: string): Exception => ({
+  file,
+  title: /./,
+  message: /startServer is not public/,
+  reason: 'it starts the server with an internal function',
+});
+
 export const exceptions: Record<string, Exception[]> = {
   '6a4228fd': [
+    ...spiesOnInternals,
+    startsInternalServer('test/checkers/recorder.test.ts'),
+    startsInternalServer('test/checkers/test-controller/pod/stand-in.test.ts'),
+    startsInternalServer('test/checkers/try/versions/version-check.test.ts'),
+    {
+      file: 'test/cli/commands/help.test.ts',
+      title: /shows the description and flags of each command/,
+      message: /\+ +--kubernetes-version RELEASE/,
+      reason: "it compares the help with the release's own text, which lacks the new flags",
+    },
     {
       file: 'test/checkers/try/versions/version-check.test.ts',
       title: /rejects a release outside the table, and gives the range/,
@@ -39,18 +71,7 @@ export const exceptions: Record<string, Exception[]> = {
     },
   ],
   c5eb6fc0: [
-    {
-      file: 'test/cli/commands/apply.test.ts',
-      title: /^keeps an item that another client adds/,
-      message: /"value": "other"/,
-      reason: 'the other client writes from a spy on an internal class, which is never called',
-    },
-    {
-      file: 'test/cli/commands/delete.test.ts',
-      title: /waits for finalizers only with --wait/,
-      message: /timed out waiting for .*reads\.mock/,
-      reason: 'it counts requests with a spy on an internal class',
-    },
+    ...spiesOnInternals,
     {
       file: 'test/cli/commands/help.test.ts',
       title: /lists every command and fits on one screen/,

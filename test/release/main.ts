@@ -45,7 +45,7 @@ async function prepareRelease(commit, directory) {
   const transpile = ['scripts/transpile.mjs', '0', ...sourceDirectories, 'test'];
   execFileSync(process.execPath, transpile, { cwd: directory });
 
-  for (const path of ['package.json', 'dist/bundle', 'schemas', 'manifests/bootstrap'])
+  for (const path of ['package.json', 'dist/bundle', 'dist/bin', 'schemas', 'manifests/bootstrap'])
     cpSync(join(root, path), join(directory, path), { recursive: true });
   // The release's build would overwrite the current bundle.
   writeFileSync(join(directory, 'scripts/prepare.mjs'), '');
