@@ -42,6 +42,12 @@ const startsInternalServer = (file: string): Exception => ({
 export const exceptions: Record<string, Exception[]> = {
   '6a4228fd': [
     ...spiesOnInternals,
+    {
+      file: 'test/e2e/readme.test.ts',
+      title: /works as written/,
+      message: /\+ +"output": "frontdesk: manifests\/invalid\/pod\.yaml, document 1, line 11: /,
+      reason: 'the error names the line of the value, where it named the first line',
+    },
     startsInternalServer('test/checkers/recorder.test.ts'),
     startsInternalServer('test/checkers/test-controller/pod/stand-in.test.ts'),
     startsInternalServer('test/checkers/try/versions/version-check.test.ts'),
