@@ -31,7 +31,7 @@ jobs:
           cache-dependency-path: docs/examples/*/go.sum
       # .ci/run installs the Kubernetes binaries with micromamba.
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo apt-get update && sudo apt-get install -y etcd-server etcd-client chromium-browser
+      - run: sudo apt-get update && sudo apt-get install -y etcd-server etcd-client haproxy chromium-browser
       - run: bash .ci/run
 
   package:

@@ -6,7 +6,11 @@ import type { RequestRecord } from '../../apiserver/apimachinery/test-control-ty
 import { matchesPattern } from '../../runtime/wildcard.js';
 import { resourceNameOf } from './request-records.js';
 import type { ServiceAccountRef } from './settings.js';
-import { deniedPermissionOf, formatPermission } from '../../apiserver/auth/authorization/denial.js';
+import {
+  deniedPermissionOf,
+  formatPermission,
+  formatResource,
+} from '../../apiserver/auth/authorization/denial.js';
 import type { ClusterRecorder } from '../recorder.js';
 import type { Note } from '../report.js';
 
@@ -24,10 +28,6 @@ interface Grant {
 }
 
 const apiVersion = 'rbac.authorization.k8s.io/v1';
-
-/** Returns kubectl's notation, such as `deployments.apps/scale`. */
-const formatResource = (resource: string, group: string): string =>
-  group === '' ? resource : resource.replace(/\/|$/, (end) => `.${group}${end}`);
 
 const resourceOf = ({ resource, subresource }: RequestRecord): string =>
   subresource === '' ? resource : `${resource}/${subresource}`;
@@ -131,7 +131,8 @@ export class PermissionUse {
           const verbs = grant.rule.verbs.filter(
             (verb) => !this.#isUsed(grant, verb, group, resource),
           );
-          const target = formatResource(resource, group);
+          const [plural = '', subresource = ''] = resource.split('/');
+          const target = formatResource({ group, plural, subresource });
           return verbs.length === 0 ? [] : `${grant.role}: ${verbs.join(', ')} on ${target}`;
         }),
       ),
