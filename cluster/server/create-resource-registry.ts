@@ -53,16 +53,24 @@ function checkKey(key: string, resources: readonly Resource[], config: Config): 
   );
   if (named.length === 0 && !isEnabled)
     throw new UsageError(`--runtime-config: ${key} is not a resource`);
-  if (named.length > 0 && isEnabled && !named.some((it) => release.serves(versionOf(it), it.kind)))
+  // A single resource that is not served gets a warning, because frontdesk 0.2.0 accepted it.
+  if (!isEnabled || key !== versionOfKey(key)) return;
+  if (named.length > 0 && !named.some((it) => release.serves(versionOf(it), it.kind)))
     throw new UsageError(`--runtime-config: Kubernetes ${release.name} does not serve ${key}`);
 }
 
-/** Lists the alpha and beta versions that a key such as `api/all=true` asks for in vain. */
+/** Lists the resources, and the alpha and beta versions, that --runtime-config asks for in vain. */
 export function warnOfUnservedVersions(
   { runtimeConfig }: Config,
   { served }: ResourceRegistry,
   log: Log,
 ): void {
+  const servedKeys = served.all().map((it) => `${versionOf(it)}/${it.plural}`);
+  for (const [key = ''] of runtimeConfig.map((item) => item.split('='))) {
+    const isResource = stableVersions.has(versionOfKey(key)) && key !== versionOfKey(key);
+    if (isResource && lastBooleanSetting(key, runtimeConfig) === true && !servedKeys.includes(key))
+      log('API versions of --runtime-config are not served', { versions: key });
+  }
   const levels = ['alpha', 'beta'].filter((level) => enablesLevel(runtimeConfig, level));
   if (levels.length === 0) return;
   const unserved = listBuiltInKinds()

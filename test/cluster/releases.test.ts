@@ -267,3 +267,16 @@ it('1.37 can update a template whose image volume was stored without a reference
   const { client } = await start({ dataDir, kubernetesVersion: '1.37' });
   expect(await client.patch(web, { spec: { replicas: 0 } })).toHaveProperty('spec.replicas', 0);
 });
+
+it('a resource of --runtime-config that the release lacks is accepted, with a log line', async () => {
+  const resource = 'resource.k8s.io/v1/devicetaintrules';
+  const lines = [];
+  const cluster = await startCluster({
+    runtimeConfig: [`${resource}=true`, 'apps/v1/deployments=true'],
+    log: (line) => lines.push(JSON.stringify(line)),
+  });
+  await cluster.stop();
+  expect(lines.filter((line) => line.includes('are not served'))).toEqual([
+    expect.stringContaining(resource),
+  ]);
+});
