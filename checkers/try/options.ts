@@ -15,6 +15,7 @@ import {
   strings,
   type OptionType,
 } from '../../runtime/option-validation.js';
+import { parseApi, type Api } from './api-versions.js';
 import { parseIgnorePattern, type IgnorePattern } from './ignore.js';
 import { formatOf, requireLocalProject } from './steps/sources.js';
 import { isStandardInput, isUrl, listOf, valuesFilesOf } from './steps/values-files.js';
@@ -44,6 +45,8 @@ export interface TrySettings extends TryOptions {
   readonly onTerminalLine?: ((line: string) => void) | undefined;
   /** The parsed values of `ignore`. */
   readonly patterns: readonly IgnorePattern[];
+  /** The parsed values of `apiVersions`. */
+  readonly apis: readonly Api[];
   readonly timeoutMs: number;
   readonly simulatedNodes: number;
   /** Receives each line of progress. */
@@ -80,6 +83,7 @@ const optionTypes: Readonly<Record<keyof TryOptions, OptionType>> = {
   simulationStrict: aBoolean,
   podBehaviorFile: aString,
   kubernetesVersion: aString,
+  apiVersions: stringOrStrings,
   onProgress: aFunction,
   signal: aSignal,
 };
@@ -115,6 +119,9 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
     hasPhases,
     phases,
     patterns: ignore.map((text) => parse('ignore', text, parseIgnorePattern)),
+    apis: listOf(options.apiVersions)
+      .flatMap((list) => list.split(','))
+      .map((text) => parse('apiVersions', text, parseApi)),
     timeoutMs: parse('timeout', duration, durationIn(0, 3600_000)),
     simulatedNodes: parse('simulatedNodes', String(simulatedNodes), integerIn(1, 5000)),
     kubernetesVersion:

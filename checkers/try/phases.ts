@@ -21,6 +21,7 @@ import { hasSucceeded } from './readiness.js';
 import { oldVersionPrefix, runStep } from './run-step.js';
 import type { Plan } from './steps/plan.js';
 import { findRestartObstacle, restartWorkload } from './steps/restart.js';
+import { provideDeclaredApis } from './steps/stand-ins.js';
 import type { ProjectStep } from './steps/step.js';
 import type { Outcome, Trial } from './trial.js';
 import type { Readiness, TryChanges, TryPhase, TryPhaseResult } from './types.js';
@@ -116,6 +117,8 @@ export class Phases {
     const trial = this.#trial;
     const { installOld, project } = this.#plan;
     const isPrepared = await this.#prepare();
+    // A command may run Helm. The objects that it will install are not known in advance.
+    if (trial.settings.command.length > 0) await provideDeclaredApis(trial, []);
     trial.projectStartMs = trial.clock.monotonic();
     if (isPrepared && installOld !== undefined) return this.#installOld(installOld);
     const isIncomplete = !isPrepared || (await runStep(trial, project.install)) === 'failed';

@@ -49,6 +49,8 @@ export interface TryOptions extends FailOptions {
   readonly simulationStrict?: boolean | undefined;
   /** An older release, such as `1.31`, whose rejections and dropped fields are findings. */
   readonly kubernetesVersion?: string | undefined;
+  /** Further APIs that your cluster has, each as `GROUP/VERSION` or `GROUP/VERSION/KIND`. */
+  readonly apiVersions?: string | readonly string[] | undefined;
   /** A file of rules that choose the behavior of simulated Pods. */
   readonly podBehaviorFile?: string | undefined;
   /** Receives each line of progress, and of the command's output. Default: they are dropped. */

@@ -90,6 +90,14 @@ export const tryFlags = {
     help: 'Report what an older release, such as 1.31, would reject or drop. Without it, the report gives the lowest release that works.',
     parse: (release: string) => release,
   },
+  'api-versions': {
+    ...text(
+      'GROUP/VERSION[/KIND]',
+      "An API that your cluster has, for a chart's .Capabilities.APIVersions. Repeatable or comma-separated.",
+    ),
+    isRepeated: true,
+    parse: (list: string) => list.split(','),
+  },
   'simulated-nodes': {
     value: 'COUNT',
     default: '3',

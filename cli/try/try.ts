@@ -155,6 +155,7 @@ function parseCommandLine(argv: readonly string[]): { flags: Flags; options: Try
     failOnNote: flags['fail-on-note'],
     timeout: flags.timeout,
     kubernetesVersion: flags['kubernetes-version'],
+    apiVersions: flags['api-versions'],
     simulatedNodes: flags['simulated-nodes'],
     simulationStrict: flags['simulation-strict'],
     podBehaviorFile: flags['pod-behavior-file'],

@@ -1,18 +1,18 @@
 // Runs the user's Helm, version 3 or 4, for one release. It does not pass --wait, because Helm 4 would
 // wait for custom resources whose operators do not run here.
-import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
 import { openClient } from '../../../cluster/client/http-transport.js';
 import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
 import { fallBackOnError } from '../../command.js';
+import { capabilitiesOf, isCustomApi } from '../api-versions.js';
 import type { TrySettings } from '../options.js';
 import { shorten } from '../redact.js';
 import type { Trial } from '../trial.js';
-import { reportedRelease } from '../versions/version-check.js';
+import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
 import { commandEnvironment, drive } from './drive.js';
-import { provideStandIns } from './stand-ins.js';
+import { provideDeclaredApis, provideStandIns } from './stand-ins.js';
 import type { StepResult } from './step.js';
 
 const maxErrorLength = 1500;
@@ -44,28 +44,6 @@ const valueFlags = ({ files, set, setString }: ChartValues): string[] => [
   ...set.flatMap((value) => ['--set', value]),
   ...setString.flatMap((value) => ['--set-string', value]),
 ];
-
-/** Returns the entries of `.Capabilities.APIVersions` for a kind. */
-const capabilitiesOf = (group: string, version: string, kind: string): string[] => {
-  const apiVersion = apiVersionOf(group, version);
-  return [apiVersion, `${apiVersion}/${kind}`];
-};
-
-function capabilitiesOfCrd(crd: KubeObject): string[] {
-  const group = getString(crd, 'spec', 'group');
-  const kind = getString(crd, 'spec', 'names', 'kind');
-  return getObjects(crd, 'spec', 'versions')
-    .filter((version) => getBool(version, 'served'))
-    .flatMap((version) => capabilitiesOf(group, getString(version, 'name'), kind));
-}
-
-function servedCapabilities({ cluster, settings }: Trial): string[] {
-  const release = reportedRelease(settings.kubernetesVersion);
-  return cluster
-    .resources()
-    .filter(({ group, version, kind }) => release.serves(apiVersionOf(group, version), kind))
-    .flatMap(({ group, version, kind }) => capabilitiesOf(group, version, kind));
-}
 
 async function readGitVersion({ kubeconfigPath }: Trial): Promise<string> {
   const client = await openClient(kubeconfigPath);
@@ -138,13 +116,17 @@ export class HelmRelease {
 
   /** Templates can ask which APIs exist, so the chart is rendered again whenever there are more. */
   async #provideMissing(trial: Trial, operation: HelmOperation): Promise<void> {
-    const capabilities = new Set(servedCapabilities(trial));
+    const capabilities = new Set([
+      ...servedCapabilities(trial),
+      ...trial.settings.apis.filter(isCustomApi).flatMap(capabilitiesOf),
+    ]);
     let renderedCount: number;
     do {
       renderedCount = capabilities.size;
       const { objects, earlyCrds } = await this.#render(trial, operation, capabilities);
       trial.addSecrets(objects);
       await provideStandIns(trial, objects);
+      await provideDeclaredApis(trial, objects);
       for (const added of [...servedCapabilities(trial), ...earlyCrds.flatMap(capabilitiesOfCrd)])
         capabilities.add(added);
     } while (capabilities.size > renderedCount);

@@ -5,12 +5,14 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { keepProcessAlive } from '../../../cluster/keep-process-alive.js';
 import { isCrd, isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
 import { sleep } from '../../../runtime/clock.js';
-import { groupKindOf, isKind } from '../../recorder.js';
+import { groupKindOf, isKind, type GroupKind } from '../../recorder.js';
 import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
+import { formatApi, isCustomApi } from '../api-versions.js';
 import { correctTypo } from '../checks/suggest.js';
 import { unknownValue } from '../checks/typos.js';
 import type { TryProblem } from '../problem.js';
 import type { Trial } from '../trial.js';
+import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
 
 /** Resolves to true if it has added something, so that a failed step is worth repeating. */
 export async function provideStandIns(
@@ -18,15 +20,12 @@ export async function provideStandIns(
   objects: readonly KubeObject[],
 ): Promise<boolean> {
   const { cluster, settings, standIns } = trial;
-  // A group with a made-up CRD may have further kinds that are unknown.
-  const served = cluster
-    .resources()
-    .filter((it) => !standIns.some(({ group }) => group === it.group));
+  // A group that has only made-up CRDs may have further kinds that are unknown.
+  const served = cluster.resources().filter((it) => !standIns.some((kind) => isKind(it, kind)));
   let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
   for (const unknown of findUnknownKinds(objects, served)) {
     const { group, kind, versions } = unknown;
-    const earlier = standIns.findLast((it) => isKind(it, unknown));
-    const servedVersions = earlier?.versions ?? [];
+    const servedVersions = standIns.findLast((it) => isKind(it, unknown))?.versions ?? [];
     if (versions.every((version) => servedVersions.includes(version))) continue;
     const name = objects.find((it) => isKind(groupKindOf(it), unknown))?.metadata.name ?? '';
     const problem = {
@@ -34,7 +33,9 @@ export async function provideStandIns(
       target: { kind, namespace: undefined, name },
       message: `the kind ${kind} of ${group} has no CRD, so its objects are not validated`,
     } as const satisfies TryProblem;
-    const isAccepted = settings.patterns.some((it) => it.matches(problem, trial.aliasesOf));
+    const isAccepted =
+      settings.apis.some((api) => api.group === group && (api.kind ?? kind) === kind) ||
+      settings.patterns.some((it) => it.matches(problem, trial.aliasesOf));
     if (!settings.hasPath && !isAccepted) {
       const message = `the kind ${kind} of ${group} has no CRD`;
       const advice = '; apply it with -f, or skip its validation with --ignore unknown-kind';
@@ -42,20 +43,56 @@ export async function provideStandIns(
       continue;
     }
     trial.report([{ ...problem, cause: { type: 'stand-in' } }]);
-    // A CRD can gain a version, but its scope is immutable.
-    const allVersions = [...new Set([...servedVersions, ...versions])];
-    await serve(trial, { ...(earlier ?? unknown), versions: allVersions });
+    await serve(trial, unknown);
     hasAdded = true;
   }
   return hasAdded;
 }
 
+/** Discovery lists a group and a version only if they have a kind. */
+const placeholderKind = 'Placeholder';
+
+/**
+ * Serves the APIs of --api-versions, because `helm install` reads its capabilities from discovery.
+ * A CRD among the project's `objects` takes precedence.
+ */
+export async function provideDeclaredApis(
+  trial: Trial,
+  objects: readonly KubeObject[],
+): Promise<void> {
+  const { cluster, settings, standIns } = trial;
+  const crds = objects.filter(isCrd);
+  for (const api of settings.apis) {
+    const available = [...servedCapabilities(trial), ...crds.flatMap(capabilitiesOfCrd)];
+    if (available.includes(formatApi(api))) continue;
+    const { group, version, kind = placeholderKind } = api;
+    const unknown = { group, kind, versions: [version] };
+    const isServed = cluster.resources().some((it) => isKind(it, unknown));
+    const hasRealCrd =
+      crds.some((crd) => definesKind(crd, unknown)) ||
+      (isServed && !standIns.some((it) => isKind(it, unknown)));
+    if (isCustomApi(api) && !hasRealCrd) {
+      await serve(trial, unknown);
+      continue;
+    }
+    const reason = hasRealCrd ? 'its CRD lacks that version' : 'frontdesk does not serve it';
+    const line = `the API ${formatApi(api)} of --api-versions, because ${reason}`;
+    if (!trial.notChecked.includes(line)) trial.notChecked.push(line);
+  }
+}
+
+const definesKind = (crd: KubeObject, { group, kind }: GroupKind): boolean =>
+  getString(crd, 'spec', 'group') === group && getString(crd, 'spec', 'names', 'kind') === kind;
+
 const discoveryTimeoutMs = 5000;
 const discoveryPollMs = 5;
 
 /** Creates or extends the kind's CRD, and waits until the cluster serves all its versions. */
-async function serve(trial: Trial, unknown: UnknownKind): Promise<void> {
+async function serve(trial: Trial, wanted: UnknownKind): Promise<void> {
   const { client, cluster, clock, standIns } = trial;
+  // A CRD can gain a version, but its scope is immutable.
+  const earlier = standIns.findLast((it) => isKind(it, wanted)) ?? wanted;
+  const unknown = { ...earlier, versions: [...new Set([...earlier.versions, ...wanted.versions])] };
   standIns.push(unknown);
   try {
     await client.apply(standInCrd(unknown), { fieldManager: 'frontdesk', force: true });
@@ -76,10 +113,7 @@ function isClusterScoped(object: KubeObject, all: readonly KubeObject[], trial: 
   if (served !== undefined) return served.scope === 'Cluster';
   return all.some(
     (crd) =>
-      isCrd(crd) &&
-      getString(crd, 'spec', 'group') === groupKind.group &&
-      getString(crd, 'spec', 'names', 'kind') === groupKind.kind &&
-      getString(crd, 'spec', 'scope') === 'Cluster',
+      isCrd(crd) && definesKind(crd, groupKind) && getString(crd, 'spec', 'scope') === 'Cluster',
   );
 }
 

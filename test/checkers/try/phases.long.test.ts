@@ -1,14 +1,12 @@
 // Tests `try PATH` with projects that have one mistake each, and with their corrected versions.
 import { execFileSync } from 'node:child_process';
-import { readdirSync, symlinkSync } from 'node:fs';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { readdirSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { tryInstall } from '../../../checkers/index.js';
 import { runCli } from '../../cli/in-process.js';
-import { findProgram } from '../../support/kubectl.js';
 import { deployment, job, service } from '../../support/workloads.js';
 import { configMap, crd, object } from './objects.js';
 import { fixture, runTry, write, writeFiles } from './run-try.js';

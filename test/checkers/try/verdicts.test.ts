@@ -40,6 +40,14 @@ describe('try PATH', () => {
     ]);
   });
 
+  it('accepts a kind without a CRD in -f if --api-versions names it', async () => {
+    const file = write(object('example.com/v1', 'Widget')('a'));
+    expect(await runTry('-f', file, '--api-versions=example.com/v1/Widget')).toMatchObject({
+      code: 0,
+      notes: [{ assumption: 'crd-is-installed' }],
+    });
+  });
+
   it("leaves a finalizer to the cluster's operator if only -f has its CRD", async () => {
     const widget = object('example.com/v1', 'Widget')('a', {}, { finalizers: ['example.com/a'] });
     const args = [write(app('web'), widget), '-f', write(crd('example.com', 'Widget'))];
@@ -205,6 +213,7 @@ describe('a run that cannot start', () => {
     [['missing'], 2, 'missing does not exist'],
     [['-f', 'missing.yaml'], 1, 'missing.yaml does not exist'],
     [['--', 'no-such-program'], 1, 'command not found'],
+    [[fixture('charts/job'), '--api-versions=ServiceMonitor'], 2, 'expected GROUP/VERSION or'],
     [['oci://example.com/shop'], 2, 'run `helm pull oci://example.com/shop`, and pass the archive'],
     [['stable/shop'], 2, 'for a chart of a Helm repository, run `helm pull stable/shop`'],
     [[fixture('charts/job'), '--values=-', '-f', '-'], 2, 'either manifests or values'],

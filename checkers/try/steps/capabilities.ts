@@ -1,0 +1,22 @@
+// Lists the entries that a chart finds in `.Capabilities.APIVersions`.
+import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { capabilitiesOf } from '../api-versions.js';
+import type { Trial } from '../trial.js';
+import { reportedRelease } from '../versions/version-check.js';
+
+export function capabilitiesOfCrd(crd: KubeObject): string[] {
+  const group = getString(crd, 'spec', 'group');
+  const kind = getString(crd, 'spec', 'names', 'kind');
+  return getObjects(crd, 'spec', 'versions')
+    .filter((version) => getBool(version, 'served'))
+    .flatMap((version) => capabilitiesOf({ group, version: getString(version, 'name'), kind }));
+}
+
+export function servedCapabilities({ cluster, settings }: Trial): string[] {
+  const release = reportedRelease(settings.kubernetesVersion);
+  return cluster
+    .resources()
+    .filter(({ group, version, kind }) => release.serves(apiVersionOf(group, version), kind))
+    .flatMap(capabilitiesOf);
+}
