@@ -9,20 +9,16 @@ import { tryInstall } from '../../../checkers/index.js';
 import { runCli } from '../../cli/in-process.js';
 import { deployment, job, service } from '../../support/workloads.js';
 import { configMap, crd, object } from './objects.js';
+import { putProgramsOnPath } from './programs-on-path.js';
 import { fixture, runTry, write, writeFiles } from './run-try.js';
 
-const { PATH } = process.env;
-let bin = '';
+putProgramsOnPath();
 let isHelm4 = false;
-beforeAll(async () => {
-  bin = await mkdtemp(join(tmpdir(), 'frontdesk-bin-'));
-  for (const name of ['helm', 'kubectl']) symlinkSync(await findProgram(name), join(bin, name));
-  process.env['PATH'] = `${bin}${delimiter}${PATH}`;
+beforeAll(() => {
   isHelm4 = String(execFileSync('helm', ['version', '--short'])).startsWith('v4');
   // With this driver, an upgrade would not find its release.
   process.env['HELM_DRIVER'] = 'memory';
 });
-afterAll(() => rm(bin, { recursive: true }));
 
 const input = (path) => fixture(`inputs/${path}`);
 const timeoutMs = 300_000;
