@@ -3,7 +3,15 @@ import type { TestControllerOptions, TestControllerReport } from './test-control
 import type { TryOptions, TryReport } from './try/types.js';
 
 export * from '../cluster/index.js';
-export type { CheckerReport, Coverage, FailOptions, Note, ObjectName, Severity } from './report.js';
+export type {
+  CheckerReport,
+  Coverage,
+  FailOptions,
+  Note,
+  ObjectName,
+  Severity,
+  Source,
+} from './report.js';
 export type * from './test-controller/types.js';
 export type * from './try/types.js';
 

@@ -14,6 +14,14 @@ export interface ObjectName {
   readonly name: string;
 }
 
+/** A place in the user's files. */
+export interface Source {
+  /** Relative to the working directory, with forward slashes. */
+  readonly file: string;
+  /** From 1. It is absent unless it is certain, so an object of a template has none. */
+  readonly line?: number;
+}
+
 /** Something that the verdict rests on, and that the user may want to verify. */
 export interface Note {
   /** The name under which notes are grouped, such as `operator-creates-object`. */
@@ -23,6 +31,8 @@ export interface Note {
   readonly object?: ObjectName | undefined;
   /** Whether the user has accepted it. */
   readonly ignored?: boolean | undefined;
+  /** The file that defines the object. Only `try` gives it. */
+  readonly source?: Source;
 }
 
 /** The scope of a verdict. Each entry is a phrase, such as `the contents of images`. */
@@ -54,6 +64,9 @@ export const pathOf = ({ namespace, name }: ObjectName): string =>
 
 export const describeObject = (object: ObjectName | undefined): string =>
   object === undefined ? 'This run' : `${object.kind} ${pathOf(object)}`;
+
+export const describeSource = ({ file, line }: Source): string =>
+  line === undefined ? file : `${file}:${line}`;
 
 export const pluralize = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -14,6 +14,8 @@ export class ManifestError extends Error {
   override readonly name = 'ManifestError';
   /** The line that the message names, for an editor to mark. */
   readonly line: number | undefined;
+  /** The file that the message names, if it is one of a set. */
+  file: string | undefined;
 
   constructor(
     message: string,
@@ -32,10 +34,18 @@ export interface SourceDocument {
   readonly line: number;
 }
 
+export interface FilePosition {
+  readonly file: string;
+  /** From 1. Undefined if only the file is known. */
+  readonly line?: number | undefined;
+}
+
 export interface SourceManifest {
   readonly object: KubeObject;
   /** The location for error messages, such as `app.yaml, document 2, line 14`. */
   readonly source: string;
+  /** Where the object starts. */
+  readonly position?: FilePosition;
   /** Returns the location of a field, or else of its closest ancestor in the file. */
   readonly locate?: (path: FieldPath) => { readonly source: string; readonly line: number };
 }

@@ -75,7 +75,7 @@ export type CauseOf<Type extends Cause['type']> = Extract<Cause, { type: Type }>
 
 export interface TryProblem extends Pick<
   TryFinding,
-  'rule' | 'message' | 'object' | 'target' | 'phase'
+  'rule' | 'message' | 'object' | 'target' | 'phase' | 'source'
 > {
   /** The default is `warning`. */
   readonly severity?: TryFinding['severity'];

@@ -1,9 +1,10 @@
 // Runs one step of a project, and reports its failure: as findings where they explain it, and otherwise
 // in the words of the step's tool.
-import type { ObjectName } from '../report.js';
+import type { ObjectName, Source } from '../report.js';
 import { checkObjects } from './checks/check-objects.js';
 import { checkHooks } from './checks/hooks.js';
 import { checkRejections, type Rejection } from './checks/rejections.js';
+import type { History } from './history.js';
 import type { Target, TryProblem } from './problem.js';
 import type { ProjectStep, StepError } from './steps/step.js';
 import type { Trial } from './trial.js';
@@ -47,6 +48,21 @@ export function isExplained(error: StepError, causes: FailureCauses): boolean {
   }
 }
 
+/** Returns the source of the object that an error is about, if the tool has not named a file. */
+function findSource(
+  error: StepError,
+  trial: Trial,
+  history: History,
+  sinceMs: number,
+): Source | undefined {
+  if (error.type === 'unspecific') return undefined;
+  if (error.type === 'object') return trial.origins.sourceOf({ target: error.object });
+  const quoted = checkRejections(history, sinceMs).find(({ serverMessage }) =>
+    error.fullText.includes(serverMessage.trim()),
+  );
+  return quoted && trial.origins.sourceOf(quoted);
+}
+
 /** A step has `failed` unless --ignore has `accepted` all findings that explain its errors. */
 export type StepEnd = 'succeeded' | 'accepted' | 'failed';
 
@@ -79,7 +95,11 @@ export async function runStep(
     trial.report(await checkObjects(history, { ...trial.checkContext, sinceMs, onlyHooks: true }));
 
   const unexplained = result.errors.filter((error) => !isExplained(error, causes));
-  trial.errors.push(...unexplained.map(({ message }) => prefix + message));
+  for (const error of unexplained)
+    trial.addError(
+      prefix + error.message,
+      error.source ?? findSource(error, trial, history, sinceMs),
+    );
   if (problems.length === 0 || unexplained.length > 0) return 'failed';
   if (!trial.judge(problems).findings.every(({ ignored }) => ignored)) return 'failed';
   trial.notChecked.push(`what ${trial.phase} would have applied without its accepted failure`);

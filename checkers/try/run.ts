@@ -12,6 +12,7 @@ import { describeObject } from '../report.js';
 import { describeCoverage } from './coverage.js';
 import { nameOf } from './history.js';
 import { allPhases, resolveOptions, type TrySettings } from './options.js';
+import { mainFileOf } from './origins.js';
 import { Phases } from './phases.js';
 import { providePlaceholders } from './placeholders.js';
 import { redactReport } from './redact.js';
@@ -100,6 +101,8 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
     if (state === undefined) return [];
     return { ...name, ...state, warnings: warnings.get(describeObject(name)) ?? [] };
   });
+  const errorSources = errors.map((message) => trial.origins.ofErrors.get(message) ?? null);
+  const source = mainFileOf(settings.path ?? settings.kustomize) ?? plan.project.firstFile;
   return {
     ok: ok && phases.results.every(({ result }) => result !== 'failed'),
     note,
@@ -107,6 +110,8 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
     upgrade: phases.changes,
     command,
     errors,
+    ...(errors.length > 0 && { errorSources }),
+    ...(source && { source }),
     objects: installed.map(nameOf),
     workloads,
     findings,
@@ -118,20 +123,25 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
 }
 
 /** Returns the report of a run that could not start or go on, as when its input cannot be read. */
-export const reportOfRefusal = (error: string): TryReport => ({
-  ok: false,
-  note,
-  phases: [],
-  upgrade: undefined,
-  command: undefined,
-  lowestRelease: undefined,
-  errors: [error],
-  objects: [],
-  workloads: [],
-  findings: [],
-  notes: [],
-  coverage: { checked: [], notChecked: [...allPhases] },
-});
+export function reportOfRefusal(error: string, path?: string): TryReport {
+  const source = mainFileOf(path);
+  return {
+    ok: false,
+    note,
+    phases: [],
+    upgrade: undefined,
+    command: undefined,
+    lowestRelease: undefined,
+    errors: [error],
+    errorSources: [null],
+    ...(source && { source }),
+    objects: [],
+    workloads: [],
+    findings: [],
+    notes: [],
+    coverage: { checked: [], notChecked: [...allPhases] },
+  };
+}
 
 async function ensureNamespace({ cluster }: Trial, name: string): Promise<void> {
   try {

@@ -7,10 +7,12 @@ import type { WaitOptions } from '../../cluster/test-controls/settle.js';
 import { systemClock, type Clock } from '../../runtime/clock.js';
 import type { BehaviorSources } from '../../simulation/behaviors/plan.js';
 import type { CheckedCluster } from '../checked-cluster.js';
+import type { Source } from '../report.js';
 import type { UnknownKind } from '../unknown-kinds.js';
 import type { CheckContext } from './checks/check-objects.js';
 import { History } from './history.js';
 import type { TrySettings } from './options.js';
+import { Origins } from './origins.js';
 import type { TryProblem } from './problem.js';
 import { ReadinessTracker, readinessTypes } from './readiness.js';
 import type { Readiness, TryCommand, TryPhase } from './types.js';
@@ -53,6 +55,7 @@ export class Trial {
   /** Its requests do not count as the user's. */
   readonly client: LocalClient;
   readonly versions: VersionCheck;
+  readonly origins: Origins;
   readonly problems: TryProblem[] = [];
   /** Rejected manifests, and waits that timed out. */
   readonly errors: string[] = [];
@@ -80,6 +83,7 @@ export class Trial {
     this.settings = settings;
     this.kubeconfigPath = kubeconfigPath;
     this.client = cluster.adminClient('system:apiserver');
+    this.origins = new Origins(cluster.recorder);
     this.versions = new VersionCheck(cluster, settings.kubernetesVersion, (problem) => {
       this.report([problem]);
     });
@@ -116,13 +120,19 @@ export class Trial {
     for (const problem of problems) this.problems.push({ ...problem, phase });
   }
 
+  addError(message: string, source: Source | undefined): void {
+    this.errors.push(message);
+    this.origins.ofErrors.set(message, source);
+  }
+
   /** Remembers the Secrets among the objects, so that the report does not show their values. */
   addSecrets(objects: readonly KubeObject[]): void {
     this.sentSecrets.push(...objects.filter(({ kind }) => kind === 'Secret'));
   }
 
   judge(problems: readonly TryProblem[] = this.problems): TryVerdict {
-    return judge(problems, { ...this.settings, aliasesOf: this.aliasesOf });
+    const sourceOf = (problem: TryProblem) => this.origins.sourceOf(problem);
+    return judge(problems, { ...this.settings, aliasesOf: this.aliasesOf, sourceOf });
   }
 
   /** Reads the current objects, and returns a snapshot. `workloads` reads only what readiness needs. */

@@ -1,6 +1,6 @@
 // The options and the report of `tryInstall`. These types are public, and the report is also the
 // shape of the JSON output.
-import type { CheckerReport, FailOptions, Note, ObjectName } from '../report.js';
+import type { CheckerReport, FailOptions, Note, ObjectName, Source } from '../report.js';
 import type { RuleName } from './rules.js';
 
 export type TryPhase = 'install' | 'upgrade' | 'restart' | 'drain' | 'uninstall';
@@ -73,6 +73,8 @@ export interface TryFinding {
   readonly ignored: boolean;
   /** Findings with one cause, such as a missing Secret, have the same text here. Others have none. */
   readonly group?: string;
+  /** The file that defines the object, or its owner. It is absent for the objects of a command. */
+  readonly source?: Source;
 }
 
 export interface TryNote extends Note {
@@ -135,6 +137,10 @@ export interface TryReport extends CheckerReport {
   readonly command: TryCommand | undefined;
   /** Manifests that were rejected, and a cluster that did not settle. */
   readonly errors: readonly string[];
+  /** The source of each entry of `errors`, or null. It is absent if there are no errors. */
+  readonly errorSources?: readonly (Source | null)[];
+  /** The project's Chart.yaml, kustomization.yaml or first manifest. */
+  readonly source?: Source;
   /** The objects and the workloads are those after the upgrade, or else after the installation. */
   readonly objects: readonly ObjectName[];
   readonly workloads: readonly TryWorkload[];

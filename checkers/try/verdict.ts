@@ -1,7 +1,7 @@
 // Turns the problems of a run into findings and notes. It is a pure function of its arguments.
 import { append } from '../append.js';
 import { applyAssumptions } from '../assumptions.js';
-import { causesFailure, type FailOptions } from '../report.js';
+import { causesFailure, type FailOptions, type Source } from '../report.js';
 import { assumptions, needsPhasesAssumption } from './assumptions.js';
 import type { IgnorePattern } from './ignore.js';
 import type { TryProblem } from './problem.js';
@@ -12,6 +12,7 @@ export interface VerdictOptions extends FailOptions {
   readonly patterns: readonly IgnorePattern[];
   /** Returns the other names that kubectl accepts for a kind. */
   readonly aliasesOf: (kind: string) => string[];
+  readonly sourceOf?: (problem: TryProblem) => Source | undefined;
 }
 
 export interface TryVerdict {
@@ -32,20 +33,33 @@ export function judge(problems: readonly TryProblem[], options: VerdictOptions):
   };
   const unique = distinct(problems);
   const groupOf = sharedGroups(unique);
+  const optionalFieldsOf = (problem: TryProblem): Pick<TryFinding, 'group' | 'source'> => {
+    const source = problem.source ?? options.sourceOf?.(problem);
+    return { ...groupOf(problem), ...(source && { source }) };
+  };
   const { standing, excused } = applyAssumptions(unique, assumptions, options);
   const findings = standing.map((problem): TryFinding => {
     const { rule, severity = 'warning', object, target, advice = '' } = problem;
     const message = `${problem.message}${advice}`;
     const phase = options.hasPhases ? { phase: problem.phase } : {};
     const ignored = isIgnored(problem);
-    return { rule, severity, ...phase, object, target, message, ignored, ...groupOf(problem) };
+    return {
+      rule,
+      severity,
+      ...phase,
+      object,
+      target,
+      message,
+      ignored,
+      ...optionalFieldsOf(problem),
+    };
   });
   const notes = excused.map(({ finding: problem, assumption, explanation }): TryNote => {
     // Any other assumption says that there is no mistake, so advice would contradict it.
     const advice = assumption === needsPhasesAssumption.name ? (problem.advice ?? '') : '';
     const message = `${problem.message}${advice}; ${explanation}`;
     const ignored = isIgnored(problem, assumption);
-    return { assumption, object: problem.object, message, ignored, ...groupOf(problem) };
+    return { assumption, object: problem.object, message, ignored, ...optionalFieldsOf(problem) };
   });
   const fails =
     findings.some(({ severity, ignored }) => !ignored && causesFailure(severity, options)) ||

@@ -1,6 +1,13 @@
 // The text of the sections that the reports of `try` and `test-controller` share.
 import { append } from '../../checkers/append.js';
-import { describeObject, type Coverage, type Note, type Severity } from '../../checkers/report.js';
+import {
+  describeObject,
+  describeSource,
+  type Coverage,
+  type Note,
+  type Severity,
+  type Source,
+} from '../../checkers/report.js';
 import { printable } from '../../runtime/sanitize.js';
 import { colorize } from './colors.js';
 
@@ -8,14 +15,22 @@ const colors = { error: 'delete', warning: 'update', note: 'quiet' } as const;
 
 export const formatSeverity = (severity: Severity): string => colorize(colors[severity], severity);
 
+/** Returns the line that follows a finding or a note, with the line break before it. */
+export const formatSource = (source: Source | undefined, indent: string): string =>
+  source === undefined ? '' : `\n${indent}at ${printable(describeSource(source))}`;
+
 /** A large chart can have hundreds of notes of one assumption. The JSON output has them all. */
 export function formatNotes(notes: readonly Note[], maxNotesPerAssumption = 5): string[] {
   const groups = new Map<string, string[]>();
-  for (const { assumption, object, message, ignored } of notes) {
+  for (const { assumption, object, message, ignored, source } of notes) {
     if (ignored === true) continue;
     const subject = object === undefined ? '' : `${describeObject(object)}: `;
     const text = printable(`${subject}${message} [${assumption}]`);
-    append(groups, assumption, `  ${formatSeverity('note')}: ${text}`);
+    append(
+      groups,
+      assumption,
+      `  ${formatSeverity('note')}: ${text}${formatSource(source, '    ')}`,
+    );
   }
   const lines = [...groups].flatMap(([assumption, group]) => {
     const omitted = group.length - maxNotesPerAssumption;

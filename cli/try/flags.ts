@@ -55,8 +55,8 @@ export const tryFlags = {
   },
   output: {
     ...clientFlags.output,
-    help: "Output format: text (the default), or json or junit, which move the command's output to stderr.",
-    parse: oneOf('text', 'json', 'junit'),
+    help: "Output format: text (the default), or json, junit, sarif or github, which move the command's output to stderr.",
+    parse: oneOf('text', 'json', 'junit', 'sarif', 'github'),
   },
   report: reportFlag,
   'fail-on-warning': {

@@ -24,6 +24,7 @@ import {
   formatJson,
   formatNotes,
   formatSeverity,
+  formatSource,
   joinSections,
 } from '../output/checker-report.js';
 import { colorize } from '../output/colors.js';
@@ -56,11 +57,14 @@ const isReadiness = ({ rule }: TryFinding): boolean => rule === 'workload-not-re
 const isDoubtful = ({ ready, warnings }: TryWorkload, { phases }: TryReport): boolean =>
   ready && phases.length > 1 && warnings.length > 0;
 
-function formatMark(workload: TryWorkload, report: TryReport): string {
-  if (workload.ready && !isDoubtful(workload, report)) return colorize('create', 'ok  ');
-  const error = report.findings
+const findReadinessError = (workload: TryWorkload, { findings }: TryReport) =>
+  findings
     .filter(isReadiness)
     .find(({ object }) => describeObject(object) === describeObject(workload));
+
+function formatMark(workload: TryWorkload, report: TryReport): string {
+  if (workload.ready && !isDoubtful(workload, report)) return colorize('create', 'ok  ');
+  const error = findReadinessError(workload, report);
   // A workload whose rollout is stuck is not ready, but has only a warning.
   if (workload.ready || error === undefined) return colorize('update', 'warn');
   return error.ignored ? colorize('quiet', 'skip') : colorize('delete', 'FAIL');
@@ -69,16 +73,20 @@ function formatMark(workload: TryWorkload, report: TryReport): string {
 function formatWorkloads(report: TryReport): string[] {
   if (report.workloads.length === 0) return [];
   const width = widthOf(report.workloads.map(describeObject));
-  const lines = report.workloads.flatMap((workload) => {
+  const lines = report.workloads.map((workload) => {
     const { status, reasons, warnings } = workload;
     const label = describeObject(workload).padEnd(width);
     const doubt = isDoubtful(workload, report)
       ? `, with ${pluralize(warnings.length, 'warning')}`
       : '';
-    return [
+    const indent = ' '.repeat(10);
+    const text = [
       `  ${formatMark(workload, report)}  ${label}  ${status}${doubt}`,
-      ...reasons.map((reason) => `          ${printable(reason)}`),
-    ];
+      ...reasons.map((reason) => indent + printable(reason)),
+    ].join('\n');
+    // With phases, "Findings" repeats the error, and gives its source.
+    const error = findReadinessError(workload, report);
+    return error?.phase === undefined ? text + formatSource(error?.source, indent) : text;
   });
   return ['Workloads:', ...lines];
 }
@@ -105,9 +113,10 @@ function foldRepeats<T extends TryFinding | TryNote>(
 function formatFindings(findings: readonly TryFinding[]): string[] {
   const folded = foldRepeats(findings, ({ rule, phase = '' }) => `${rule} ${phase}`);
   const byObject = new Map<string, string[]>();
-  for (const { object, severity, phase, rule, message } of folded) {
+  for (const { object, severity, phase, rule, message, source } of folded) {
     const mark = `${formatSeverity(severity)}${phase === undefined ? '' : ` in ${phase}`}`;
-    append(byObject, describeObject(object), `    ${mark}: ${printable(message)} [${rule}]`);
+    const text = `    ${mark}: ${printable(message)} [${rule}]`;
+    append(byObject, describeObject(object), text + formatSource(source, '      '));
   }
   const lines = [...byObject].flatMap(([label, details]) => [`  ${printable(label)}`, ...details]);
   return lines.length === 0 ? [] : ['Findings:', ...lines];
@@ -120,7 +129,7 @@ function formatUpgrade({ upgrade }: TryReport): string[] {
   return [line('restarted', upgrade.restarted), line('deleted', upgrade.deleted)];
 }
 
-const describeExit = ({ args, exitCode }: TryCommand): string =>
+export const describeExit = ({ args, exitCode }: TryCommand): string =>
   `${shellQuote(args[0] ?? '')} exited with code ${exitCode}`;
 
 function formatAwaited(command: TryCommand | undefined): string[] {

@@ -12,10 +12,22 @@ import { printable } from '../../runtime/sanitize.js';
 import { splitShorthands } from '../client/flags.js';
 import { runInterruptibly } from '../process/interruption.js';
 import { tryFlags } from './flags.js';
+import { defuseCommands, formatGithub } from './github.js';
 import { OutputTail, writeTryReport } from './html-report.js';
-import { formatters } from './report.js';
+import { formatters as plainFormatters } from './report.js';
+import { formatSarif } from './sarif.js';
 
 type Flags = FlagValues<typeof tryFlags>;
+
+const formatters = {
+  ...plainFormatters,
+  sarif: (report: TryReport) => formatSarif([{ name: '', report }]),
+  github: (report: TryReport, options: TryOptions) =>
+    defuseCommands(plainFormatters.text(report, options)) + formatGithub([{ name: '', report }]),
+};
+
+/** With these formats, nothing that the user's files or programs say may start a workflow command. */
+const isForGithub = ({ output }: Flags): boolean => output === 'github' || output === 'sarif';
 
 const argumentNames: Partial<Record<keyof TryOptions, string>> = {
   path: 'PATH',
@@ -42,9 +54,12 @@ export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
       return ok ? 0 : 1;
     } catch (error) {
       if (signal.aborted || printer.hasPrinted) throw error;
-      await printer.printRefusal(describeFailure(error).line);
+      const { line, code } = describeFailure(error);
+      await printer.printRefusal(line);
       // The error decides the exit code, and is printed on stderr, in every format.
-      throw error;
+      if (!isForGithub(invocation.flags)) throw error;
+      process.stderr.write(defuseCommands(`frontdesk: ${line}\n`));
+      return code;
     }
   });
 
@@ -72,7 +87,7 @@ class ReportPrinter {
   async printRefusal(error: string): Promise<void> {
     const { flags, options } = this.#invocation;
     const { output = 'text' } = flags;
-    const report = reportOfRefusal(error);
+    const report = reportOfRefusal(error, options.path ?? options.kustomize);
     if (output !== 'text') process.stdout.write(formatters[output](report, options));
     await this.#writeHtml(report, formatters.text(report, options), undefined);
   }
@@ -91,13 +106,15 @@ function runWithFlags(
 ): Promise<TryReport> {
   const onProgress = (line: string): void => {
     printer.tail.add(line);
-    process.stderr.write(`${printable(line)}\n`);
+    const text = `${printable(line)}\n`;
+    process.stderr.write(isForGithub(flags) ? defuseCommands(text) : text);
   };
   const writesHtml = flags.report !== undefined;
   const settings: TrySettings = {
     ...resolveOptions({ ...options, onProgress, signal }, flagOf),
     // With JSON or JUnit, stdout has only the report, so the command writes to stderr.
-    terminal: (flags.output ?? 'text') === 'text' ? 1 : 2,
+    // For GitHub, its output must pass through `onProgress`, so it gets no terminal.
+    ...(!isForGithub(flags) && { terminal: (flags.output ?? 'text') === 'text' ? 1 : 2 }),
     onTerminalLine: writesHtml ? printer.tail.add : undefined,
   };
   const keepMs = readKeepOnFailureMs();

@@ -57,6 +57,7 @@ export async function readManifestSet(
         files.push(readManifestFile(bytes, name, inputs));
       } catch (error) {
         if (!(error instanceof ManifestError)) throw error;
+        error.file = name;
         errors.push(error);
       }
     }
@@ -105,6 +106,8 @@ function locateManifests(
       : cause;
   }
   const items = valueAt(value, ['items']);
+  const position = { file: name, line: items === undefined ? line : undefined };
+  manifests = manifests.map((manifest) => ({ ...manifest, position }));
   // In nested lists, the index of an object is not that of an item.
   if (Array.isArray(items) && items.length !== manifests.length) return manifests;
   return manifests.map((manifest, index) => ({

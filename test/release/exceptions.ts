@@ -39,6 +39,13 @@ const startsInternalServer = (file: string): Exception => ({
   reason: 'it starts the server with an internal function',
 });
 
+const comparesWholeFinding = (file: string): Exception => ({
+  file,
+  title: /lists accepted findings in JSON/,
+  message: /Expected {2}- 0\n[^]*\+ +"source": /,
+  reason: 'a finding in the JSON report has the additional field `source`',
+});
+
 export const exceptions: Record<string, Exception[]> = {
   '6a4228fd': [
     ...spiesOnInternals,
@@ -48,6 +55,7 @@ export const exceptions: Record<string, Exception[]> = {
       message: /\+ +"output": "frontdesk: manifests\/invalid\/pod\.yaml, document 1, line 11: /,
       reason: 'the error names the line of the value, where it named the first line',
     },
+    comparesWholeFinding('test/checkers/try/try.test.ts'),
     startsInternalServer('test/checkers/recorder.test.ts'),
     startsInternalServer('test/checkers/test-controller/pod/stand-in.test.ts'),
     startsInternalServer('test/checkers/try/versions/version-check.test.ts'),
@@ -78,6 +86,7 @@ export const exceptions: Record<string, Exception[]> = {
   ],
   c5eb6fc0: [
     ...spiesOnInternals,
+    comparesWholeFinding('test/cli/try/try.test.ts'),
     {
       file: 'test/cli/commands/help.test.ts',
       title: /lists every command and fits on one screen/,

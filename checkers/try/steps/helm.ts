@@ -8,12 +8,14 @@ import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
 import { fallBackOnError } from '../../command.js';
 import { capabilitiesOf, isCustomApi } from '../api-versions.js';
 import type { TrySettings } from '../options.js';
+import { toSource } from '../origins.js';
 import { shorten } from '../redact.js';
 import type { Trial } from '../trial.js';
 import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
 import { commandEnvironment, drive } from './drive.js';
 import { provideDeclaredApis, provideStandIns } from './stand-ins.js';
 import type { StepResult } from './step.js';
+import { TemplateFiles } from './template-files.js';
 
 const maxErrorLength = 1500;
 
@@ -64,11 +66,13 @@ export class HelmRelease {
   /** The chart as the user has named it. */
   readonly #source: string;
   readonly #workspace: Workspace;
+  readonly #templates: TemplateFiles;
 
   constructor(name: string, source: string, workspace: Workspace) {
     this.#name = name;
     this.#source = source;
     this.#workspace = workspace;
+    this.#templates = new TemplateFiles(source);
   }
 
   /** Provides the CRDs and Namespaces that the chart expects, and then installs or upgrades it. */
@@ -92,7 +96,11 @@ export class HelmRelease {
     for (const [file, copy] of this.#workspace.valuesCopies) text = text.replaceAll(copy, file);
     const advice = this.#advise(text, trial.settings, values);
     const lines = [`${failed}: ${shorten(text.trim(), maxErrorLength)}`, ...advice];
-    return { ok: false, errors: [{ type: 'helm', message: lines.join('\n'), fullText: text }] };
+    const source = toSource(this.#templates.locateError(text));
+    return {
+      ok: false,
+      errors: [{ type: 'helm', message: lines.join('\n'), fullText: text, source }],
+    };
   }
 
   /** Helm's errors have no codes, so the advice goes by their words. */
@@ -154,6 +162,8 @@ export class HelmRelease {
       const manifests = fallBackOnError([], () => readManifests(Buffer.from(file), this.#source));
       const found = manifests.map(({ object }) => object);
       objects.push(...found);
+      const position = this.#templates.locate(/^# Source: (.*)/.exec(file)?.[1] ?? '');
+      for (const object of found) trial.origins.add(object, position, trial.settings.namespace);
       if (operation.verb === 'install' && sourceInCrdsDirectory.test(file))
         earlyCrds.push(...found.filter(isCrd));
     }

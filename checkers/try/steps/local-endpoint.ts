@@ -33,5 +33,6 @@ export function localEndpoint(
 function throwAsOverHttp(error: unknown): never {
   if (!(error instanceof ApiError)) throw error;
   const { message = '' } = error.toStatus();
-  throw new ServerError(error.code, `error from server (${error.reason}): ${message}`);
+  const fields = error.details?.causes?.flatMap(({ field }) => field ?? []);
+  throw new ServerError(error.code, `error from server (${error.reason}): ${message}`, fields);
 }

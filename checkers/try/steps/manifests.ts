@@ -5,11 +5,12 @@ import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-re
 import { adminName } from '../../../apiserver/pki/pki.js';
 import { Applier } from '../../../cluster/client/applier.js';
 import { openClient } from '../../../cluster/client/http-transport.js';
-import { sourceOfError } from '../../../cluster/client/manifest-errors.js';
+import { describeManifestError, sourceOfError } from '../../../cluster/client/manifest-errors.js';
 import type { ManifestSet } from '../../../cluster/client/manifests.js';
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { checkManifests, checkSubdirectories } from '../checks/inputs.js';
 import { labelOf, nameOf } from '../history.js';
+import { toSource } from '../origins.js';
 import type { Trial } from '../trial.js';
 import { localEndpoint } from './local-endpoint.js';
 import { provideStandIns } from './stand-ins.js';
@@ -22,7 +23,11 @@ const resultOf = (errors: readonly StepError[]): StepResult =>
 export function manifestProject(files: ManifestSet, filename?: string): Project {
   const apply = async (trial: Trial): Promise<StepResult> => {
     const { settings } = trial;
-    trial.errors.push(...files.errors.map((error) => describeFailure(error).line));
+    for (const error of files.errors)
+      trial.addError(
+        describeFailure(error).line,
+        toSource({ file: error.file ?? '', line: error.line }),
+      );
     const objects = files.manifests.map(({ object }) => object);
     trial.addSecrets(objects);
     await provideStandIns(trial, objects);
@@ -35,11 +40,19 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
     ]);
     return files.errors.length > 0 ? { ok: false, errors } : resultOf(errors);
   };
-  return { install: apply, upgrade: apply, upgradeSelf: apply, uninstall, isRepeatable: true };
+  const firstFile = toSource({ file: files.manifests[0]?.position?.file ?? '' });
+  return {
+    install: apply,
+    upgrade: apply,
+    upgradeSelf: apply,
+    uninstall,
+    isRepeatable: true,
+    firstFile,
+  };
 }
 
 async function applyAll(
-  { cluster, settings, kubeconfigPath, versions, logsRequests }: Trial,
+  { cluster, settings, kubeconfigPath, versions, origins, logsRequests }: Trial,
   manifests: readonly SourceManifest[],
 ): Promise<{ accepted: SourceManifest[]; errors: StepError[] }> {
   const client = await openClient(kubeconfigPath);
@@ -57,15 +70,24 @@ async function applyAll(
   const errors: StepError[] = [];
   for (const manifest of manifests) {
     if (settings.signal?.aborted === true) break;
-    if (!versions.checkKind(manifest.object)) continue;
     const object = settings.hasPath ? withName(manifest.object) : manifest.object;
+    const { position } = manifest;
+    origins.add(object, position, settings.namespace);
+    if (!versions.checkKind(manifest.object)) continue;
     try {
       await applier.apply(object);
       accepted.push(manifest);
     } catch (error) {
       const message = `${sourceOfError(error, manifest)}: ${describeFailure(error).line}`;
       const { name = '', namespace = settings.namespace ?? 'default' } = object.metadata;
-      errors.push({ type: 'object', message, object: { kind: object.kind, namespace, name } });
+      const line = describeManifestError(error, manifest).line ?? position?.line;
+      const source = toSource(position && { file: position.file, line });
+      errors.push({
+        type: 'object',
+        message,
+        source,
+        object: { kind: object.kind, namespace, name },
+      });
     }
   }
   client.close();

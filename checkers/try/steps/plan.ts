@@ -1,11 +1,12 @@
 // Reads the inputs of a run before its cluster starts, and chooses the step of each phase.
-import { loadManifests } from '../../../cluster/client/local-manifests.js';
+import { localInputs } from '../../../cluster/client/local-manifests.js';
+import { readManifestSet, type ManifestSet } from '../../../cluster/client/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { renderKustomization } from '../../kustomize.js';
 import type { TrySettings } from '../options.js';
 import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
 import type { Workspace } from './helm.js';
+import { renderWithPositions } from './kustomization.js';
 import { manifestProject } from './manifests.js';
 import { formatOf, rejectProjectRoot, rejectRawSources } from './sources.js';
 import type { Project, ProjectStep } from './step.js';
@@ -36,6 +37,14 @@ export async function loadPlan(settings: TrySettings, directory: string): Promis
   };
 }
 
+/** The reader's warnings go the way of all progress, which the command line makes safe to print. */
+function loadManifests(settings: TrySettings): Promise<ManifestSet> {
+  const onWarning = (text: string): void => {
+    settings.log(`Warning: ${text}`);
+  };
+  return readManifestSet(settings, { ...localInputs, onWarning });
+}
+
 /** Reads the manifests of `-f`. `path` is the project that they accompany, if there is one. */
 async function loadFiles(
   settings: TrySettings,
@@ -61,7 +70,7 @@ async function loadProject(
     case 'chart':
       return loadChart(path, settings, workspace);
     case 'kustomization': {
-      const manifests = await renderKustomization(path, settings.signal);
+      const manifests = await renderWithPositions(path, workspace.directory, settings.signal);
       return manifestProject({ manifests, errors: [] });
     }
     case 'manifests':

@@ -1,15 +1,18 @@
 // A step installs, upgrades or removes a project with its tool.
+import type { Source } from '../../report.js';
 import type { Target } from '../problem.js';
 import type { Trial } from '../trial.js';
 
 /** An error of a step's tool. It is reported unless findings explain it better. */
-export type StepError =
+export type StepError = { readonly source?: Source | undefined } &
   /** One object could not be applied or deleted. */
-  | { readonly type: 'object'; readonly message: string; readonly object: Target }
-  /** Helm has failed, perhaps for several objects. `message` may have only the start of `fullText`. */
-  | { readonly type: 'helm'; readonly message: string; readonly fullText: string }
-  /** The tool has failed or was stopped, and has not said for which object. */
-  | { readonly type: 'unspecific'; readonly message: string };
+  (
+    | { readonly type: 'object'; readonly message: string; readonly object: Target }
+    /** Helm has failed, perhaps for several objects. `message` may have only the start of `fullText`. */
+    | { readonly type: 'helm'; readonly message: string; readonly fullText: string }
+    /** The tool has failed or was stopped, and has not said for which object. */
+    | { readonly type: 'unspecific'; readonly message: string }
+  );
 
 export type StepResult =
   { readonly ok: true } | { readonly ok: false; readonly errors: readonly StepError[] };
@@ -26,6 +29,8 @@ export interface Project {
   readonly uninstall?: ProjectStep;
   /** Whether running the upgrade twice is known to be harmless. */
   readonly isRepeatable: boolean;
+  /** The first file of plain manifests. */
+  readonly firstFile?: Source | undefined;
   /** The Helm release, if the project is a chart. */
   readonly releaseName?: string;
 }

@@ -99,6 +99,7 @@ describe('frontdesk try', () => {
         target: { kind: 'Secret', namespace: 'default', name: 'db' },
         message: 'secret "db" not found (environment of container app)',
         ignored: true,
+        source: { file: expect.stringMatching(/\/app\.yaml$/), line: 1 },
       },
     ]);
     expect(stderr).toBe('frontdesk: --ignore missing-role matches no finding\n');

@@ -1,0 +1,89 @@
+// Remembers the manifest and the file of each object of a run, so that a finding can name its source.
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { FilePosition } from '../../apiserver/apimachinery/manifest-reader.js';
+import { append } from '../append.js';
+import { fallBackOnError } from '../command.js';
+import { findKustomizationFile } from '../kustomize.js';
+import { groupKindOf, type ClusterRecorder } from '../recorder.js';
+import type { ObjectName, Source } from '../report.js';
+import { findRoot, nameOf, toEntry, type Entry } from './history.js';
+import type { Target, TryProblem } from './problem.js';
+import { portablePath } from './repository-root.js';
+import { chartPathOf } from './steps/sources.js';
+
+/** Returns nothing for an input that a reader cannot open: standard input, a pipe or a URL. */
+export function toSource(position: FilePosition | undefined): Source | undefined {
+  if (position === undefined) return undefined;
+  const { file, line } = position;
+  if (!fallBackOnError(false, () => statSync(file).isFile())) return undefined;
+  return { file: portablePath('.', file), ...(line !== undefined && { line }) };
+}
+
+/** Returns a project's Chart.yaml or kustomization.yaml, or else the project, if it is one file. */
+export function mainFileOf(path: string | undefined): Source | undefined {
+  if (path === undefined) return undefined;
+  const chartFile = toSource({ file: join(chartPathOf(path), 'Chart.yaml') });
+  return chartFile ?? toSource({ file: findKustomizationFile(path) ?? path });
+}
+
+interface Origin {
+  readonly manifest: KubeObject;
+  /** The manifest's namespace, or else the default one. It has no effect on some kinds. */
+  readonly namespace: string;
+  readonly position: FilePosition | undefined;
+}
+
+export class Origins {
+  /** The source of each error of the run that has one, by its message. */
+  readonly ofErrors = new Map<string, Source | undefined>();
+  readonly #recorder: ClusterRecorder;
+  /** The origins by kind and name, oldest first. */
+  readonly #byName = new Map<string, Origin[]>();
+
+  constructor(recorder: ClusterRecorder) {
+    this.#recorder = recorder;
+  }
+
+  /** A later manifest of an object takes the place of an earlier one, as it does in the cluster. */
+  add(
+    manifest: KubeObject,
+    position: FilePosition | undefined,
+    defaultNamespace = 'default',
+  ): void {
+    const { name = '', namespace } = manifest.metadata;
+    const origin = { manifest, position, namespace: namespace || defaultNamespace };
+    append(this.#byName, `${manifest.kind}/${name}`, origin);
+  }
+
+  /** A problem of the whole run, such as a missing Namespace, has the source of its first cause. */
+  sourceOf({ object, target }: Pick<TryProblem, 'object' | 'target'>): Source | undefined {
+    if (object !== undefined)
+      return toSource((this.#find(object) ?? this.#find(this.#ownerOf(object)))?.position);
+    if (target?.kind !== 'Namespace') return toSource(this.#find(target)?.position);
+    const all = [...this.#byName.values()].flat();
+    return toSource(all.find(({ namespace }) => namespace === target.name)?.position);
+  }
+
+  #find(object: ObjectName | Target | undefined): Origin | undefined {
+    if (object === undefined) return undefined;
+    const isSameGroup = ({ manifest }: Origin): boolean =>
+      !('apiVersion' in object) || groupKindOf(manifest).group === groupKindOf(object).group;
+    return this.#byName
+      .get(`${object.kind}/${object.name}`)
+      ?.filter(isSameGroup)
+      .findLast(({ namespace }) => [undefined, namespace].includes(object.namespace));
+  }
+
+  /** Returns the user's object that controls this one, such as the Deployment of a Pod. */
+  #ownerOf(object: ObjectName): ObjectName | undefined {
+    const get = (uid: string): Entry | undefined => {
+      const record = this.#recorder.get(uid);
+      return record && toEntry(record);
+    };
+    const record = this.#recorder.named(groupKindOf(object), object.namespace, object.name).at(-1);
+    const root = findRoot(record && toEntry(record), get);
+    return root && nameOf(root);
+  }
+}

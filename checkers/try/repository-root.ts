@@ -1,0 +1,21 @@
+// Finds the bounds of the user's repository, without running git.
+import { existsSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+
+/** Returns the nearest directory at or above `path` that has `.git`, which may also be a file. */
+export function findRepositoryRoot(path: string): string | undefined {
+  for (let directory = resolve(path); ; directory = dirname(directory)) {
+    if (existsSync(join(directory, '.git'))) return directory;
+    if (dirname(directory) === directory) return undefined;
+  }
+}
+
+/** Whether `path` is `directory` or below it. Symbolic links are not resolved. */
+export function isInside(directory: string, path: string): boolean {
+  const route = relative(directory, path);
+  return route.split(sep)[0] !== '..' && !isAbsolute(route);
+}
+
+/** Returns the relative path with forward slashes, also on Windows. */
+export const portablePath = (from: string, to: string): string =>
+  relative(from, to).split(sep).join('/');

@@ -1,0 +1,76 @@
+// Renders a kustomization, and finds the file of each object. Kustomize gives that in an annotation:
+// https://kubectl.docs.kubernetes.io/references/kustomize/kustomization/buildmetadata/
+import { readFileSync } from 'node:fs';
+import { mkdtemp, realpath, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  readDocuments,
+  type FilePosition,
+  type SourceDocument,
+  type SourceManifest,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { fallBackOnError } from '../../command.js';
+import { findKustomization, findKustomizationFile, renderKustomization } from '../../kustomize.js';
+import { portablePath } from '../repository-root.js';
+
+const originAnnotation = 'config.kubernetes.io/origin';
+
+const keyOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
+  JSON.stringify([apiVersion, kind, metadata.namespace, metadata.name]);
+
+/**
+ * The objects come from the kustomization itself, and only their positions from a wrapper. So the
+ * cluster never sees the annotation, and fields that count only at the top level keep their effect.
+ */
+export async function renderWithPositions(
+  path: string,
+  temporaryDirectory: string,
+  signal: AbortSignal | undefined,
+): Promise<SourceManifest[]> {
+  // The rendering below reports what is wrong with a kustomization.
+  const pending = findPositions(path, temporaryDirectory, signal).catch(() => undefined);
+  const manifests = await renderKustomization(path, signal).finally(() => pending);
+  const positions = await pending;
+  const fallback = { file: findKustomizationFile(path) ?? path };
+  return manifests.map((it) => ({ ...it, position: positions?.get(keyOf(it.object)) ?? fallback }));
+}
+
+async function findPositions(
+  path: string,
+  temporaryDirectory: string,
+  signal: AbortSignal | undefined,
+): Promise<Map<string, FilePosition>> {
+  // Kustomize resolves symbolic links, and takes only a relative path as a base.
+  const wrapper = await realpath(await mkdtemp(join(temporaryDirectory, 'origins-')));
+  const base = portablePath(wrapper, await realpath(findKustomization(path) ?? path));
+  const kustomization = { resources: [base], buildMetadata: ['originAnnotations'] };
+  await writeFile(join(wrapper, 'kustomization.yaml'), JSON.stringify(kustomization));
+  const positions = new Map<string, FilePosition>();
+  const documentsByFile = new Map<string, SourceDocument[]>();
+  for (const { object } of await renderKustomization(wrapper, signal)) {
+    const text = getString(object, 'metadata', 'annotations', originAnnotation);
+    const origin = readDocuments(Buffer.from(text))[0]?.value;
+    // The path of an object from a remote base is one in that repository.
+    if (!isJsonObject(origin) || 'repo' in origin) continue;
+    // A generated object has the kustomization that configures its generator.
+    const file = resolve(wrapper, getString(origin, 'path') || getString(origin, 'configuredIn'));
+    const documents =
+      documentsByFile.get(file) ?? fallBackOnError([], () => readDocuments(readFileSync(file)));
+    documentsByFile.set(file, documents);
+    positions.set(keyOf(object), { file, line: findLine(object, documents) });
+  }
+  return positions;
+}
+
+/** Overlays add prefixes and suffixes to names. There is a line only if one document fits. */
+function findLine(object: KubeObject, documents: readonly SourceDocument[]): number | undefined {
+  const [only, ...others] = documents.filter(
+    ({ value }) =>
+      isJsonObject(value) &&
+      value['kind'] === object.kind &&
+      getString(object, 'metadata', 'name').includes(getString(value, 'metadata', 'name')),
+  );
+  return others.length === 0 ? only?.line : undefined;
+}
