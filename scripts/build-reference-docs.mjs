@@ -31,10 +31,9 @@ async function help(...command) {
  */
 const flagEntries = (text) =>
   new Map(
-    [...text.matchAll(/^ {2}(--[\w-]+)(?: .*)?\n(?: {3,}.*\n)*/gm)].map(([lines, name = '']) => [
-      name,
-      lines,
-    ]),
+    [...text.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)(?: .*)?\n(?: {3,}.*\n)*/gm)].map(
+      ([lines, name = '']) => [name, lines],
+    ),
   );
 
 /**
@@ -84,6 +83,36 @@ async function differencesFromServe(text) {
   ];
 }
 
+/** For each of these commands, the earlier command whose section describes many of its flags. */
+const describedBy = new Map([
+  ['get', 'apply'],
+  ['delete', 'apply'],
+  ['watch', 'get'],
+  ['inspect', 'apply'],
+  ['at', 'apply'],
+  ['log', 'apply'],
+  ['blame', 'apply'],
+  ['etcd', 'serve'],
+]);
+
+/**
+ * Leaves out the flags that another command describes in the same words, and lists their names.
+ * @param {string} text
+ * @param {string} other
+ */
+async function withoutFlagsOf(text, other) {
+  const described = flagEntries(await help(other));
+  const shared = [...flagEntries(text)].filter(([name, lines]) => lines === described.get(name));
+  let rest = text;
+  for (const [, lines] of shared) rest = rest.replace(lines, '');
+  const emptyHeading = /^\S.*:\n(?:\n|(?![^]))/gm;
+  const names = shared.map(([name]) => `\`${name}\``).join(', ');
+  return [
+    codeBlock(rest.replace(emptyHeading, '')),
+    `It also takes these flags of [${other}](#frontdesk-${other}): ${names}.`,
+  ];
+}
+
 async function cliPage() {
   const overview = await help();
   const names = [...overview.matchAll(/^ {2}(\S+)/gm)].map(([, name = '']) => name);
@@ -98,8 +127,10 @@ async function cliPage() {
     // A single paragraph of flags is short enough to repeat.
     const flags = paragraphs.length > 1 ? paragraphs.join('\n\n') : undefined;
     const twin = commandByFlags.get(flags);
+    const other = describedBy.get(name);
     sections.push(`## frontdesk ${name}`);
     if (name === 'kube-apiserver') sections.push(...(await differencesFromServe(text)));
+    else if (other !== undefined) sections.push(...(await withoutFlagsOf(text, other)));
     else if (twin === undefined) {
       sections.push(codeBlock(text));
       if (flags !== undefined) commandByFlags.set(flags, name);
@@ -110,9 +141,9 @@ async function cliPage() {
   return [
     '# Command line reference',
     notice,
-    'This page is generated from the output of `frontdesk help` for every command.',
+    '`frontdesk help COMMAND` prints the help of a command in the terminal.',
     names.map((name) => `[${name}](#frontdesk-${name})`).join(', '),
-    codeBlock(overview),
+
     ...sections,
   ].join('\n\n');
 }
@@ -210,20 +241,35 @@ async function scrapeServer() {
 }
 
 /**
- * Runtime metrics are omitted because they depend on the platform and the Node.js version.
+ * Returns a table row for each metric, by name. Runtime metrics are omitted because they depend on
+ * the platform and the Node.js version.
  * @param {string} exposition
  */
-function metricsTable(exposition) {
-  const rows = [...exposition.matchAll(/^# HELP (\S+) (.*)\n# TYPE \1 (\w+)$/gm)]
-    .filter(([, name = '']) => !/^(process|nodejs|os)_/.test(name))
-    .map(
-      ([, name = '', description = '', type = '']) => `| \`${name}\` | ${type} | ${description} |`,
-    );
-  return ['| Name | Type | Description |', '| --- | --- | --- |', ...rows.sort()].join('\n');
+function metricRows(exposition) {
+  const metrics = [...exposition.matchAll(/^# HELP (\S+) (.*)\n# TYPE \1 (\w+)$/gm)];
+  return new Map(
+    metrics
+      .filter(([, name = '']) => !/^(process|nodejs|os)_/.test(name))
+      .map(([, name = '', description = '', type = '']) => [
+        name,
+        `| \`${name}\` | ${type} | ${description} |`,
+      ]),
+  );
+}
+
+/**
+ * @param {Map<string, string>} rows
+ * @param {(name: string) => boolean} isListed
+ */
+function metricsTable(rows, isListed) {
+  const listed = [...rows].filter(([name]) => isListed(name)).map(([, row]) => row);
+  return ['| Name | Type | Description |', '| --- | --- | --- |', ...listed.sort()].join('\n');
 }
 
 async function metricsPage() {
-  const { api, store } = await scrapeServer();
+  const expositions = await scrapeServer();
+  const api = metricRows(expositions.api);
+  const store = metricRows(expositions.store);
   return [
     '# Metrics reference',
     notice,
@@ -232,11 +278,13 @@ async function metricsPage() {
     'These metrics are served at `/metrics` on the Kubernetes API port, together with the standard ' +
       '`process_*` and `nodejs_*` metrics. Metrics about authorization webhooks and configuration ' +
       'reloads appear only when those features are configured.',
-    metricsTable(api),
+    metricsTable(api, (name) => !store.has(name)),
     '## Store',
-    'These metrics are served at `/metrics` on `--listen-metrics-urls` and `--listen-client-urls`. ' +
-      'The `frontdesk_snapshot_*` metrics appear only with `--snapshot-interval`.',
-    metricsTable(store),
+    'These metrics are served at `/metrics` on `--listen-metrics-urls` and `--listen-client-urls`.',
+    metricsTable(store, (name) => !api.has(name)),
+    '## Both',
+    'These metrics are served on all of those ports. The `frontdesk_snapshot_*` metrics need `--snapshot-interval`.',
+    metricsTable(api, (name) => store.has(name)),
   ].join('\n\n');
 }
 
