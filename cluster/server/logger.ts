@@ -4,7 +4,7 @@
 import { inspect } from 'node:util';
 import type { Clock } from '../../runtime/clock.js';
 
-/** Every log message and its level. docs/guides/monitor-a-server.md tells operators how to respond. */
+/** Every log message and its level. docs/guides/monitor-a-server.md explains those that need it. */
 export const logMessages = {
   'admission plugin is not implemented': 'warn',
   'API versions of --runtime-config are not served': 'warn',

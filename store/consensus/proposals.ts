@@ -237,7 +237,7 @@ export class Proposals {
   /**
    * Resolves or rejects the waiters of an applied entry. That happens in a later task, so that
    * watchers can read all of the entry's events before any writer continues. This is the first step
-   * of "Events before the response" in docs/internals/architecture.md.
+   * of "Events before the response" in apiserver/README.md.
    */
   settle(data: Uint8Array, results: readonly CommandResult[]): void {
     const batch = this.#findOwnBatch(data);

@@ -80,7 +80,7 @@ export class ResourceRoutes {
     // Send a write's watch events before its response, so that controllers act on current caches.
     // The store published the events before it resolved the write, and live watches have scheduled
     // their flushes by now, so this setImmediate runs after them. See "Events before the response"
-    // in docs/internals/architecture.md.
+    // in apiserver/README.md.
     if (takesBody && this.#deps.hasWatchers(resource)) await setImmediate();
     const { record: auditRecord } = context;
     if (auditRecord) recordReply(auditRecord, reply, resolved);

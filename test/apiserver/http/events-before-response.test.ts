@@ -1,4 +1,4 @@
-// Tests "Events before the response" in docs/internals/architecture.md. A client cannot observe the order of
+// Tests "Events before the response" in apiserver/README.md. A client cannot observe the order of
 // data on two connections, so the test records the server's writes to its sockets.
 import { once } from 'node:events';
 import { TLSSocket } from 'node:tls';
