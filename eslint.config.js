@@ -312,6 +312,8 @@ export const mayImport = {
     'apiserver/paths',
     'runtime',
   ],
+  // No other unit lists the package's entry point, so nothing may import it.
+  index: ['checkers/index', 'cluster/index'],
   scripts: [],
   test: layers,
 };

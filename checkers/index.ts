@@ -1,8 +1,7 @@
-// The entry point of the `frontdesk` package. The code of a checker is loaded at its first call.
+// The checkers' part of the library. The code of a checker is loaded at its first call.
 import type { TestControllerOptions, TestControllerReport } from './test-controller/types.js';
 import type { TryOptions, TryReport } from './try/types.js';
 
-export * from '../cluster/index.js';
 export type {
   CheckerReport,
   Coverage,

@@ -149,7 +149,7 @@ if (process.argv.includes('--playground') && !matchesLockfile('playground')) ins
 const bundleStamp = 'dist/bundle/.built';
 const bundleFlags = process.argv.includes('--clean') ? ['--clean'] : [];
 if (bundleFlags.length > 0) rmSync(fromRoot(bundleStamp), { force: true });
-const bundleInputs = [...sourceDirectories, 'schemas'];
+const bundleInputs = ['index.ts', ...sourceDirectories, 'schemas'];
 if (!process.argv.includes('--assets-only')) {
   buildIfOutdated(bundleStamp, bundleInputs, () => {
     runStep('bundling', [process.execPath, 'scripts/bundle.mjs', ...bundleFlags]);

@@ -24,7 +24,7 @@ export const layers = ['playground', ...sourceDirectories];
 
 /** The sources of `frontdesk`, `frontdesk/store` and `frontdesk/testing`, by output name. */
 export const entryPoints = {
-  index: 'checkers/index.ts',
+  index: 'index.ts',
   store: 'store/start-store.ts',
   testing: 'cluster/testing/index.ts',
 };

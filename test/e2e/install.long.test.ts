@@ -104,8 +104,10 @@ it.concurrent.each([
     const installed = (path) => readFile(join(project, 'node_modules/frontdesk', path), 'utf8');
     expect(await installed('THIRD_PARTY_LICENSES')).toContain('Permission is hereby granted');
     const { types } = JSON.parse(await installed('package.json'));
-    expect(await installed(types)).toContain('tryInstall');
-    expect(await installed(types.replace('checkers', 'cluster'))).toContain('startCluster');
+    expect(await installed(types)).toContain('@packageDocumentation');
+    const typesOf = (layer) => installed(types.replace('index', `${layer}/index`));
+    expect(await typesOf('checkers')).toContain('function tryInstall');
+    expect(await typesOf('cluster')).toContain('function startCluster');
   },
   timeoutMs,
 );

@@ -62,15 +62,16 @@ async function prepareRelease(commit, directory) {
     'cli/program.ts',
     `import all from ${bundle('commonjs/all.js')}; export const { program } = all.program;`,
   );
-  // Since 6a4228fd, the package's entry point is in checkers/, and re-exports cluster/index.ts.
-  const library = entryPoints.index.replace('checkers/', 'cluster/');
-  replace(library, `export * from ${bundle('frontdesk/index.js')};`);
+  // Since 6a4228fd, the package's entry point re-exports modules that the tests import directly.
+  const isSplit = existsSync(join(directory, 'checkers/index.ts'));
+  const library = isSplit ? ['cluster/index.ts', 'checkers/index.ts'] : [entryPoints.index];
+  for (const source of library) replace(source, `export * from ${bundle('frontdesk/index.js')};`);
   replace(
-    posix.join(library, '../server/server.ts'),
+    posix.join(library[0], '../server/server.ts'),
     "export function startServer() { throw new Error('startServer is not public'); }",
   );
   const programs = ['cli/program.ts', 'test/support/program.ts'];
-  return [...Object.values<string>(entryPoints), library, ...programs];
+  return [...Object.values<string>(entryPoints), ...library, ...programs];
 }
 
 /** Whether a test imports an entry point, directly or through the tests' helpers. */
