@@ -7,7 +7,7 @@ import { builtInResources } from '../../apiserver/kinds/built-in-resources.js';
 import { defaultSegmentBytes } from '../../store/consensus/wal/wal.js';
 import { kinds } from '../support/kinds.js';
 import { TestServer } from '../support/running-server.js';
-import { handwrittenPages, readPage, root } from './pages.js';
+import { allPages, handwrittenPages, readPage, root } from './pages.js';
 
 const matches = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, match = '']) => match);
@@ -128,4 +128,13 @@ it('the monitoring guide lists the checks of each health endpoint', async () => 
   } finally {
     await server.stop();
   }
+});
+
+it('the lockfile and the file names in the manual have the version of package.json', () => {
+  const { version } = JSON.parse(readPage('package.json'));
+  const inFileNames = allPages.flatMap(
+    (page) => readPage(page).match(/(?<=\bfrontdesk-)\d+\.\d+\.\d+/g) ?? [],
+  );
+  expect(new Set(inFileNames)).toEqual(new Set([version]));
+  expect(JSON.parse(readPage('package-lock.json')).version).toBe(version);
 });
