@@ -83,8 +83,11 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
     },
     'no-matching-pod': ({ isPeer, isTypo }) => isPeer && !isTypo && 'your cluster has such Pods',
     'unknown-value': ({ intended }) => intended === undefined && 'your cluster has it',
+    'added-nodes': ({ isOtherPlatform }) => !isOtherPlatform && 'your cluster has such Nodes',
   },
   'other-platform': {
+    'added-nodes': ({ isOtherPlatform }) =>
+      isOtherPlatform && 'it is meant for Nodes of another platform',
     'no-matching-node': ({ subject }) =>
       matchesOtherPlatform(subject) && 'it is meant for Nodes of another platform',
   },

@@ -1,5 +1,7 @@
 // Reads the Pods of a history, and the Pods that workloads describe in their templates.
 import { getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
+import { ownValue } from '../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { isPodFinished, type Pod } from '../../apiserver/kinds/objects.js';
 import type { CoreV1 } from '../../schemas/built-in-types.js';
 import type { Container } from '../../simulation/behaviors/container-plan.js';
@@ -37,6 +39,14 @@ export function podOf({ type, object }: Entry): Pod | undefined {
   // Safe because template metadata is a subset of object metadata.
   const merged = { ...metadata, ...identity } as Pod['metadata'];
   return { apiVersion: 'v1', kind: 'Pod', metadata: merged, spec, status: {} };
+}
+
+/** Like `podOf`, for a manifest that the API server has not validated. */
+export function podSpecOfManifest(manifest: KubeObject): JsonObject | undefined {
+  if (!['v1', 'apps/v1', 'batch/v1'].includes(manifest.apiVersion)) return undefined;
+  if (manifest.kind === 'Pod') return getObject(manifest, 'spec');
+  const path = ownValue(templatePaths, manifest.kind);
+  return path && getObject(manifest, 'spec', ...path, 'spec');
 }
 
 /** Whether an object, which may be a custom resource, has a Pod template as a Deployment does. */

@@ -20,6 +20,8 @@ export type Cause =
       readonly isPeer: boolean;
     }
   | { readonly type: 'no-matching-node'; readonly subject: Subject }
+  /** The run has added Nodes, which may differ only in their operating system or architecture. */
+  | { readonly type: 'added-nodes'; readonly isOtherPlatform: boolean }
   /** The value is one that a cluster can provide, and `intended` is an existing one close to it. */
   | { readonly type: 'unknown-value'; readonly intended: string | undefined }
   /** An older release drops a field. That is harmless if its value asks for the default. */

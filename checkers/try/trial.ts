@@ -1,4 +1,5 @@
 // The cluster of one run of `try`, what the run has found so far, and the ways to wait for it.
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { apiVersions } from '../../apiserver/kinds/objects.js';
@@ -8,9 +9,11 @@ import { systemClock, type Clock } from '../../runtime/clock.js';
 import type { BehaviorSources } from '../../simulation/behaviors/plan.js';
 import type { CheckedCluster } from '../checked-cluster.js';
 import type { Source } from '../report.js';
+import { groupKindOf, isKind, type GroupKind } from '../recorder.js';
+import type { ObjectName } from '../report.js';
 import type { UnknownKind } from '../unknown-kinds.js';
 import type { CheckContext } from './checks/check-objects.js';
-import { History } from './history.js';
+import { History, toEntry } from './history.js';
 import type { TrySettings } from './options.js';
 import { Origins } from './origins.js';
 import type { TryProblem } from './problem.js';
@@ -72,7 +75,7 @@ export class Trial {
   /** What a step has had to leave out. */
   readonly notChecked: string[] = [];
   phase: TryPhase = 'install';
-  /** The objects that are older than this only accompany the project. */
+  /** The objects that are older than this only accompany the project. It is 0 until then. */
   projectStartMs = 0;
   command: TryCommand | undefined;
   /** The request log sees only HTTP, so manifests are then not applied in process. */
@@ -100,6 +103,28 @@ export class Trial {
         `${singular}.${group}`,
         `${plural}.${group}`,
       ]);
+
+  /** Returns the name that a manifest's object gets in the cluster. */
+  nameOfManifest(manifest: KubeObject): ObjectName {
+    const { apiVersion, kind, metadata } = manifest;
+    const served = this.cluster.resources().find((it) => isKind(it, groupKindOf(manifest)));
+    const namespace = getString(metadata, 'namespace') || (this.settings.namespace ?? 'default');
+    const name = getString(metadata, 'name') || getString(metadata, 'generateName');
+    return {
+      apiVersion,
+      kind,
+      namespace: served?.scope === 'Cluster' ? undefined : namespace,
+      name,
+    };
+  }
+
+  /** Whether the manifests of `-f`, which accompany the project, have an object of the kind. */
+  isDescribedByUser(kind: GroupKind): boolean {
+    return this.cluster.recorder
+      .list(kind)
+      .map(toEntry)
+      .some(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs < this.projectStartMs);
+  }
 
   get behaviors(): BehaviorSources {
     return this.cluster.simulation?.settings.behaviors ?? { rules: [] };

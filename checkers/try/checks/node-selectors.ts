@@ -15,7 +15,7 @@ const platformLabels = (key: 'os' | 'arch', value: string): Labels => ({
 });
 
 /** A workload for one of these platforms is meant to match no Node in most clusters. */
-const otherPlatforms = [
+export const otherPlatforms = [
   platformLabels('os', 'windows'),
   ...['arm', 'arm64', 'ppc64le', 's390x'].map((arch) => platformLabels('arch', arch)),
 ];

@@ -27,6 +27,18 @@ export const unknownValue = (
   advice: intended === undefined ? '' : `; did you mean "${intended}"?`,
 });
 
+/** Returns the key of a Node's label that `key` misspells. */
+export const correctLabelKey = (key: string, keys: readonly string[]): string | undefined =>
+  correctTypo(key, keys) ??
+  // The two prefixes are easily confused, as in `kubernetes.io/zone`.
+  keys.find((other) => other === `topology.${key}` || key === `topology.${other}`);
+
+export const missingTopologyKey = (key: string, intended: string | undefined): TryProblem => ({
+  rule: 'no-matching-node',
+  message: `no Node has the label "${key}" (topologyKey)`,
+  ...unknownValue(intended),
+});
+
 /** See https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constraints/. */
 export function* checkTopologyKeys(subject: Subject): Iterable<TryProblem> {
   const { pod } = subject;
@@ -34,13 +46,7 @@ export function* checkTopologyKeys(subject: Subject): Iterable<TryProblem> {
   const keys = labelKeysOf(subject.list('Node'));
   const terms = [...(pod.spec.topologySpreadConstraints ?? []), ...affinityTermsOf(pod)];
   for (const { topologyKey: key } of terms) {
-    if (keys.includes(key)) continue;
-    // The two prefixes are easily confused, as in `kubernetes.io/zone`.
-    const intended =
-      correctTypo(key, keys) ??
-      keys.find((other) => other === `topology.${key}` || key === `topology.${other}`);
-    const message = `no Node has the label "${key}" (topologyKey)`;
-    yield { rule: 'no-matching-node', message, ...unknownValue(intended) };
+    if (!keys.includes(key)) yield missingTopologyKey(key, correctLabelKey(key, keys));
   }
 }
 

@@ -1,4 +1,4 @@
-// Provides the CRDs and Namespaces that a project expects to find in the user's cluster.
+// Provides the CRDs, Namespaces, classes and Nodes that a project expects to find in the user's cluster.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -13,8 +13,10 @@ import { unknownValue } from '../checks/typos.js';
 import type { TryProblem } from '../problem.js';
 import type { Trial } from '../trial.js';
 import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
+import { provideClasses } from './provide-classes.js';
+import { provideNodes } from './provide-nodes.js';
 
-/** Resolves to true if it has added something, so that a failed step is worth repeating. */
+/** Resolves to true if it has added a CRD or a Namespace, so that a failed step is worth repeating. */
 export async function provideStandIns(
   trial: Trial,
   objects: readonly KubeObject[],
@@ -23,6 +25,12 @@ export async function provideStandIns(
   // A group that has only made-up CRDs may have further kinds that are unknown.
   const served = cluster.resources().filter((it) => !standIns.some((kind) => isKind(it, kind)));
   let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
+  // The manifests of -f describe the user's cluster, and strict mode asks for no guesses about it.
+  const isProject = settings.hasPath && trial.projectStartMs > 0;
+  if (isProject && settings.simulationStrict !== true) {
+    await provideClasses(trial, objects);
+    await provideNodes(trial, objects);
+  }
   for (const unknown of findUnknownKinds(objects, served)) {
     const { group, kind, versions } = unknown;
     const servedVersions = standIns.findLast((it) => isKind(it, unknown))?.versions ?? [];

@@ -6,7 +6,10 @@ import type { Node } from '../../../apiserver/kinds/objects.js';
 type PodSpec = CoreV1.PodSpec;
 type Taint = CoreV1.Taint;
 
-function meets({ operator, values = [] }: CoreV1.NodeSelectorRequirement, value?: string): boolean {
+export function meetsRequirement(
+  { operator, values = [] }: CoreV1.NodeSelectorRequirement,
+  value?: string,
+): boolean {
   if (value === undefined) return operator === 'NotIn' || operator === 'DoesNotExist';
   switch (operator) {
     case 'In':
@@ -28,8 +31,10 @@ export const matchesNodeSelectorTerm = (
   { metadata: { name, labels = {} } }: Node,
 ): boolean =>
   matchExpressions.length + matchFields.length > 0 &&
-  matchFields.every((requirement) => meets(requirement, name)) &&
-  matchExpressions.every((requirement) => meets(requirement, ownValue(labels, requirement.key)));
+  matchFields.every((requirement) => meetsRequirement(requirement, name)) &&
+  matchExpressions.every((requirement) =>
+    meetsRequirement(requirement, ownValue(labels, requirement.key)),
+  );
 
 export const matchesNodeSelector = (selector: CoreV1.NodeSelector, node: Node): boolean =>
   selector.nodeSelectorTerms.some((term) => matchesNodeSelectorTerm(term, node));

@@ -1,0 +1,141 @@
+// Reads which Nodes a manifest asks for, and works out the labels of Nodes that would fit. The
+// manifests have not been validated yet, so any field may have any type.
+// https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/
+import {
+  getObject,
+  getObjects,
+  getString,
+  getStringMap,
+  getStrings,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { meetsRequirement } from '../../../controllers/framework/reconcile/node-matching.js';
+import { closestTo } from '../../../runtime/suggest.js';
+import { podSpecOfManifest } from '../pods.js';
+import type { Labels } from './labels.js';
+import { otherPlatforms } from './node-selectors.js';
+import { correctTypo } from './suggest.js';
+import { correctLabelKey } from './typos.js';
+
+interface Requirement {
+  readonly key: string;
+  readonly operator: string;
+  readonly values: string[];
+}
+
+/** A Node fits a term if it meets all its requirements. */
+export type Term = readonly Requirement[];
+
+const required = 'requiredDuringSchedulingIgnoredDuringExecution';
+export const hostnameLabel = 'kubernetes.io/hostname';
+
+const fromLabels = (labels: Labels): Term =>
+  Object.entries(labels).map(([key, value]) => ({ key, operator: 'In', values: [value] }));
+
+const fromExpressions = (expressions: readonly JsonObject[]): Term =>
+  expressions.map((expression) => ({
+    key: getString(expression, 'key'),
+    // The expressions of `allowedTopologies` have no operator.
+    operator: getString(expression, 'operator') || 'In',
+    values: [...getStrings(expression, 'values')],
+  }));
+
+const fromNodeSelector = (selector: JsonObject | undefined): Term[] =>
+  getObjects(selector, 'nodeSelectorTerms').map((term) =>
+    fromExpressions(getObjects(term, 'matchExpressions')),
+  );
+
+/** Returns the terms of which a Node must fit one. An object that needs no Node has none. */
+export function nodeTermsOf(object: KubeObject): Term[] {
+  switch (`${object.apiVersion}/${object.kind}`) {
+    case 'v1/PersistentVolume':
+      return fromNodeSelector(getObject(object, 'spec', 'nodeAffinity', 'required'));
+    case 'node.k8s.io/v1/RuntimeClass':
+      return [fromLabels(getStringMap(object, 'scheduling', 'nodeSelector'))];
+    case 'storage.k8s.io/v1/StorageClass':
+      return getObjects(object, 'allowedTopologies').map((topology) =>
+        fromExpressions(getObjects(topology, 'matchLabelExpressions')),
+      );
+  }
+  const spec = podSpecOfManifest(object);
+  if (spec === undefined) return [];
+  const selector = fromLabels(getStringMap(spec, 'nodeSelector'));
+  const terms = fromNodeSelector(getObject(spec, 'affinity', 'nodeAffinity', required));
+  return terms.length === 0 ? [selector] : terms.map((term) => [...selector, ...term]);
+}
+
+/** Returns the topology keys that a Node must have as labels. Anti-affinity works without them. */
+export function requiredTopologyKeysOf(object: KubeObject): string[] {
+  const spec = podSpecOfManifest(object);
+  const constraints = getObjects(spec, 'topologySpreadConstraints').filter(
+    ({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule',
+  );
+  const terms = getObjects(spec, 'affinity', 'podAffinity', required);
+  return [...constraints, ...terms].map((it) => getString(it, 'topologyKey'));
+}
+
+const isMet = (requirement: Requirement, labels: Labels): boolean =>
+  meetsRequirement(requirement, ownValue(labels, requirement.key));
+
+export const fitsTerm = (term: Term, labels: Labels): boolean =>
+  term.every((requirement) => isMet(requirement, labels));
+
+const valuesOf = (key: string, labelSets: readonly Labels[]): string[] =>
+  labelSets.flatMap((labels) => ownValue(labels, key) ?? []);
+
+export const isPlatformLabel = (key: string): boolean => valuesOf(key, otherPlatforms).length > 0;
+
+/** Whether a real Node could have the label. `existing` has the labels of each Node. */
+function isPlausible(key: string, value: string, existing: readonly Labels[]): boolean {
+  const existingValues = valuesOf(key, existing);
+  if (existingValues.includes(value)) return true;
+  // The kubelet sets these labels, so `Linux` and `x86_64` exist in no cluster.
+  if (isPlatformLabel(key)) return valuesOf(key, otherPlatforms).includes(value);
+  if (existingValues.length > 0) return correctTypo(value, existingValues) === undefined;
+  const labels = existing.flatMap((it) => Object.entries(it));
+  const keys = labels.map(([other]) => other);
+  const keysWithValue = keys.filter((other) => valuesOf(other, existing).includes(value));
+  return (correctLabelKey(key, keys) ?? closestTo(key, keysWithValue)) === undefined;
+}
+
+/** Returns values that meet the requirement. There are none if the label must be absent. */
+function valuesThatMeet({ operator, values }: Requirement): string[] {
+  switch (operator) {
+    case 'In':
+      return values;
+    case 'Exists':
+      return ['true'];
+    case 'Gt':
+      return [String(Number(values[0]) + 1)];
+    case 'Lt':
+      return [String(Number(values[0]) - 1)];
+    default:
+      return [];
+  }
+}
+
+/**
+ * Changes the labels of a new Node so that it fits the term. Returns undefined if the term has a
+ * typing mistake or contradicts itself. The Nodes of a pool take the allowed values in turn.
+ */
+export function labelsThatFit(
+  term: Term,
+  node: { readonly labels: Labels; readonly position: number },
+  existing: readonly Labels[],
+): Labels | undefined {
+  const labels = new Map(Object.entries(node.labels));
+  for (const requirement of term) {
+    const { key } = requirement;
+    if (meetsRequirement(requirement, labels.get(key))) continue;
+    const sameKey = term.filter((other) => other.key === key);
+    const values = valuesThatMeet(requirement)
+      .filter((value) => sameKey.every((other) => meetsRequirement(other, value)))
+      .filter((value) => isPlausible(key, value, existing));
+    const value = values[node.position % values.length];
+    if (value === undefined) labels.delete(key);
+    else labels.set(key, value);
+  }
+  const result = Object.fromEntries(labels);
+  return fitsTerm(term, result) ? result : undefined;
+}

@@ -1,0 +1,123 @@
+// Provides the StorageClasses, PriorityClasses and RuntimeClasses that a project names, but does not
+// define. An IngressClass need not exist here, because no controller reads it.
+import {
+  getObject,
+  getObjects,
+  getString,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { provisionedByAnnotation } from '../../../controllers/volumes/matching.js';
+import { groupKindOf, isKind } from '../../recorder.js';
+import { standInAnnotation } from '../../unknown-kinds.js';
+import { correctTypo, findSimilarName } from '../checks/suggest.js';
+import { unknownValue } from '../checks/typos.js';
+import { podSpecOfManifest } from '../pods.js';
+import type { Trial } from '../trial.js';
+
+interface ClassKind {
+  readonly apiVersion: string;
+  readonly kind: string;
+  /** The field that names a class. */
+  readonly field: string;
+  /** Returns the parts of a manifest that may have the field. */
+  readonly specsOf: (object: KubeObject) => (JsonObject | undefined)[];
+  /** The content of a class that is made up. */
+  readonly content: JsonObject;
+}
+
+const isCoreKind = (object: KubeObject, kind: string): boolean =>
+  object.apiVersion === 'v1' && object.kind === kind;
+
+function claimSpecsOf(object: KubeObject): (JsonObject | undefined)[] {
+  if (isCoreKind(object, 'PersistentVolumeClaim')) return [getObject(object, 'spec')];
+  const podSpec = podSpecOfManifest(object);
+  if (podSpec === undefined) return [];
+  const ephemeral = getObjects(podSpec, 'volumes').map((volume) =>
+    getObject(volume, 'ephemeral', 'volumeClaimTemplate'),
+  );
+  const templates = [...getObjects(object, 'spec', 'volumeClaimTemplates'), ...ephemeral];
+  return templates.map((template) => getObject(template, 'spec'));
+}
+
+const classKinds: readonly ClassKind[] = [
+  {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    field: 'storageClassName',
+    specsOf: claimSpecsOf,
+    content: { provisioner: 'stand-in.frontdesk.test', allowVolumeExpansion: true },
+  },
+  {
+    apiVersion: 'scheduling.k8s.io/v1',
+    kind: 'PriorityClass',
+    field: 'priorityClassName',
+    specsOf: (object) => [podSpecOfManifest(object)],
+    content: { value: 0 },
+  },
+  {
+    apiVersion: 'node.k8s.io/v1',
+    kind: 'RuntimeClass',
+    field: 'runtimeClassName',
+    specsOf: (object) => [podSpecOfManifest(object)],
+    content: { handler: 'stand-in' },
+  },
+];
+
+export async function provideClasses(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
+  for (const classKind of classKinds) {
+    const { apiVersion, kind, field, specsOf, content } = classKind;
+    const uses = objects
+      .flatMap((object) =>
+        specsOf(object).map((spec) => ({ object, name: getString(spec, field) })),
+      )
+      .filter(({ name }) => name !== '');
+    if (uses.length === 0 || trial.isDescribedByUser(groupKindOf(classKind))) continue;
+    const { own, all } = await listClassNames(trial, classKind, objects);
+    for (const { object, name } of uses) {
+      if (all.includes(name)) continue;
+      // The checks report such a name, with the one that was probably meant.
+      const isMistake = (correctTypo(name, all) ?? findSimilarName(name, own)) !== undefined;
+      if (isMistake) continue;
+      const metadata = { name, annotations: { [standInAnnotation]: '' } };
+      const standIn = { apiVersion, kind, metadata, ...content };
+      // No cluster can have a class that the server rejects, such as `system-high`.
+      const applied = trial.client.apply(standIn, { fieldManager: 'frontdesk' });
+      if (!(await applied.catch(() => false))) continue;
+      trial.report([
+        {
+          rule: 'missing-class',
+          object: trial.nameOfManifest(object),
+          target: { kind, namespace: undefined, name },
+          message: `${kind.toLowerCase()} "${name}" not found (${field})`,
+          group: `${kind} ${name} is missing`,
+          ...unknownValue(undefined),
+        },
+      ]);
+    }
+  }
+}
+
+/** `own` has the classes that the project defines. `all` adds the cluster's, but no made-up one. */
+async function listClassNames(
+  { client }: Trial,
+  { apiVersion, kind }: ClassKind,
+  objects: readonly KubeObject[],
+): Promise<{ own: string[]; all: string[] }> {
+  const nameOf = ({ metadata }: KubeObject): string => getString(metadata, 'name');
+  const groupKind = groupKindOf({ apiVersion, kind });
+  const own = objects.filter((object) => isKind(groupKindOf(object), groupKind)).map(nameOf);
+  const stored = (await client.list({ apiVersion, kind })).items
+    .filter(({ metadata }) => metadata.annotations?.[standInAnnotation] === undefined)
+    .map(nameOf);
+  if (kind !== 'StorageClass') return { own, all: [...own, ...stored] };
+  // A static volume binds by the name of a class that need not exist.
+  const { items } = await client.list({ apiVersion: 'v1', kind: 'PersistentVolume' });
+  const volumes = [
+    ...objects.filter((object) => isCoreKind(object, 'PersistentVolume')),
+    ...items.filter(
+      ({ metadata }) => metadata.annotations?.[provisionedByAnnotation] === undefined,
+    ),
+  ];
+  const ofVolumes = volumes.map((volume) => getString(volume, 'spec', 'storageClassName'));
+  return { own, all: [...own, ...stored, ...ofVolumes] };
+}

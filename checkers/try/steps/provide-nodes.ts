@@ -1,0 +1,111 @@
+// Provides the Nodes that a project asks for, such as a node pool, and the labels of its topology keys.
+import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { buildNode } from '../../../simulation/nodes.js';
+import { standInAnnotation } from '../../unknown-kinds.js';
+import type { Labels } from '../checks/labels.js';
+import {
+  fitsTerm,
+  hostnameLabel,
+  isPlatformLabel,
+  labelsThatFit,
+  nodeTermsOf,
+  requiredTopologyKeysOf,
+  type Term,
+} from '../checks/node-requirements.js';
+import { correctLabelKey, missingTopologyKey } from '../checks/typos.js';
+import type { Trial } from '../trial.js';
+
+const nodeKind = { apiVersion: 'v1', kind: 'Node' };
+
+const listNodes = async ({ client }: Trial): Promise<readonly KubeObject[]> =>
+  (await client.list(nodeKind)).items;
+
+const labelsOf = ({ metadata }: KubeObject): Labels => metadata.labels ?? {};
+
+/** Returns the term for which a Node was added. The Nodes that the cluster started with have none. */
+const poolOf = ({ metadata }: KubeObject): string | undefined =>
+  metadata.annotations?.[standInAnnotation];
+
+/** Returns a text such as `pool=gpu` or `zone in (a,b)`. */
+const formatTerm = (term: Term): string =>
+  term
+    .map(({ key, operator, values }) => {
+      if (operator === 'In' && values.length === 1) return `${key}=${values.join()}`;
+      if (operator === 'Gt' || operator === 'Lt') return `${key} ${operator} ${values.join()}`;
+      return labelSelectorFrom({ matchExpressions: [{ key, operator, values }] }).text;
+    })
+    .join(',');
+
+export async function provideNodes(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
+  const definesNodes = objects.some(
+    ({ kind, apiVersion }) => kind === 'Node' && apiVersion === 'v1',
+  );
+  if (definesNodes || trial.isDescribedByUser({ group: '', kind: 'Node' })) return;
+  const nodes = await listNodes(trial);
+  const existing = nodes.filter((node) => poolOf(node) === undefined).map(labelsOf);
+  for (const object of objects) await providePool(trial, object, existing);
+  for (const object of objects)
+    for (const key of requiredTopologyKeysOf(object)) await provideTopologyKey(trial, object, key);
+}
+
+/**
+ * Each term gets Nodes of its own. With all labels on the same Nodes, workloads that are meant for
+ * different pools would compete for host ports, and exclude each other by anti-affinity.
+ */
+async function providePool(
+  trial: Trial,
+  object: KubeObject,
+  existing: readonly Labels[],
+): Promise<void> {
+  const terms = nodeTermsOf(object);
+  const hasNode = (term: Term): boolean => existing.some((labels) => fitsTerm(term, labels));
+  if (terms.some(hasNode)) return;
+  for (const term of terms) {
+    if (!(await addNodes(trial, term, existing))) continue;
+    const unmet = term.filter((requirement) => !hasNode([requirement]));
+    const isOtherPlatform = unmet.length > 0 && unmet.every(({ key }) => isPlatformLabel(key));
+    trial.report([
+      {
+        rule: 'no-matching-node',
+        object: trial.nameOfManifest(object),
+        message: `no Node matches ${formatTerm(term)}, so some were added`,
+        group: `no Node matches ${formatTerm(term)}`,
+        cause: { type: 'added-nodes', isOtherPlatform },
+      },
+    ]);
+    return;
+  }
+}
+
+/** Resolves to false if no Node can fit the term. The checks then report its object. */
+async function addNodes(trial: Trial, term: Term, existing: readonly Labels[]): Promise<boolean> {
+  const pool = JSON.stringify(term);
+  const nodes = await listNodes(trial);
+  if (nodes.some((node) => poolOf(node) === pool)) return true;
+  const hostnames = term.find(({ key, operator }) => key === hostnameLabel && operator === 'In');
+  const count = hostnames?.values.length ?? trial.settings.simulatedNodes;
+  for (let position = 0; position < count; position++) {
+    const node = buildNode(nodes.length + position + 1, new Date().toISOString());
+    const labels = labelsThatFit(term, { labels: labelsOf(node), position }, existing);
+    if (labels === undefined) return false;
+    // This replaces the index annotation, with which the simulation would remove a surplus Node.
+    const metadata = { ...node.metadata, labels, annotations: { [standInAnnotation]: pool } };
+    // The server rejects an invalid label, as it will in the project's own object.
+    if (!(await trial.client.create({ ...node, metadata }).catch(() => false))) return false;
+  }
+  return count > 0;
+}
+
+/** Makes each Node that lacks the label a domain of its own, which satisfies every constraint. */
+async function provideTopologyKey(trial: Trial, object: KubeObject, key: string): Promise<void> {
+  const nodes = await listNodes(trial);
+  const keys = nodes.flatMap((node) => Object.keys(labelsOf(node)));
+  if (correctLabelKey(key, keys) !== undefined) return;
+  for (const { metadata } of nodes.filter((node) => !Object.hasOwn(labelsOf(node), key))) {
+    const patch = { metadata: { labels: { [key]: metadata.name ?? '' } } };
+    if (!(await trial.client.patch({ ...nodeKind, metadata }, patch).catch(() => false))) return;
+  }
+  if (!keys.includes(key))
+    trial.report([{ ...missingTopologyKey(key, undefined), object: trial.nameOfManifest(object) }]);
+}
