@@ -180,32 +180,32 @@ it(
       program,
       'test-controller',
       ...flags,
-      '--replay=1/watch-lag',
+      '--replay=1/kind-lag/configmaps',
       `--report=${directory}/sweep.html`,
       '--',
       ...controller,
     ];
     const { child, ended, login } = start(args, '5m', inputs);
     const { rows } = await (await login()).json('/requests?status=fault');
-    expect(rows[0]).toMatchObject({ user: 'controller', fault: { type: 'watch-lag' } });
+    expect(rows[0]).toMatchObject({ user: 'controller', fault: { type: 'watch-stall' } });
     child.kill('SIGINT');
     expect(await ended).toEqual({
       code: 1,
-      output: expect.stringMatching(/FINDING[^]*the run 1\/watch-lag failed/),
+      output: expect.stringMatching(/FINDING[^]*the run 1\/kind-lag\/configmaps failed/),
     });
     const { grid, findings, runs } = readReport(readFileSync(`${directory}/sweep.html`, 'utf8'));
     expect(grid).toMatchObject({
-      columns: ['watch-lag'],
+      columns: ['kind-lag'],
       legend: [{ label: '✗', tooltip: 'failed' }],
-      rows: [{ title: 'Step 1', cells: [[{ label: '✗', finding: 0 }]] }],
+      rows: [{ title: 'Step 1: configmaps', cells: [[{ label: '✗', finding: 0 }]] }],
     });
-    expect(findings[0].replay).toContain('--replay 1/watch-lag');
+    expect(findings[0].replay).toContain('--replay 1/kind-lag/configmaps');
     expect(findings[0].text).not.toContain('--replay');
-    expect(findings[0].runs).toEqual(['Run 1/watch-lag', 'Clean run']);
+    expect(findings[0].runs).toEqual(['Run 1/kind-lag/configmaps', 'Clean run']);
     const withFault = runs.map((run) => [run.title, run.rows.some(({ fault }) => fault)]);
     expect(withFault).toEqual([
       ['Clean run', false],
-      ['Run 1/watch-lag', true],
+      ['Run 1/kind-lag/configmaps', true],
     ]);
   },
   timeoutMs,

@@ -66,6 +66,8 @@ beforeAll(async () => {
   // The `prepack` script would delete the bundle that other tests are running.
   const tarball = await run(directory, 'npm', 'pack', root, '--ignore-scripts', '--silent');
   sources['the tarball'] = join(directory, tarball);
+  // Two concurrent `npx` would both download pnpm, and one would replace the files that the other runs.
+  await run(directory, 'npx', '--yes', 'pnpm@10', '--version');
 }, timeoutMs);
 afterAll(() => rm(directory, { recursive: true }), timeoutMs);
 
