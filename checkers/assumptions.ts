@@ -1,5 +1,7 @@
-// A check never drops a finding because it might be a false alarm. A table of named assumptions may
-// turn the finding into a note instead, which the report prints.
+// The mechanism with which both checkers avoid false alarms. A check never drops a finding because
+// it might be wrong. A table of named assumptions may turn the finding into a note instead, which
+// the report prints. For example, a missing Secret is a finding, but becomes a note "assuming that
+// a Job creates it" if the project has such a Job.
 
 export interface Assumption<Finding, Context> {
   /** A public name, which the manual explains. */

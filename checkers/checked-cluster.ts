@@ -1,4 +1,6 @@
-// The temporary cluster of a check. The engines reach the server only through this interface.
+// Starts the temporary cluster in which `try` and `test-controller` run the user's manifests and
+// programs. It is an API server in this process, with simulated Nodes and a recorder of all
+// requests. The checkers reach the server only through this interface.
 import type { LocalClient } from '../apiserver/apimachinery/local-client-types.js';
 import { authenticatedGroup, mastersGroup } from '../apiserver/apimachinery/user-info.js';
 import { configFromOptions, type FlagOptions } from '../cluster/flags/library-options.js';
@@ -33,7 +35,8 @@ export async function startCheckedCluster(
   options: FlagOptions,
   deps: Partial<ServerDeps> = {},
 ): Promise<CheckedCluster> {
-  // No real Node can join, so the address of a Pod is made up or belongs to another cluster.
+  // No real Node can join, so the address of a Pod is made up or belongs to another cluster. The
+  // server must therefore never proxy a request to it.
   const server = await keepProcessAlive(
     startServer(configFromOptions(options), undefined, { ...deps, neverProxies: true }),
   );

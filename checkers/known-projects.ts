@@ -1,5 +1,7 @@
-// Facts about other projects, for the checkers. None of their controllers runs here, so a check looks
-// up what they would do. To teach the checks about a project, add a row with its documentation.
+// Facts about other projects, for the checkers. None of their controllers runs in the test cluster,
+// so a check looks up what they would do. For example, a Pod's Secret is not missing if a
+// cert-manager Certificate names it in `spec.secretName`. To teach the checks about a project, add
+// a row with its documentation.
 import { getString, getStringMap, isSet } from '../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
@@ -36,6 +38,7 @@ export interface KnownProject {
   readonly name: string;
   /** The documentation that the row follows. */
   readonly source: string;
+  /** The Secrets and ConfigMaps that its controller would create. */
   readonly creates?: readonly CreatedObject[];
   /** The references of each type of custom resource. */
   readonly references?: Readonly<Record<string, readonly CustomReference[]>>;

@@ -12,6 +12,7 @@ import { Command } from './command.js';
 
 const fileNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 
+/** Matches kustomize's deprecation warnings, and klog lines such as `W0102 10:00:00 …`. */
 const warningOrLogLine = /^(# Warning|[IWE]\d{4} )/;
 
 /** Neither program runs plugins or Helm unless a flag enables them. */

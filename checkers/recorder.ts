@@ -1,6 +1,8 @@
-// Records each request and each object of a run, for the checks of both commands. Unlike the request
-// log, it keeps the objects' contents, has no size limit, and also sees the built-in controllers.
-// Times are those of `performance.now()`.
+// Records each request to a test cluster and each version of each object, for the checks of `try`
+// and `test-controller`. Unlike the server's request log, it keeps the objects' contents, has no
+// size limit, and also sees the built-in controllers. It learns of objects from the responses to
+// writes, and knows that one is gone only after `refresh()`. Times are those of
+// `performance.now()`.
 import { ApiError } from '../apiserver/apimachinery/api-error.js';
 import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
 import {
@@ -106,6 +108,7 @@ export class ClusterRecorder {
     server.observeWrites((request, pending) => {
       const { resource, query } = request;
       const isEvent = resource.kind === 'Event' && resource.isCustom !== true;
+      // Events, dry runs and kinds without storage get a recorded request, but no object record.
       const isRecorded = !resource.virtual && !isEvent && !query.has('dryRun');
       this.#follow(request, pending, isRecorded ? this.#recordReply : undefined);
     });
@@ -140,7 +143,10 @@ export class ClusterRecorder {
     this.#listeners.push(listener);
   }
 
-  /** Reads the current objects of the kinds, and marks the records of all others as gone. */
+  /**
+   * Lists the objects of the kinds. A record of these kinds whose object is not listed is marked as
+   * gone.
+   */
   async refresh(client: LocalClient, kinds: Iterable<KindRef> = this.writtenKinds): Promise<void> {
     for (const { apiVersion, kind } of kinds) {
       const groupKind = groupKindOf({ apiVersion, kind });

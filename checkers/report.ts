@@ -2,8 +2,9 @@
 // also the shape of the JSON output.
 
 /**
- * An error would fail. A warning would be accepted, but is almost certainly broken. A note depends
- * on something that frontdesk cannot see, or names something that was not checked.
+ * An error is something that would fail in a real cluster. A warning is something that the cluster
+ * would accept, but that is almost certainly broken. A note depends on something that frontdesk
+ * cannot see, or names something that was not checked.
  */
 export type Severity = 'error' | 'warning' | 'note';
 

@@ -1,4 +1,6 @@
-// Reads the fields that a write has sent, without the defaults that the server adds.
+// Reads the fields that a write request has sent, without the defaults that the server adds. A
+// check can then see what the user's own manifest or patch said, for example to name the immutable
+// field that a rejected update has changed.
 import { getString } from '../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json, type JsonObject } from '../apiserver/apimachinery/kube-object.js';
 import type { RestRequest } from '../apiserver/rest/rest-request.js';

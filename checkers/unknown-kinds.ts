@@ -1,5 +1,7 @@
-// The user's cluster has CRDs that a project does not ship, such as those of cert-manager. Each such
-// kind gets a CRD without a schema, so that a check can go on.
+// A project often uses custom resources whose CRDs it does not ship, such as a cert-manager
+// Certificate, and expects the user's cluster to have them. The test cluster would reject those
+// objects. This file finds such kinds, and makes up a "stand-in" CRD for each, which accepts any
+// object, so that a check can go on.
 import { getString } from '../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
 import { listBuiltInKinds } from '../apiserver/kinds/built-in-resources.js';
@@ -50,7 +52,8 @@ function isMisspelled({ group, kind }: GroupKind, served: readonly GroupKind[]):
   return served.some((other) => {
     if (other.kind !== kind) return false;
     if (closestTo(group, [other.group]) !== undefined) return true;
-    // A group that has only parts of the right one, or of the usual suffixes, is a guess at it.
+    // A group is probably a wrong guess at the right one if each of its parts resembles a part of
+    // that group or a usual suffix, as in `apps.k8s.io` for `apps`.
     const labels = [...other.group.split('.'), 'core', 'k8s', 'kubernetes', 'io'];
     return group.split('.').every((label) => closestTo(label, labels) !== undefined);
   });
@@ -61,6 +64,7 @@ function scopeOf({ group, kind, hasNamespace }: UnknownKind): 'Cluster' | 'Names
   const [known] = knownProjects.flatMap(({ scopes }) => scopes?.[`${kind}.${group}`] ?? []);
   if (known !== undefined) return known;
   if (hasNamespace === true) return 'Namespaced';
+  // Kinds such as ClusterIssuer and GatewayClass are cluster-scoped by convention.
   return /^Cluster[A-Z]|Class$/.test(kind) ? 'Cluster' : 'Namespaced';
 }
 

@@ -1,4 +1,7 @@
-// The names of the warnings and notes, and the rules of --accept.
+// Lists the types of test-controller's warnings and notes, and parses --accept. With
+// --fail-on-warning or --fail-on-note, they fail the test unless a rule accepts them. For example,
+// `--accept 'drift=ConfigMap *'` accepts each `drift` warning whose message starts with "ConfigMap
+// ".
 import { didYouMean } from '../../runtime/suggest.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
 
@@ -54,14 +57,17 @@ function parseAcceptRule(text: string): AcceptRule {
   throw new Error(`no warning or note has the type "${type}"${didYouMean(type, types)}`);
 }
 
-/** Parses rules that commas separate. In a pattern, only a comma before a known type starts a rule. */
+/**
+ * Parses a comma-separated list of rules. A pattern may contain commas, so a comma in it starts a
+ * new rule only before a known type: `drift=a, b,controller-exit` has two rules.
+ */
 export function parseAcceptRules(text: string): AcceptRule[] {
   const rules: string[] = [];
   for (const part of text.split(',')) {
     const [type = ''] = part.trim().split('=');
     const previous = rules.at(-1);
-    if (previous?.includes('=') === true && !types.includes(type))
-      rules[rules.length - 1] = `${previous},${part}`;
+    const continuesPattern = previous?.includes('=') === true && !types.includes(type);
+    if (continuesPattern) rules[rules.length - 1] = `${previous},${part}`;
     else if (part.trim() !== '') rules.push(part);
   }
   return rules.map((rule) => parseAcceptRule(rule.trim()));

@@ -1,4 +1,7 @@
-// Performs the action of a step, and checks its conditions.
+// Performs one step of the user's test scenario: it applies, patches or deletes manifests, runs a
+// command, or advances the cluster's clock. It also checks the step's wait conditions, each of
+// which is a partial manifest that the live object must match, such as one with `status: {phase:
+// Ready}`.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { joinPath } from '../../apiserver/apimachinery/json/diff.js';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
@@ -132,8 +135,9 @@ const show = (value: Json | undefined): string =>
   value === undefined || value === null ? 'unset' : stringifyJson(value).slice(0, 300);
 
 /**
- * Describes where a live value lacks what a wait step expects. Each item of an expected list must match some item, and an empty list matches no items. An
- * expected null matches an unset field.
+ * Describes where a live value lacks what a wait condition expects, as in `status.phase is
+ * "Pending", expected "Ready"`. Each item of an expected list must match some live item, and an
+ * expected empty list requires an empty or unset one. An expected null matches an unset field.
  */
 export function findMismatches(path: string, actual: Json | undefined, expected?: Json): string[] {
   const mismatch = `${path} is ${show(actual)}, expected ${show(expected)}`;
@@ -155,7 +159,8 @@ export function findMismatches(path: string, actual: Json | undefined, expected?
   if (!Array.isArray(items) || (expected.length === 0 && items.length > 0)) return [mismatch];
   return expected.flatMap((wanted) => {
     if (items.some((item) => findMismatches(path, item, wanted).length === 0)) return [];
-    // An item with the wanted name or type gives a more precise message than the whole list.
+    // An item with the wanted name or type gives a more precise message than the whole list. The
+    // key is `*` if the item has neither.
     const key = keyOfItem(wanted);
     const closest = key === '*' ? undefined : items.find((item) => keyOfItem(item) === key);
     return closest === undefined

@@ -1,5 +1,12 @@
-// Decides what each difference from the clean runs means. It is an error, unless an assumption turns
-// it into a note, or it follows from a design that some controllers choose, which is a warning.
+// Decides whether a difference between a run with a fault and the clean runs (those without one) is
+// an error, a warning or a note. It is an error unless a rule in one of two tables applies:
+//
+//   noteRules     The difference is harmless under an assumption, which the note states. For
+//                 example, `status.items: []` is assumed to mean the same as no such field.
+//   warningRules  It follows from a design that some controllers choose. For example, they do
+//                 not restore a ConfigMap that another client has deleted (the fault `drift`).
+//
+// difference.ts explains the types of differences, and fault-types.ts the faults.
 import { applyAssumptions, type Assumption } from '../assumptions.js';
 import type { NoteType, WarningType } from './acceptance.js';
 import { isEmptyAgainstUnset, isPermanent, type Difference, type Subject } from './difference.js';
@@ -7,7 +14,10 @@ import type { RunType } from './fault-types.js';
 import { isStatusPath, valueAt } from './flatten.js';
 import { groupOf, isGeneratedKey, isPod, type State } from './state.js';
 
-/** Describes two steps of which the second follows before the controller has finished the first. */
+/**
+ * Describes two steps of the scenario, such as two applies, where the fault starts the second
+ * before the controller has finished the first.
+ */
 export interface Span {
   /** Whether the first step only creates objects. */
   readonly startsWithCreation: boolean;
@@ -29,10 +39,11 @@ export interface Circumstances {
   readonly before?: State | undefined;
   /** Defined for a fault that spans two steps. */
   readonly span?: Span | undefined;
-  /** Whether a stale view shows an older spec of objects that were only updated since. */
+  /** Whether the fault restarted the controller onto old data, with the spec before an update. */
   readonly hidesUpdate?: boolean | undefined;
   /** The fields that the controller also writes periodically in a clean run, without a cause. */
   readonly periodicWrites: readonly Subject[];
+  /** Whether the clean runs disagree on the field's value after any step of the scenario. */
   readonly variesInSomeStep: (subject: Subject) => boolean;
 }
 
@@ -61,6 +72,8 @@ const noteRules: readonly NoteRule[] = [
   {
     name: 'newer-generation',
     reason: 'the clean runs had no reason to write it again',
+    // An `observedGeneration` or a recorded resourceVersion is normalized to `<current…>` or
+    // `<outdated…>`. Here this run is up to date where the clean runs are not.
     applies: ({ values }) =>
       values?.actual !== undefined &&
       values.actual === values.expected?.replaceAll('<outdated', '<current'),
@@ -74,11 +87,13 @@ const noteRules: readonly NoteRule[] = [
   {
     name: 'deleted-owner',
     reason: 'the controller saw a dependent disappear before it saw that the owner was gone',
+    // More objects were created, but each additional one after its owner had been deleted.
     applies: ({ type, excess = 0 }) => type === 'surplus' && excess <= 0,
   },
   {
     name: 'unknown-generated-name',
     reason: 'the controller could not know the name of the object whose response it never got',
+    // Exactly one more object with a generated name was created.
     applies: ({ type, object, excess }, { fault }) =>
       (fault === 'crash' || fault === 'lost-response') &&
       type === 'surplus' &&
@@ -160,7 +175,10 @@ const isLabelOrAnnotation = (field = ''): boolean =>
 const hasSameValue = ({ object, field = '' }: Difference, a?: State, b?: State): boolean =>
   valueAt(groupOf(a, object).fields(), field) === valueAt(groupOf(b, object).fields(), field);
 
-/** Times and durations have three digits or more, and most counts of replicas do not. */
+/**
+ * Whether the values are equal apart from numbers of three digits or more, such as `1500` or
+ * `1.25`. Times and durations are that long, and most counts of replicas are not.
+ */
 function differsOnlyInLongNumber({ values }: Difference): boolean {
   const { actual, expected } = values ?? {};
   if (actual === undefined || expected === undefined) return false;
@@ -224,7 +242,10 @@ function isTraceOfRollback(difference: Difference, { hidesUpdate, state }: Circu
   return type === 'field' && (isRevision || field.startsWith('metadata.annotations'));
 }
 
-/** Here the clean runs are under suspicion, and not the run with the fault. */
+/**
+ * In this fault, the controller sees only the final spec, while the clean runs reached it through
+ * updates. If the results differ, the clean runs are the likelier ones to be wrong.
+ */
 function describeFreshCreation(difference: Difference): string {
   const { type, object, field, actual = '', expected = '', message } = difference;
   if (type !== 'field' && type !== 'count')

@@ -1,5 +1,11 @@
-// Holds the state after each step of the clean runs (the runs without faults). Runs with a fault
-// are compared with it.
+// The baseline is the expected result of each step of the test scenario. It comes from three clean
+// runs, which perform the scenario without a fault and record a checkpoint (the objects and
+// requests) after each step. Runs with a fault are compared with its states, which are normalized:
+// UIDs, times and random names are replaced, so that `Pod default/web-x7k2p` becomes `Pod
+// default/web-*`.
+//
+// A "long run" is a further clean run that keeps waiting after a step. It is added later, to show
+// what the controller does by itself if it has more time.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import type { Checkpoint } from './clean-step.js';
 import { writesBetween } from './compare-work.js';
@@ -65,6 +71,9 @@ export class Baseline {
     return this.runs.flat().flatMap(({ requests }) => requests);
   }
 
+  /**
+   * Returns the name under which a normalized state lists the object, such as `Pod default/web-*`.
+   */
   keyOf(history: ObjectHistory, { timeMs }: Snapshot): string {
     const { reduceKey, constants } = this.#options;
     return reduceKey(keyOf(history, { nowMs: timeMs, constants }));
@@ -100,7 +109,8 @@ export class Baseline {
   addLongRun(run: readonly Checkpoint[], state: State): Difference[] {
     this.#add(run);
     const states = this.#states[run.length - 1] ?? [];
-    // A value that is generated again, or a child of a deleted owner, is not unfinished work.
+    // Two differences are not unfinished work: a random value that was generated again (`changes`),
+    // and objects that were created after the deletion of their owner (`surplus` without `excess`).
     const isUnfinishedWork = ({ type, excess = 0 }: Difference): boolean =>
       type === 'surplus' ? excess > 0 : type !== 'changes';
     const differences = compare(states, state).filter(isUnfinishedWork);

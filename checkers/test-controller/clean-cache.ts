@@ -1,6 +1,7 @@
 // Caches the clean runs, which are the runs without a fault that all others are compared with, so
-// that --replay need not repeat them. A CI job may save the directory,
-// so an entry holds only digests of the values of Secrets.
+// that --replay need not repeat them. Each entry is one file, which is named after a hash of the
+// inputs and is valid for a day. A CI job may save the directory, so an entry holds only digests of
+// the values of Secrets.
 import { createHash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
@@ -22,6 +23,7 @@ const volatileVariables = ['_', 'OLDPWD', 'SHLVL'];
 /** Covers the inputs, the environment and the files that the command names, but not their imports. */
 function keyOf(settings: Inputs): string {
   const { command, podBehaviorFile = '' } = settings;
+  // Any part of an argument may name a file, as in `--config=app.yaml` or `sh -c "node main.js"`.
   const words = command.flatMap((word) => [word, ...word.split(/[\s=]+/)]);
   // commit.txt is written by each build of frontdesk, so another build has other keys.
   const paths = [findProgram(command[0] ?? '') ?? '', podBehaviorFile, bundlePath('commit.txt')];
@@ -30,6 +32,7 @@ function keyOf(settings: Inputs): string {
       .readdirSync(directory, { recursive: true, encoding: 'utf8' })
       .map((it) => join(directory, it)),
   );
+  // A file counts as changed if its size or its modification time has changed.
   const files = [...paths, ...volumeFiles, ...words].map((path) =>
     fallBackOnError([], () => {
       const stats = fs.statSync(path);

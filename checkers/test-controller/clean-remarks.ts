@@ -1,5 +1,7 @@
-// Examines the clean runs alone, for objects that they leave behind and for signs that the scenario
-// tests less than it seems to.
+// Finds what is worth reporting about the clean runs, which perform the test scenario without a
+// fault: objects that remain after the final deletion, watched kinds that the scenario never
+// creates, and steps that ended before a polling controller had seen them. Each run has one
+// checkpoint for each step of the scenario, with the objects and the controller's requests.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
 import type { Note } from '../report.js';
@@ -17,6 +19,7 @@ type Warning = Readonly<{ type: WarningType; message: string }>;
 
 /** If the scenario ends with a deletion, finds what that has left. */
 export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warning[] {
+  // Some faults append a step that creates the deleted objects again, which does not count here.
   const index = steps.findLastIndex(({ isRecreation }) => isRecreation !== true);
   if (steps[index]?.action.type !== 'delete') return [];
   return baseline.runs.flatMap((run) => {
@@ -27,8 +30,9 @@ export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warni
 }
 
 function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Baseline): Warning[] {
-  // An object that the controller creates at its start does not belong to a sample.
+  // An object that the controller creates at its start does not belong to the scenario's objects.
   const initialUids = afterStart.histories.map(({ latest }) => latest.metadata.uid);
+  // `isTouched` selects the objects that the controller or a step has written.
   const remaining = afterDeletion.histories.filter(({ exists, isTouched }) => exists && isTouched);
   return remaining.flatMap((history): Warning[] => {
     const { uid, deletionTimestamp, finalizers = [] } = history.latest.metadata;
@@ -58,8 +62,9 @@ export function findUnwrittenKinds(baseline: Baseline): Note[] {
 }
 
 /**
- * A controller that polls less often than the quiet period misses whole steps. Its work then counts
- * towards a later step, and the clean runs are no reference.
+ * A step ends when nothing has happened for `quietMs` (--quiet-period). A controller that polls
+ * less often, such as every 10 s against 3 s, misses whole steps. Its work then counts towards a
+ * later step, and the clean runs cannot serve as the expected result.
  */
 export function findShortSteps(
   runs: readonly (readonly Checkpoint[])[],

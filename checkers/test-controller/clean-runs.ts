@@ -1,5 +1,9 @@
-// Performs the runs without a fault: three at the start of a sweep, which form the baseline, and a
-// longer one for each step at which a run with a fault deviates.
+// Performs the clean runs, which go through the steps of the test scenario without a fault. A sweep
+// (one invocation of test-controller) starts with three. Their checkpoints, one for each step, form
+// the baseline: the expected result, with which each run with a fault is compared.
+//
+// If such a run differs after a step, a "long run" follows. It stops at that step and waits for the
+// whole timeout, to see whether the controller makes the same change later without any fault.
 import assert from 'node:assert/strict';
 import { sleep } from '../../runtime/clock.js';
 import type { Baseline } from './baseline.js';
@@ -26,7 +30,7 @@ export interface CleanRunsDeps {
   readonly pool: RunPool;
   readonly isParallel: boolean;
   readonly onProgress: (line: string) => void;
-  /** Is called with an object that a schedule has created. */
+  /** Is called with an object whose name holds the current time, such as the Job of a CronJob. */
   readonly onScheduledWork: (object: string) => void;
 }
 
@@ -51,7 +55,7 @@ export class CleanRuns {
   readonly #longRuns = new Map<number, Promise<LongRun>>();
   readonly #addedLongRuns = new Set<LongRun>();
   #finishedCount = 0;
-  /** Where a run stood when the sweep ended. */
+  /** The diagnosis of the first run that was interrupted in a step, as by the time budget. */
   #unfinished: Omit<SweepDiagnosis, 'message'> | undefined;
 
   constructor(deps: CleanRunsDeps) {
@@ -86,6 +90,7 @@ export class CleanRuns {
   explainSpentBudget(): Omit<SweepDiagnosis, 'message'> {
     const { settings, isParallel } = this.#deps;
     const { details = [], requests = [], log = [] } = this.#unfinished ?? {};
+    // Step 0 only starts the controller, and has a shorter wait.
     const minRunMs = (settings.scenario.steps.length - 1) * settings.quietMs;
     const minMs = isParallel ? minRunMs : cleanRunCount * minRunMs;
     return {

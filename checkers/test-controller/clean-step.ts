@@ -1,8 +1,10 @@
-// Performs one step of a run without a fault, and records its result. If the controller does not
-// finish the step, the error says why.
+// Performs one step of the test scenario, such as an apply, in a run without a fault, and records
+// its result. If the controller does not finish the step, the error says why.
 //
-// A step is finished once nothing has happened for the quiet period (--quiet-period). That period and
-// the timeout count idle time, in which the controller could act but does not; see idle-time.ts.
+// A step is finished once nothing has happened for the quiet period (--quiet-period). That period
+// and the timeout count idle time, in which the controller could act but does not; see
+// idle-time.ts. `run.quietMs` is the idle time since the last activity, and `settings.quietMs` is
+// the period.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { describeUnreadyPods } from '../../cluster/test-controls/diagnosis.js';
 import { writeVerbs } from '../../cluster/test-controls/match.js';
@@ -19,7 +21,7 @@ import { InconclusiveError } from './settings.js';
 import { formatKey } from './state.js';
 import { seconds, Stopwatch } from './stopwatch.js';
 
-/** The result of one step of a clean run. */
+/** The result of one step of a clean run, which is a run without a fault. */
 export interface Checkpoint {
   readonly snapshot: Snapshot;
   /** The controller's requests during the step. */
@@ -52,8 +54,9 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
   for (;;) {
     await run.tick();
     checkProcess(run, stopwatch);
-    const isStarted = step.action.type === 'start' && run.tracker.watches().length > 0;
-    const isQuiet = run.quietMs >= (isStarted ? shortQuietPeriodMs(run) : quietPeriodMs);
+    const hasFinishedStarting = step.action.type === 'start' && run.tracker.watches().length > 0;
+    const requiredQuietMs = hasFinishedStarting ? shortQuietPeriodMs(run) : quietPeriodMs;
+    const isQuiet = run.quietMs >= requiredQuietMs;
     // A controller in a write loop is never idle, so real time limits it instead.
     const isLooping =
       !isQuiet && stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > manyWrites;
@@ -116,7 +119,9 @@ async function adviseOnPeriodicWrites(run: Run): Promise<string[]> {
   return [`If it updates ${names} periodically, pass ${shown.map(ignoreFlagFor).join(' ')}`];
 }
 
-/** Writes that rarely repeat are progress, and not a loop. */
+/**
+ * If more than half of the writes are distinct, the controller is making progress and not looping.
+ */
 function isMakingProgress(run: Run): boolean {
   const writes = run
     .requests(run.stepStartId)

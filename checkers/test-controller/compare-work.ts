@@ -1,5 +1,10 @@
-// Compares what a controller has done, where the resulting state would not show it: a Pod that was
-// not restarted, a write after a restart, or a write that keeps being rejected.
+// Finds differences in what a controller has done, where the final fields would not show them. For
+// example, the clean runs (those without a fault) replaced a Pod after a change to its
+// configuration, and the run with a fault kept the old, identical Pod. Other cases are a write
+// after a restart, an object that an upgrade replaced, and a write that keeps being rejected.
+//
+// A `State` holds the objects after one step of the scenario, in groups with keys such as `Pod
+// default/web-*`. A group is "touched" if the controller or a step has written to it.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import { isMaskedIn } from './compare.js';
@@ -38,7 +43,7 @@ const hasNewObject = ({ histories }: ObjectGroup): boolean =>
 function describeSkippedWork(clean: readonly ObjectGroup[], actual: ObjectGroup): string[] {
   const isCompared = clean.some(({ isTouched }) => isTouched);
   const hasOtherCount = clean.some(({ uids }) => uids.length !== actual.uids.length);
-  // `compare` reports this.
+  // compare.ts already reports a wrong number of touched objects.
   if (isCompared && hasOtherCount) return [];
   if (clean.every((group) => countSurvivors(group) < countSurvivors(actual)))
     return [clean.some(hasNewObject) ? 'was not replaced' : 'was not deleted'];
@@ -47,6 +52,7 @@ function describeSkippedWork(clean: readonly ObjectGroup[], actual: ObjectGroup)
   return [];
 }
 
+/** Compares the commands that the controller ran in Pods, as with `kubectl exec`. */
 function compareCommands(cleanStates: readonly State[], state: State): Difference[] {
   const known = [...new Set(cleanStates.flatMap(({ commands }) => [...commands]))];
   const expected = known.filter((it) => cleanStates.every(({ commands }) => commands.has(it)));
@@ -101,6 +107,7 @@ export function findReplaced(
       return [{ type: 'replaced', object, message: `${object}: was replaced` }];
     }
     const clean = cleanStates.map((state) => groupOf(state, object));
+    // A field is masked if its value differs among the clean runs, as a generated password does.
     const wasRandomValue = (field: string): boolean =>
       earlier.fields().has(field) && !isStatusPath(field) && isMaskedIn(clean, field);
     return fieldsChangedBetween(earlier, later)
@@ -134,8 +141,9 @@ export function findRejected(
 }
 
 /**
- * Whether the clean runs made a write in the step after `index`, and had left its object alone in the
- * step itself. A run that makes it sooner may only have had more time.
+ * Whether a clean run made the same write one step later, and did not write that object in the step
+ * `index` itself. The write is then probably delayed work of the step, and not caused by the fault.
+ * @param cleanRun The state after each step.
  */
 export function isWriteOfNextStep(
   write: Difference,

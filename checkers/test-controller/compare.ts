@@ -1,5 +1,10 @@
-// Compares the state of a run with the states of the clean runs after the same step. A field whose
-// value differs among the clean runs is masked: any value is accepted for it.
+// Compares the objects of a run with a fault with those of the clean runs, which have no fault,
+// after the same step of the scenario. A result is, for example, `Deployment default/web:
+// spec.replicas is 1, expected 3`.
+//
+// Objects are compared in groups with a key such as `Pod default/web-*`, and only if the controller
+// or a step has written to them (`isTouched`). A field whose value differs among the clean runs,
+// such as a generated password, is "masked": any value is accepted for it.
 import { isEmptyAgainstUnset, type Difference } from './difference.js';
 import { isStatusPath, valueAt, wholeItemsSuffix } from './flatten.js';
 import { wholeObject } from './journal.js';
@@ -31,7 +36,8 @@ export function compare(cleanStates: readonly State[], state: State): Difference
   const differences = selectKeys([...cleanStates, state], isTouched).flatMap((object) => {
     const clean = cleanStates.map((each) => groupOf(each, object));
     const actual = groupOf(state, object);
-    // Fields can be compared only with the clean runs that have as many of the objects.
+    // Fields can be compared only with the "peers": the clean runs that have as many of the
+    // objects.
     const peers = clean.filter(({ uids }) => uids.length === actual.uids.length);
     const hasEnoughPeers = peers.length === clean.length || peers.length >= minPeers;
     return [
@@ -69,6 +75,8 @@ function compareCreated({ object, clean, actual }: Comparison): Difference[] {
   const totalOf = ({ histories }: ObjectGroup): number => histories.length;
   const deletionsOf = (group: ObjectGroup): number => totalOf(group) - group.uids.length;
   const totals = clean.map(totalOf);
+  // Unlike `totalOf`, this leaves out objects that were garbage-collected because their owner was
+  // already gone when they were created.
   const excess = countCreated(actual) - Math.max(...clean.map(countCreated));
   if (excess <= 0 && totalOf(actual) <= Math.max(...totals)) return [];
   const message =
@@ -93,7 +101,10 @@ function compareFields(comparison: Comparison): Difference[] {
 
 const isBlank = (value: string | undefined): boolean => value === undefined || value === '""';
 
-/** Tools such as kubectl and kopf keep a copy of the whole Secret in an annotation. */
+/**
+ * Matches a Secret's `data`, and annotations such as `last-applied-configuration`, in which tools
+ * such as kubectl and kopf keep a copy of the whole Secret.
+ */
 const mayHoldSecretValues = (field: string): boolean =>
   /^data\b|^metadata\.annotations\b.*(?:last-|original)/.test(field);
 
@@ -117,7 +128,11 @@ function compareField(comparison: Comparison, field: string): Difference[] {
   return [{ type: 'field', object, field, message, side, actual, expected, values }];
 }
 
-/** Whether a difference in a map or a list only repeats what the paths inside it show. */
+/**
+ * Whether a difference in a map or a list only repeats what the paths inside it show. For example,
+ * `spec.selector is {}, expected unset` adds nothing to `spec.selector.app is unset, expected
+ * "web"`.
+ */
 function isImplied(
   difference: Difference,
   all: readonly Difference[],

@@ -1,5 +1,13 @@
-// Decides the result of one planned run. A deviation from the clean runs counts only if a longer clean
-// run does not explain it, and a finding only if a second attempt shows it too.
+// Decides the result of one planned fault, such as a crash after a certain write, by attempting it
+// until the result is certain. An attempt "deviates" if a step of the scenario ends differently
+// than in the clean runs, which have no fault. That becomes a finding only after two checks:
+//
+//   1. A "long run", which is a clean run that waits for the whole timeout at that step, must not
+//      end in the same way. Otherwise the fault has only made the controller act sooner.
+//   2. A repeat of the attempt must deviate at the same step. Warnings need no repeat.
+//
+// A `Suspicion` is a difference that the controller still has time to correct. Both checks may
+// start as soon as there is one, to save time.
 import type { Exit } from './controller-process.js';
 import type { Deviation, Suspicion } from './fault-run.js';
 import { NeverFiredError, NotApplicableError } from './fault-context.js';
@@ -61,15 +69,23 @@ type Decision = Judgement | { readonly result: 'undecided' };
 const undecided: Decision = { result: 'undecided' };
 
 const maxAttempts = 4;
-/** The first attempts aim at the planned request, and give a schedule the benefit of the doubt. */
+/**
+ * The first two attempts aim at exactly the planned request, and are discarded if scheduled work
+ * such as a CronJob may have caused the deviation. Later ones use `atFirstRequest`, and are not
+ * discarded.
+ */
 const exactAttempts = 2;
+/** A deviation that none of this many repeats shows again is inconclusive. */
 const maxRepeats = 3;
 /** The timeout for confirming a deviation that has already outlasted the full timeout. */
 const repeatTimeoutMs = 5000;
 
 export class Confirmation {
   readonly #deps: ConfirmationDeps;
-  /** Whether a second run has shown a deviation, by its signature. Other runs need not repeat it. */
+  /**
+   * Whether a repeat has shown a deviation again, by a signature of its step and differences. Other
+   * runs with the same signature share the result.
+   */
   readonly #repeats = new Map<string, Promise<boolean>>();
 
   constructor(deps: ConfirmationDeps) {
@@ -89,7 +105,8 @@ export class Confirmation {
       const decision = await this.#attempt(context);
       if (decision.result !== 'undecided') return decision;
     }
-    // How often a controller writes the same object depends on timing.
+    // How often a controller writes the same object depends on timing. If the fault was planned for
+    // a second or later write that never came, it does not apply.
     const isLaterWrite = (planned.target?.earlierWrites ?? 0) > 0;
     const wasNotSent = isLaterWrite && context.lastError instanceof NeverFiredError;
     return judgementOf(wasNotSent ? 'not-applicable' : 'inconclusive', context.lastError);
@@ -193,7 +210,9 @@ export class Confirmation {
   }
 }
 
-/** The controller undoes drift or does not, whatever a clean run does later. */
+/**
+ * In `drift`, another client changes an object. No clean run has that change, however long it is.
+ */
 const needsLongRun = ({ type }: PlannedRun): boolean => type !== 'drift';
 
 /**

@@ -1,4 +1,10 @@
-// Says what a sweep has tested, and what it has not. Whatever the comparison leaves out has a line here.
+// Builds the "Checked" and "Not checked" sections of test-controller's report. The first lists the
+// faults that were applied, as in `create Secret default/db in step 1: crash, lost-response`.
+//
+// A run with a fault is compared with the baseline, which is the result of the clean runs (those
+// without a fault). Whatever that comparison leaves out has a line in "Not checked": ignored
+// fields, "masked" fields, whose values differ among the clean runs, and values that were replaced
+// by a placeholder such as `<time>`.
 import { append } from '../append.js';
 import { pluralize, type Coverage } from '../report.js';
 import type { Baseline } from './baseline.js';
@@ -66,7 +72,9 @@ function describeUnselected(faults: readonly FaultType[]): string[] {
   ];
 }
 
-/** Lists the runs without a verdict. Those that were sampled out have a note instead. */
+/**
+ * Lists the runs without a verdict. Those that were left out as too similar have a note instead.
+ */
 function describeUndecided(runs: CoverageInput['runs']): string[] {
   const typesByReason = new Map<string, string[]>();
   for (const [{ type }, { result, reason, sampledOut }] of runs) {
@@ -80,6 +88,9 @@ function describeUndecided(runs: CoverageInput['runs']): string[] {
   );
 }
 
+/**
+ * Lists the steps to which the controller did not react, and the writes too irregular for a fault.
+ */
 function describeUntestedWrites(baseline: Baseline, steps: readonly Step[]): string[] {
   return steps.flatMap((step, index) => {
     if (step.isRecreation === true) return [];
@@ -103,6 +114,7 @@ function describeMasked(
   differing: readonly Subject[],
 ): string[] {
   const fieldsByObject = new Map<string, string[]>();
+  // These fields are masked after some steps, and yet some run has reported a difference in them.
   const stepsByPartlyChecked = new Map<string, string[]>();
   for (const [index, step] of steps.entries()) {
     for (const [object, fields] of findMasked(baseline.states(index))) {

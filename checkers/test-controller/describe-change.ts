@@ -1,4 +1,6 @@
-// Says in a few words how two versions of an object differ, for the details of a fault.
+// Says in a few words how two versions of an object differ. A finding uses this to show what the
+// write that met the fault had changed, or what old data the controller was given after a restart
+// (a "stale view"), as in `the view held App default/shop with spec.replicas: 1 (now 3)`.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import type { ClusterRecorder, ObjectRecord } from '../recorder.js';
@@ -27,8 +29,11 @@ function describeFields(
   const paths = changedPaths(oldFields, newFields).sort((a, b) => rankOf(a) - rankOf(b));
   const shown = paths.slice(0, maxFields).map((path) => {
     if (isSecretObject(after)) return `${path} (not shown)`;
-    const { actual, expected } = shortenValues(valueAt(oldFields, path), valueAt(newFields, path));
-    return format(path, actual, expected);
+    const { actual: oldValue, expected: newValue } = shortenValues(
+      valueAt(oldFields, path),
+      valueAt(newFields, path),
+    );
+    return format(path, oldValue, newValue);
   });
   return paths.length > maxFields ? [...shown, `and ${paths.length - maxFields} more`] : shown;
 }

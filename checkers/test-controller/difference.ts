@@ -1,11 +1,15 @@
-// The ways in which a run can differ from the clean runs.
+// The ways in which a run with a fault can differ from the clean runs, which perform the same steps
+// without one. An example is the `field` difference `Deployment default/web: spec.replicas is 1,
+// expected 3`. A run waits for the controller to repair a correctable difference, but not for a
+// permanent one.
 
 /** These describe the present state, which the controller can still correct. */
 const correctableTypes = [
   /** The number of existing objects differs. */
   'count',
+  /** A field has another value, or is set on only one side. */
   'field',
-  /** A wait condition does not hold. */
+  /** A wait condition of the scenario does not hold. */
   'condition',
   /** An object was not replaced, deleted or created, or a command was not run. */
   'skipped',
@@ -17,13 +21,13 @@ const correctableTypes = [
 type PermanentType =
   /** More objects have been created. */
   | 'surplus'
-  /** A masked field has changed more often. */
+  /** A field with a random value, such as a password, has been generated more often. */
   | 'changes'
   /** A write followed a restart. */
   | 'write'
   /** An upgrade replaced an object. */
   | 'replaced'
-  /** It ran a command that no clean run ran. */
+  /** The controller ran a command in a Pod that it ran in no clean run. */
   | 'command';
 
 export type DifferenceType = (typeof correctableTypes)[number] | PermanentType;
@@ -47,7 +51,10 @@ export interface Difference extends Subject {
   readonly expected?: string;
   /** For `field`, the normalized values of this run and of the clean runs. Undefined means unset. */
   readonly values?: Readonly<{ actual: string | undefined; expected: string | undefined }>;
-  /** For `surplus`, the number of additional objects, apart from those of a deleted owner. */
+  /**
+   * For `surplus`, the number of additional objects. It leaves out those that were created after
+   * the deletion of their owner, and were therefore garbage-collected.
+   */
   readonly excess?: number;
 }
 

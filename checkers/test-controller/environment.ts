@@ -1,5 +1,9 @@
-// The environment of one run: a new cluster with the set-up manifests, credentials, ports and
-// serving certificates.
+// Prepares what one run of the controller under test needs: a new cluster with the set-up manifests
+// (those of -f and -k), kubeconfigs, free ports and serving certificates for webhooks.
+//
+// With --as-pod, `settings.pod` is defined, and the user's command "stands in" for the container of
+// a Deployment in those manifests: `StandIn` gives it that container's arguments, variables and
+// volumes.
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -35,7 +39,7 @@ export interface Environment {
   readonly cluster: CheckedCluster;
   readonly controls: TestControls;
   readonly requestLog: RequestLog;
-  /** The client that performs the steps. */
+  /** The client that performs the steps of the test scenario. */
   readonly client: LocalClient;
   /** The controller's user name. */
   readonly user: string;
@@ -82,7 +86,8 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     await saveKubeconfig(stepKubeconfig, stepCredential, settings);
     const certDir = join(directory, certSubdirectory);
     if (scenario.webhooks) await saveServingCertificate(certDir);
-    // Both versions were joined for `reservePorts`, so that a named port is the same in each.
+    // `ports.command` is the command followed by that of --upgrade-from. They were joined so that a
+    // placeholder such as `{port:metrics}` gets the same port in both.
     const words = fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir });
     return {
       cluster,

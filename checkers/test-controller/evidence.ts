@@ -1,4 +1,7 @@
-// Describes what a controller did, for findings and diagnoses.
+// Selects the requests and log lines that a report shows below a finding or an error. A controller
+// can produce thousands of each, so the excerpts keep the last few, the errors, and the request
+// that met the injected fault, as in `create Secret default/db: committed, then the controller was
+// killed`. Stack traces and JSON log lines are shortened.
 import { summarizeByCount } from '../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
@@ -11,17 +14,25 @@ const maxRequests = 8;
 const maxLogLines = 30;
 /** The number of errors that are shown although they precede the last requests or log lines. */
 const maxEarlierErrors = 3;
+/**
+ * The number of earlier deletions that are shown, and of earlier writes to the objects that differ.
+ */
 const maxFocusedWrites = 6;
 
-/** The last alternative is klog's prefix for errors. */
+/** The last alternative is klog's prefix for errors, such as `E0102 `. */
 export const isErrorLine = (line: string): boolean =>
   /(?:error|exception|panic|fatal)\b|^[EF]\d{4} /i.test(line);
 
-/** Removes the times, IDs and other numbers that differ between two occurrences of a message. */
+/**
+ * Replaces each word with a digit, such as a time or an ID, so that two occurrences of a message
+ * are equal: `retry 3 of web-7f9c` becomes `retry 0 of web-0`.
+ */
 export const shapeOfLine = (line: string): string =>
   line.replace(/\w*\d[\w-]*/g, '0').slice(0, 300);
 
+/** Matches a tab and a location such as `/src/main.go:42`. */
 const isGoLocation = (line = ''): boolean => /^\t\S+\.(?:go|s):\d+/.test(line);
+/** Matches a line such as `  File "main.py", line 42`. */
 const isPythonLocation = (line = ''): boolean => /^\s+File ".*", line \d+/.test(line);
 /** Node.js and Java print a frame as `at FUNCTION (LOCATION)`. */
 const isAtFrame = (line = ''): boolean => /^\s+at /.test(line);
@@ -36,11 +47,15 @@ export function withoutStackFrames(lines: readonly string[]): string[] {
     if (isAtFrame(line)) return !isAtFrame(previous);
     // A frame of Python has the location, the line of source, and perhaps marks below that line.
     const isPythonSource = /^\s/.test(line) && isPythonLocation(previous);
-    return !isPythonLocation(line) && !isPythonSource && !/^\s[\s^~]*$/.test(line);
+    const isPythonMarks = /^\s[\s^~]*$/.test(line);
+    return !isPythonLocation(line) && !isPythonSource && !isPythonMarks;
   });
 }
 
-/** Recognizes a field or a bracket of an object that is printed over several lines. */
+/**
+ * Recognizes a line of an object that is printed over several lines, such as `  code: 409,` or
+ * `},`.
+ */
 const isPartOfDump = (line: string): boolean =>
   /^\s+(?:[\w$-]+|'[^']*'|"[^"]*"|\[[^\]]*\]|Symbol\([^)]*\)): /.test(line) ||
   /^\s*[[\]{}]+,?$/.test(line);
@@ -50,11 +65,15 @@ const toReadableLog = (lines: readonly string[]): string[] =>
     .filter((line) => !isPartOfDump(line))
     .map(condenseLine);
 
-/** Reduces a JSON log line, which may have been cut off, to its level, message and error. */
+/** Returns the string after `"KEY":`, even if its closing quote is missing. The key is a pattern. */
+const findJsonString = (line: string, key: string): string | undefined =>
+  new RegExp(`"${key}": ?"((?:[^"\\\\]|\\\\.)*)`).exec(line)?.[1];
+
+/** Reduces a JSON log line, which may have been cut off, to `LEVEL: MESSAGE: ERROR`. */
 export function condenseLine(line: string): string {
-  const [level, message, error] = ['level', 'msg', 'err(?:or)?'].map(
-    (key) => new RegExp(`"${key}": ?"((?:[^"\\\\]|\\\\.)*)`).exec(line)?.[1],
-  );
+  const level = findJsonString(line, 'level');
+  const message = findJsonString(line, 'msg');
+  const error = findJsonString(line, 'err(?:or)?');
   if (!line.startsWith('{') || level === undefined || message === undefined) return line;
   return `${level}: ${message}${error === undefined ? '' : `: ${error}`}`;
 }
@@ -71,7 +90,7 @@ export function describeRequest(record: RequestRecord): string {
 function isNotable(record: RequestRecord): boolean {
   const { verb, code, changed, fault } = record;
   if (writeVerbs.includes(verb)) return changed !== false || fault !== undefined;
-  // A stale view refuses streaming lists with 422.
+  // The fault `stale-view` itself refuses streaming lists with 422.
   return isRejected(record) && code !== 404 && !(verb === 'watch' && code === 422);
 }
 
@@ -92,8 +111,9 @@ function excerpt(
 ): string[] {
   const kept = [...lines.entries()].filter(([index]) => isKept(index));
   return kept.flatMap(([index, line], position) => {
-    const length = index - (kept[position - 1]?.[0] ?? -1) - 1;
-    return length === 0 ? [line] : [describeGap(length), line];
+    const previousIndex = kept[position - 1]?.[0] ?? -1;
+    const gapLength = index - previousIndex - 1;
+    return gapLength === 0 ? [line] : [describeGap(gapLength), line];
   });
 }
 

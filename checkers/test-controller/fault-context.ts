@@ -1,4 +1,10 @@
-// The input and the result of a fault's implementation, and the helpers that all faults share.
+// The input and the result of a fault's implementation, and the helpers that all faults share. A
+// fault is a function that performs one or two steps of the test scenario, and disturbs the
+// controller meanwhile. For example, `server-error` injects a 500 for one write and then performs
+// its step.
+//
+// Waits count idle time, in which the controller could act but does not (see idle-time.ts). The
+// controller is "quiet" while it changes nothing.
 import type {
   FaultAction,
   FaultHandle,
@@ -16,7 +22,9 @@ export interface FaultContext {
   readonly planned: PlannedRun;
   /** The steps that the fault performs. */
   readonly steps: readonly Step[];
-  /** The idle time that a start and the first of these steps take in a clean run. */
+  /**
+   * The idle time that the controller's start and the first of these steps take without a fault.
+   */
   readonly cleanIdleMs: number;
   /** Performs the step, and waits until it has had its normal result. */
   readonly finishStep: () => Promise<void>;
@@ -49,7 +57,10 @@ export const reactionMs = 100;
 /** A controller that is never idle does not hold a fault for longer than this many requests. */
 const maxRequestsPerWait = 300;
 
-/** For a fault to which a controller reacts at once, so that a part of the quiet period is enough. */
+/**
+ * Builds the result of a fault to which a controller reacts at once, so that a third of
+ * --quiet-period is enough.
+ */
 export function expectPromptReaction(
   { run }: FaultContext,
   hasFired = (): boolean => true,
@@ -57,7 +68,7 @@ export function expectPromptReaction(
   return { hasFired, quietMs: run.settings.quietMs / 3 };
 }
 
-/** For a fault after which a controller may pause, for example before it retries. */
+/** Builds the result of a fault after which a controller may pause, as before a retry. */
 export function expectDelayedReaction(
   { run }: FaultContext,
   hasFired = (): boolean => true,
@@ -75,7 +86,9 @@ export function inject(
   return controls.inject({ ...rule, match: { ...rule.match, user }, action });
 }
 
-/** Ticks at least once, and for as long as `isWaiting` returns true. */
+/**
+ * Lets time pass in short ticks: at least one, and more for as long as `isWaiting` returns true.
+ */
 export async function waitWhile(
   { run }: FaultContext,
   isWaiting: (stopwatch: Stopwatch) => boolean,

@@ -1,4 +1,11 @@
-// Runs the scenario with one fault, and observes the state after each step for the verdict.
+// Performs the steps of the test scenario once, with one fault, such as a crash after a certain
+// write. After each step, it waits until the cluster's state matches the baseline, which holds the
+// states of the clean runs (those without a fault). A step that still differs at the timeout, or in
+// a way that cannot be undone, ends the run with a `Deviation`.
+//
+// This file gathers the observations. compare.ts finds the differences, assumptions.ts sorts them
+// into errors, warnings and notes, and verdict.ts decides whether to keep waiting. Times are idle
+// time, in which the controller could act but does not; see idle-time.ts.
 import { isAccepted, type AcceptRule } from './acceptance.js';
 import { unmetConditions } from './actions.js';
 import { classify, type Classification, type Remark } from './assumptions.js';
@@ -53,8 +60,9 @@ export interface Deviation extends Suspicion, Evidence {
   readonly warnings: readonly Remark[];
   /** Whether the controller has had the whole timeout to correct it. */
   readonly hasTimedOut: boolean;
-  /** An additional object whose name holds the current time. */
+  /** An additional object whose name holds the current time, such as the Job of a CronJob. */
   readonly scheduledObject: string | undefined;
+  /** Lines for the finding that say more about the fault, such as what old data was served. */
   readonly faultDetails: readonly string[];
   /** Compares again with the clean runs that have been added since. Undefined if they explain it. */
   recheck(): Deviation | undefined;
@@ -73,6 +81,7 @@ export interface FaultRunOptions {
   readonly onSuspicion?: ((suspicion: Suspicion) => void) | undefined;
 }
 
+/** Takes the place of the fault in the steps before and after it. */
 const noFault: ActiveFault = { hasFired: () => true, quietMs: minQuietMs };
 
 /** A state, and what its differences from the clean runs mean. */
@@ -81,7 +90,7 @@ interface ComparedState extends Classification {
 }
 
 export class FaultRun {
-  /** The remarks about the steps that have passed. */
+  /** The warnings and notes about the steps that have passed. */
   readonly warnings: Remark[] = [];
   readonly notes: Remark[] = [];
   /** Everything that has differed at the end of a step, whatever it meant. */
@@ -163,6 +172,7 @@ export class FaultRun {
   /** Returns the most that a clean run has spent on a step, or on all steps of the fault. */
   #maxClean(index: number, measure: 'idleMs' | 'writeCount'): number {
     const { baseline } = this.#options;
+    // A fault can perform several steps without waiting, so its last step gets the sum of them all.
     const from = index === this.#applied?.endIndex ? this.#applied.index : index;
     const totals = baseline.runs.map((run) =>
       run.slice(from, index + 1).reduce((sum, checkpoint) => sum + checkpoint[measure], 0),
@@ -176,6 +186,7 @@ export class FaultRun {
     return {
       timeoutMs: this.#maxClean(index, 'idleMs') + extraMs,
       quietMs: fault.quietMs,
+      // Recovery may repeat some work, so only a multiple of the usual writes suggests a loop.
       maxWrites: 5 * this.#maxClean(index, 'writeCount') + 20,
     };
   }
@@ -295,7 +306,8 @@ export class FaultRun {
     const differences = [...unmet, ...compare(clean, state)];
     // In later steps, the controller has reasons to write.
     const before = index === planned?.endIndex ? this.#before : undefined;
-    // The first three faults give the objects another history on purpose, so only the present counts.
+    // The three faults below give the objects another history on purpose, so only differences in
+    // the present state count, and not how often an object was created or changed.
     const present = differences.filter(isCorrectable);
     switch (planned?.type) {
       case 'drift':
@@ -343,7 +355,7 @@ export class FaultRun {
   ): Deviation {
     const run = this.#run;
     const shown = selectShown(observation);
-    // The present state of a controller that keeps writing is chance.
+    // If the controller keeps writing, the present state is arbitrary, so its writes are shown.
     const differences =
       type === 'never-at-rest'
         ? [...messagesOf(shown.filter(isPermanent)), ...summarizeWrites(run, this.#afterId)]
@@ -423,7 +435,10 @@ function selectShown({
   return errors.length > 0 ? errors : warnings;
 }
 
-/** Further clean runs can explain a difference, but not a loop or an unmet condition. */
+/**
+ * Whether no further clean run could explain the result: a write loop (`restless`), a crash loop or
+ * an unmet wait condition.
+ */
 const isBeyondCleanRuns = (observation: Observation): boolean =>
   observation.phase === 'restless' ||
   observation.controller === 'crash-looping' ||

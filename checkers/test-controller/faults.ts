@@ -1,5 +1,6 @@
-// The implementation of each fault. It performs the planned steps, and returns as soon as the
-// controller is free to recover. `FaultRun` then waits for the result.
+// Maps the name of each fault to its implementation. An implementation performs its steps of the
+// test scenario while it disturbs the controller, and returns as soon as the controller is free to
+// recover. `FaultRun` then waits for the result.
 import type { ActiveFault, FaultContext } from './fault-context.js';
 import type { RunType } from './fault-types.js';
 import { drift, restart, restartOntoStaleData, upgrade } from './settled-faults.js';

@@ -1,11 +1,13 @@
-// One bug shows in several runs: under other faults, in other steps, and with more or less damage.
-// This file decides which findings probably show the same bug, so that a report prints it once.
+// Decides which findings of test-controller probably show the same bug, so that a report prints it
+// once. For example, a controller that generates a password again after a crash does so after a
+// lost response too, and both findings name the same field of the same Secret.
 import type { Subject } from './difference.js';
 import type { RunType } from './fault-types.js';
 import type { ControllerFindingType } from './types.js';
 
 export interface Symptom {
   readonly type: ControllerFindingType;
+  /** The objects and fields that differ from the runs without a fault. */
   readonly subjects: readonly Subject[];
   readonly fault: RunType | undefined;
   /** For a fault at a write, its label, such as `create Secret default/db`. */
@@ -17,7 +19,10 @@ export function groupByBug(symptoms: readonly Symptom[]): number[] {
   const groups: Symptom[][] = [];
   return symptoms.map((symptom) => {
     const group = groups.find((members) => members.some((member) => isSameBug(member, symptom)));
-    if (group === undefined) return groups.push([symptom]);
+    if (group === undefined) {
+      groups.push([symptom]);
+      return groups.length;
+    }
     group.push(symptom);
     return groups.indexOf(group) + 1;
   });
@@ -25,7 +30,7 @@ export function groupByBug(symptoms: readonly Symptom[]): number[] {
 
 function isSameBug(a: Symptom, b: Symptom): boolean {
   const isAtSameWrite = a.write !== undefined && a.write === b.write;
-  // The state of a controller that never comes to rest is chance, and says nothing about the bug.
+  // If a controller keeps writing, the fields that differ are arbitrary, so only the type counts.
   if (a.type === 'never-at-rest' || b.type === 'never-at-rest') return a.type === b.type;
   if (covers(a.subjects, b.subjects) || covers(b.subjects, a.subjects)) return true;
   const sharesObject = a.subjects.some(({ object }) =>

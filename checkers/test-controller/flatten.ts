@@ -1,5 +1,12 @@
-// Flattens an object into the values of its fields, in a form that depends on the order of a list
-// only where Kubernetes gives the order a meaning.
+// Flattens an object into paths and values, so that two runs of a controller can be compared field
+// by field. List items are identified by their name or type, and their order counts only where
+// Kubernetes gives it a meaning. For example, `spec: {ports: [{name: http, port: 80}]}` becomes:
+//
+//   spec.ports[http].name  "http"
+//   spec.ports[http].port  80
+//
+// Values that depend on chance, such as a Pod's Node, become placeholders (`masks`) such as
+// `<node>`.
 import { joinPath } from '../../apiserver/apimachinery/json/diff.js';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
@@ -34,15 +41,19 @@ const droppedPaths = new Set([
   ),
   'metadata.annotations["deployment.kubernetes.io/revision"]',
 ]);
-/** A Pod gets this label when it is scheduled. */
+/** A Pod gets this label from the Node that the scheduler happens to choose, so it is dropped. */
 const zoneLabelPath = 'metadata.labels["topology.kubernetes.io/zone"]';
+/** Matches `status.observedGeneration` and `status.conditions[Ready].observedGeneration`. */
 const ownGenerationPath = /^status\.(?:conditions\[[^\]]*\]\.)?observedGeneration$/;
 
 /** These replace an object's `observedGeneration`, whose number depends on the history. */
 const currentGeneration = '<current>';
 const outdatedGeneration = '<outdated>';
 
-/** The path of a list with this suffix holds each unnamed item with all of its fields. */
+/**
+ * The path of a list with this suffix holds each unnamed item with all of its fields. Without it,
+ * `[{a: 1, b: 1}, {a: 2, b: 2}]` would equal `[{a: 1, b: 2}, {a: 2, b: 1}]`.
+ */
 export const wholeItemsSuffix = '[*] as a whole';
 
 export const isStatusPath = (path: string): boolean => /^status(?:$|[.[])/.test(path);

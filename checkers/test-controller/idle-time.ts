@@ -31,6 +31,7 @@ export interface Tick {
 
 export const noIdleTime: IdleTime = { idleMs: 0, quietMs: 0, silentMs: 0, idleTicks: 0 };
 
+/** The length of a tick while work may be on its way. A steady run has long ticks. */
 export const shortTickMs = 25;
 const minLongTickMs = 100;
 const maxLongTickMs = 1000;
@@ -44,7 +45,10 @@ const silenceUntilSteadyMs = 3000;
 const isSteady = ({ idleTicks, silentMs }: IdleTime): boolean =>
   idleTicks > idleTicksUntilSteady || silentMs > silenceUntilSteadyMs;
 
-/** Ticks grow with the silence, because many waiting runs would otherwise keep this process busy. */
+/**
+ * Ticks grow with the silence, because many waiting runs would otherwise keep this process busy.
+ * After 10 s of silence, for example, a tick lasts 500 ms.
+ */
 export function nextTickMs(time: IdleTime): number {
   if (!isSteady(time)) return shortTickMs;
   return Math.min(Math.max(time.silentMs / 20, minLongTickMs), maxLongTickMs);
@@ -52,7 +56,8 @@ export function nextTickMs(time: IdleTime): number {
 
 /**
  * Returns the most that the next tick can add to the idle time. A tick that ends late has been held
- * up by other work, so only a part of the delay counts.
+ * up by other work, so only a part of the delay counts: a tick of 25 ms that takes 200 ms adds at
+ * most 30 ms.
  */
 export function maxIdleMsOfTick(time: IdleTime, hadSpareTime: boolean): number {
   const plannedMs = nextTickMs(time);

@@ -1,5 +1,8 @@
-// Takes a snapshot of a run: each object with its history, which says who wrote it and which fields
-// changed. Ignored objects and leader locks are left out.
+// Takes a snapshot of the cluster during a test of a controller, from the recorded writes. It holds
+// each object with a summary of its history, such as "the controller created this Secret during the
+// current step of the scenario, and has changed `data.password` twice". Snapshots of runs with and
+// without a fault are later normalized and compared. Objects that the user ignores and the locks of
+// leader election are left out.
 import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
@@ -41,7 +44,10 @@ export interface ObjectHistory extends GroupKind {
 export interface Snapshot {
   readonly timeMs: number;
   readonly histories: readonly ObjectHistory[];
-  /** The addresses, Nodes and zones that the simulation has assigned, each with its placeholder. */
+  /**
+   * The IP addresses, Nodes and zones that the simulated cluster has assigned, each with the
+   * placeholder that replaces it in a comparison, such as `<address>`.
+   */
   readonly assigned: ReadonlyMap<string, string>;
   /** The resourceVersions that the compared objects mention. */
   readonly versions: ReadonlyMap<string, VersionTarget>;
@@ -59,7 +65,7 @@ export interface JournalOptions {
   readonly stepStartMs: number;
 }
 
-/** Stands in a list of fields for the object itself. */
+/** In a list of changed fields, this means that the object itself was created or deleted. */
 export const wholeObject = '*';
 const zoneLabel = 'topology.kubernetes.io/zone';
 
@@ -103,9 +109,13 @@ export function isChange(
   if (isLock(record) || isIgnored(ignore, subject)) return false;
   if (ignore.length === 0 || write.effect !== 'changed') return true;
   const paths = pathsOf(record, write);
+  // A write is left out only if the user ignores each field that it is known to have changed.
   return paths.length === 0 || paths.some((path) => !isIgnored(ignore, subject, path));
 }
 
+/**
+ * Returns `Service` for the built-in kind, and `Service.serving.knative.dev` for a custom namesake.
+ */
 function kindNameOf(wanted: GroupKind, resources: readonly Resource[]): string {
   const { group, kind } = wanted;
   const withSameKind = resources.filter((resource) => resource.kind === kind);
@@ -114,7 +124,7 @@ function kindNameOf(wanted: GroupKind, resources: readonly Resource[]): string {
   return isAmbiguous && !isBuiltIn ? `${kind}.${group}` : kind;
 }
 
-/** The recorder must have been refreshed. */
+/** The caller must first call `recorder.refresh()`, so that the records hold the latest objects. */
 export function takeSnapshot(recorder: ClusterRecorder, options: JournalOptions): Snapshot {
   const { controllerUser, ignore } = options;
   const records = recorder.records.filter((it) => !isLock(it) && !isIgnored(ignore, subjectOf(it)));
@@ -151,10 +161,10 @@ function historyOf(
 ): Omit<ObjectHistory, 'hasOwnStatus'> {
   const { controllerUser, ignore, resources, stepStartMs } = options;
   const { group, kind, latest, writes, isGone } = record;
-  const own = writes.filter(({ request }) => request.user === controllerUser);
+  const byController = writes.filter(({ request }) => request.user === controllerUser);
   const bySteps = writes.filter(({ request }) => request.user === stepUser);
   const changes = new Map<string, number>();
-  for (const path of own.flatMap((write) => pathsOf(record, write)))
+  for (const path of byController.flatMap((write) => pathsOf(record, write)))
     if (!isIgnored(ignore, subjectOf(record), path))
       changes.set(path, (changes.get(path) ?? 0) + 1);
   const creation = writes.find(({ effect }) => effect === 'created');
@@ -169,7 +179,7 @@ function historyOf(
     latest,
     exists: !isGone,
     isNew: createdAtMs >= stepStartMs,
-    isTouched: own.length + bySteps.length > 0,
+    isTouched: byController.length + bySteps.length > 0,
     isCreatedByController: creation?.request.user === controllerUser,
     hadDeletedOwner: (creation?.object.metadata.ownerReferences ?? []).some(({ uid }) =>
       recorder.get(uid)?.writes.some(precedesCreation),
@@ -202,12 +212,15 @@ function findAssigned(recorder: ClusterRecorder): [value: string, placeholder: s
   ].filter((address) => /^[\d.]+$/.test(address));
   const nodeNames = nodes.map(({ metadata }) => metadata.name);
   const zones = nodes.flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? []);
-  const label = (values: readonly string[], placeholder: string) =>
+  const withPlaceholder = (values: readonly string[], placeholder: string) =>
     values.map((value): [string, string] => [value, placeholder]);
   return [
     // A Pod's DNS name has its address with dashes.
-    ...label([...addresses, ...addresses.map((it) => it.replaceAll('.', '-'))], masks.address),
-    ...label(nodeNames, masks.node),
-    ...label(zones, masks.zone),
+    ...withPlaceholder(
+      [...addresses, ...addresses.map((it) => it.replaceAll('.', '-'))],
+      masks.address,
+    ),
+    ...withPlaceholder(nodeNames, masks.node),
+    ...withPlaceholder(zones, masks.zone),
   ];
 }

@@ -1,4 +1,6 @@
-// Implements `testController()`.
+// Implements `testController()`, the library's form of `frontdesk test-controller`. It validates
+// the options, performs the sweep (all runs of the controller, with and without faults), and turns
+// each error into a ClusterError.
 import { asClusterError, ClusterError } from '../../cluster/cluster-error.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { formatOptionValue } from '../../runtime/option-validation.js';
@@ -18,6 +20,7 @@ export async function testController(
   } catch (error) {
     throw toClusterError(error);
   }
+  // The report needs the equivalent arguments for the commands that replay its runs.
   const invocation = { options: resolved, args: toArguments(options) };
   // An abort takes precedence over the report or the error of the sweep that it has ended.
   return performSweep(invocation, { signal, onProgress })

@@ -1,5 +1,7 @@
-// The placeholders that replace a part of a value, because that part differs between any two runs.
-// The replaced values are not compared, so the report lists each field that has one.
+// The placeholders that replace a part of a value before two runs of a controller are compared,
+// because that part differs between any two runs. For example, `ready since 2026-01-02T10:00:00Z`
+// becomes `ready since <time>`. The replaced parts are not compared, so the report lists each field
+// that has one.
 
 export const masks = {
   time: '<time>',

@@ -1,6 +1,12 @@
-// Turns a snapshot into a state that is the same for all runs with the same result. Generated names,
-// UIDs and resourceVersions are replaced by what they refer to. Times, and the addresses and Nodes
-// that the simulation chose, are replaced by the placeholders of masks.ts.
+// Turns a snapshot of the cluster's objects into a `State`, which is equal for any two runs of the
+// controller that had the same result. What differs by chance is replaced, also inside strings:
+//
+//   web-x7k2p (a generated name)   web-*
+//   a UID                          <uid of Secret default/db>
+//   a resourceVersion              <current version of Secret default/db>
+//   a time, a Pod's IP, a Node     <time>, <address>, <node>
+//
+// Objects are grouped by a key such as `Pod default/web-*`, so one group can hold several.
 import { append } from '../append.js';
 import { flatten, isStatusPath } from './flatten.js';
 import type { ObjectHistory, Snapshot } from './journal.js';
@@ -20,8 +26,9 @@ import {
 
 export interface NormalizeOptions {
   readonly ignore: readonly IgnoreRule[];
-  /** The result of `learnRandomSuffixes` for the keys of the clean runs. */
+  /** Replaces a random suffix that the controller itself has chosen: `db-7f3a` becomes `db-*`. */
   readonly reduceKey: (key: string) => string;
+  /** The values that the test scenario itself contains, which are never replaced. */
   readonly constants: Constants;
 }
 
@@ -31,7 +38,8 @@ type Rewrite = (text: string) => string;
 export function keyOf({ kindName, latest }: ObjectHistory, context: TimeContext): string {
   const { namespace, name = '', generateName } = latest.metadata;
   // A StatefulSet's Pods have `generateName`, but their names end in an ordinal.
-  const isGenerated = generateName && !/^\d{1,4}$/.test(name.slice(generateName.length));
+  const isOrdinal = (suffix: string): boolean => /^\d{1,4}$/.test(suffix);
+  const isGenerated = generateName && !isOrdinal(name.slice(generateName.length));
   const key = formatKey(kindName, namespace, isGenerated ? `${generateName}*` : name);
   const withoutUids = key.replace(uidPattern, (uid) => (context.constants.has(uid) ? uid : '*'));
   return replaceCurrentTimes(withoutUids, '*', context);
@@ -51,6 +59,7 @@ export function normalize(snapshot: Snapshot, options: NormalizeOptions): State 
   const rewrite = createRewrite(snapshot, groups, context);
   const toGroup = (histories: readonly ObjectHistory[]): ObjectGroup => {
     const objects = histories.filter(({ exists }) => exists).map(({ latest }) => latest);
+    // All objects of a group have the same kind, so the first stands for them.
     const { group = '', kind = '', hasOwnStatus = false, latest } = histories[0] ?? {};
     const name = (objects[0] ?? latest)?.metadata.name ?? '';
     const isCompared = (path: string): boolean =>
@@ -60,6 +69,7 @@ export function normalize(snapshot: Snapshot, options: NormalizeOptions): State 
       histories,
       uids: objects.map(({ metadata }) => metadata.uid ?? ''),
       isTouched: histories.some(({ isTouched }) => isTouched),
+      // A name that holds the current time, like that of a CronJob's Job, comes from a schedule.
       isScheduled: replaceCurrentTimes(name, '', context) !== name,
       fields: once(() => {
         const digested = objects.map((object) => withSecretDigests(object, rewrite));
@@ -125,10 +135,12 @@ function createRewrite(
 
 /** Matches the names, the longest first, and any UID. */
 function patternOfAliases(namesAndUids: readonly string[]): RegExp {
+  const isUid = (text: string): boolean => text.replace(uidPattern, '') === '';
+  const escapeForPattern = (name: string): string => name.replace(/[^\w-]/g, '\\$&');
   const names = namesAndUids
-    .filter((text) => text.replace(uidPattern, '') !== '')
+    .filter((text) => !isUid(text))
     .sort((a, b) => b.length - a.length)
-    .map((name) => name.replace(/[^\w-]/g, '\\$&'));
+    .map(escapeForPattern);
   return new RegExp([...names, uidPattern.source].join('|'), 'g');
 }
 

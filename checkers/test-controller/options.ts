@@ -1,4 +1,6 @@
-// Validates the options of a sweep, for both the library and the command line.
+// Validates the options of test-controller and fills in their defaults, for both the library and
+// the command line. Each value is first turned into the text of its flag, so that `timeout: 5000`
+// and `--timeout 5s` go through the same parser. types.ts documents the options.
 import type { ExecRule } from '../../apiserver/apimachinery/test-control-types.js';
 import {
   boolean,
@@ -120,7 +122,7 @@ const optionTypes: Readonly<Record<OptionName, OptionType>> = {
   signal: aSignal,
 };
 
-/** The options whose flags take a value only after `=`. */
+/** Whether the flag works without a value, as `--as-pod` does. It then takes one only after `=`. */
 export const isSwitch = (option: OptionName): boolean => optionTypes[option] === aSwitch;
 
 /** The options that have a flag. Safe because the table has exactly these keys. */
@@ -206,6 +208,7 @@ function parsePermissions(text: string): readonly string[] {
   throw new Error('expected a verb and a resource, such as "list namespaces"');
 }
 
+/** Parses `NAME`, `NAMESPACE/NAME` or `NAMESPACE:NAME`. */
 function parseServiceAccount(text: string): ResolvedOptions['serviceAccount'] {
   const [, namespace, name] = /^(?:([^/:]+)[/:])?([^/:]+)$/.exec(text) ?? [];
   if (name === undefined) throw new Error('expected NAME or NAMESPACE/NAME');

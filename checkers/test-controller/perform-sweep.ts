@@ -1,5 +1,7 @@
-// The entry point of the engine, for the command and the library. It reads the inputs, and owns the
-// temporary directory.
+// The entry point of test-controller, for the command and the library. A "sweep" is one whole test:
+// the controller goes through the user's scenario a few times without a fault (the clean runs), and
+// then once for each fault. This file reads the inputs, starts the sweep and owns its temporary
+// directory.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

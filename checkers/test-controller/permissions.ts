@@ -1,4 +1,6 @@
-// Compares the controller's requests with the RBAC rules of its ServiceAccount.
+// Compares the controller's requests with the RBAC rules of its ServiceAccount, in both directions.
+// `judgeDenial` decides whether a denied request shows that a permission such as `list namespaces`
+// is missing. `PermissionUse` finds the permissions that are granted but never used.
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import type { PolicyRule } from '../../apiserver/auth/authorization/authorizer.js';
 import { readRules } from '../../apiserver/auth/authorization/rbac/policy-rule.js';

@@ -1,4 +1,6 @@
-// The placeholders in the controller's command, which give each run its own ports and files.
+// Fills the placeholders in the controller's command, so that concurrent runs of it have their own
+// ports and files. For example, `--metrics=:{port} --kubeconfig={kubeconfig}` gets a free port and
+// the path of that run's kubeconfig.
 import { freePorts } from '../../runtime/net/free-ports.js';
 
 /** Matches `{port}` and `{port:NAME}`, but not a shell's `${port}`. */

@@ -1,4 +1,9 @@
-// Plans the runs in which another client deletes or edits an object that the controller has created.
+// Plans the fault `drift`: after a step of the test scenario, another client deletes or edits an
+// object that the controller has just created, and the controller should restore it. For example, a
+// new Deployment gets one run that deletes it and one that raises its `spec.replicas`.
+//
+// The objects are taken from the baseline, which records the clean runs (those without a fault). A
+// `WritePoint` is a write that the controller made in each of them.
 import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
 import { joinPath } from '../../apiserver/apimachinery/json/diff.js';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -9,7 +14,7 @@ import type { PlannedRun, StepContext } from './planned-run.js';
 import { groupOf } from './state.js';
 import type { WritePoint } from './write-points.js';
 
-/** The deletion of these waits for other objects, or takes them along. */
+/** These kinds are left out, because their deletion waits for other objects or deletes them too. */
 const containerKinds = [
   { group: '', kind: 'Namespace' },
   { group: '', kind: 'PersistentVolume' },
@@ -31,14 +36,16 @@ function planDriftOf(point: WritePoint, context: StepContext): PlannedRun[] {
   const isNewChild = history?.isNew === true && history.isCreatedByController;
   if (!isNewChild || clean.some(({ uids }) => uids.length === 0)) return [];
   if (containerKinds.some((kind) => isKind(kind, history))) return [];
-  // The ID has `delete` or `edit` in place of the verb of the write.
+  // A run's ID ends in the write's path, with the verb replaced: `create/secrets/default/db`
+  // becomes `delete/secrets/default/db` or `edit/secrets/default/db`.
   const planChange = (verb: 'delete' | 'edit', change: { patch?: JsonObject }): PlannedRun =>
     plan('drift', point.path.replace(/^\w+/, verb), {
       description: `another client ${verb}s ${key} when the step is finished`,
       drift: { key, ...change },
       isSampledOut: writes.sampledOut.has(point),
     });
-  // An edit of an ignored or masked field would pass, whatever the controller does.
+  // An edit would always pass if its field is not compared: if the user ignores it, or if it is
+  // masked, which means that its value differs among the clean runs.
   const edit = listEdits(history).find(
     ({ field }) => clean.every((group) => group.fields().has(field)) && !isMaskedIn(clean, field),
   );

@@ -1,9 +1,13 @@
-// Plans the faults that span two steps. Normally, a step begins when the controller has finished the
-// previous one. If step 2 sets 3 replicas and step 3 sets 5, these runs do not wait in between:
+// Plans the faults that span two steps of the test scenario. Normally, a step begins when the
+// controller has finished the previous one. If step 2 sets 3 replicas and step 3 sets 5, these runs
+// do not wait in between:
 //
 //   skipped-step   The controller sees no event until step 3 is done, so it never sees 3 replicas.
 //   overlap        Step 3 begins right after one of the controller's writes for step 2.
 //   recreate       For a deletion and an apply: the objects return as soon as they are gone.
+//
+// What each step changes is read from the baseline, which records the clean runs (those without a
+// fault).
 import type { Span } from './assumptions.js';
 import type { Baseline } from './baseline.js';
 import type { RunType } from './fault-types.js';
@@ -57,8 +61,10 @@ export function planSpans(context: StepContext): PlannedRun[] {
     const description = `step ${next.number} creates the objects again as soon as they are gone`;
     add('recreate', '', { description });
   }
+  // A step that was appended only to create the deleted objects again gets no `overlap` runs.
   if (next.isRecreation === true) return runs;
-  // Each point is a kind of write in the clean runs. The next step follows its first commit.
+  // Each point is a write of the clean runs, such as `create ConfigMap default/web`. The next step
+  // starts when the first such write has been committed.
   const isAfterCommit = true;
   for (const point of writes.points)
     add('overlap', point.path, {

@@ -1,8 +1,11 @@
-// Plans the runs in which the controller finishes a step, restarts, and fills its cache from an API
-// server that lags behind. In a cluster with several API servers, any earlier state can be shown.
+// Plans the runs in which the controller finishes a step of the test scenario, restarts, and fills
+// its cache from an API server that lags behind. With several API servers, a list with
+// resourceVersion=0 can return any earlier state, which is called a "stale view" here. For example,
+// the controller may see a deleted object again, and clean up after it a second time.
 //
 // A view shows one `edge` of a step's action. `before` is the settled state that the action found.
-// `after` is the start of the step: the action is done, and the controller has not reacted yet.
+// `after` is the start of the step: the action is done, and the controller has not reacted yet. The
+// `baseline` holds the requests and objects of the runs without a fault.
 import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
 import { isUpdatedByStep } from './journal.js';
@@ -10,9 +13,10 @@ import type { PlannedRun, StepContext } from './planned-run.js';
 import { acceptsStaleData, resourceNameOf, resourcesOf } from './request-records.js';
 
 const neverStale = 'the controller never lists with resourceVersion=0';
+/** An empty match selects every request. */
 const allResources: readonly RequestMatch[] = [{}];
 
-/** All lists show the moment after the previous step's action. */
+/** Plans the fault `stale-list`, in which all lists show the moment after the previous action. */
 export function planStaleList({ baseline, steps, step, index, plan }: StepContext): PlannedRun {
   return plan('stale-list', '', {
     description: 'restart onto a stale list when the step is finished',
@@ -22,8 +26,8 @@ export function planStaleList({ baseline, steps, step, index, plan }: StepContex
 }
 
 /**
- * Only the kinds that the steps write are stale. With everything stale, an early conflict often keeps
- * a controller from doing harm.
+ * Plans the fault `stale-view`, in which only the kinds that the steps write are stale. With
+ * everything stale, an early conflict often keeps a controller from doing harm.
  */
 export function planStaleViews({ baseline, steps, step, index, plan }: StepContext): PlannedRun[] {
   const streamedResources = baseline.runs

@@ -1,4 +1,8 @@
-// Derives the runs with faults from the requests of the clean runs.
+// Lists the runs with a fault, from what the controller did in the clean runs (those without one),
+// which the `baseline` records. Each step of the test scenario gets one run for each fault that
+// affects a whole step, such as `2/restart`. Each write that the controller made in it (a
+// `WritePoint`) gets one for each fault at a write, such as
+// `1/crash/create/configmaps/default/web`. The files plan-*.ts plan the other faults.
 import type { Baseline } from './baseline.js';
 import { isWatch, resourcesOf } from './request-records.js';
 import { stepFaultTypes, writeFaultTypes, type FaultType } from './fault-types.js';
@@ -9,8 +13,12 @@ import type { PlannedRun, StepContext } from './planned-run.js';
 import type { Step } from './scenario.js';
 import { findChangesOf, findTargets, findWrites, sample, type WritePoint } from './write-points.js';
 
-/** The time for which a lag or a stale view holds events back. */
+/** The time for which the faults that delay watch events hold them back. */
 export const watchLagMs = 500;
+/**
+ * If a step repeats a write more often than this, only the first, middle and last repeat are
+ * tested.
+ */
 const maxLaterWrites = 4;
 
 const descriptions = {
@@ -36,7 +44,9 @@ export function planRuns(baseline: Baseline, steps: readonly Step[]): PlannedRun
     const context = { baseline, steps, step, index, writes: findWrites(baseline, index), plan };
     // Step 0 starts the controller, so it has no events, and no earlier state.
     if (index === 0) return planWriteFaults(context);
-    // This step only repeats earlier ones, but a stale view of it shows the deleted objects.
+    // This step was appended to create the deleted objects again. That repeats earlier steps, so
+    // only a restart onto old data tests something new: the controller then sees the deleted
+    // objects.
     if (step.isRecreation === true) return [planStaleList(context), ...planStaleViews(context)];
     // The old version performs every step from the start.
     const upgrade = { index: 0, description: 'upgrade when the old version has finished the step' };
@@ -53,6 +63,10 @@ export function planRuns(baseline: Baseline, steps: readonly Step[]): PlannedRun
   });
 }
 
+/**
+ * Whether --faults selects a run. A "later write" is the second or a further one of its kind to the
+ * same object in a step.
+ */
 export function isSelected(planned: PlannedRun, faults: readonly FaultType[]): boolean {
   const isLaterWrite = (planned.target?.earlierWrites ?? 0) > 0;
   if (!isLaterWrite) return faults.includes(planned.type);
@@ -86,6 +100,7 @@ function planFaultAtWrite(
   point: WritePoint,
   type: (typeof writeFaultTypes)[number],
 ): PlannedRun[] {
+  // Only a write with a resourceVersion or another precondition can conflict.
   const match = { ...point.match, ...(type === 'conflict' && { hasPrecondition: true }) };
   const isAfterCommit = type === 'crash' || type === 'lost-response';
   const checkpoints = baseline.checkpoints(index);
@@ -126,7 +141,11 @@ function planStepFaults(context: StepContext): PlannedRun[] {
   });
 }
 
-/** Equal lag keeps the order between kinds, on which a controller must not rely. */
+/**
+ * Plans one run for each watched resource that the controller writes, in which only that watch
+ * lags. `watch-lag` delays all equally, which keeps an order between kinds that a controller must
+ * not rely on.
+ */
 function planKindLag({ baseline, index, plan }: StepContext): PlannedRun[] {
   const earlier = baseline.runs[0]?.slice(0, index + 1).flatMap(({ requests }) => requests) ?? [];
   const watched = resourcesOf(earlier.filter(isWatch));

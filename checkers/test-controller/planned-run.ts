@@ -1,4 +1,6 @@
-// Describes one run with a fault, and what the functions that plan such runs get.
+// A `PlannedRun` describes one test before it is performed: which fault to inject, in which step of
+// the scenario, and at which request. An example is "crash after `create ConfigMap default/web`, in
+// step 1". The functions in plan*.ts create them from a `StepContext`.
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
 import type { Span } from './assumptions.js';
@@ -20,21 +22,25 @@ export interface PlannedRun {
   readonly description: string;
   /** Further lines for a finding, such as what a write changes. */
   readonly details?: readonly string[];
-  /** For a fault at a write, its label. */
+  /** For a fault at a write, its label, such as `create ConfigMap default/web`. */
   readonly write?: string;
+  /** For a fault at a write, how to recognize the request. */
   readonly target?: WriteTarget | undefined;
   /** For `kind-lag`, the watches that lag. */
   readonly laggingKind?: RequestMatch;
+  /** For `stale-list` and `stale-view`, the old data that the restarted controller reads. */
   readonly staleView?: StaleView;
   /** For a stale view, whether it shows an older spec of objects that were only updated since. */
   readonly hidesUpdate?: boolean;
   /** Defined if the fault performs two steps. */
   readonly span?: Span;
-  /** For drift, the key of the object and the merge patch. Without a patch, it is deleted. */
+  /**
+   * For `drift`, the object that another client changes, and how. Without a patch, it is deleted.
+   */
   readonly drift?: { readonly key: string; readonly patch?: JsonObject };
   /** Why the fault cannot affect this controller. */
   readonly notApplicable?: string | undefined;
-  /** Whether runs at similar writes stand for this one. */
+  /** Whether it is left out by default, because other runs test similar writes. */
   readonly isSampledOut?: boolean;
 }
 
@@ -47,10 +53,12 @@ interface StaleView {
 
 /** The step whose runs are being planned. */
 export interface StepContext {
+  /** The recorded results of the runs without a fault. */
   readonly baseline: Baseline;
   readonly steps: readonly Step[];
   readonly step: Step;
   readonly index: number;
+  /** The controller's writes during this step in those runs. */
   readonly writes: StepWrites;
   /** Creates a run at this step. `path` is the end of its ID. */
   readonly plan: (type: RunType, path: string, fields: PlannedFields) => PlannedRun;

@@ -1,4 +1,6 @@
-// Learns from several runs which names and map keys are partly random, such as `db-7f3a` and `db-c019`.
+// Learns from several runs of a controller which names and map keys are partly random. If one run
+// has `db-7f3a` and the others have `db-c019` and `db-55e1`, all become `db-*`, so that the runs
+// can be compared. A string that occurs in more than one run is constant, and stays as it is.
 
 /**
  * Returns a function that reduces a partly random string to its constant prefix and `*`, as in `db-*`,
@@ -12,8 +14,10 @@ export function learnRandomSuffixes(
   for (const run of runs)
     for (const text of new Set(run)) runCounts.set(text, (runCounts.get(text) ?? 0) + 1);
   const isConstant = (text: string): boolean => (runCounts.get(text) ?? 0) > 1;
-  const [first = [], ...others] = runs.map((run) => run.filter((text) => !isConstant(text)));
-  const prefixes = [...new Set(first.map((text) => findSharedPrefix(text, others)))]
+  const varyingByRun = runs.map((run) => run.filter((text) => !isConstant(text)));
+  const [firstRun = [], ...otherRuns] = varyingByRun;
+  // The longest prefix comes first, so that `db-replica-` wins over `db-`.
+  const prefixes = [...new Set(firstRun.map((text) => findSharedPrefix(text, otherRuns)))]
     .filter((prefix) => prefix !== '')
     .sort((a, b) => b.length - a.length);
   return (text) => {
@@ -28,6 +32,8 @@ function findSharedPrefix(text: string, runs: readonly (readonly string[])[]): s
     run.reduce((longest, other) => Math.max(longest, commonPrefixLength(text, other)), 0),
   );
   const shared = text.slice(0, Math.min(...lengths));
+  // The separators are - . / [ and ". Cutting after the last one drops random characters that agree
+  // by chance, such as the 7 of `db-7f3a` and `db-7c01`.
   return /^.*[-./["]/.exec(shared)?.[0] ?? '';
 }
 

@@ -1,4 +1,7 @@
-// Turns the options into the settings of a sweep, and rejects those that do not fit together.
+// Reads the files that test-controller's options name, and rejects options that do not fit
+// together. The result is what all runs of the controller share: its command, the manifests to
+// install first, and the scenario. A scenario is a list of steps, which comes from a file
+// (--scenario), or applies each --sample in turn and then deletes them all.
 import { availableParallelism } from 'node:os';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { allFaultTypes, defaultFaultTypes, type FaultType } from './fault-types.js';
@@ -17,6 +20,7 @@ import { checkProgram, loadSetup } from './setup.js';
 
 /** client-go renews a watch within 10 minutes. */
 const defaultStallTimeoutMs = 11 * 60_000;
+const maxDefaultParallelism = 8;
 
 /** @throws UsageError */
 export async function readInputs(options: ResolvedOptions, signal?: AbortSignal): Promise<Inputs> {
@@ -120,7 +124,7 @@ function chooseServiceAccount(
 export function selectFaults(options: ResolvedOptions): readonly FaultType[] {
   const isPod = options.asPod !== false;
   const faults = options.faults ?? (isPod ? allFaultTypes : defaultFaultTypes);
-  // Alone, these two have no runs.
+  // These two only extend the runs of other faults, so alone they imply the default faults.
   const isOnlyExtension = faults.every((type) => type === 'skipped-work' || type === 'every-write');
   return [
     ...faults,
@@ -129,7 +133,12 @@ export function selectFaults(options: ResolvedOptions): readonly FaultType[] {
   ];
 }
 
-/** The additional step lengthens the clean runs, so the default faults do without it. */
+/**
+ * Whether to append a step that creates the deleted samples again. It makes the runs longer, so it
+ * is added only for the faults that need it, or if --replay names it, as `3/stale-list` names step
+ * 3.
+ * @param stepNumber The number that the step would have.
+ */
 function needsRecreation(options: ResolvedOptions, stepNumber: number): boolean {
   const [replayedStep, replayedType] = options.replay?.split('/') ?? [];
   const types = [...selectFaults(options), replayedType];
@@ -143,19 +152,25 @@ function readUpgradeCommand(options: ResolvedOptions): string[] | undefined {
     if (options.faults?.includes('upgrade') !== true) return undefined;
     throw new UsageError(`the fault upgrade needs ${options.nameOf('upgradeFrom')}`, 'upgradeFrom');
   }
-  // With --as-pod, the container's arguments follow the command.
-  if (/^\S*=|[^\w @%+=:,./{}-]/.test(text)) return ['sh', '-c', `${text} "$@"`, 'sh'];
+  // A leading assignment such as `A=1`, or a character such as a quote or `$`, needs a shell.
+  const needsShell = /^\S*=|[^\w @%+=:,./{}-]/.test(text);
+  // "$@" passes on the container's arguments, which --as-pod appends to the command.
+  if (needsShell) return ['sh', '-c', `${text} "$@"`, 'sh'];
   const words = text.split(/ +/);
   checkProgram(words);
   return words;
 }
 
-/** Concurrent controllers would compete for a port that the command does not let frontdesk choose. */
+/**
+ * Returns how many runs may be active at once. Concurrent controllers would compete for a fixed
+ * port, so the default is 1 unless each has its own network (the sandbox of --as-pod) or the
+ * command has a placeholder such as `{port}`.
+ */
 export function chooseParallelism(
   { parallel, nameOf }: ResolvedOptions,
   { command, pod, scenario: { webhooks } }: Inputs,
 ): number {
-  if (pod?.sandbox.isAvailable === true) return parallel ?? 8;
+  if (pod?.sandbox.isAvailable === true) return parallel ?? maxDefaultParallelism;
   const uses = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));
   if (webhooks === undefined && uses('{cert-dir}'))
     throw new UsageError(
@@ -165,8 +180,11 @@ export function chooseParallelism(
   const hasWebhooks = webhooks !== undefined || Object.keys(pod?.webhookPorts ?? {}).length > 0;
   if (webhooks?.port !== undefined && uses(webhookPortPlaceholder))
     throw new UsageError(`webhooks.port and ${webhookPortPlaceholder} cannot be combined`);
-  if (!hasWebhooks || uses(webhookPortPlaceholder))
-    return parallel ?? (hasPortPlaceholder(command) ? Math.min(8, 2 * availableParallelism()) : 1);
+  const hasFixedWebhookPort = hasWebhooks && !uses(webhookPortPlaceholder);
+  if (!hasFixedWebhookPort) {
+    const fitsMachine = Math.min(maxDefaultParallelism, 2 * availableParallelism());
+    return parallel ?? (hasPortPlaceholder(command) ? fitsMachine : 1);
+  }
   if ((parallel ?? 1) === 1) return 1;
   throw new UsageError(
     `${nameOf('parallel')} with webhooks needs ${webhookPortPlaceholder} in the command`,

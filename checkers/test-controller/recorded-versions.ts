@@ -1,5 +1,7 @@
-// Some controllers record the resourceVersion of one object in another, as in an annotation that says
-// which version was copied. The number differs between runs, so it is compared by what it refers to.
+// Some controllers record the resourceVersion of one object in another, as in an annotation that
+// says which version was copied. The number differs between two runs of a test, so they are
+// compared by what it refers to, such as "the current version of Secret default/db". This file
+// finds that target.
 import { randomInt } from 'node:crypto';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -15,11 +17,13 @@ export interface VersionTarget {
 }
 
 /**
- * Each run starts at its own revision with seven digits. A resourceVersion is then not mistaken for a
- * port or a size, and a value that is derived from one never agrees among the clean runs by chance.
+ * The cluster of each run starts at its own revision with seven digits. A resourceVersion is then
+ * not mistaken for a port or a size, and a value that is derived from one does not agree between
+ * runs by chance.
  */
 export const randomInitialRevision = (): number => randomInt(1_000_000, 9_000_000);
 
+/** Matches a number of exactly seven digits. */
 export const versionPattern = /(?<!\d)\d{7}(?!\d)/g;
 
 /** Returns the target of each resourceVersion that occurs in the objects. */

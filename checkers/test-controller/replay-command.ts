@@ -1,5 +1,6 @@
-// Builds the shell command that repeats one run of a sweep. It keeps the user's own spelling of each
-// argument, so that the user recognizes the command.
+// Builds the shell command that repeats one run of test-controller, which a report prints below
+// each finding. It is the user's own command with `--replay ID` added, such as `--replay
+// 2/restart`. It keeps the user's spelling of each argument, so that the user recognizes it.
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { flagOf, flagOptions, isSwitch, textsOf, type ResolvedOptions } from './options.js';
 import type { TestControllerOptions } from './types.js';
@@ -36,6 +37,7 @@ function groupArguments(args: readonly string[]): Argument[] {
   for (let word = remaining.shift(); word !== undefined; word = remaining.shift()) {
     const isLong = word.startsWith('--');
     const flag = isLong ? word.replace(/=.*/s, '') : word.slice(0, 2);
+    // The cases are, in order: `--as-pod[=web]`, `--timeout 1s`, `--timeout=1s` and `-ojson`.
     if (switches.includes(flag)) groups.push({ flag, words: [word] });
     else if (word === flag) groups.push({ flag, words: [flag, ...remaining.splice(0, 1)] });
     else if (isLong) groups.push({ flag, words: [flag, word.slice(flag.length + 1)] });

@@ -1,5 +1,7 @@
-// Follows the requests of the controller in one run. Leader election and Events go on while a
-// controller is at rest, so they are background requests, which most of the counts leave out.
+// Follows the API requests of the controller under test, across its restarts. The counts tell the
+// caller whether the controller has connected, is still working, or is only polling. Leader
+// election and Events go on while a controller has nothing to do, so they are "background"
+// requests, which most of the counts leave out.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import { isKind } from '../recorder.js';
@@ -62,7 +64,10 @@ export class RequestTracker {
     return this.lastId > this.#processStartId;
   }
 
-  /** Whether the server is working on a request. Streams and held requests only wait. */
+  /**
+   * Whether the server is working on a request. Watches, logs and requests that a fault holds only
+   * wait.
+   */
   get isBeingServed(): boolean {
     return this.#open().some(
       ({ id, verb, subresource, fault }) =>
@@ -113,6 +118,7 @@ export class RequestTracker {
     const { group, kind, namespace, name } = record;
     if (kind === 'Event') return group === '' || group === 'events.k8s.io';
     const target = this.#environment.cluster.recorder.named(record, namespace, name).at(-1);
+    // A Lease that does not exist yet is taken for a leader lock.
     return target === undefined ? isKind(record, leaseKind) : isLock(target);
   }
 }

@@ -1,4 +1,7 @@
-// Collects the findings, warnings and notes of all runs.
+// Collects what all runs of test-controller have shown, for its report. A finding fails the test,
+// and comes with the command that replays its run. Warnings and notes (together, "remarks") fail it
+// only with --fail-on-warning or --fail-on-note, and are marked as `ignored` if --accept covers
+// them. The `assumption` of a note is its type, such as `scheduled-work`.
 import { causesFailure, type FailOptions, type Note } from '../report.js';
 import { isAccepted, type AcceptRule } from './acceptance.js';
 import type { Subject } from './difference.js';
@@ -9,6 +12,7 @@ import type { PlannedRun } from './planned-run.js';
 import { describeStep } from './scenario.js';
 import type { ControllerFinding, ControllerWarning } from './types.js';
 
+/** The run ID for whatever happens in the clean runs, which are those without a fault. */
 export const cleanRunId = 'clean';
 
 export const describeFault = ({ description, step }: PlannedRun): string =>
@@ -43,7 +47,10 @@ export class Results {
     return [...this.#warnings.values()];
   }
 
-  /** A stuck step comes first, because it limits what every run has tested. */
+  /**
+   * The note that the controller is stuck even without a fault comes first, because that limits
+   * what every run has tested.
+   */
   get notes(): Note[] {
     const rankOf = ({ assumption }: Note): number => (assumption === 'clean-runs-stuck' ? 0 : 1);
     return [...this.#notes.values()].sort((a, b) => rankOf(a) - rankOf(b));
@@ -51,10 +58,11 @@ export class Results {
 
   /** Whether the options make one of the warnings or notes a failure. */
   get hasFailingRemark(): boolean {
-    const stands = ({ ignored }: { ignored?: boolean | undefined }): boolean => ignored !== true;
+    const isUnaccepted = ({ ignored }: { ignored?: boolean | undefined }): boolean =>
+      ignored !== true;
     return (
-      (causesFailure('warning', this.#options) && this.warnings.some(stands)) ||
-      (causesFailure('note', this.#options) && this.notes.some(stands))
+      (causesFailure('warning', this.#options) && this.warnings.some(isUnaccepted)) ||
+      (causesFailure('note', this.#options) && this.notes.some(isUnaccepted))
     );
   }
 

@@ -1,4 +1,6 @@
-// The flags --ignore and --exec, which add the rules of a scenario file to any scenario.
+// Parses and formats the values of two flags of test-controller. --ignore keeps an object or a
+// field out of the comparison between runs, and --exec gives the result of a command that the
+// controller runs in a simulated Pod. A scenario file can hold the same rules.
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import type { ExecRule } from '../../apiserver/apimachinery/test-control-types.js';
@@ -18,7 +20,10 @@ export function formatIgnoreRule({ kind = '*', name, field }: IgnoreRule): strin
   return kind + (name === undefined ? '' : `/${name}`) + (field === undefined ? '' : `:${field}`);
 }
 
-/** Returns the flag that keeps an object or its field from being compared. */
+/**
+ * Returns the flag that keeps an object or its field from being compared. For the object `Secret
+ * default/stamp` and the field `data.at`, it is `--ignore Secret/stamp:data.at`.
+ */
 export function ignoreFlagFor({ object, field }: Subject): string {
   const rule = {
     kind: object.replace(/ .*/, ''),

@@ -1,4 +1,7 @@
-// Gives each attempt of a sweep a slot and a new run, and repeats it if the machine was too slow.
+// Starts the runs of test-controller, each with a new cluster and a new controller process. A run
+// first waits for one of the --parallel slots. If the controller exits because the machine is
+// overloaded, the run is discarded and started again. The cluster of the first failed run can be
+// kept open, so that the user can inspect it.
 import type { Environment } from './environment.js';
 import type { PlannedRun } from './planned-run.js';
 import { cleanRunId } from './results.js';
@@ -97,6 +100,7 @@ export class RunPool {
 
   #perform<T>(planned: PlannedRun | undefined, park: () => void, use: (run: Run) => Promise<T>) {
     return Run.with(this.#settings, async (run): Promise<T> => {
+      // A run that is only waiting gives its slot to the next one; see slots.ts.
       run.onWaiting = park;
       try {
         return await use(run);

@@ -1,5 +1,10 @@
-// One pass through the scenario, with a cluster and a controller of its own. A run makes no decisions:
-// its caller performs the steps, and calls `tick` until it has seen enough.
+// One pass through the steps of the test scenario, with a cluster and a controller process of its
+// own. A run makes no decisions: its caller calls `perform(step)`, then `tick()` until it has seen
+// enough, and then `snapshot()` to get the objects.
+//
+// Each tick sleeps briefly and updates two clocks. `idleMs` counts the time in which the controller
+// and the cluster could act but do not, and `quietMs` the part of it since the last activity.
+// Timeouts use these, so that a slow machine does not change a result; see idle-time.ts.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isRejected } from '../../cluster/test-controls/match.js';
 import { sleep } from '../../runtime/clock.js';
@@ -21,7 +26,9 @@ import type { Step } from './scenario.js';
 import { InconclusiveError, type Settings } from './settings.js';
 import { maxWallMs, seconds, Stopwatch } from './stopwatch.js';
 
-/** A simulated timer that is due within this time counts as work in progress. */
+/**
+ * A timer of the simulated cluster, such as a Pod's start, counts as work if it is due this soon.
+ */
 const timerHorizonMs = 1000;
 /** After this much quiet time, a run is only waiting. */
 const waitingAfterMs = 250;
@@ -117,7 +124,10 @@ export class Run {
     return this.controllerChangeCount + this.tracker.rejectionCount;
   }
 
-  /** A value that changes with each change, rejection, new kind of request and step. */
+  /**
+   * A fingerprint that differs whenever something has happened: an object has changed, a write was
+   * rejected, the controller has sent a request that it had not sent before, or a step has begun.
+   */
   get activity(): string {
     const { rejectionCount, distinctCount } = this.tracker;
     return [this.changeCount, rejectionCount, distinctCount, this.#stepStart.timeMs].join(' ');
@@ -218,10 +228,12 @@ export class Run {
       signal.throwIfAborted();
     };
     const pendingAction = performAction(action, { environment, settings, pause, signal });
+    // This never rejects. An error of the action is thrown by the `return` below.
     const hasEnded = Promise.allSettled([pendingAction.then(recordAction)]).then(() => true);
     const stopwatch = new Stopwatch(this);
     let hasReportedBlock = false;
-    while (!(await Promise.race([hasEnded, sleep(clock, shortTickMs).then(() => false)]))) {
+    const endsSoon = () => Promise.race([hasEnded, sleep(clock, shortTickMs).then(() => false)]);
+    while (!(await endsSoon())) {
       await this.tick();
       const { wallMs } = stopwatch;
       if (wallMs > maxWallMs(settings.timeoutMs))

@@ -1,5 +1,7 @@
-// Reads the objects of one --sample. A directory with a kustomization stands for what
-// `kubectl apply -k` applies, because kubebuilder projects keep alternatives and drafts beside it.
+// Reads the objects of one --sample, which is a file or a directory that test-controller applies to
+// give the controller work. A directory with a kustomization stands for what `kubectl apply -k`
+// applies, because kubebuilder projects keep alternatives and drafts beside it. A `Note` is a line
+// for the report, and its `assumption` is its type.
 import { readFile } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import {

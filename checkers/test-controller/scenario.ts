@@ -1,4 +1,7 @@
-// Builds the steps of a sweep from a scenario file, or from samples.
+// A scenario is the list of steps that test-controller performs in each run, waiting for the
+// controller after each. It comes from a YAML file (--scenario) or from manifests (--sample). For
+// example, `--sample a.yaml --sample b.yaml` gives these steps: 0 starts the controller, 1 applies
+// a.yaml, 2 applies b.yaml, and 3 deletes the objects of both.
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, relative, resolve } from 'node:path';
@@ -38,11 +41,14 @@ export interface Step {
   readonly action: Action;
   /** These come from the `wait` entries that follow the action. */
   readonly conditions: WaitCondition[];
-  /** Whether it applies the samples again. Only the faults that need a recreation perform it. */
+  /** Marks the step that `withRecreation` appends. Only the faults that need it perform it. */
   readonly isRecreation?: boolean;
 }
 
-/** Each member is a pattern with `*`. An undefined one matches everything. */
+/**
+ * Selects objects or fields that are not compared between runs. Each member is a pattern with `*`,
+ * and an undefined one matches everything.
+ */
 export interface IgnoreRule {
   readonly kind?: string | undefined;
   readonly name?: string | undefined;
@@ -61,6 +67,7 @@ export interface Scenario {
   readonly unlistedFiles?: readonly string[];
 }
 
+/** The user name under which the steps write, which tells their writes from the controller's. */
 export const stepUser = 'frontdesk-scenario';
 
 export const describeStep = ({ number, title }: Step): string => `step ${number} (${title})`;
@@ -170,6 +177,7 @@ async function addStep(
   const [type = '', value = null] = Object.entries(entry)[0] ?? [];
   // A title has the entry's own text if that is a string, such as a path, and otherwise `subject`.
   const add = (subject: string, action: Action): void => {
+    // A script of several lines is cut after the first.
     const text = isString(value) ? value.trim().replace(/\n.*/s, ' …') : subject;
     steps.push({ number, title: `${type} ${text}`, action, conditions: [] });
   };

@@ -1,5 +1,7 @@
-// The values of Secrets are compared as digests of their decoded and normalized text. A time inside a
-// Secret is thus treated like any other, and the cache of clean runs need not hold the values.
+// Replaces the values of Secrets with digests, before two runs of a controller are compared. Each
+// value is decoded and normalized first, so `expires=2026-01-02T10:00:00Z` is hashed as
+// `expires=<time>`, and a time inside a Secret is treated like any other. The digests also keep the
+// values out of the cache on disk.
 import { createHash } from 'node:crypto';
 import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -27,7 +29,10 @@ const decode = (base64: string): string => Buffer.from(base64, 'base64').toStrin
 export const secretTextsOf = (object: KubeObject): string[] =>
   dataOf(object).map(([, value]) => decode(value));
 
-/** Replaces each value of a Secret with a digest. Empty values and other kinds stay as they are. */
+/**
+ * Replaces each value of a Secret with a digest. Empty values and other kinds stay as they are.
+ * @param rewrite Replaces what varies between runs with placeholders such as `<time>`.
+ */
 export function withSecretDigests(
   object: KubeObject,
   rewrite: (text: string) => string,

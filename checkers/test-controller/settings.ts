@@ -1,4 +1,7 @@
-// The settings that all runs of a sweep share, and the errors that end a run or the sweep.
+// The settings of a sweep, and the errors that end one of its runs or all of it. A sweep is one
+// invocation of test-controller. It runs the controller through the steps of a scenario, first
+// without a fault (the clean runs), and then once for each fault. Its waits count idle time, in
+// which the controller could act but does not.
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { Note } from '../report.js';
@@ -22,7 +25,7 @@ export interface Inputs {
   readonly upgradeFrom?: readonly string[] | undefined;
   /** The manifests that each run installs first. */
   readonly setup: readonly SourceManifest[];
-  /** Defined if the command stands in for a container. */
+  /** Defined with --as-pod, where the command takes the place of a Deployment's container. */
   readonly pod?: PodPlan | undefined;
   /** The notes about the set-up, for the report. */
   readonly setupNotes?: readonly Note[];
@@ -58,7 +61,7 @@ export class InconclusiveError extends Error {
   }
 }
 
-/** The clean runs are not a usable reference, which ends the sweep. */
+/** The clean runs cannot serve as the expected result, which ends the sweep. */
 export class DiagnosisError extends Error {
   readonly diagnosis: SweepDiagnosis;
 

@@ -1,5 +1,9 @@
-// The faults that follow a step which the controller has finished: a restart, a restart onto stale
-// data, a change by another client, and an upgrade.
+// The faults that strike once the controller has finished a step of the test scenario: a restart, a
+// restart onto stale data, a change by another client, and an upgrade. Each records the state
+// before it acts, so that the controller's reaction can be told from its earlier work.
+//
+// Each returns as soon as the controller is free to recover. `expectPromptReaction` and
+// `expectDelayedReaction` tell the caller how long to wait before it compares the state.
 import assert from 'node:assert/strict';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
@@ -46,6 +50,7 @@ export async function restartOntoStaleData(context: FaultContext): Promise<Activ
   await run.controller.kill();
   // A streaming list is always consistent, so the client must fall back to an ordinary one.
   if (planned.type === 'stale-view') run.environment.controls.refuseStreamingLists();
+  // The lists will show the cluster as it was just before or just after that step's action.
   const moment = run.actions.get(step)?.[edge];
   assert(moment);
   const details = describeStaleView(selectScenarioObjects(run, matches), moment.timeMs);
@@ -54,6 +59,7 @@ export async function restartOntoStaleData(context: FaultContext): Promise<Activ
   );
   const stalls = matches.map((match) => inject(context, { type: 'watch-stall' }, { match }));
   await run.controller.start();
+  // The controller gets the time of a normal start to open its watches, and then some time to act.
   await waitWhile(context, ({ idleMs }) => !isReady() && idleMs < cleanIdleMs);
   await passIdleTime(context, watchLagMs);
   const hasFired = (): boolean => reads.some(({ count }) => count > 0);

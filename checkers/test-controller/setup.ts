@@ -1,4 +1,7 @@
-// Reads the manifests that each run starts with, and checks what can be checked without a cluster.
+// Reads the set-up manifests (-f and -k), such as CRDs and RBAC, which are installed in each test
+// cluster before the controller starts. With --as-pod, it also chooses the container whose place
+// the user's command takes. Where the test will differ from a real installation, it returns a note
+// for the report, whose `assumption` is the note's type.
 import { existsSync } from 'node:fs';
 import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -54,9 +57,11 @@ export async function loadSetup(options: SetupOptions): Promise<Setup> {
     asPod === false
       ? undefined
       : planPod(asPod, objects, { sandbox: await probeSandbox(), command, fillVolume });
+  // A project's own manifests often use the kinds of other projects, such as a ServiceMonitor. Each
+  // gets a CRD that accepts any object, and a note unless --as-pod does cert-manager's work for it.
   const isProject = kustomization !== undefined || pod !== undefined;
   const unknownKinds = isProject ? findUnknownKinds(manifests.map(({ object }) => object)) : [];
-  const standIns = unknownKinds.map((it) => ({ object: standInCrd(it), source: it.kind }));
+  const permissiveCrds = unknownKinds.map((it) => ({ object: standInCrd(it), source: it.kind }));
   const assumedKinds = unknownKinds.filter((it) => pod === undefined || !isEmulatedKind(it));
   const notes = [
     ...(pod?.notes ?? []),
@@ -67,7 +72,7 @@ export async function loadSetup(options: SetupOptions): Promise<Setup> {
     })),
     ...(options.hasWebhooks && pod === undefined ? [] : uncalledWebhookNotes(objects, pod)),
   ];
-  return { manifests: [...standIns, ...manifests], pod, notes };
+  return { manifests: [...permissiveCrds, ...manifests], pod, notes };
 }
 
 const unrenderedNote = (path: string): Note => ({

@@ -1,14 +1,18 @@
-// Limits the number of active runs. A run that only waits is parked: it gives its slot to the next
-// run, so that the quiet periods and timeouts of many runs pass at the same time.
+// A semaphore that limits how many test runs are active at once (--parallel). A run that is only
+// waiting can be "parked": it goes on, but gives its slot to the next run, so that the timeouts of
+// many runs pass at the same time.
 
 /** Each parked run keeps a cluster and a controller in memory. */
 const maxParked = 32;
 const minFreeBytes = 1024 ** 3;
-/** A parked run still renews its leases, and too many would leave no time for the steps of any run. */
+/**
+ * No run is parked while the event loop is busier than this. Parked controllers still renew their
+ * Leases, and too many would leave no time for the active runs.
+ */
 const maxUtilization = 0.75;
 const utilizationWindowMs = 500;
 
-/** Other systems do not count the file cache as available. */
+/** Only Linux is checked, because other systems do not count the file cache as available memory. */
 const hasMemory = (): boolean =>
   process.platform !== 'linux' || process.availableMemory() > minFreeBytes;
 

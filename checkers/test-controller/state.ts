@@ -1,4 +1,6 @@
-// The normalized state of a cluster after a step, in which two runs can be compared.
+// The objects of a cluster after one step of the test scenario, in a form in which two runs of the
+// controller can be compared (see normalize.ts). Generated names differ between runs, so objects
+// are grouped by a key: the Pods `web-x7k2p` and `web-9qd4z` both belong to `Pod default/web-*`.
 import type { Fields } from './flatten.js';
 import type { ObjectHistory } from './journal.js';
 
@@ -28,6 +30,7 @@ export interface State {
 export const formatKey = (kind: string, namespace: string | undefined, name: string): string =>
   `${kind} ${namespace ? `${namespace}/` : ''}${name}`;
 
+/** Returns `web-*` for `Pod default/web-*`. */
 export const nameInKey = (key: string): string => /[^ /]*$/.exec(key)?.[0] ?? '';
 
 export const isGeneratedKey = (key: string): boolean => key.includes('*');
@@ -63,6 +66,9 @@ export const isSecret = (group: ObjectGroup): boolean => hasCoreKind(group, 'Sec
 
 export const pathsOf = (group: ObjectGroup): string[] => [...group.fields().keys()];
 
-/** Counts all objects so far, except those that were collected because their owner was already gone. */
+/**
+ * Counts the objects that have ever existed. It leaves out those that were created after the
+ * deletion of their owner, and have been garbage-collected.
+ */
 export const countCreated = ({ histories }: ObjectGroup): number =>
   histories.filter(({ exists, hadDeletedOwner }) => exists || !hadDeletedOwner).length;

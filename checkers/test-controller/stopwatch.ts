@@ -1,4 +1,7 @@
-// Measures one wait of a run, in idle time, in real time and in the controller's work.
+// Measures one wait for the controller under test: in real ("wall") time, in the controller's
+// writes and requests, and in idle time. Idle time passes only while the controller and the cluster
+// could act but do not, so a timeout in it does not expire sooner on a slow machine; see
+// idle-time.ts.
 import type { Clock } from '../../runtime/clock.js';
 import { InconclusiveError } from './settings.js';
 

@@ -1,5 +1,10 @@
-// Finds the steps that end in a failure in every clean run. The faults are then tested against that
-// failure, and a sweep without findings says little about the code that comes after it.
+// Finds the steps of the test scenario that end in a failure even in the clean runs, which have no
+// fault. For example, a database operator may wait forever for a connection to its Pods, in which
+// no container runs. The faults are then tested against that failure, and "Passed" says little
+// about the code that comes after it, so the report says so.
+//
+// The `baseline` has a `Checkpoint` for each clean run and step, with its requests, log and
+// objects.
 import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import type { Note } from '../report.js';
@@ -30,6 +35,7 @@ export function findStuckSteps(baseline: Baseline, steps: readonly Step[]): Stuc
     if (sign === undefined || signsByRun.some((signs) => signs.length === 0)) continue;
     const { reason, evidence } = sign;
     const message = `the clean runs look stuck in ${describeStep(step)}: ${evidence}; assuming that this is the intended result`;
+    // `shapeOfLine` removes numbers and IDs, so that a cause that recurs is listed once.
     if (!byReason.has(shapeOfLine(reason)))
       byReason.set(shapeOfLine(reason), {
         reason,
@@ -81,6 +87,7 @@ function findUnreachablePods({ log, snapshot }: Checkpoint): Sign[] {
   const services = snapshot.histories
     .filter(({ group, kind }) => group === '' && kind === 'Service')
     .map(({ latest: { metadata } }) => `${metadata.name ?? ''}.${metadata.namespace ?? ''}`);
+  // A host is an IP address that the cluster has assigned, or a name such as `db.default.svc`.
   const isInCluster = (host: string): boolean =>
     snapshot.assigned.get(host) === masks.address ||
     /\.(?:svc|pod)\b/.test(host) ||

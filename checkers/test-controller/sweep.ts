@@ -1,5 +1,13 @@
-// Performs the clean runs and then one run for each fault, and assembles the report. README.md in this
-// directory describes the whole flow.
+// A sweep is one whole test of a controller. This class connects its stages:
+//
+//   1. Clean runs go through the steps of the scenario without a fault. Their results form the
+//      baseline, which is the expected state after each step.
+//   2. Runs with a fault are planned from the baseline, such as a crash after each write.
+//   3. Each planned run is attempted, on a new cluster each time, until `Confirmation` has judged
+//      it. An attempt "deviates" if a step ends differently from the baseline.
+//   4. The findings, warnings and notes are assembled into the report.
+//
+// README.md in this directory names the files of each stage.
 import { setMaxListeners } from 'node:events';
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { errorMessage } from '../../runtime/error-message.js';
@@ -122,13 +130,15 @@ export class Sweep {
   /** Returns the error that has ended the sweep, or undefined if it has run to its end. */
   #whyEndedEarly(): unknown {
     const reason: unknown = this.#settings.signal.reason;
+    // The signal combines the caller's with `#ended`, so any other reason is the caller's.
     const isInterrupted = reason !== this.#ended.signal.reason;
     return isInterrupted ? new InconclusiveError(`the sweep was ${errorMessage(reason)}`) : reason;
   }
 
   /**
-   * Returns the cached baseline if the replayed run passes with it, and a quick run without a fault
-   * still matches it. Any other result needs new clean runs, because the program may have changed.
+   * For --replay, returns the cached baseline if the replayed run passes with it, and a quick run
+   * without a fault still matches it. Any other result needs new clean runs, because the program
+   * may have changed.
    */
   async #replayFromCache(): Promise<Baseline | undefined> {
     const { cache, replay, onProgress } = this.#options;
@@ -257,7 +267,10 @@ export class Sweep {
     });
   }
 
-  /** The roles are those of the current version, so the requests of an old one do not count. */
+  /**
+   * Records which permissions a run has used or was denied. In an upgrade, the roles are those of
+   * the new version, so the requests of the old one do not count.
+   */
   #recordPermissions(run: Run, planned: PlannedRun | undefined): void {
     if (run.usesPreviousVersion) return;
     const { streamedResources } = run.tracker;
@@ -295,6 +308,7 @@ export class Sweep {
 
   #addDeviation(planned: PlannedRun, deviation: Deviation): Outcome {
     const { type, summary, hasTimedOut } = deviation;
+    // A deviation without a type of finding has only warnings.
     if (type === undefined) {
       for (const warning of deviation.warnings) this.#results.addWarning(warning, planned.id);
       return { result: 'passed' };

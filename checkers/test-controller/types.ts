@@ -1,4 +1,8 @@
 // The public types of `testController()`. The report is also the JSON output of the command.
+//
+// One call is a "sweep". It runs the controller through the steps of a scenario, such as applying
+// and deleting a sample: first without a fault (the clean runs), and then once for each fault. A
+// finding is a run whose result differs from that of the clean runs.
 import type { CheckerReport, FailOptions } from '../report.js';
 import type { FaultType } from './fault-types.js';
 
@@ -86,7 +90,9 @@ export interface ControllerFinding extends Evidence {
   /** The ID of the run, or `clean`. */
   readonly run: string;
   readonly fault: string;
-  /** The values in a stale view, or the changes of a later write to the same object. */
+  /**
+   * More about the fault: the old values that the controller was served, or what the write changed.
+   */
   readonly faultDetails?: readonly string[];
   readonly differences: readonly string[];
   /** The shell command that repeats the run. */
@@ -120,7 +126,7 @@ export interface SweepRun {
   readonly result: 'passed' | 'failed' | 'inconclusive' | 'not-applicable' | 'not-run';
   readonly reason?: string | undefined;
   readonly details?: readonly string[];
-  /** Whether it was not run because runs at similar writes stand for it. */
+  /** Whether it was left out because other runs test similar writes. */
   readonly sampledOut?: boolean;
   readonly durationMs: number;
   readonly replay: string;

@@ -1,6 +1,8 @@
-// The error for a difference that says nothing about the fault, because it came before the fault or
-// did not repeat. Usually the controller writes something that varies, and the clean runs agreed on
-// it by chance. The error therefore names the fields, and the flags that ignore them.
+// The error for a run that differs from the runs without a fault, although its fault is not the
+// cause: the difference came before the fault, or did not repeat. Usually the controller writes
+// something that varies, such as a duration, and the runs without a fault agreed on it by chance.
+// The error therefore names the fields, and the flags that ignore them, such as `--ignore
+// App/shop:status.took`.
 import type { Subject } from './difference.js';
 import { ignoreFlagFor } from './rule-flags.js';
 import { InconclusiveError } from './settings.js';

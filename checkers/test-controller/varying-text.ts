@@ -1,20 +1,30 @@
-// Recognizes the parts of a text that differ between runs: times, UIDs, and what the simulation assigns.
-// A value that the scenario itself contains is a constant, however much it looks like one of these.
+// Recognizes the parts of a text that differ between two runs of a controller: times, UIDs, and the
+// addresses and Nodes that the simulated cluster assigns. They are replaced before the runs are
+// compared. A value that the user's test scenario itself contains, such as a fixed date in a
+// manifest, is a "constant" and is kept, however much it looks like one of these.
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import { dayMs } from '../../runtime/time-units.js';
 import type { Step } from './scenario.js';
 import { secretTextsOf } from './secret-data.js';
 
 export const uidPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
-/** An address, also with dashes as in a Pod's DNS name, or the name of a simulated Node or zone. */
+/**
+ * Matches `10.244.0.7`, `10-244-0-7` as in a Pod's DNS name, and names such as `node-1` or
+ * `zone-a`.
+ */
 export const assignablePattern = /\b10(?:[.-]\d{1,3}){3}\b|(?<![\w-])(?:node|zone)-\w+(?![\w-])/g;
 
-/** RFC 3339 and Go's default format, with or without seconds. */
+/**
+ * Matches RFC 3339, as in `2026-01-02T10:00:00Z`, and Go's default format, as in `2026-01-02
+ * 10:00:00.5 +0000 UTC m=+0.25`. The seconds are optional.
+ */
 const timestampPattern =
   /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z| ?[+-]\d\d:?\d\d)?(?: [A-Z]+ m=[+-][\d.]+)?/g;
-/** The time of day in other formats, such as that of HTTP. It is not a part of a MAC address. */
+/** Matches `10:00:00` in other formats, such as that of HTTP, but not inside a MAC address. */
 const timeOfDayPattern = /(?<![\w:])[0-2]\d:[0-5]\d:[0-5]\d(?![\w:])/g;
-/** A date, optionally with a time of day, in the forms that fit into a name. */
+/**
+ * Matches the dates that fit into a name, such as `20260102`, `2026.01.02` or `2026-01-02-1000`.
+ */
 const datePattern =
   /(?<!\d)(20\d\d)[-.]?(\d\d)[-.]?(\d\d)(?:[-_.t]?\d\d(?:[-.]?\d\d){0,2})?(?!\d)/gi;
 const unixTimePattern = /\d{8,}/g;

@@ -1,4 +1,10 @@
-// Judges a step of a run with a fault. These are pure functions of what the run has observed.
+// Decides whether a controller has recovered from an injected fault, has failed, or needs more
+// time. The caller asks again and again while it waits after a step of the test scenario. It passes
+// in how the state differs from that of the clean runs, which have no fault. For example, a missing
+// ConfigMap gives `wait` until the timeout and a finding after it, while a duplicate one is a
+// finding without that wait, because its creation cannot be undone.
+//
+// These are pure functions. "Idle time" passes only while the controller could act but does not.
 import { isCorrectable, type Difference } from './difference.js';
 import { seconds } from './stopwatch.js';
 import type { ControllerFindingType } from './types.js';
@@ -22,7 +28,12 @@ export interface Limits {
   readonly maxWrites: number;
 }
 
-/** A `restless` controller is still writing at the timeout, far more often than in a clean run. */
+/**
+ * - `working`: something has happened recently, so the state is not compared yet.
+ * - `quiet`: nothing has happened for `Limits.quietMs`.
+ * - `timed-out`: the idle time has reached the timeout.
+ * - `restless`: the controller is still writing at the timeout, far more often than in a clean run.
+ */
 export type Phase = 'working' | 'quiet' | 'timed-out' | 'restless';
 
 export function phaseOf(progress: Progress, limits: Limits): Phase {
@@ -35,7 +46,10 @@ export function phaseOf(progress: Progress, limits: Limits): Phase {
 
 export interface Observation {
   readonly phase: Exclude<Phase, 'working'>;
-  /** `pending` may still fire, and `overdue` has not for a whole quiet period. */
+  /**
+   * A fault has `fired` once it has affected the controller. A `pending` one still may, and an
+   * `overdue` one has not although the controller has been quiet for the whole --quiet-period.
+   */
   readonly fault: 'fired' | 'pending' | 'overdue';
   /** `starting` has yet to open its watches, and so has not had a chance to act. */
   readonly controller: 'ready' | 'starting' | 'crash-looping';
@@ -51,7 +65,7 @@ export type StepVerdict =
   | { readonly type: 'never-fired' | 'never-ready' }
   | { readonly type: 'finding'; readonly finding: ControllerFindingType };
 
-/** What the controller has done and cannot undo, from the most to the least telling. */
+/** Pairs each type of difference that cannot be undone with its finding, the most telling first. */
 const permanentFindings = [
   ['write', 'writes-after-restart'],
   ['replaced', 'replaced-in-upgrade'],

@@ -1,5 +1,11 @@
-// The faults that keep the controller from seeing a step in time: its watches lag, stall or end, or
-// it is down.
+// The faults that keep the controller from seeing a step of the test scenario in time: its watches
+// lag, stall or end, or it is down. For example, `downtime` kills the controller, applies the
+// step's manifests, and starts it again. A stalled watch stays open, and its events are queued
+// until the rule that stalls it is removed.
+//
+// Each fault returns once the controller is free to recover. The result tells the caller whether
+// the fault has affected the controller (`hasFired`), and how long to wait before it compares the
+// state.
 import { setImmediate } from 'node:timers/promises';
 import type { FaultHandle, RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
 import { isDeleting } from './actions.js';
@@ -91,7 +97,10 @@ export const endWatches = (
 export const downtime = async (context: FaultContext): Promise<ActiveFault> =>
   performWhileSuspended(context, await suspendProcess(context));
 
-/** A process that stays up keeps serving its webhooks. One that polls must be stopped. */
+/**
+ * Keeps the controller from seeing the states between several steps. If it watches, its events are
+ * dropped, so that it stays up and keeps serving its webhooks. If it polls, it must be stopped.
+ */
 export function hideSteps(context: FaultContext): Promise<ActiveFault> {
   const isWatching = context.run.tracker.watches().some(({ open }) => open);
   return isWatching ? endWatches(context, 'watch-expiry') : downtime(context);
@@ -104,8 +113,9 @@ export async function stallWatches(context: FaultContext): Promise<ActiveFault> 
 }
 
 /**
- * The lag is in real time, which keeps the intervals between events. The rounds of `lagKind` would
- * deliver an outdated event together with its successor, and a controller such as kopf then skips it.
+ * Delays all events by a fixed real time, which keeps the intervals between them. Delivery in
+ * rounds, as in `lag`, would send an outdated event together with its successor, and a framework
+ * such as kopf then skips it.
  */
 export async function lagWatches(context: FaultContext): Promise<ActiveFault> {
   const rule = inject(context, { type: 'watch-lag', ms: watchLagMs });
@@ -113,6 +123,7 @@ export async function lagWatches(context: FaultContext): Promise<ActiveFault> {
   return { hasFired: () => rule.count > 0, quietMs: context.run.settings.quietMs / 3 + watchLagMs };
 }
 
+/** Delays only the events of one resource, so that the controller sees other kinds change first. */
 export function lagKind(context: FaultContext): Promise<ActiveFault> {
   const { laggingKind: match = {} } = context.planned;
   let eventCount = 0;

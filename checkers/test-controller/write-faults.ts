@@ -1,4 +1,10 @@
-// The faults that strike at one write of the controller, and those that start the next step early.
+// The faults that strike at one write of the controller, and those that start the next step of the
+// test scenario early. For example, `crash` lets the API server commit `create Secret default/db`,
+// holds the response, and restarts the controller.
+//
+// Each fault injects a rule into the server, performs its step, and returns. The result tells the
+// caller whether the fault has affected the controller (`hasFired`), and how long to wait before it
+// compares the state.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type {
   FaultAction,
@@ -28,6 +34,8 @@ import { Stopwatch } from './stopwatch.js';
  * happened. The returned function gives the rule once it has affected the write.
  */
 function injectAtWrite(context: FaultContext, action: FaultAction): () => FaultHandle | undefined {
+  // The target is the matching request after `earlierWrites` that changed the object, and then
+  // `skip` that did not.
   const { match = {}, skip = 0, earlierWrites = 0 } = context.planned.target ?? {};
   const { requestLog, user } = context.run.environment;
   const injectRule = (): FaultHandle => inject(context, action, { match, skip, times: 1 });
@@ -93,6 +101,7 @@ export async function conflict(context: FaultContext): Promise<ActiveFault> {
 /** Changes only `managedFields`, because controllers copy labels and annotations to other objects. */
 async function changeResourceVersion({ environment }: Run, record: RequestRecord): Promise<void> {
   const { path, kind, namespace, name } = record;
+  // `/apis/apps/v1/…` gives `apps/v1`. The paths of the core group start with `/api/v1`.
   const apiVersion = /^\/apis\/([^/]+\/[^/]+)/.exec(path)?.[1] ?? 'v1';
   const entry = {
     manager: 'frontdesk-conflict',

@@ -1,4 +1,9 @@
-// Finds the writes of a step at which a fault can be applied, and samples those that are similar.
+// Finds the "write points" of a step of the test scenario: the controller's writes at which a fault
+// can be injected, such as `create ConfigMap default/web`. They come from the clean runs, which
+// have no fault. The `baseline` holds a `Checkpoint` with the requests of each such run and step.
+//
+// A write is "effective" if it changed something, and only those count. Many similar writes, as to
+// `shard-0` to `shard-99`, are "sampled": by default, only the first, middle and last are tested.
 import type {
   RequestMatch,
   RequestRecord,
@@ -19,7 +24,7 @@ export interface WritePoint {
   /** For example `create ConfigMap default/web`. */
   readonly label: string;
   readonly match: RequestMatch;
-  /** The object's key in a State. */
+  /** The object's kind and name, with `*` for a generated part, such as `Pod default/web-*`. */
   readonly key: string;
   /** Undefined for a deletecollection. */
   readonly history: ObjectHistory | undefined;
@@ -28,21 +33,25 @@ export interface WritePoint {
 export interface StepWrites {
   /** The writes that changed something in every clean run, in the order of the first run. */
   readonly points: readonly WritePoint[];
-  /** Those of `points` that similar ones stand for. */
+  /** Those of `points` that sampling leaves out. */
   readonly sampledOut: ReadonlySet<WritePoint>;
   /** The labels of the writes that only some clean runs made. */
   readonly unrepeatable: readonly string[];
 }
 
-/** Selects a request: the first match after `earlierWrites` effective ones and `skip` others. */
+/**
+ * Selects one of the requests that match. If a step's updates of an object are effective, rejected
+ * and effective, the last has `earlierWrites` 1 and `skip` 1.
+ */
 export interface WriteTarget {
   readonly match: RequestMatch;
   readonly earlierWrites: number;
   readonly skip: number;
 }
 
-/** More writes than these are sampled, if their names differ only in numbers or their shapes agree. */
+/** Writes whose names differ only in numbers are sampled if there are more than this. */
 const maxNumberedWrites = 4;
+/** Writes with the same `shapeOf` are sampled if there are more than this. */
 const maxSimilarWrites = 12;
 
 export function findWrites(baseline: Baseline, index: number): StepWrites {
@@ -112,7 +121,8 @@ function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<s
     if (history === undefined && verb !== 'deletecollection') continue;
     const key = history ? baseline.keyOf(history, snapshot) : formatKey(kind, record.namespace, '');
     const name = nameInKey(key);
-    // A key that has lost its slash stands for objects in namespaces with random names.
+    // `Pod default/web` gives `default`. If the namespace itself has a random name, the key ends
+    // before the slash, as in `Pod team-*`, and any namespace must match.
     const namespace = /^\S+ (.*)\//.exec(key)?.[1] ?? (record.namespace && '*');
     const target = [history?.kindName ?? kind, subresource].filter(Boolean).join('/');
     const label = `${verb} ${formatKey(target, namespace, name)}`;

@@ -1,4 +1,5 @@
-// Does the work of cert-manager for the set-up manifests: each Certificate becomes a Secret
+// Does the work of cert-manager, which does not run in the test cluster, for the manifests that
+// install a controller. Each Certificate becomes a Secret
 // (https://cert-manager.io/docs/usage/certificate), and the CA goes to the webhooks that ask for it
 // (https://cert-manager.io/docs/concepts/ca-injector).
 import { generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';

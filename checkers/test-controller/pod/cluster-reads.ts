@@ -1,4 +1,6 @@
-// Reads from the API server what a kubelet would read before it starts the container.
+// Reads from the API server what a kubelet would read before it starts a container: the Pod, its
+// Secrets and ConfigMaps, ServiceAccount tokens and the variables for Services. With --as-pod, the
+// user's command runs in place of that container, and needs the same inputs.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getString, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
@@ -45,7 +47,10 @@ export const dataReader =
     }
   };
 
-/** The tokens outlast any `advanceTime` step, and are not bound to the Pod, which a step may delete. */
+/**
+ * Returns a function that issues one token for each audience. The tokens last for decades, because
+ * a test may advance the clock, and are not bound to the Pod, which a test may delete.
+ */
 export function tokenIssuer(
   client: LocalClient,
   { namespace, serviceAccount: name }: PodPlan,
@@ -97,6 +102,9 @@ type ServicePort = NonNullable<Objects['Service']['spec']['ports']>[number];
 
 const toVariableName = (name: string): string => name.toUpperCase().replaceAll('-', '_');
 
+/**
+ * Returns variables such as `REDIS_SERVICE_HOST` and `REDIS_PORT_6379_TCP` for the Service `redis`.
+ */
 function variablesOfService(
   name: string,
   host: string,

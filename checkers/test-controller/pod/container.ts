@@ -1,4 +1,6 @@
-// Resolves a container's variables and arguments, as a kubelet does.
+// Resolves a container's variables and arguments, as a kubelet does. With --as-pod, the user's own
+// command runs in place of the container, and gets them. For example, if the container runs
+// `/manager --leader-elect`, the command `./bin/manager` becomes `./bin/manager --leader-elect`.
 import { posix } from 'node:path';
 import { parseQuantity } from '../../../apiserver/apimachinery/quantity.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
@@ -31,10 +33,11 @@ export async function readRequired(
   keys: readonly string[] = [],
 ): Promise<ReadonlyMap<string, Buffer>> {
   const data = await readData(kind, name);
-  const key = keys.find((it) => data?.has(it) !== true);
-  if (optional === true || (data !== undefined && key === undefined)) return data ?? new Map();
+  const missingKey = keys.find((it) => data?.has(it) !== true);
+  const isComplete = data !== undefined && missingKey === undefined;
+  if (optional === true || isComplete) return data ?? new Map();
   const object = `${kind} ${pod.metadata.namespace ?? ''}/${name}`;
-  const missing = data === undefined ? object : `the key ${key ?? ''} of ${object}`;
+  const missing = data === undefined ? object : `the key ${missingKey ?? ''} of ${object}`;
   throw new OptionError('asPod', `the Pod needs ${missing}, which no manifest has; add it with -f`);
 }
 
@@ -74,6 +77,7 @@ const defaultLimits: Readonly<Record<string, string>> = {
 };
 const nanosPerUnit = 1_000_000_000n;
 
+/** Returns a resource such as `limits.memory` in units of the divisor, rounded up. */
 function readResource({ pod, container }: PodContext, source: ResourceSource): string {
   const { containers, initContainers = [] } = pod.spec;
   const named = [...containers, ...initContainers].find((it) => it.name === source.containerName);
@@ -128,7 +132,10 @@ export async function resolveVariables(
   };
 }
 
-/** After such a program, `command` goes on to name the controller, which the user's command replaces. */
+/**
+ * Matches shells, interpreters and wrappers. In `python3 main.py`, the controller is not the
+ * program but a later word, which the user's command replaces too.
+ */
 const launcher =
   /^(?:(?:ba|a|da)?sh|env|tini|dumb-init|python[\d.]*|kopf|node|npm|deno|bun|java|dotnet|ruby)$/;
 
@@ -160,14 +167,14 @@ function controllerArguments(command: readonly string[], args: readonly string[]
 /** These would override the kubeconfig, and could lead to a real cluster. */
 const clusterFlags = ['kubeconfig', 'master'];
 
-/** Go accepts a flag with one dash or two. */
+/** Returns `v` for `-v`, `--v` and `--v=2`. Go accepts a flag with one dash or two. */
 const flagNameOf = (word: string): string | undefined => /^--?([a-z][^=]*)/i.exec(word)?.[1];
 
 /** Removes the named flags, each with a value that follows it as a word of its own. */
 export function withoutFlags(words: readonly string[], names: readonly string[]): string[] {
   const isNamed = (word = ''): boolean => names.includes(flagNameOf(word) ?? '');
   return words.filter((word, index) => {
-    const previous = words[index - 1] ?? '=';
+    const previous = words[index - 1] ?? '';
     const isValue = !word.startsWith('-') && !previous.includes('=') && isNamed(previous);
     return !isNamed(word) && !isValue;
   });

@@ -1,5 +1,7 @@
-// Lists the limits of --as-pod: what the user's command does not get, although the container in the
-// Deployment would. Each line becomes a note.
+// With --as-pod, the user's command runs in place of one container of a Deployment, if possible in
+// a sandbox with that container's mounts. This file lists what the command does not get although
+// the container would, such as `the preStop hook does not run`. Each line becomes a note in the
+// report.
 import {
   isFromApi,
   isReservedVariable,
@@ -41,6 +43,7 @@ function findProcessLimits({ spec, container }: Target, command: readonly string
     limits.push(`the command starts in your working directory, and not in ${container.workingDir}`);
   for (const hook of ['postStart', 'preStop'] as const)
     if (container.lifecycle?.[hook]) limits.push(`the ${hook} hook does not run`);
+  // In `sh -c SCRIPT`, appended arguments reach the script only through "$@".
   if (isShellScript(command) && !command[2]?.includes('$@'))
     limits.push(`the script does not get the container's arguments; use sh -c '... "$@"' sh`);
   return limits;

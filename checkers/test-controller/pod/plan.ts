@@ -1,4 +1,7 @@
-// Decides from the manifests which container the command stands in for, and what it can be given.
+// With --as-pod, the user's command runs in place of a container of the controller's Deployment.
+// This file decides from the manifests, before any cluster exists, which Deployment and container
+// that is, and which ServiceAccount and webhook ports belong to it. For a kubebuilder project, it
+// is the container `manager`.
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -91,7 +94,10 @@ function selectDeployment(selection: string | true, objects: readonly KubeObject
   throw new OptionError('asPod', `the manifests have ${problem}; use ${choices}`);
 }
 
-/** Older kubebuilder projects put kube-rbac-proxy before the controller. */
+/**
+ * Returns the container with the earliest of `names`, or else the first that is not
+ * kube-rbac-proxy, which older kubebuilder projects put before the controller.
+ */
 function selectContainer(
   { containers }: PodSpec,
   names: readonly (string | undefined)[],
@@ -102,7 +108,10 @@ function selectContainer(
   return [...preferred, ...others, ...containers][0] as Container;
 }
 
-/** Follows each webhook through its Service's port to the container's. */
+/**
+ * Follows each webhook through its Service's port to the container's, as in `{
+ * 'system/webhook-service': 9443 }`. Services that do not select the Pod's `labels` are left out.
+ */
 function findWebhookPorts(
   objects: readonly KubeObject[],
   namespace: string,

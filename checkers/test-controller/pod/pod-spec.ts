@@ -1,4 +1,5 @@
-// The parts of a Pod's spec, and the rules about them that planning and launching share.
+// Types and small rules about a Pod's spec, for --as-pod. That flag runs the user's command on this
+// machine in place of a container, with the container's variables, arguments and volumes.
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 
 export type PodSpec = Pod['spec'];
@@ -20,7 +21,7 @@ const reservedVariables = [
   /^(?:NODE_(?:OPTIONS|PATH)|PYTHON(?:PATH|HOME)|(?:JAVA_TOOL|JDK_JAVA)_OPTIONS)$/,
 ];
 
-/** A manifest cannot set such a variable for the command. */
+/** Whether the command keeps this machine's value of a variable, whatever the manifest says. */
 export const isReservedVariable = (name: string): boolean =>
   reservedVariables.some((pattern) => pattern.test(name));
 

@@ -1,5 +1,9 @@
-// The first program inside the sandbox. It opens the relays, runs the controller and exits as it
-// does. The build bundles it as dist/bundle/sandbox-main.cjs, and its last argument is its input.
+// The first program inside the sandbox in which --as-pod runs a controller. The sandbox has its own
+// network, so this program relays TCP ports through Unix sockets: outwards to the API server, and
+// inwards to the controller's webhooks. It then runs the controller and exits as it does.
+//
+// The build bundles it as dist/bundle/sandbox-main.cjs. Its last argument is a `SandboxInput` in
+// JSON.
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -20,6 +24,7 @@ async function main({ api, exposed, command }: SandboxInput): Promise<void> {
     rmSync(socket, { force: true });
     await startRelay({ path: socket }, { host: '127.0.0.1', port });
   }
+  // The exit codes are those of a shell: 127 if the program cannot start, and 128 plus a signal.
   const [program = '', ...args] = command;
   spawn(program, args, { stdio: 'inherit' })
     .on('error', ({ message }) => {

@@ -22,6 +22,10 @@ const isolation = [
 ];
 /** These start empty, as in a container. They also hold the sockets of the host's services. */
 const privateDirectories = ['/tmp', '/run'];
+/**
+ * Matches /usr, /bin, /sbin, /lib*, /proc, /sys and /dev with all below, /etc itself and
+ * /etc/ld.so*.
+ */
 const systemPaths = /^\/(?:(?:usr|s?bin|lib\w*|proc|sys|dev)(?:\/|$)|etc(?:$|\/ld\.so))/;
 
 export async function probeSandbox(): Promise<Sandbox> {
@@ -68,14 +72,17 @@ const isSharedRoot = (path: string): boolean => path === '/' || privateDirectori
 export interface SandboxOptions {
   /** In the order in which to mount them. */
   readonly mounts: readonly Mount[];
-  /** The sandbox has an entry of /tmp or /run only if one of these texts mentions it. */
+  /**
+   * The host's entries of /tmp and /run are hidden, unless one of these texts has their path. The
+   * command `/tmp/build/manager`, for example, keeps /tmp/build visible.
+   */
   readonly mentions: readonly string[];
 }
 
 /** Returns the words that precede a command. Nothing is created or changed outside `mounts`. */
 export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
   const resolved = mounts.map((mount) => ({ ...mount, target: resolveLinks(mount.target) }));
-  // rebuildDirectory() has mounted the others, and has put entries of the host in them.
+  // `rebuildDirectory` mounts /tmp and /run itself, because it puts entries of the host in them.
   const volumes = resolved.filter(({ target }) => !privateDirectories.includes(target));
   return [
     ...isolation,
@@ -92,8 +99,9 @@ export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
 const bind = ({ source, target }: Mount): string[] => ['--bind', source, target];
 
 /**
- * A mount point cannot be created in a directory of the host without changing the host. So each
- * directory above one is the sandbox's own, and the host's entries are bound in it one by one.
+ * Returns the arguments that show a directory of the host in the sandbox. A mount point cannot be
+ * created in such a directory without changing the host. So for a volume at /etc/app, the sandbox
+ * gets a new /etc, and each entry of the host's /etc is bound into it.
  */
 function rebuildDirectory(directory: string, options: SandboxOptions): string[] {
   const { mounts, mentions } = options;
@@ -120,6 +128,7 @@ function rebuildDirectory(directory: string, options: SandboxOptions): string[] 
 const readEntries = (directory: string) =>
   fallBackOnError([], () => readdirSync(directory, { withFileTypes: true }));
 
+/** Covers the user's kubeconfigs with /dev/null, so that the controller cannot read them. */
 function hideKubeconfigs(): string[] {
   const files = [
     join(homedir(), '.kube/config'),

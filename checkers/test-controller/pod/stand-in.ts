@@ -1,4 +1,10 @@
-// Lets the controller's command stand in for a container of the Deployment's simulated Pod.
+// Implements --as-pod for one run. The Pods of the test cluster are simulated and run no
+// containers, so the user's command "stands in" for the controller's container: it gets that
+// container's arguments, variables and volumes.
+//
+// Where bubblewrap works, the command runs in a sandbox with real mounts and its own network, and
+// relays carry its connections over Unix sockets. Otherwise it runs directly on the host, and the
+// paths in its arguments and variables are changed to where the volumes' files are.
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
@@ -37,7 +43,10 @@ export class StandIn {
   readonly #directory: string;
   readonly #relays: Relay[] = [];
   readonly #exposedPorts = new Set<number>();
-  /** The path of a Unix socket has at most 107 bytes, so it starts at this open directory. */
+  /**
+   * The open directory of the relays' sockets, or undefined without a sandbox. The path of a Unix
+   * socket has at most 107 bytes, so it is given as /proc/self/fd/FD/NAME.
+   */
   readonly #socketsFd: number | undefined;
   #syncing = Promise.resolve();
   #isClosed = false;
@@ -135,6 +144,8 @@ export class StandIn {
         { source: tempDirectoryOf(directory), target: '/tmp', isReadOnly: false },
         { source: join(directory, 'sockets'), target: socketDirectory, isReadOnly: false },
       ];
+      // The sandbox hides the host's entries of /tmp and /run, except those that these texts
+      // mention.
       const paths = [...main, directory, '.', ...command].map((word) => resolve(word));
       const mentions = [...paths, ...command, ...Object.values(process.env).map(String)];
       return [...sandboxCommand({ mounts, mentions }), ...main, JSON.stringify(input)];
@@ -155,7 +166,10 @@ export class StandIn {
   }
 }
 
-/** Lets arguments and variables name the files of volumes that are not mounted. */
+/**
+ * Lets arguments and variables name the files of volumes that are not mounted. For example,
+ * `--config=/etc/app/a.yaml` becomes `--config=RUN_DIRECTORY/root/etc/app/a.yaml`.
+ */
 function relocate({ env, argumentsFor }: ContainerInput, mounts: readonly Mount[]): ContainerInput {
   const relocatePath = (path: string): string => {
     // The innermost mount comes last.

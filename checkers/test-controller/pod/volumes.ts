@@ -1,4 +1,7 @@
-// Writes the volumes of a container to the directory of a run.
+// Writes the files of a container's volumes, as a kubelet does, for a command that runs in place of
+// the container (--as-pod). They go into a temporary directory. A Secret, ConfigMap, projected or
+// downward API volume at /etc/app is written to root/etc/app, and is updated by `sync`. Any other
+// volume is a directory, volumes/NAME, which starts empty or with the files of --fill-volume.
 import {
   chmodSync,
   cpSync,
@@ -106,6 +109,7 @@ export class Volumes {
       const contents = JSON.stringify([...files]);
       if (this.#written.get(source) === contents) continue;
       this.#written.set(source, contents);
+      // A `subPath` can name a single file, or a directory of the volume.
       const file = files.get(subPath);
       if (file === undefined) this.#writeDirectory(source, filesBelow(files, subPath));
       else replaceWithFile(source, file);
