@@ -6,6 +6,7 @@
  * | -------------------------------------------- | ---------------- | ------------------- |
  * | Start a cluster in this process              | `startCluster`   | `frontdesk`         |
  * | Check that a chart or manifests install      | `tryInstall`     | `frontdesk`         |
+ * | Check every chart and values file            | `tryRepository`  | `frontdesk`         |
  * | Test a controller under injected faults      | `testController` | `frontdesk`         |
  * | Give each test of a test framework a cluster | `testCluster`    | `frontdesk/testing` |
  * | Start only the store, with the etcd API      | `startStore`     | `frontdesk/store`   |

@@ -1,5 +1,6 @@
 // The checkers' part of the library. The code of a checker is loaded at its first call.
 import type { TestControllerOptions, TestControllerReport } from './test-controller/types.js';
+import type { TryRepositoryOptions, TryRepositoryReport } from './try/repository/types.js';
 import type { TryOptions, TryReport } from './try/types.js';
 
 export type {
@@ -12,6 +13,7 @@ export type {
   Source,
 } from './report.js';
 export type * from './test-controller/types.js';
+export type * from './try/repository/types.js';
 export type * from './try/types.js';
 
 /**
@@ -24,6 +26,20 @@ export type * from './try/types.js';
  */
 export async function tryInstall(options: TryOptions): Promise<TryReport> {
   return (await import('./try/run.js')).tryInstall(options);
+}
+
+/**
+ * Checks several projects and values files as {@link tryInstall} checks one, in parallel child
+ * processes. Without `paths`, it reads `.frontdesk.yaml`. A failed case does not reject the call.
+ * @throws ClusterError if an option or the configuration file is invalid, or git lacks a commit.
+ * @example
+ *   const { cases } = await tryRepository({ paths: 'charts/*', eachValues: 'ci/*-values.yaml' });
+ *   expect(cases.filter(({ report }) => !report.ok)).toEqual([]);
+ */
+export async function tryRepository(
+  options: TryRepositoryOptions = {},
+): Promise<TryRepositoryReport> {
+  return (await import('./try/repository/run-repository.js')).tryRepository(options);
 }
 
 /**

@@ -37,7 +37,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   try: {
     group: 'Find bugs',
-    usage: '[PATH] [-f FILE|DIR|-] [-o json|junit] [FLAGS] [-- COMMAND]',
+    usage: '[PATH...] [-f FILE|DIR|-] [-o json|junit] [FLAGS] [-- COMMAND]',
     summary: 'Install and upgrade in a simulated cluster, and report what would break.',
     help: async () => (await import('./try/help.js')).tryHelp,
     load: async () => (await import('./try/try.js')).tryWorkloads,

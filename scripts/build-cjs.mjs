@@ -15,7 +15,8 @@ const importJoseFromCommonJs=()=>new(require('node:module').Module)(__filename).
 
 export function buildCommonJs() {
   // The server commands also start from this file, because V8 can cache its compiled code.
-  const getters = Object.entries({ ...entryPoints, program: 'cli/program.ts' }).map(
+  const programs = { program: 'cli/program.ts', worker: 'checkers/try/repository/case-worker.ts' };
+  const getters = Object.entries({ ...entryPoints, ...programs }).map(
     ([name, path]) => `get ${name}() { return require('./${path}'); }`,
   );
   const metafile = writeBundle({
@@ -33,6 +34,8 @@ export function buildCommonJs() {
   const loader = { entryPoints: ['cluster/load-library.ts'], outfile: `${outdir}/load.js` };
   writeBundle({ ...nodeOptions, ...loader, format: 'cjs', sourcemap: false });
   for (const name of Object.keys(entryPoints)) writeEntryPoints(name);
+  // worker-pool.ts starts this file. Reading the property runs the worker's module.
+  writeFileSync(fromRoot(outdir, 'case-worker.js'), "require('./load.js').library.worker;\n");
   // A bundler cannot follow load.js, which reads all.js from its own directory. The store needs no
   // other file of the package, so package.json gives bundlers this one under the condition "module".
   const storeForBundlers = "module.exports = require('./all.js').store;\n";

@@ -7,10 +7,11 @@ import { InputError, isRecord, isString, show, within } from '../../runtime/fiel
 import { parseGoDuration } from '../apimachinery/duration.js';
 import { readDocuments } from '../apimachinery/manifest-reader.js';
 import { parseQuantity } from '../apimachinery/quantity.js';
+import type { FieldPath } from '../apimachinery/yaml/field-line.js';
 import { readPackageFile } from '../paths.js';
 
 /** A schema file, or one of its `definitions`. */
-type SchemaName = `${'scenario' | 'test-rules' | 'pod-behaviors'}${'' | `#${string}`}`;
+type SchemaName = `${'config' | 'scenario' | 'test-rules' | 'pod-behaviors'}${'' | `#${string}`}`;
 
 interface Schema {
   readonly title?: string;
@@ -33,6 +34,19 @@ interface Violation {
 }
 
 type Validator = ((value: unknown) => boolean) & { readonly errors: readonly Violation[] };
+
+export class SchemaViolation extends InputError {
+  /** The keys and list indexes that lead to the field, with which a caller can find its line. */
+  readonly path: FieldPath;
+
+  constructor(message: string, violation: Violation) {
+    super(message);
+    const keys = violation.instancePath.split('/').slice(1);
+    const path = keys.map((key) => (/^\d+$/.test(key) ? Number(key) : toFieldPath(key)));
+    const unknown = findUnknownField(violation);
+    this.path = unknown === undefined ? path : [...path, unknown];
+  }
+}
 
 const maxTimeStepMs = 3660 * 24 * 3600_000;
 
@@ -79,7 +93,7 @@ export function validateInput<T>(name: SchemaName, value: unknown): T {
   // The message starts with the enclosing list items, as in `faults[0]: invalid action.code 418`.
   const items = violation.instancePath.split(/(?<=\/\d+)(?=\/|$)/).map(toFieldPath);
   const field = /\/\d+$/.test(violation.instancePath) ? '' : (items.pop() ?? '');
-  throw new InputError([...items, describeViolation(violation, field)].join(': '));
+  throw new SchemaViolation([...items, describeViolation(violation, field)].join(': '), violation);
 }
 
 /** Calls `read` with each document of a file. If there are several, an error names its document. */
@@ -98,14 +112,18 @@ const toFieldPath = (pointer: string): string =>
     .replaceAll('~1', '/')
     .replaceAll('~0', '~');
 
+function findUnknownField({ parentSchema: schema, data }: Violation): string | undefined {
+  const given = isRecord(data) && schema.additionalProperties === false ? Object.keys(data) : [];
+  return given.find((key) => !Object.hasOwn(schema.properties ?? {}, key));
+}
+
 function describeViolation(violation: Violation, field: string): string {
   const { keyword, params, parentSchema: schema, data } = violation;
   const { title, properties = {} } = schema;
   const prefix = field === '' ? '' : `${field}.`;
   const keys = Object.keys(properties);
   // A misspelled field explains a missing one, so it is reported first.
-  const given = isRecord(data) && schema.additionalProperties === false ? Object.keys(data) : [];
-  const unknown = given.find((key) => !keys.includes(key));
+  const unknown = findUnknownField(violation);
   if (unknown !== undefined)
     return `unknown field ${show(prefix + unknown)}; ${title} has ${keys.join(', ')}`;
   if (params.missingProperty !== undefined) {

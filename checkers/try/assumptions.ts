@@ -159,6 +159,7 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
   'restarted-separately': {
     outage: ({ isJointRestart }) => isJointRestart && 'you restart its workloads one at a time',
   },
+  'new-project': { 'no-old-version': () => 'it is new, and was not renamed' },
   'change-is-intended': {
     'claim-released': ({ isScaledDown }) => isScaledDown && 'you meant to scale it down',
     'secret-replaced': ({ isRandom }) => !isRandom && 'you meant to change it',

@@ -43,6 +43,8 @@ export interface TrySettings extends TryOptions {
   readonly terminal?: 1 | 2;
   /** Receives the output of a command in the terminal, which then writes to pipes. */
   readonly onTerminalLine?: ((line: string) => void) | undefined;
+  /** The values files of `upgradeFrom`, if they are not those of `values`. */
+  readonly oldValues?: readonly string[];
   /** The parsed values of `ignore`. */
   readonly patterns: readonly IgnorePattern[];
   /** The parsed values of `apiVersions`. */
@@ -164,7 +166,7 @@ const upgradeOptions: readonly OptionName[] = [
   'upgradeSetString',
   'before',
 ];
-const chartOptions: readonly OptionName[] = [
+export const chartOptions: readonly OptionName[] = [
   'values',
   'set',
   'setString',

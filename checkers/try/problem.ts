@@ -36,6 +36,7 @@ export type Cause =
     }
   /** The run has made up a CRD for an unknown kind. */
   | { readonly type: 'stand-in' }
+  | { readonly type: 'no-old-version' }
   | { readonly type: 'webhook-url' }
   | { readonly type: 'retired-api'; readonly isDeprecation: boolean }
   | { readonly type: 'undeclared-port'; readonly mayListen: boolean; readonly getsTraffic: boolean }

@@ -48,6 +48,7 @@ export const ruleNames = [
   'undeclared-port',
   'webhook-not-called',
   ...rulesThatNeedPhases,
+  'no-old-version',
   'hook-failed',
   'immutable-field',
   'field-conflict',

@@ -32,8 +32,11 @@ function unpack(): string {
 }
 
 process.argv[1] = process.execPath;
-// The sandbox of `test-controller` starts this executable in place of `node SCRIPT`.
+// The sandbox of `test-controller` and the workers of `try` start this executable in place of
+// `node SCRIPT`.
 const [, , script = ''] = process.argv;
-const isSandbox = script.endsWith('/dist/bundle/sandbox-main.cjs');
+const isOwnScript = /\/dist\/bundle\/(sandbox-main\.cjs|commonjs\/case-worker\.js)$/.test(
+  script.replaceAll('\\', '/'),
+);
 // The main script of an executable cannot use import(), but a file that it loads can.
-createRequire(process.execPath)(isSandbox ? script : join(unpack(), 'start.cjs'));
+createRequire(process.execPath)(isOwnScript ? script : join(unpack(), 'start.cjs'));

@@ -29,6 +29,27 @@ export const tryFlags = {
     ...clientFlags.filename,
     help: 'Manifests to apply first: a file, directory or URL, or - for standard input. Repeatable or comma-separated.',
   },
+  config: text(
+    'FILE',
+    'File with projects and settings. Without PATH, -f, -k or a command, it is .frontdesk.yaml.',
+  ),
+  'each-values': {
+    ...repeated(
+      'GLOB',
+      "Values files, relative to each chart's directory. Each is a case of its own.",
+    ),
+    // A glob may contain commas.
+    separator: '\0',
+    parse: (list: string) => list.split('\0').map(nonEmpty),
+  },
+  'changed-since': text('REF', 'Skip the projects that have not changed since this git commit.'),
+  parallel: {
+    ...text(
+      'COUNT',
+      'Number of cases that run at a time. Defaults to the number of cores, at most 8.',
+    ),
+    parse: integerIn(1, 256),
+  },
   values: repeated('FILE', 'Values file of the chart, for both versions, or - for standard input.'),
   set: repeated('KEY=VALUE', 'Value of the chart, for both versions.'),
   'set-string': repeated('KEY=VALUE', 'Like --set, for a value that must stay a string.'),
@@ -41,6 +62,7 @@ export const tryFlags = {
     parse: (list: string) => list.split(',').map(phase),
   },
   'upgrade-from': text('OLD', 'Old version of PATH, to install and then upgrade.'),
+  'upgrade-from-ref': text('REF', 'Like --upgrade-from, with the version in this git commit.'),
   'upgrade-values': repeated('FILE', 'Values file of the chart, only for the upgrade.'),
   'upgrade-set': repeated('KEY=VALUE', 'Value of the chart, only for the upgrade.'),
   'upgrade-set-string': repeated('KEY=VALUE', 'Like --set-string, only for the upgrade.'),

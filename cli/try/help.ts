@@ -6,6 +6,9 @@ export const tryHelp: CommandHelp = {
 installed, upgraded, restarted, drained and uninstalled. With only -f or a COMMAND, which runs with
 KUBECONFIG set, the installation alone is checked. No container runs.
 
+Several PATHs, or the projects of .frontdesk.yaml, run in parallel and get one summary. Each project
+and each file of --each-values is a case, with a cluster of its own.
+
 The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
   examples: [
     ['Run all five phases on manifests.', 'frontdesk try manifests/examples/web.yaml'],
@@ -32,6 +35,7 @@ The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
         'release-name',
       ],
     },
+    { title: 'Repository', names: ['config', 'each-values', 'changed-since', 'parallel'] },
     { title: 'Phases', names: ['phases', 'upgrade-*', 'before'] },
     { title: 'Verdict', names: ['output', 'report', 'fail-on-*', 'ignore'] },
     {

@@ -1,9 +1,13 @@
 // The HTML form of the report of `frontdesk try`: its phases, its findings and its requests.
 import type { CheckedCluster } from '../../checkers/checked-cluster.js';
 import { describeObject } from '../../checkers/report.js';
+import { allPhases } from '../../checkers/try/options.js';
+import type { TryRepositoryReport } from '../../checkers/try/repository/types.js';
 import type { TryFinding, TryReport } from '../../checkers/try/types.js';
 import type { ReportFinding, ReportSummary } from '../../console/report/report-types.js';
 import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';
+import type { NamedReport } from './diagnostics.js';
+import { namedReportsOf } from './summary.js';
 
 const phaseOutcomes = { passed: 'passed', failed: 'error', skipped: 'skipped' } as const;
 
@@ -45,7 +49,8 @@ const toEntry = ({ severity, object, rule, message, phase }: TryFinding): Report
   objectName: object?.name,
 });
 
-function summarize({ report, argv, text, output }: TryResult): ReportSummary {
+/** Returns the entries of a run, and a row of the grid for each of its phases. */
+function describeRun(report: TryReport, output: OutputTail) {
   const failures = describeFailures(report, output);
   const findings = ['error', 'warning'].flatMap((severity) =>
     report.findings.filter((finding) => !finding.ignored && finding.severity === severity),
@@ -56,13 +61,20 @@ function summarize({ report, argv, text, output }: TryResult): ReportSummary {
     const finding = index < 0 ? undefined : failures.length + index;
     return { title: name, cells: [[{ label: result, outcome: phaseOutcomes[result], finding }]] };
   });
+  const entries = [...failures, ...findings.map(toEntry), ...findingsOfNotes(report.notes)];
+  return { findings: entries, rows };
+}
+
+const verdictOf = ({ ok }: { ok: boolean }): NonNullable<ReportSummary['verdict']> =>
+  ok ? { label: 'Passed', outcome: 'passed' } : { label: 'Failed', outcome: 'error' };
+
+function summarize({ report, argv, text, output }: TryResult): ReportSummary {
+  const { findings, rows } = describeRun(report, output);
   return {
     title: formatCommand('try', argv),
-    verdict: report.ok
-      ? { label: 'Passed', outcome: 'passed' }
-      : { label: 'Failed', outcome: 'error' },
+    verdict: verdictOf(report),
     grid: { title: 'Phase', columns: ['Result'], rows },
-    findings: [...failures, ...findings.map(toEntry), ...findingsOfNotes(report.notes)],
+    findings,
     sections: [{ title: 'The whole output', text }],
   };
 }
@@ -82,4 +94,43 @@ export const writeTryReport = (path: string, result: TryResult) =>
     const recording = await result.cluster?.failureReports.record();
     const runs = new Map(recording === undefined ? [] : [['Requests', recording]]);
     return { summary: summarize(result), runs };
+  });
+
+/** Returns the entries of one case, and its row of the grid. `offset` entries come before them. */
+function describeCase({ name, report }: NamedReport, offset: number) {
+  const { findings, rows } = describeRun(report, new OutputTail());
+  const cells = allPhases.map((phase) => {
+    const results = rows.find(({ title }) => title === phase)?.cells[0] ?? [];
+    return results.map(({ finding, ...cell }) => {
+      // The errors of a failed step come first, and belong to no finding.
+      const index = finding ?? (cell.outcome === 'error' ? 0 : undefined);
+      return { ...cell, finding: index === undefined ? undefined : offset + index };
+    });
+  });
+  if (rows.length === 0) cells[0] = [{ label: 'failed', outcome: 'error', finding: offset }];
+  const entries = findings.map((entry) => ({ ...entry, title: `${name}: ${entry.title}` }));
+  return { entries, row: { title: name, cells } };
+}
+
+interface SummaryResult extends Pick<TryResult, 'argv' | 'text'> {
+  readonly summary: TryRepositoryReport;
+}
+
+/** The requests of many clusters would not fit in one page, so this report has none. */
+export const writeSummaryReport = (path: string, { summary, argv, text }: SummaryResult) =>
+  writeHtmlReport(path, () => {
+    const findings: ReportFinding[] = [];
+    const rows = namedReportsOf(summary).map((each) => {
+      const { entries, row } = describeCase(each, findings.length);
+      findings.push(...entries);
+      return row;
+    });
+    const page = {
+      title: formatCommand('try', argv),
+      verdict: verdictOf(summary),
+      grid: { title: 'Case', columns: allPhases, rows },
+      findings,
+      sections: [{ title: 'The whole output', text }],
+    };
+    return { summary: page, runs: new Map() };
   });

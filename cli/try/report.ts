@@ -1,7 +1,7 @@
 // The text and JUnit forms of the report of `frontdesk try`.
 import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { append } from '../../checkers/append.js';
-import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
+import { formatJUnit, type JUnitCase, type JUnitSuite } from '../../checkers/junit.js';
 import {
   causesFailure,
   describeObject,
@@ -146,10 +146,10 @@ function formatLowestRelease({ lowestRelease, errors, command }: TryReport): str
   return [printable(`Lowest Kubernetes release: ${release} (${reason}).`)];
 }
 
-const countWarnings = ({ findings }: TryReport): number =>
+export const countWarnings = ({ findings }: TryReport): number =>
   findings.filter(({ severity, ignored }) => severity === 'warning' && !ignored).length;
 
-function describePass({ workloads, findings }: TryReport): string {
+export function describePass({ workloads, findings }: TryReport): string {
   if (workloads.length === 0) return 'Passed, with no workloads.';
   const readyCount = workloads.filter(({ ready }) => ready).length;
   const passed = `Passed: ${pluralize(readyCount, 'workload')} ready.`;
@@ -165,7 +165,7 @@ function describePass({ workloads, findings }: TryReport): string {
   );
 }
 
-function describeFailedRun(report: TryReport, options: FailOptions): string {
+export function describeFailedRun(report: TryReport, options: FailOptions): string {
   const { command, errors, workloads, findings, notes, phases } = report;
   const errorFindings = findings.filter(
     ({ severity, ignored }) => severity === 'error' && !ignored,
@@ -199,16 +199,23 @@ function formatVerdict(report: TryReport, options: FailOptions): string[] {
   return [...lines, `${verdict} ${report.note}`];
 }
 
-function formatText(report: TryReport, options: FailOptions): string {
+/** Returns the sections of the findings, the errors and the notes. */
+export function formatProblems(report: TryReport): string[][] {
   const errors = report.errors.flatMap((error) => error.split('\n'));
-  const sections = [
-    formatObjects(report.objects),
-    formatWorkloads(report),
-    formatUpgrade(report),
+  return [
     formatFindings(report.findings.filter((it) => !isReadiness(it) || it.phase !== undefined)),
     formatAwaited(report.command),
     errors.length === 0 ? [] : ['Errors:', ...errors.map((line) => `  ${printable(line)}`)],
     formatNotes(foldRepeats(report.notes, ({ assumption }) => assumption)),
+  ];
+}
+
+function formatText(report: TryReport, options: FailOptions): string {
+  const sections = [
+    formatObjects(report.objects),
+    formatWorkloads(report),
+    formatUpgrade(report),
+    ...formatProblems(report),
     formatCoverage(report.coverage),
     formatLowestRelease(report),
     formatVerdict(report, options),
@@ -237,10 +244,10 @@ const caseNameOf = (finding: TryFinding): string =>
   (isReadiness(finding) ? '' : `: ${finding.rule}`) +
   (finding.phase === undefined ? '' : ` in ${finding.phase}`);
 
-function formatXml(
+export function toJUnitSuites(
   { command, errors, workloads, findings, notes }: TryReport,
   options: FailOptions,
-): string {
+): JUnitSuite[] {
   const step = (name: string, message: string, details = message): JUnitCase => ({
     name,
     outcome: message === '' ? undefined : { type: 'failure', message, details },
@@ -260,16 +267,17 @@ function formatXml(
     ),
   );
   const ready = workloads.filter((it) => it.ready).map((it) => ({ name: describeObject(it) }));
-  return formatJUnit('frontdesk try', [
+  return [
     { name: 'run', cases: steps },
     { name: 'workloads', cases: [...ready, ...casesOf(findings.filter(isReadiness))] },
     { name: 'findings', cases: casesOf(findings.filter((it) => !isReadiness(it))) },
     ...(notes.length > 0 ? [{ name: 'notes', cases: noteCases }] : []),
-  ]);
+  ];
 }
 
 export const formatters = {
   text: formatText,
   json: formatJson,
-  junit: formatXml,
+  junit: (report: TryReport, options: FailOptions) =>
+    formatJUnit('frontdesk try', toJUnitSuites(report, options)),
 };

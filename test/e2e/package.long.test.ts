@@ -93,7 +93,7 @@ setImmediate(() => process.exit());`;
 it('works under jest with CommonJS and no flags, including the dependencies that load on first use', async () => {
   await writeFile(join(project, 'package.json'), '{}');
   await Promise.all(['@grpc', 'express', 'jose', 'prom-client', 'ws'].map(link));
-  const text = `const { startCluster, testController, tryInstall } = require('frontdesk');
+  const text = `const { startCluster, testController, tryInstall, tryRepository } = require('frontdesk');
 const { startStore } = require('frontdesk/store');
 const https = require('node:https');
 test('a cluster', async () => {${namespacesOf}expect(items).toHaveLength(4) }, 30_000);
@@ -131,6 +131,8 @@ test('a ServiceAccount token', async () => {
 test('the checkers', async () => {
   const filename = 'node_modules/frontdesk/manifests/examples';
   expect(await tryInstall({ filename })).toMatchObject({ ok: true, errors: [] });
+  const { cases } = await tryRepository({ paths: filename + '/config-map.yaml', phases: [] });
+  expect(cases).toMatchObject([{ report: { ok: true, errors: [] } }]);
   const command = [process.execPath, '-e', 'process.exit(3)'];
   const report = await testController({ sample: [filename + '/config-map.yaml'], command });
   expect(report.result).toBe('inconclusive');

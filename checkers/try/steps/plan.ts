@@ -88,6 +88,7 @@ async function loadOldVersion(
   if (before !== undefined) return shellCommand(before);
   if (upgradeFrom === undefined) return undefined;
   // Both versions of a chart must be one release.
-  const old = await loadProject(upgradeFrom, { ...settings, releaseName }, workspace);
+  const values = settings.oldValues ?? settings.values;
+  const old = await loadProject(upgradeFrom, { ...settings, releaseName, values }, workspace);
   return old.install;
 }

@@ -270,6 +270,7 @@ const finalizing =
 /** The tests of whole runs cover these, or they apply to every problem of their rule. */
 const testedElsewhere = [
   'webhook-admits',
+  'new-project',
   'crd-is-installed',
   'same-without-field',
   'rule-needs-phases',

@@ -1,0 +1,44 @@
+// Decides which projects have changed since a git commit. In doubt, a project counts as changed.
+import { realpathSync } from 'node:fs';
+import { valuesFilesOf } from '../steps/values-files.js';
+import type { GitRepository } from './git.js';
+import { listInputs, locationOf, overlaps } from './project-inputs.js';
+import { isGlob, type PlannedCase } from './projects.js';
+import { expandFilename } from '../steps/sources.js';
+import type { Selection } from './select-cases.js';
+
+/** A glob stands for the directory that it searches, because a match may have been deleted. */
+const searchedPathOf = (path: string): string =>
+  isGlob(path) ? path.replace(/[^\\/]*[*?{].*/s, '') : path;
+
+async function pathsOf({ options }: PlannedCase): Promise<string[]> {
+  const { values, upgradeValues, podBehaviorFile, upgradeFrom, filename } = options;
+  const files = valuesFilesOf(values, upgradeValues, podBehaviorFile, upgradeFrom);
+  const manifests = valuesFilesOf(filename);
+  // A match can be a link to another directory.
+  const matches = await Promise.all(manifests.map(expandFilename));
+  return [...files, ...manifests.map(searchedPathOf), ...matches.flat()];
+}
+
+/** Resolves to the paths of the projects of which no input differs from the merge base with `ref`. */
+export async function findUnchanged(
+  git: GitRepository,
+  ref: string,
+  { cases, configFile }: Selection,
+): Promise<string[]> {
+  const base = await git.findMergeBase(await git.resolveCommit(ref));
+  const changes = await git.listChanges(base);
+  const tracked = await git.listTree(base);
+  const unchanged: string[] = [];
+  for (const project of new Set(cases.flatMap(({ path }) => path ?? []))) {
+    const location = locationOf(project);
+    const realLocation = realpathSync.native(location);
+    // git knows nothing about the changes of a project that it ignores, or that lies elsewhere.
+    if (!tracked.some(({ path }) => overlaps(path, realLocation))) continue;
+    const others = await Promise.all(cases.filter(({ path }) => path === project).map(pathsOf));
+    const inputs = await listInputs([location, configFile ?? location, ...others.flat()], git.root);
+    const hasChanged = inputs.some((input) => changes.some((path) => overlaps(input, path)));
+    if (!hasChanged) unchanged.push(project);
+  }
+  return unchanged;
+}

@@ -1,0 +1,217 @@
+// Reads .frontdesk.yaml. The file is data from a pull request: its schema has no field for a command
+// or an output file, and each of its paths must stay within the repository.
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+import {
+  decodeText,
+  readDocuments,
+  type SourceDocument,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { findFieldLine, type FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
+import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
+import { parseRelease } from '../../../apiserver/releases/release.js';
+import { SchemaViolation, validateInput } from '../../../apiserver/schema/validate-input.js';
+import { describeFailure } from '../../../cluster/describe-failure.js';
+import { durationIn } from '../../../cluster/flags/parser/value-parsers.js';
+import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
+import { errorMessage } from '../../../runtime/error-message.js';
+import { UsageError, withUsageError } from '../../../runtime/flag-parser.js';
+import { printable } from '../../../runtime/sanitize.js';
+import { fallBackOnError } from '../../command.js';
+import { parseApi } from '../api-versions.js';
+import { parseIgnorePattern } from '../ignore.js';
+import { findRepositoryRoot, isInside } from '../repository-root.js';
+import { isStandardInput, isUrl, listOf } from '../steps/values-files.js';
+import { listInputs, locationOf } from './project-inputs.js';
+import { findValuesFiles, onlyGiven, type ProjectEntry, type ProjectOptions } from './projects.js';
+import type { TryRepositoryOptions } from './types.js';
+
+export const defaultConfigFile = '.frontdesk.yaml';
+
+/** The settings of a file, with their paths relative to the working directory. */
+export interface Config {
+  readonly file: string;
+  /** The settings that apply to every project. */
+  readonly options: TryRepositoryOptions;
+  readonly projects: readonly ProjectEntry[];
+}
+
+type Strings = string | readonly string[];
+
+/** The content of a file, as schemas/config.schema.json describes it. */
+interface ConfigContent extends Pick<
+  TryRepositoryOptions,
+  'upgradeFromRef' | 'changedSince' | 'failOnWarning' | 'failOnNote'
+> {
+  readonly cluster?: Pick<
+    TryRepositoryOptions,
+    'kubernetesVersion' | 'apiVersions' | 'simulatedNodes' | 'simulationStrict' | 'podBehaviorFile'
+  > & { readonly manifests?: Strings };
+  readonly projects?: readonly ProjectContent[];
+  readonly ignore?: Strings;
+  readonly timeout?: string;
+}
+
+interface ProjectContent extends Omit<ProjectOptions, 'ignore'> {
+  readonly path: string;
+  readonly ignore?: Strings;
+}
+
+/** @throws UsageError with the line of the first mistake. */
+export const loadConfig = (file: string): Promise<Config> => new ConfigReader(file).read();
+
+class ConfigReader {
+  readonly #file: string;
+  readonly #root: string;
+  readonly #document: SourceDocument;
+  /** The lines from the start of the document to its end. */
+  readonly #text: string;
+
+  constructor(file: string) {
+    if (!existsSync(file)) throw new UsageError(`${file} does not exist`);
+    this.#file = file;
+    this.#root = realpathSync.native(findRepositoryRoot(dirname(file)) ?? dirname(file));
+    // An error could otherwise quote a file that a pull request has linked to.
+    if (!isInside(this.#root, realpathSync.native(file)))
+      throw new UsageError(`${file} is a link that leaves the repository`);
+    const { bytes, documents } = readYamlFile(file);
+    const [document, second] = documents;
+    if (document === undefined) throw new UsageError(`${file} is empty`);
+    if (second !== undefined)
+      throw new UsageError(`${file}, line ${second.line}: expected only one document`);
+    this.#document = document;
+    const lines = decodeText(bytes).split(/\r{0,2}\n|\r/);
+    this.#text = `${lines.slice(document.line - 1).join('\n')}\n`;
+  }
+
+  async read(): Promise<Config> {
+    const { cluster = {}, projects = [], ignore, ...others } = this.#validate();
+    const { manifests, podBehaviorFile, ...clusterOptions } = cluster;
+    await this.#map(['cluster', 'kubernetesVersion'], cluster.kubernetesVersion, parseRelease);
+    await this.#map(['cluster', 'apiVersions'], cluster.apiVersions, parseApi);
+    await this.#map(['timeout'], others.timeout, durationIn(0, 3600_000));
+    await this.#map(['ignore'], ignore, parseIgnorePattern);
+    const filenames = await this.#map(['cluster', 'manifests'], manifests, async (pattern) => {
+      await this.#expand(pattern);
+      return this.#toPath(pattern);
+    });
+    const behaviorFiles = await this.#expandAll(['cluster', 'podBehaviorFile'], podBehaviorFile);
+    if (behaviorFiles.length > 1)
+      throw this.#errorAt(['cluster', 'podBehaviorFile'], 'expected only one file');
+    const entries: ProjectEntry[] = [];
+    for (const [index, project] of projects.entries())
+      entries.push(await this.#readProject(project, ['projects', index]));
+    const options = {
+      ...others,
+      ...clusterOptions,
+      ignore: listOf(ignore),
+      filename: filenames,
+      podBehaviorFile: behaviorFiles[0],
+    };
+    return { file: this.#file, options, projects: entries };
+  }
+
+  #validate(): ConfigContent {
+    const duplicates: string[] = [];
+    const options = {
+      firstLine: this.#document.line,
+      onDuplicate: (message: string) => duplicates.push(message),
+    };
+    // Some JSON is not YAML.
+    fallBackOnError(undefined, () => parseYamlDocument(this.#text, options));
+    if (duplicates[0] !== undefined) throw new UsageError(`${this.#file}, ${duplicates[0]}`);
+    try {
+      return validateInput<ConfigContent>('config', this.#document.value);
+    } catch (error) {
+      throw error instanceof SchemaViolation ? this.#errorAt(error.path, error.message) : error;
+    }
+  }
+
+  async #readProject(project: ProjectContent, field: FieldPath): Promise<ProjectEntry> {
+    const { path, values, ignore, ...options } = project;
+    const paths = await this.#expandAll([...field, 'path'], path);
+    await this.#map([...field, 'ignore'], ignore, parseIgnorePattern);
+    await this.#map([...field, 'eachValues'], project.eachValues, async (pattern) => {
+      for (const chart of paths) await this.#requireSafe(await findValuesFiles(chart, pattern));
+    });
+    const files = await this.#expandAll([...field, 'values'], values);
+    return {
+      paths,
+      options: onlyGiven({ ...options, values: files, ignore: listOf(ignore) }),
+      locate: (option) => this.#locate([...field, option]),
+    };
+  }
+
+  /** Converts each string of a field, and adds its line to an error. */
+  async #map<T>(
+    field: FieldPath,
+    strings: Strings | undefined,
+    convert: (text: string) => T | Promise<T>,
+  ): Promise<T[]> {
+    const results: T[] = [];
+    for (const [index, text] of listOf(strings).entries()) {
+      try {
+        results.push(await convert(text));
+      } catch (error) {
+        const problem = `invalid ${String(field.at(-1))} ${JSON.stringify(text)}`;
+        throw this.#errorAt([...field, index], `${problem}: ${errorMessage(error)}`);
+      }
+    }
+    return results;
+  }
+
+  async #expandAll(field: FieldPath, patterns: Strings | undefined): Promise<string[]> {
+    return (await this.#map(field, patterns, (pattern) => this.#expand(pattern))).flat();
+  }
+
+  /** Resolves to the paths that a path or a glob of the file names, of which there must be one. */
+  async #expand(pattern: string): Promise<string[]> {
+    if (isUrl(pattern)) throw new Error('expected a path in the repository, not a URL');
+    if (isStandardInput(pattern))
+      throw new Error('expected a path in the repository, not standard input');
+    if (!isInside(this.#root, resolve(realpathSync.native(dirname(this.#file)), pattern)))
+      throw new Error('it leaves the repository');
+    const paths = await expandGlob(this.#toPath(pattern));
+    if (paths.length === 0) throw new Error('no such file or directory');
+    await this.#requireSafe(paths);
+    return paths.map(asArgument);
+  }
+
+  #toPath(pattern: string): string {
+    return asArgument(relative('.', resolve(dirname(this.#file), pattern)) || '.');
+  }
+
+  async #requireSafe(paths: readonly string[]): Promise<void> {
+    for (const path of paths) {
+      // Helm and -f split their arguments at commas, and the parts could lead anywhere.
+      if (path.includes(',')) throw new Error(`the path ${path} must not contain a comma`);
+      const inputs = await listInputs([path, locationOf(path)], this.#root);
+      const outside = inputs
+        .filter((input) => existsSync(input))
+        .find((input) => !isInside(this.#root, realpathSync.native(input)));
+      if (outside !== undefined)
+        throw new Error(`${relative('.', outside)} leads out of the repository`);
+    }
+  }
+
+  #locate(field: FieldPath): string {
+    const { line } = this.#document;
+    return `${this.#file}, line ${findFieldLine(this.#text, line, field) ?? line}`;
+  }
+
+  #errorAt(field: FieldPath, message: string): UsageError {
+    return new UsageError(printable(`${this.#locate(field)}: ${message}`));
+  }
+}
+
+function readYamlFile(file: string): { bytes: Buffer; documents: SourceDocument[] } {
+  const bytes = withUsageError(file, () => readFileSync(file));
+  try {
+    return { bytes, documents: readDocuments(bytes, file) };
+  } catch (error) {
+    throw new UsageError(describeFailure(error).line);
+  }
+}
+
+/** A path that starts with a dash would be read as an option, or as standard input. */
+const asArgument = (path: string): string => (path.startsWith('-') ? `./${path}` : path);

@@ -1,0 +1,174 @@
+// Reads commits and changes from a git repository. It writes nothing, not even the index, and lets
+// git run no hook, filter or download.
+import { execFile } from 'node:child_process';
+import { devNull } from 'node:os';
+import { resolve } from 'node:path';
+import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import { errorMessage } from '../../../runtime/error-message.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+
+export interface TreeEntry {
+  readonly type: 'file' | 'symlink' | 'submodule';
+  /** The hash of the content. */
+  readonly id: string;
+  /** The absolute path that the entry would have in the work tree. */
+  readonly path: string;
+}
+
+const typesByMode: Readonly<Record<string, TreeEntry['type']>> = {
+  '120000': 'symlink',
+  '160000': 'submodule',
+};
+
+interface GitOptions {
+  readonly input?: string;
+  /** Overrides keys of the git configuration. */
+  readonly settings?: Readonly<Record<string, string>>;
+}
+
+/** git has run, and has exited with a code other than 0. */
+class GitFailure extends Error {}
+
+function environmentFor(settings: GitOptions['settings']): NodeJS.ProcessEnv {
+  const env: NodeJS.ProcessEnv = {
+    ...process.env,
+    GIT_OPTIONAL_LOCKS: '0',
+    // A partial clone would download the objects that it lacks.
+    GIT_ALLOW_PROTOCOL: '',
+  };
+  // A git hook that runs frontdesk sets these, relative to its own working directory.
+  delete env['GIT_DIR'];
+  delete env['GIT_INDEX_FILE'];
+  // Unlike `-c`, these variables can hold any key. The user's own entries stay.
+  let count = Number(env['GIT_CONFIG_COUNT'] ?? 0);
+  const overrides = { 'core.hooksPath': devNull, 'core.fsmonitor': '', ...settings };
+  for (const [key, value] of Object.entries(overrides)) {
+    env[`GIT_CONFIG_KEY_${count}`] = key;
+    env[`GIT_CONFIG_VALUE_${count}`] = value;
+    count += 1;
+  }
+  return { ...env, GIT_CONFIG_COUNT: String(count) };
+}
+
+/** `Command` has no standard input and reads only text, and the contents of files need both. */
+const runGit = (cwd: string, args: readonly string[], options: GitOptions = {}): Promise<Buffer> =>
+  new Promise((onOutput, onFailure) => {
+    const env = environmentFor(options.settings);
+    const settings = { cwd, env, encoding: 'buffer', maxBuffer: Infinity } as const;
+    const child = execFile('git', args, settings, (error, stdout, stderr) => {
+      if (error === null) onOutput(stdout);
+      else if (error.code === 'ENOENT') onFailure(new Error('git is not on PATH'));
+      else onFailure(new GitFailure(`git ${args[0] ?? ''} failed: ${stderr.toString().trim()}`));
+    });
+    // If git exits before it has read its input, its exit code reports the failure.
+    child.stdin?.on('error', () => undefined).end(options.input);
+  });
+
+const recordsOf = (output: Buffer): string[] => output.toString().split('\0').filter(Boolean);
+
+export class GitRepository {
+  /** The real path of the work tree. */
+  readonly root: string;
+
+  private constructor(root: string) {
+    this.root = root;
+  }
+
+  /** Opens the repository that contains the directory. */
+  static async open(directory: string): Promise<GitRepository> {
+    const output = await runGit(directory, ['rev-parse', '--show-toplevel']);
+    return new GitRepository(resolve(output.toString().replace(/\n$/, '')));
+  }
+
+  /** Resolves to the first line of the output, or to undefined if git has no answer. */
+  async #query(...args: string[]): Promise<string | undefined> {
+    try {
+      return (await runGit(this.root, args)).toString().split('\n')[0];
+    } catch (error) {
+      if (error instanceof GitFailure) return undefined;
+      throw error;
+    }
+  }
+
+  /** Resolves to the hash of a commit. Only that hash is passed to other commands. */
+  async resolveCommit(ref: string): Promise<string> {
+    if (/^[-^]|^$|\0/.test(ref))
+      throw new UsageError(`${JSON.stringify(ref)} is not a git commit, branch or tag`);
+    const commit = await this.#query('rev-parse', '--verify', '--quiet', `${ref}^{commit}`);
+    if (commit !== undefined) return commit;
+    const isShallow = (await this.#query('rev-parse', '--is-shallow-repository')) === 'true';
+    const remote = (await this.#query('remote')) || 'origin';
+    const clone = isShallow ? 'this shallow clone' : 'this git repository';
+    throw new UsageError(`${clone} has no ${ref}${adviseFetch(ref, remote, isShallow)}`);
+  }
+
+  /**
+   * Resolves to the commit at which HEAD has left the history of `commit`. A shallow clone may lack
+   * it, and then `commit` itself is the base.
+   */
+  async findMergeBase(commit: string): Promise<string> {
+    return (await this.#query('merge-base', commit, 'HEAD')) ?? commit;
+  }
+
+  async listTree(commit: string): Promise<TreeEntry[]> {
+    const output = await runGit(this.root, ['ls-tree', '-r', '-z', commit]);
+    return recordsOf(output).map((record) => {
+      const [, mode = '', id = '', path = ''] = /^(\d+) \w+ (\w+)\t(.*)$/s.exec(record) ?? [];
+      return { type: typesByMode[mode] ?? 'file', id, path: resolve(this.root, path) };
+    });
+  }
+
+  /** Resolves to the stored contents. `git archive` and `git checkout` would run filters. */
+  async readContents(entries: readonly TreeEntry[]): Promise<Map<TreeEntry, Buffer>> {
+    const input = entries.map(({ id }) => `${id}\n`).join('');
+    const advice = 'in a partial clone, run: git fetch --refetch --no-filter';
+    const output = await runGit(this.root, ['cat-file', '--batch'], { input }).catch(
+      (cause: unknown) => {
+        throw new Error(`${errorMessage(cause)}; ${advice}`, { cause });
+      },
+    );
+    const contents = new Map<TreeEntry, Buffer>();
+    let offset = 0;
+    for (const entry of entries) {
+      // Each object is a line `ID TYPE SIZE`, its content and a line break.
+      const start = output.indexOf('\n', offset) + 1;
+      const size = Number(output.toString('latin1', offset, start).split(' ')[2]);
+      if (Number.isNaN(size)) throw new Error(`git lacks the old ${entry.path}; ${advice}`);
+      contents.set(entry, output.subarray(start, start + size));
+      offset = start + size + 1;
+    }
+    return contents;
+  }
+
+  /** Resolves to the absolute paths that differ from a commit, including uncommitted changes. */
+  async listChanges(commit: string): Promise<string[]> {
+    const format = ['-z', '--no-renames'];
+    const diff = ['diff-tree', '-r', '--name-only', ...format, commit, 'HEAD', '--'];
+    const committed = recordsOf(await runGit(this.root, diff));
+    // `git diff` would write the index. A submodule's status would use that submodule's filters.
+    const scope = ['--untracked-files=all', '--ignore-submodules=dirty'];
+    const status = await runGit(this.root, ['status', '--porcelain', ...format, ...scope], {
+      settings: await this.#settingsWithoutFilters(),
+    });
+    const uncommitted = recordsOf(status).map((record) => record.slice('XY '.length));
+    return [...committed, ...uncommitted].map((path) => resolve(this.root, path));
+  }
+
+  /** git has no switch for all filters, so each one that is configured gets empty commands. */
+  async #settingsWithoutFilters(): Promise<Record<string, string>> {
+    const keys = recordsOf(await runGit(this.root, ['config', '--list', '--name-only', '-z']));
+    return Object.fromEntries(keys.filter((it) => it.startsWith('filter.')).map((it) => [it, '']));
+  }
+}
+
+/** Returns a message suffix with the command that makes `ref` available. */
+function adviseFetch(ref: string, remote: string, isShallow: boolean): string {
+  if (/[~^@:]/.test(ref)) return isShallow ? '; run: git fetch --unshallow' : '';
+  const fetch = `git fetch ${isShallow ? '--depth=1 ' : ''}${shellQuote(remote)}`;
+  if (/^[\da-f]{40,}$/.test(ref)) return `; run: ${fetch} ${ref}`;
+  if (ref.startsWith(`${remote}/`)) {
+    const branch = ref.slice(remote.length + 1);
+    return `; run: ${fetch} ${shellQuote(`${branch}:refs/remotes/${ref}`)}`;
+  }
+  return `; run: ${fetch} ${shellQuote(`${ref}:${ref}`)}, or for a tag: ${fetch} tag ${shellQuote(ref)}`;
+}

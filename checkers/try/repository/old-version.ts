@@ -1,0 +1,170 @@
+// Copies the old version of each project from a git commit into a temporary directory.
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join, relative, resolve } from 'node:path';
+import { fallBackOnError } from '../../command.js';
+import { isInside } from '../repository-root.js';
+import { formatOf, isArchive } from '../steps/sources.js';
+import { isUrl, valuesFilesOf } from '../steps/values-files.js';
+import type { GitRepository, TreeEntry } from './git.js';
+import { dependenciesOf, listInputs, locationOf, overlaps } from './project-inputs.js';
+import type { TryOptions } from '../types.js';
+
+/** What a commit has of one case. `ref` is the commit as the user has named it. */
+export type OldVersion = { readonly ref: string } & (
+  | {
+      readonly type: 'found';
+      /** The directory that stands for the root of the repository. */
+      readonly root: string;
+      readonly path: string;
+      readonly values: readonly string[];
+    }
+  /** `missing` is the project or the values file that the commit does not have. */
+  | { readonly type: 'new'; readonly missing: string }
+  | { readonly type: 'unavailable'; readonly reason: string }
+);
+
+/** The commit lacks a part of a project. The message completes "not checked, because". */
+class IncompleteVersion extends Error {}
+
+const readLock = (chart: string): string | undefined =>
+  ['Chart.lock', 'requirements.lock']
+    .map((name) => join(chart, name))
+    .filter((file) => existsSync(file))
+    // A checkout on Windows may have converted the line breaks.
+    .map((file) => readFileSync(file, 'utf8').replaceAll('\r\n', '\n'))[0];
+
+/** Returns the entries of `charts/` that hold a dependency: its directory, or archives of it. */
+const findSubcharts = (chart: string, name: string): string[] =>
+  fallBackOnError([], () => readdirSync(join(chart, 'charts'))).filter(
+    (file) => file === name || (isArchive(file) && file.replace(/-v?\d+\.\d+.*/, '') === name),
+  );
+
+export class OldTree {
+  readonly #git: GitRepository;
+  readonly #ref: string;
+  readonly #root: string;
+  /** The entries of the commit that have not been copied yet. */
+  readonly #pending: Set<TreeEntry>;
+
+  private constructor(git: GitRepository, ref: string, root: string, entries: TreeEntry[]) {
+    this.#git = git;
+    this.#ref = ref;
+    this.#root = root;
+    this.#pending = new Set(entries.filter(({ path }) => isInside(git.root, path)));
+  }
+
+  /** `directory` is for temporary files. @throws UsageError if the repository lacks `ref`. */
+  static async open(git: GitRepository, ref: string, directory: string): Promise<OldTree> {
+    const entries = await git.listTree(await git.resolveCommit(ref));
+    const root = join(realpathSync.native(directory), 'old');
+    // This marks the root of the repository, against which Flux and Argo CD paths are resolved.
+    await mkdir(join(root, '.git'), { recursive: true });
+    return new OldTree(git, ref, root, entries);
+  }
+
+  /** `values` are all values files of a case, and `valuesFile` is the one that defines the case. */
+  async find(
+    project: string,
+    values: TryOptions['values'],
+    valuesFile: string | undefined,
+  ): Promise<OldVersion> {
+    const ref = this.#ref;
+    try {
+      const path = await this.#copy(locationOf(project));
+      if (path === undefined) return { ref, type: 'new', missing: project };
+      if ((formatOf(path) === 'chart') !== (formatOf(project) === 'chart'))
+        throw new IncompleteVersion('only one of the two versions is a chart');
+      // The old chart may reject new values, so it gets the files as they were.
+      const oldValues: string[] = [];
+      for (const file of valuesFilesOf(values)) {
+        const copy = isUrl(file) ? undefined : await this.#copy(file);
+        const isNew = copy === undefined && file === valuesFile && this.#isInRepository(file);
+        if (isNew) return { ref, type: 'new', missing: file };
+        oldValues.push(copy ?? file);
+      }
+      await this.#addDependencies(path, []);
+      return { ref, type: 'found', root: this.#root, path, values: oldValues };
+    } catch (error) {
+      if (!(error instanceof IncompleteVersion)) throw error;
+      return { ref, type: 'unavailable', reason: error.message };
+    }
+  }
+
+  readonly #toCopy = (path: string): string => join(this.#root, relative(this.#git.root, path));
+
+  readonly #toWorkTree = (copy: string): string => join(this.#git.root, relative(this.#root, copy));
+
+  #isInRepository(path: string): boolean {
+    return isInside(this.#git.root, realPathOf(path));
+  }
+
+  /** Copies a path of the work tree with its inputs. Resolves to undefined if the commit lacks it. */
+  async #copy(path: string): Promise<string | undefined> {
+    if (!this.#isInRepository(path)) return undefined;
+    const copy = this.#toCopy(realPathOf(path));
+    await listInputs([copy], this.#root, (input) => this.#extract(input));
+    return existsSync(copy) ? copy : undefined;
+  }
+
+  /** Writes the entries at, below and above a path of the copy, and the targets of their links. */
+  async #extract(copy: string): Promise<void> {
+    if (!isInside(this.#root, copy))
+      throw new IncompleteVersion('that version needs files outside the repository');
+    const wanted = this.#toWorkTree(copy);
+    const entries = [...this.#pending].filter(({ path }) => overlaps(wanted, path));
+    if (entries.length === 0) return;
+    const submodule = entries.find(({ type }) => type === 'submodule');
+    if (submodule !== undefined)
+      throw new IncompleteVersion(`${relative('.', submodule.path)} is a git submodule`);
+    const targets: string[] = [];
+    for (const [entry, content] of await this.#git.readContents(entries)) {
+      const file = this.#toCopy(entry.path);
+      await mkdir(dirname(file), { recursive: true });
+      if (entry.type === 'file') {
+        await writeFile(file, content);
+      } else {
+        // An absolute target has no `..`, so no chain of links can lead out of the copy.
+        const target = resolve(dirname(file), content.toString());
+        if (!isInside(this.#root, target))
+          throw new IncompleteVersion(
+            `the link ${relative('.', entry.path)} leaves the repository`,
+          );
+        await symlink(target, file);
+        targets.push(target);
+      }
+      this.#pending.delete(entry);
+    }
+    for (const target of targets) await this.#extract(target);
+  }
+
+  /** Does the work of `helm dependency build` without a download. `parents` lead to the chart. */
+  async #addDependencies(chart: string, parents: readonly string[]): Promise<void> {
+    if (parents.includes(chart)) throw new IncompleteVersion('its dependencies form a cycle');
+    const current = this.#toWorkTree(chart);
+    for (const { name, directory } of dependenciesOf(chart)) {
+      if (findSubcharts(chart, name).length > 0) continue;
+      if (!/^\w[\w.-]*$/.test(name))
+        throw new IncompleteVersion(`it has a dependency with the name ${JSON.stringify(name)}`);
+      // A local dependency can change without a new version, so the work tree's archive will not do.
+      if (directory !== undefined && existsSync(directory) && !isInside(directory, chart)) {
+        await this.#addDependencies(directory, [...parents, chart]);
+        await cp(directory, join(chart, 'charts', name), { recursive: true });
+        continue;
+      }
+      const missing = `its dependency ${name} is not in git`;
+      const lock = readLock(chart);
+      if (lock === undefined) throw new IncompleteVersion(`${missing}, and neither is Chart.lock`);
+      if (lock !== readLock(current))
+        throw new IncompleteVersion(`${missing}, and Chart.lock has changed`);
+      const subcharts = findSubcharts(current, name);
+      if (subcharts.length === 0) throw new IncompleteVersion(`${missing} or in the work tree`);
+      for (const file of subcharts)
+        await cp(join(current, 'charts', file), join(chart, 'charts', file), { recursive: true });
+    }
+  }
+}
+
+/** A pipe has no real path. */
+const realPathOf = (path: string): string =>
+  fallBackOnError(resolve(path), () => realpathSync.native(path));

@@ -1,0 +1,103 @@
+// Finds the files and directories that a project is built from: its own, the targets of its symbolic
+// links, a chart's local dependencies, and a kustomization's bases.
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import {
+  getObjects,
+  getString,
+  getStrings,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { fallBackOnError } from '../../command.js';
+import { findKustomization, findKustomizationFile } from '../../kustomize.js';
+import { isInside } from '../repository-root.js';
+import { chartPathOf } from '../steps/sources.js';
+
+export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);
+
+/** A chart or a kustomization may be named by its main file, but consists of its directory. */
+export const locationOf = (project: string): string =>
+  findKustomization(project) ?? chartPathOf(project);
+
+/** A missing or invalid file counts as empty, because the run of its case reports it. */
+export function readYamlOrEmpty(file: string): JsonObject {
+  const value = fallBackOnError(undefined, () => readDocuments(readFileSync(file))[0]?.value);
+  return isJsonObject(value) ? value : {};
+}
+
+export interface ChartDependency {
+  readonly name: string;
+  /** The absolute path of a dependency whose repository is `file://PATH`. */
+  readonly directory: string | undefined;
+}
+
+/** A chart with apiVersion v1 lists its dependencies in requirements.yaml. */
+export const dependenciesOf = (chart: string): ChartDependency[] =>
+  ['Chart.yaml', 'requirements.yaml']
+    .flatMap((file) => getObjects(readYamlOrEmpty(join(chart, file)), 'dependencies'))
+    .map((dependency) => {
+      const path = /^file:\/\/(.*)/.exec(getString(dependency, 'repository'))?.[1];
+      const directory = path === undefined ? undefined : resolve(chart, path);
+      return { name: getString(dependency, 'name'), directory };
+    });
+
+/** Only these fields may lead out of a kustomization's directory, and only to other directories. */
+const baseFields = ['resources', 'bases', 'components', 'generators', 'transformers', 'validators'];
+
+function basesOf(directory: string): string[] {
+  const file = findKustomizationFile(directory);
+  if (file === undefined) return [];
+  const kustomization = readYamlOrEmpty(file);
+  return baseFields
+    .flatMap((field) => getStrings(kustomization, field))
+    .map((path) => resolve(directory, path));
+}
+
+/** Returns the files and the symbolic links below a directory. */
+function listFiles(directory: string): { path: string; isLink: boolean }[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
+    if (!entry.isDirectory()) return { path, isLink: entry.isSymbolicLink() };
+    return ['.git', 'node_modules'].includes(entry.name) ? [] : listFiles(path);
+  });
+}
+
+const fluxSource = /\b(kustomize|helm)\.toolkit\.fluxcd\.io\/v/;
+const argoApplication = /\bkind"?:\s*["']?Application\b/;
+
+function hasGitOpsObject(file: string): boolean {
+  if (!/\.(ya?ml|json)$/.test(file)) return false;
+  const text = fallBackOnError('', () => readFileSync(file, 'utf8'));
+  return fluxSource.test(text) || (text.includes('argoproj.io/v') && argoApplication.test(text));
+}
+
+/**
+ * Resolves to the absolute paths that `paths` consist of. It lists a path outside `root`, but does
+ * not look into it. `provide` is called with each path before that is read.
+ */
+export async function listInputs(
+  paths: readonly string[],
+  root: string,
+  provide?: (path: string) => Promise<void>,
+): Promise<string[]> {
+  // The loop also visits the paths that it adds.
+  const inputs = new Set(paths.map((path) => resolve(path)));
+  let dependsOnRoot = false;
+  for (const path of inputs) {
+    await provide?.(path);
+    if (!existsSync(path)) continue;
+    const realPath = realpathSync.native(path);
+    inputs.add(realPath);
+    if (realPath !== path || !isInside(root, path)) continue;
+    const files = statSync(path).isDirectory() ? listFiles(path) : [{ path, isLink: false }];
+    for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
+    for (const { directory } of dependenciesOf(path)) inputs.add(directory ?? path);
+    for (const base of basesOf(path)) inputs.add(base);
+    // Flux and Argo CD objects can point to any path, which is known only after rendering.
+    dependsOnRoot ||= files.some((file) => !file.isLink && hasGitOpsObject(file.path));
+  }
+  if (!dependsOnRoot) return [...inputs];
+  await provide?.(root);
+  return [...inputs, root];
+}

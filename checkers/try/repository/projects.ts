@@ -1,0 +1,108 @@
+// Expands projects into cases: one for each values file of a chart, or else one for the project.
+import { existsSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative } from 'node:path';
+import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import { chartOptions, resolveOptions } from '../options.js';
+import { chartPathOf, formatOf, isArchive } from '../steps/sources.js';
+import { listOf } from '../steps/values-files.js';
+import type { TryOptions } from '../types.js';
+import { readYamlOrEmpty } from './project-inputs.js';
+import type { SkippedProject, TryRepositoryOptions } from './types.js';
+
+export type ProjectOptions = TryOptions & Pick<TryRepositoryOptions, 'eachValues'>;
+
+/** Returns an option's name as the user writes it, such as `--each-values` for `eachValues`. */
+export type Namer = (option: string) => string;
+
+/** Projects that share their settings. */
+export interface ProjectEntry {
+  readonly paths: readonly string[];
+  readonly options: ProjectOptions;
+  /** Returns the file and the line of a setting, if the entry is from a file. */
+  readonly locate?: (option: string) => string;
+}
+
+export interface PlannedCase {
+  readonly name: string;
+  readonly path: string | undefined;
+  readonly valuesFile: string | undefined;
+  readonly options: TryOptions;
+}
+
+/** An empty list of phases is a choice, which leaves only `install`. */
+const isGiven = ([option, value]: [string, unknown]): boolean =>
+  Array.isArray(value) && option !== 'phases' ? value.length > 0 : value !== undefined;
+
+/** Leaves out the options that are not set, so that they do not replace others in a spread. */
+export const onlyGiven = <T extends object>(options: T): Partial<T> =>
+  // Safe because the entries are those of `options`.
+  Object.fromEntries(Object.entries(options).filter(isGiven)) as Partial<T>;
+
+export const isGlob = (path: string): boolean => /[*?{]/.test(path) && !existsSync(path);
+
+const isChart = (path: string): boolean => formatOf(path) === 'chart';
+
+/** The globs of `eachValues` are relative to a chart's directory, or to the one that holds its archive. */
+const valuesBaseOf = (chart: string): string =>
+  isArchive(chart) ? dirname(chart) : chartPathOf(chart);
+
+export async function findValuesFiles(project: string, pattern: string): Promise<string[]> {
+  if (!isChart(project)) return [];
+  const glob = isAbsolute(pattern) ? pattern : join(valuesBaseOf(project), pattern);
+  const paths = await expandGlob(glob);
+  return paths.filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
+}
+
+/** A glob such as `charts/*` also matches a README, and charts that Helm cannot install. */
+export function findSkipped(path: string): SkippedProject | undefined {
+  if (readYamlOrEmpty(join(chartPathOf(path), 'Chart.yaml'))['type'] === 'library')
+    return { path, reason: 'a library chart' };
+  const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  const isManifest = /\.(ya?ml|json)$/.test(path);
+  if (isFile && !isManifest && formatOf(path) === 'manifests')
+    return { path, reason: 'not a chart, a kustomization or manifests' };
+  return undefined;
+}
+
+/** @throws UsageError if an option is for charts, and would have no effect on any of the paths. */
+export async function requireEffect(
+  paths: readonly string[],
+  options: ProjectOptions,
+  nameOf: Namer,
+): Promise<void> {
+  const unused = chartOptions.find((option) => option in onlyGiven(options));
+  if (unused !== undefined && !paths.some(isChart))
+    throw new UsageError(`${nameOf(unused)} needs a chart as ${nameOf('path')}`, unused);
+  for (const pattern of listOf(options.eachValues)) {
+    const files = await Promise.all(paths.map((path) => findValuesFiles(path, pattern)));
+    if (files.flat().length === 0)
+      throw new UsageError(
+        `${nameOf('eachValues')} ${JSON.stringify(pattern)} matches no file in any chart; it is relative to the chart's directory`,
+        'eachValues',
+      );
+  }
+}
+
+/** @throws UsageError if the options are invalid for this project. */
+export async function expandProject(
+  path: string,
+  { eachValues, ...options }: ProjectOptions,
+  nameOf: Namer,
+): Promise<PlannedCase[]> {
+  const isOtherFormat = existsSync(path) && !isChart(path);
+  const applies = ([name]: [string, unknown]): boolean =>
+    !isOtherFormat || !chartOptions.some((option) => option === name);
+  const shared: TryOptions = Object.fromEntries(Object.entries(options).filter(applies));
+  // With `kustomize`, the project must be a kustomization.
+  const project = options.kustomize === path ? shared : { ...shared, path };
+  const matches = await Promise.all(listOf(eachValues).map((it) => findValuesFiles(path, it)));
+  const cases = [...new Set(matches.flat())].map((valuesFile): PlannedCase => {
+    const name = `${path} (${relative(valuesBaseOf(path), valuesFile)})`;
+    const values = [...listOf(options.values), valuesFile];
+    return { name, path, valuesFile, options: { ...project, values } };
+  });
+  if (cases.length === 0) cases.push({ name: path, path, valuesFile: undefined, options: project });
+  for (const planned of cases) resolveOptions(planned.options, nameOf);
+  return cases;
+}

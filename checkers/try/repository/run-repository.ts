@@ -1,0 +1,144 @@
+// The engine of `try` for a repository: it selects the cases, takes their old versions from git, and
+// runs them in parallel.
+import { statSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { asClusterError } from '../../../cluster/cluster-error.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import { inParallel } from '../../../runtime/in-parallel.js';
+import {
+  aFunction,
+  aSignal,
+  aString,
+  findInvalidOption,
+  formatOptionValue,
+  stringOrStrings,
+  strings,
+  type OptionType,
+} from '../../../runtime/option-validation.js';
+import { pluralize } from '../../report.js';
+import { findUnchanged } from './changes.js';
+import { GitRepository } from './git.js';
+import { OldTree, type OldVersion } from './old-version.js';
+import type { PlannedCase } from './projects.js';
+import { hasUpgrade, selectCases, type Selection } from './select-cases.js';
+import type { TryCase, TryRepositoryOptions, TryRepositoryReport } from './types.js';
+import { WorkerPool } from './worker-pool.js';
+
+/** The cases that remain to be run, each with its old version. */
+export interface Schedule extends Pick<Selection, 'skipped' | 'parallel'> {
+  readonly cases: readonly (PlannedCase & { readonly old?: OldVersion })[];
+}
+
+type RunOptions = Pick<TryRepositoryOptions, 'onProgress' | 'signal'>;
+
+/** The other options are checked with each case. */
+const optionTypes: Readonly<Record<string, OptionType>> = {
+  paths: stringOrStrings,
+  eachValues: stringOrStrings,
+  values: stringOrStrings,
+  filename: stringOrStrings,
+  ignore: strings,
+  config: aString,
+  upgradeFromRef: aString,
+  changedSince: aString,
+  parallel: {
+    description: 'an integer of at least 1',
+    accepts: (value) => Number.isInteger(value) && Number(value) >= 1,
+  },
+  onProgress: aFunction,
+  signal: aSignal,
+};
+
+function checkTypes(options: unknown): void {
+  if (typeof options !== 'object' || options === null)
+    throw new UsageError(
+      `tryRepository expects an options object, not ${formatOptionValue(options)}`,
+    );
+  if ('path' in options) throw new UsageError('unknown option: path; did you mean paths?', 'path');
+  const problem = findInvalidOption(options, optionTypes);
+  if (problem !== undefined) throw new UsageError(problem.message, problem.option);
+}
+
+export async function tryRepository(options: TryRepositoryOptions): Promise<TryRepositoryReport> {
+  try {
+    checkTypes(options);
+    const { onProgress, signal, ...request } = options;
+    signal?.throwIfAborted();
+    const selection = await selectCases(request, (name) => (name === 'path' ? 'paths' : name));
+    return await withSchedule(selection, (schedule) => runCases(schedule, { onProgress, signal }));
+  } catch (error) {
+    throw asClusterError(error);
+  }
+}
+
+/** Asks git what to skip and what to upgrade from. The old versions exist until `run` has ended. */
+export async function withSchedule<T>(
+  selection: Selection,
+  run: (schedule: Schedule) => Promise<T>,
+): Promise<T> {
+  const { upgradeFromRef, changedSince, parallel } = selection;
+  const first = selection.cases[0]?.path;
+  if (first === undefined || (upgradeFromRef ?? changedSince) === undefined) return run(selection);
+  const git = await GitRepository.open(statSync(first).isDirectory() ? first : dirname(first));
+  const unchanged =
+    changedSince === undefined ? [] : await findUnchanged(git, changedSince, selection);
+  const reason = `unchanged since ${changedSince ?? ''}`;
+  const skipped = [...selection.skipped, ...unchanged.map((path) => ({ path, reason }))];
+  const changed = selection.cases.filter(({ path = '' }) => !unchanged.includes(path));
+  if (upgradeFromRef === undefined) return run({ cases: changed, skipped, parallel });
+
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-try-'));
+  try {
+    const tree = await OldTree.open(git, upgradeFromRef, directory);
+    const cases = [];
+    for (const planned of changed) {
+      const { path, options, valuesFile } = planned;
+      if (path === undefined || !hasUpgrade(planned)) cases.push(planned);
+      else cases.push({ ...planned, old: await tree.find(path, options.values, valuesFile) });
+    }
+    return await run({ cases, skipped, parallel });
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/** A case that fails, or cannot start, does not stop the others. */
+export async function runCases(
+  { cases, skipped, parallel }: Schedule,
+  { onProgress: log = () => undefined, signal }: RunOptions,
+): Promise<TryRepositoryReport> {
+  const results: TryCase[] = [];
+  const usedPatterns = new Set<string>();
+  let doneCount = 0;
+  const pool = new WorkerPool(log);
+  const runOne = async ([index, planned]: [number, Schedule['cases'][number]]): Promise<void> => {
+    const { name, path, valuesFile } = planned;
+    signal?.throwIfAborted();
+    const { report, matchedPatterns } = await pool.run(planned);
+    signal?.throwIfAborted();
+    results[index] = { name, path, valuesFile, report };
+    for (const pattern of matchedPatterns) usedPatterns.add(pattern);
+    doneCount += 1;
+    log(`frontdesk: ${name} ${report.ok ? 'passed' : 'failed'} (${doneCount} of ${cases.length})`);
+  };
+
+  if (cases.length > 1)
+    log(
+      `frontdesk: ${pluralize(cases.length, 'case')}, ${Math.min(parallel, cases.length)} at a time`,
+    );
+  const onAbort = (): void => void pool.stop();
+  signal?.addEventListener('abort', onAbort);
+  try {
+    await inParallel(cases.entries(), runOne, Math.min(parallel, cases.length));
+  } finally {
+    signal?.removeEventListener('abort', onAbort);
+    await pool.stop();
+  }
+  // A pattern may be meant for a project that was skipped.
+  const patterns = skipped.length > 0 ? [] : cases.flatMap(({ options }) => options.ignore ?? []);
+  for (const pattern of new Set(patterns))
+    if (!usedPatterns.has(pattern)) log(`frontdesk: --ignore ${pattern} matches no finding`);
+  return { ok: results.every(({ report }) => report.ok), cases: results, skipped, errors: [] };
+}

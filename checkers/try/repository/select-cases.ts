@@ -1,0 +1,202 @@
+// Combines the options with the configuration file into a list of cases, and validates all of them
+// before any cluster starts.
+import { existsSync, statSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { normalize, resolve } from 'node:path';
+import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import { resolveOptions } from '../options.js';
+import { isStandardInput, listOf, valuesFilesOf } from '../steps/values-files.js';
+import type { TryOptions } from '../types.js';
+import { defaultConfigFile, loadConfig, type Config } from './config-file.js';
+import {
+  expandProject,
+  findSkipped,
+  isGlob,
+  onlyGiven,
+  requireEffect,
+  type Namer,
+  type PlannedCase,
+  type ProjectEntry,
+  type ProjectOptions,
+} from './projects.js';
+import type { SkippedProject, TryRepositoryOptions } from './types.js';
+
+/** The command line can also give a kustomization or a command. */
+export type RepositoryRequest = TryRepositoryOptions & Pick<TryOptions, 'kustomize' | 'command'>;
+
+export interface Selection {
+  /** Whether the request is for one run, whose report is then that of `tryInstall`. */
+  readonly isSingle: boolean;
+  readonly cases: readonly PlannedCase[];
+  readonly skipped: readonly SkippedProject[];
+  readonly configFile: string | undefined;
+  readonly upgradeFromRef: string | undefined;
+  readonly changedSince: string | undefined;
+  readonly parallel: number;
+}
+
+/** Each case takes about 300 MiB. */
+const maxDefaultParallel = 8;
+
+const namesProject = ({ paths, kustomize, command }: RepositoryRequest): boolean =>
+  listOf(paths).length > 0 || kustomize !== undefined || listOf(command).length > 0;
+
+function configFileOf(request: RepositoryRequest): string | undefined {
+  if (request.config !== undefined) return request.config;
+  const hasInput = namesProject(request) || listOf(request.filename).length > 0;
+  return !hasInput && existsSync(defaultConfigFile) ? defaultConfigFile : undefined;
+}
+
+/** Whether the request is for several cases, as far as that shows without reading a file. */
+export function asksForSeveral(request: RepositoryRequest): boolean {
+  const paths = listOf(request.paths);
+  if (paths.length > 1 || paths.some(isGlob) || listOf(request.eachValues).length > 0) return true;
+  return !namesProject(request) && configFileOf(request) !== undefined;
+}
+
+/** @throws UsageError for an invalid option or configuration file. */
+export async function selectCases(request: RepositoryRequest, nameOf: Namer): Promise<Selection> {
+  const { paths, config: _, upgradeFromRef, changedSince, parallel, ...rest } = request;
+  const given: ProjectOptions = onlyGiven(rest);
+  const configFile = configFileOf(request);
+  const config = configFile === undefined ? undefined : await loadConfig(configFile);
+  const { upgradeFromRef: fileRef, changedSince: fileBase, ...defaults } = config?.options ?? {};
+  const common = {
+    configFile,
+    parallel: parallel ?? Math.min(maxDefaultParallel, availableParallelism()),
+  };
+  const entries = namesProject(request)
+    ? await findEntries(listOf(paths ?? request.kustomize), config)
+    : (config?.projects ?? []);
+  if (entries.length === 0) {
+    const cases = [planWithoutProject(request, { ...defaults, ...given }, nameOf)];
+    const noRefs = { upgradeFromRef: undefined, changedSince: undefined };
+    return { ...common, ...noRefs, isSingle: true, cases, skipped: [] };
+  }
+
+  const hasVariants = entries.length > 1 || entries.some(({ options }) => options.eachValues);
+  const isSingle = !asksForSeveral(request) && !hasVariants;
+  const allPaths = entries.flatMap((entry) => entry.paths);
+  const skipped = isSingle ? [] : [...new Set(allPaths)].flatMap((it) => findSkipped(it) ?? []);
+  const cases: PlannedCase[] = [];
+  for (const entry of entries) {
+    const kept = entry.paths.filter((path) => !skipped.some((it) => it.path === path));
+    cases.push(...(await expandEntry({ ...entry, paths: kept }, defaults, given, nameOf)));
+  }
+  await requireEffect(allPaths, given, nameOf);
+  if (!isSingle) rejectPipes(given);
+  checkOldVersion(request, cases, nameOf);
+  const hasOldVersion = (request.upgradeFrom ?? request.before) !== undefined;
+  return {
+    ...common,
+    isSingle,
+    cases: withUniqueNames(cases),
+    skipped,
+    upgradeFromRef: upgradeFromRef ?? (hasOldVersion ? undefined : fileRef),
+    changedSince: changedSince ?? fileBase,
+  };
+}
+
+/** A path that the file also lists keeps its settings from there. */
+async function findEntries(
+  patterns: readonly string[],
+  config: Config | undefined,
+): Promise<ProjectEntry[]> {
+  const paths = new Map<string, string>();
+  for (const pattern of patterns) {
+    const matches = isGlob(pattern) ? await expandGlob(pattern) : [];
+    // A pattern without a match is reported as a path that does not exist.
+    for (const path of matches.length > 0 ? matches.map(normalize) : [pattern])
+      paths.set(resolve(path), path);
+  }
+  return [...paths].flatMap(([absolute, path]): ProjectEntry[] => {
+    const listed = (config?.projects ?? []).filter((entry) =>
+      entry.paths.some((it) => resolve(it) === absolute),
+    );
+    if (listed.length === 0) return [{ paths: [path], options: {} }];
+    // The other paths of such an entry may be the only ones on which a setting has an effect.
+    return listed.map(({ options }) => ({ paths: [path], options }));
+  });
+}
+
+/** Plans the run of a command, or of only the manifests of `-f`. */
+function planWithoutProject(
+  request: RepositoryRequest,
+  options: TryOptions,
+  nameOf: Namer,
+): PlannedCase {
+  const hasInput = listOf(request.filename).length > 0 || listOf(request.command).length > 0;
+  const file = configFileOf(request);
+  if (!hasInput && file !== undefined)
+    throw new UsageError(`nothing to try: ${file} has no projects`);
+  if (!hasInput)
+    throw new UsageError(
+      `nothing to try: give ${nameOf('path')}, ${nameOf('filename')} or ${nameOf('command')}, or list projects in ${defaultConfigFile}`,
+    );
+  for (const option of ['eachValues', 'upgradeFromRef', 'changedSince'] as const)
+    if (option in onlyGiven(request))
+      throw new UsageError(`${nameOf(option)} needs ${nameOf('path')}`, option);
+  resolveOptions(options, nameOf);
+  return { name: listOf(options.filename).join(), path: undefined, valuesFile: undefined, options };
+}
+
+/** The given options win over those of the entry, and these over the file's `defaults`. */
+async function expandEntry(
+  { paths, options, locate }: ProjectEntry,
+  defaults: TryOptions,
+  given: ProjectOptions,
+  nameOf: Namer,
+): Promise<PlannedCase[]> {
+  const merged = { ...defaults, ...options, ...given };
+  const ignore = [...(given.ignore ?? defaults.ignore ?? []), ...(options.ignore ?? [])];
+  try {
+    if (locate !== undefined) await requireEffect(paths, options, (option) => option);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw new UsageError(`${locate?.(error.unknown ?? 'path')}: ${error.message}`);
+  }
+  const cases: PlannedCase[] = [];
+  for (const path of paths)
+    cases.push(...(await expandProject(path, { ...merged, ignore }, nameOf)));
+  return cases;
+}
+
+/** Each case reads its files anew, in another process. */
+function rejectPipes({ values, upgradeValues, filename, podBehaviorFile }: TryOptions): void {
+  const isPipe = (file: string): boolean =>
+    isStandardInput(file) || (existsSync(file) && statSync(file).isFIFO());
+  const pipe = valuesFilesOf(values, upgradeValues, filename, podBehaviorFile).find(isPipe);
+  if (pipe !== undefined)
+    throw new UsageError(`several cases cannot all read ${pipe}; save its content in a file`);
+}
+
+function checkOldVersion(
+  request: RepositoryRequest,
+  cases: readonly PlannedCase[],
+  nameOf: Namer,
+): void {
+  const refOption = nameOf('upgradeFromRef');
+  for (const option of ['upgradeFrom', 'before'] as const) {
+    if (request[option] === undefined) continue;
+    if (request.upgradeFromRef !== undefined)
+      throw new UsageError(`${refOption} cannot be combined with ${nameOf(option)}`, option);
+    if (new Set(cases.map(({ path }) => path)).size > 1)
+      throw new UsageError(`${nameOf(option)} needs a single project; use ${refOption}`, option);
+  }
+  if (request.upgradeFromRef !== undefined && cases.length > 0 && !cases.some(hasUpgrade))
+    throw new UsageError(`${refOption} needs the phase upgrade`, 'upgradeFromRef');
+}
+
+export const hasUpgrade = ({ options }: PlannedCase): boolean =>
+  options.phases?.includes('upgrade') ?? true;
+
+/** A file can list a project twice, with different settings. */
+function withUniqueNames(cases: readonly PlannedCase[]): PlannedCase[] {
+  const counts = new Map<string, number>();
+  return cases.map((planned) => {
+    const count = (counts.get(planned.name) ?? 0) + 1;
+    counts.set(planned.name, count);
+    return count === 1 ? planned : { ...planned, name: `${planned.name} #${count}` };
+  });
+}

@@ -1,0 +1,97 @@
+// Runs cases in child processes (case-worker.ts), because a cluster keeps one thread busy. A process
+// runs many cases in turn, so that V8 compiles the server only once.
+import { fork, type ChildProcess } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { reportOfRefusal } from '../run.js';
+import type { TryOptions, TryReport } from '../types.js';
+import type { OldVersion } from './old-version.js';
+
+export interface CaseRequest {
+  /** They are sent as JSON, so they have no `signal` and no `onProgress`. */
+  readonly options: TryOptions;
+  readonly old?: OldVersion | undefined;
+}
+
+export interface CaseResult {
+  readonly report: TryReport;
+  /** The values of `ignore` that have accepted a finding or a note. */
+  readonly matchedPatterns: readonly string[];
+}
+
+class Worker {
+  /** Resolves to a phrase such as `exited with code 1`. */
+  readonly #ended: Promise<string>;
+  readonly #child: ChildProcess;
+
+  constructor(onErrorLine: (line: string) => void) {
+    // The build also writes a file of this name beside the bundle (scripts/build-cjs.mjs).
+    const script = fileURLToPath(new URL('case-worker.js', import.meta.url));
+    const child = fork(script, {
+      execArgv: [],
+      // Jest gives its tests a copy of the environment, which fork() does not use by default.
+      env: process.env,
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    });
+    this.#child = child;
+    if (child.stderr !== null) createInterface(child.stderr).on('line', onErrorLine);
+    this.#ended = new Promise((resolve) => {
+      child.on('error', (error) => {
+        resolve(`failed: ${error.message}`);
+      });
+      child.once('exit', (code, signal) => {
+        resolve(signal === null ? `exited with code ${code ?? 0}` : `was ended by ${signal}`);
+      });
+    });
+  }
+
+  get isConnected(): boolean {
+    return this.#child.connected;
+  }
+
+  /** If the process ends first, for example for lack of memory, that is the error of the case. */
+  run({ options, old }: CaseRequest): Promise<CaseResult> {
+    return new Promise((resolve) => {
+      this.#child.once('message', resolve);
+      // The exit of the process explains a failure to send.
+      this.#child.send({ options, old }, () => undefined);
+      void this.#ended.then((end) => {
+        const report = reportOfRefusal(`the process of this case ${end}`, options.path);
+        resolve({ report, matchedPatterns: [] });
+      });
+    });
+  }
+
+  /** Resolves after the process has stopped its cluster, removed its files and exited. */
+  async stop(): Promise<void> {
+    if (this.#child.connected) this.#child.disconnect();
+    await this.#ended;
+  }
+}
+
+export class WorkerPool {
+  readonly #workers: Worker[] = [];
+  readonly #idle: Worker[] = [];
+  readonly #onErrorLine: (line: string) => void;
+
+  /** The function receives what the processes write to stderr, such as warnings about a file. */
+  constructor(onErrorLine: (line: string) => void) {
+    this.#onErrorLine = onErrorLine;
+  }
+
+  /** Starts another process if none is idle, so the caller limits their number. */
+  async run(request: CaseRequest): Promise<CaseResult> {
+    let worker = this.#idle.pop();
+    if (worker?.isConnected !== true) {
+      worker = new Worker(this.#onErrorLine);
+      this.#workers.push(worker);
+    }
+    const result = await worker.run(request);
+    this.#idle.push(worker);
+    return result;
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#workers.map((worker) => worker.stop()));
+  }
+}

@@ -1,0 +1,96 @@
+// Writes the progress and the one report of `frontdesk try`, in the formats that the flags ask for.
+import type { CheckedCluster } from '../../checkers/checked-cluster.js';
+import type { FailOptions } from '../../checkers/report.js';
+import type { SkippedProject, TryRepositoryReport } from '../../checkers/try/repository/types.js';
+import { reportOfRefusal } from '../../checkers/try/run.js';
+import { listOf } from '../../checkers/try/steps/values-files.js';
+import type { TryReport } from '../../checkers/try/types.js';
+import { printable } from '../../runtime/sanitize.js';
+import { formatJson } from '../output/checker-report.js';
+import type { CommandLine } from './command-line.js';
+import { defuseCommands, formatGithub } from './github.js';
+import { OutputTail, writeSummaryReport, writeTryReport } from './html-report.js';
+import { formatters as plainFormatters } from './report.js';
+import { formatSarif } from './sarif.js';
+import { describeNothingChecked, summaryFormatters } from './summary.js';
+
+const formatters = {
+  ...plainFormatters,
+  sarif: (report: TryReport) => formatSarif([{ name: '', report }]),
+  github: (report: TryReport, options: FailOptions) =>
+    defuseCommands(plainFormatters.text(report, options)) + formatGithub([{ name: '', report }]),
+};
+
+export class ReportPrinter {
+  readonly tail = new OutputTail();
+  readonly output: keyof typeof formatters;
+  readonly writesHtml: boolean;
+  /** With these formats, nothing that the user's files or programs say may start a workflow command. */
+  readonly isForGithub: boolean;
+  hasPrinted = false;
+  readonly #commandLine: CommandLine;
+
+  constructor(commandLine: CommandLine) {
+    const { output = 'text', report } = commandLine.flags;
+    this.#commandLine = commandLine;
+    this.output = output;
+    this.writesHtml = report !== undefined;
+    this.isForGithub = output === 'github' || output === 'sarif';
+  }
+
+  readonly onProgress = (line: string): void => {
+    this.tail.add(line);
+    const text = `${printable(line)}\n`;
+    process.stderr.write(this.isForGithub ? defuseCommands(text) : text);
+  };
+
+  /** Resolves to the report as text, whichever format was printed. */
+  async printReport(
+    report: TryReport,
+    options: FailOptions,
+    cluster?: CheckedCluster,
+  ): Promise<string> {
+    const { flags, argv } = this.#commandLine;
+    this.#write(formatters[this.output](report, options), cluster === undefined);
+    const text = formatters.text(report, options);
+    if (flags.report !== undefined)
+      await writeTryReport(flags.report, { report, argv, text, output: this.tail, cluster });
+    return text;
+  }
+
+  async printSummary(summary: TryRepositoryReport, options: FailOptions): Promise<void> {
+    this.#write(summaryFormatters[this.output](summary, options), summary.errors.length > 0);
+    await this.#writeSummaryHtml(summary, options);
+  }
+
+  /** Reports that the only project is unchanged. Its JSON keeps the shape of a single report. */
+  async printSkipped(skipped: readonly SkippedProject[]): Promise<void> {
+    const summary = { ok: true, cases: [], skipped, errors: [] };
+    if (this.output !== 'json') return this.printSummary(summary, {});
+    const note = describeNothingChecked(summary);
+    const empty = { ...reportOfRefusal(note), ok: true, note, errors: [], errorSources: undefined };
+    this.#write(formatJson(empty), false);
+    await this.#writeSummaryHtml(summary, {});
+  }
+
+  /** A script that asks for JSON, JUnit or HTML gets a report even if the run could not go on. */
+  async printRefusal(error: string, shape: 'report' | 'summary'): Promise<void> {
+    const { paths, kustomize } = this.#commandLine.request;
+    if (shape === 'summary')
+      await this.printSummary({ ok: false, cases: [], skipped: [], errors: [error] }, {});
+    else await this.printReport(reportOfRefusal(error, listOf(paths)[0] ?? kustomize), {});
+  }
+
+  /** As text, a refusal is only its line on stderr. */
+  #write(report: string, isRefusal: boolean): void {
+    this.hasPrinted = true;
+    if (!isRefusal || this.output !== 'text') process.stdout.write(report);
+  }
+
+  async #writeSummaryHtml(summary: TryRepositoryReport, options: FailOptions): Promise<void> {
+    const { flags, argv } = this.#commandLine;
+    if (flags.report === undefined) return;
+    const text = summaryFormatters.text(summary, options);
+    await writeSummaryReport(flags.report, { summary, argv, text });
+  }
+}
