@@ -1,5 +1,7 @@
-// Lists the gaps in the checks of an installation. Where a check returns early and could thereby hide a
-// mistake, a row of this table says so under "Not checked", for the objects that it concerns.
+// Lists what the checks of `frontdesk try` cannot decide about an installation, for the "Not
+// checked" section of its report. Where a check skips a case and could thereby hide a mistake, a
+// row of this table gives a line such as `the subPathExpr mounts of Deployment web`. Each row tests
+// a `Subject`, which is one installed object together with a way to look up the others.
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { isPodFinished } from '../../apiserver/kinds/objects.js';
 import { claimNamesOf } from '../../simulation/kubelet/attachment.js';
@@ -39,7 +41,9 @@ const blindSpots: readonly BlindSpot[] = [
   },
 ];
 
-/** Whether a workload has created no Pod. A CronJob has its own dry run. */
+/**
+ * Whether a workload has created no Pod. A CronJob is left out, because a dry run checks its Pod.
+ */
 function hasNoPodsYet(subject: Subject): boolean {
   const { entry, pod } = subject;
   if (pod === undefined || entry.type === 'Pod' || entry.type === 'CronJob') return false;
@@ -58,7 +62,11 @@ function hasAffinityAcrossNamespaces({ pod }: Subject): boolean {
   );
 }
 
-/** `volume-multi-attach` sees only Pods that run at the same time, and that the scheduler has spread. */
+/**
+ * Whether several Pods or workloads use a ReadWriteOnce claim, but were on at most one Node in this
+ * run. The rule `volume-multi-attach` then reports nothing, although a real cluster may spread
+ * them.
+ */
 function isSharedSingleNodeClaim(subject: Subject): boolean {
   const { entry, object, history, namespace } = subject;
   if (entry.type !== 'PersistentVolumeClaim' || !isSingleNodeClaim(object, history)) return false;

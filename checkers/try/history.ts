@@ -1,5 +1,7 @@
-// A snapshot of the recorder in the terms of the checks: which objects the user wrote, and when each
-// of them existed. It also has the objects that are gone, such as Helm hooks.
+// The view of the cluster that the checks of `frontdesk try` read. A `History` is a snapshot with
+// one `Entry` for each object that has ever existed: its state, its writes, whether the user or a
+// controller created it, and when it was deleted. It also has the objects that are gone, such as
+// Helm hooks, so a check can ask whether a Secret existed while a hook's Job needed it.
 import { getObjects, isSet } from '../../apiserver/apimachinery/field-accessors.js';
 import { controllerOf, isTerminating, keyFor } from '../../apiserver/kinds/objects.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
@@ -67,7 +69,10 @@ export const placeholderAnnotation = 'frontdesk.test/placeholder';
 export const isPlaceholder = ({ metadata }: Pick<AnyObject, 'metadata'>): boolean =>
   metadata.annotations?.[placeholderAnnotation] !== undefined;
 
-/** Matches the users of the cluster's own controllers and nodes, and of the run's own requests. */
+/**
+ * Matches the users of the cluster's own controllers and Nodes, and `system:apiserver`, which `try`
+ * uses for its own requests. Any other request comes from the user's manifests or command.
+ */
 const builtInUser = /^system:(apiserver$|kube-|node:|serviceaccount:kube-system:)/;
 
 export const isUserRequest = ({ user }: Pick<RecordedRequest, 'user'>): boolean =>
@@ -130,7 +135,7 @@ export class History {
   readonly #byName = new Map<string, Entry[]>();
 
   constructor(records: readonly ObjectRecord[], requests: readonly RecordedRequest[]) {
-    // The checks must still report a placeholder as missing.
+    // A placeholder only lets a Pod start, so the checks must still report that object as missing.
     this.entries = records.filter(({ latest }) => !isPlaceholder(latest)).map(toEntry);
     this.customResources = this.entries.filter(({ resource }) => resource?.isCustom === true);
     this.requests = requests.filter(isUserRequest);

@@ -1,5 +1,7 @@
-// With --simulation-strict, a Pod waits for its Secrets and ConfigMaps. If --ignore declares that one
-// is created at run time, this file creates a placeholder for it, as that controller would.
+// With --simulation-strict, a simulated Pod waits for its Secrets and ConfigMaps, as a real one
+// does. A flag such as `--ignore missing-secret:Secret/db` declares that something creates one at
+// run time. This file then creates a placeholder with empty values for it, so that the Pod can
+// start. A `Trial` is one run of `frontdesk try`, with its cluster and settings.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { requiredReferences } from '../../simulation/kubelet/references.js';
 import {

@@ -1,4 +1,6 @@
-// Decides whether a workload is ready, and explains from its Pods and Events why it is not.
+// Decides whether a workload is ready, and explains from its Pods and Events why it is not, as in
+// `0/1 ready; container web: CrashLoopBackOff: exit code 1 (Error)`. It reads a `History`, which is
+// a snapshot of the cluster with an `Entry` for each object, even for one that is gone.
 import { getBool, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import {
@@ -35,9 +37,9 @@ const progressByKind = {
     ),
   StatefulSet: ({ spec: { updateStrategy, ...spec }, status }: Objects['StatefulSet']) => {
     // The controller replaces no Pod with OnDelete, and none below the partition.
-    const notUpdatable =
+    const heldBackCount =
       updateStrategy?.type === 'OnDelete' ? Infinity : updateStrategy?.rollingUpdate?.partition;
-    const outdated = status.replicas - (status.updatedReplicas ?? 0) - (notUpdatable ?? 0);
+    const outdated = status.replicas - (status.updatedReplicas ?? 0) - (heldBackCount ?? 0);
     return replicaProgress(spec.replicas, status.availableReplicas, outdated);
   },
   DaemonSet: ({ spec, status }: Objects['DaemonSet']) =>
@@ -127,7 +129,8 @@ export class Workloads {
     const { object } = entry;
     if (entry.type === 'Deployment' && getBool(object, 'spec', 'paused'))
       return ['the rollout is paused (spec.paused)'];
-    // The simulated kubelet's MissingReference Event is about a Pod that starts anyway.
+    // The simulated kubelet's MissingReference Event is about a Pod that starts anyway. The result
+    // is a list with the latest other Warning, or an empty one.
     const latestEvent = (this.#events.get(object.metadata.uid) ?? [])
       .filter(({ reason }) => reason !== 'MissingReference')
       .sort((a, b) => (a.lastTimestamp ?? '').localeCompare(b.lastTimestamp ?? ''))
@@ -165,19 +168,19 @@ export class ReadinessTracker {
 }
 
 function explainPod({ spec, status }: Pod, latestEvent: string[]): string[] {
-  const falseCondition = (name: string): string[] =>
+  const explainIfFalse = (name: string): string[] =>
     (status.conditions ?? [])
       .filter((condition) => condition.type === name && condition.status === 'False')
       .map(({ reason = '', message = '' }) => `${reason}: ${message}`);
   if (spec.nodeName === undefined) {
-    const reasons = falseCondition('PodScheduled');
+    const reasons = explainIfFalse('PodScheduled');
     return reasons.length > 0 ? reasons : [`not scheduled by ${spec.schedulerName ?? ''}`];
   }
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   if (containers.length === 0) return [`no kubelet has started the Pod on ${spec.nodeName}`];
   const reasons = containers.flatMap(explainContainer);
   if (reasons.length > 0) return reasons;
-  return latestEvent.length > 0 ? latestEvent : falseCondition('Ready');
+  return latestEvent.length > 0 ? latestEvent : explainIfFalse('Ready');
 }
 
 /** Returns nothing for a container that is healthy, or that waits for the rest of its Pod. */

@@ -1,5 +1,7 @@
-// Removes the values of Secrets from a report. A message may quote any field of any object, and a chart
-// may repeat a password in a command or a probe.
+// Removes the values of Secrets from the report of `frontdesk try`. A message may quote any field
+// of any object, and a chart may repeat a password in a command or a probe. The values come from
+// the `Trial`, which is the run: its cluster's Secrets, and those that were sent but perhaps
+// rejected.
 import {
   getObject,
   getObjects,
@@ -37,17 +39,17 @@ function createRedactor({ cluster, sentSecrets }: Trial): Redactor {
   const stored = cluster.recorder
     .list({ group: '', kind: 'Secret' })
     .flatMap(({ writes }) => writes.map(({ object }) => object))
-    // No message quotes a release record, which is large and compressed.
+    // No message quotes the Secret in which Helm stores a release, which is large and compressed.
     .filter((secret) => !isReleaseRecord(secret));
   const secrets = [...stored, ...sentSecrets].map(withEncodedData);
-  // Messages must name objects, keys and ports, even if a default password is the word `password`,
-  // or a Secret holds the port of a database.
-  const names = [
+  // These words are never hidden. Messages must name objects, keys and ports, even if a default
+  // password is the word `password`, or a Secret holds the port of a database.
+  const publicWords = [
     ...cluster.recorder.records.map(({ latest }) => latest.metadata.name),
     ...cluster.recorder.records.flatMap(({ latest }) => portsOf(latest)),
     ...secrets.flatMap((secret) => Object.keys(getStringMap(secret, 'data'))),
   ];
-  return new Redactor(secrets, names);
+  return new Redactor(secrets, publicWords);
 }
 
 export function redactReport(report: TryReport, trial: Trial): TryReport {

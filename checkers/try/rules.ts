@@ -1,7 +1,10 @@
-// The rules that findings belong to. The names are a public interface, and docs/reference/try.md
-// describes each one.
+// The rules of `frontdesk try`. Each finding belongs to one. The names are a public interface, as
+// in `--ignore missing-secret`, and docs/reference/try.md describes each one.
 
-/** These rules give warnings only in a run with phases, and notes otherwise. */
+/**
+ * These rules give only notes when `try` just installs manifests (-f) or runs a command. They give
+ * warnings in a run with phases (install, upgrade and so on), as for a chart or with --phases.
+ */
 export const rulesThatNeedPhases = [
   'custom-reference',
   'service-selects-too-much',

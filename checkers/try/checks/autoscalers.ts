@@ -1,4 +1,6 @@
-// The rule `missing-scale-target`: an autoscaler names a workload or a container that does not exist.
+// The rule `missing-scale-target` of `frontdesk try`: a HorizontalPodAutoscaler names a workload or
+// a container that does not exist. The `subject` is the object that is being checked, and its
+// `find` looks up the other objects of the installation.
 // https://kubernetes.io/docs/concepts/workloads/autoscaling/horizontal-pod-autoscale/
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { apiVersionOf, parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
@@ -19,7 +21,10 @@ const scalableKinds: Readonly<Record<string, string>> = {
   StatefulSet: 'apps',
 };
 
-/** Returns the type under which a history lists the autoscaler's target. */
+/**
+ * Returns the type by which to look up the target: `Deployment` for a built-in kind, and otherwise
+ * the kind with its group, such as `Rollout.argoproj.io`.
+ */
 function targetTypeOf({ spec }: Autoscaler): string {
   const { apiVersion = '', kind } = spec.scaleTargetRef;
   const { group } = parseApiVersion(apiVersion);
@@ -81,7 +86,10 @@ function* checkMetricContainers(autoscaler: Autoscaler, workload: AnyObject): It
   }
 }
 
-/** Utilization is a share of a request, so it cannot be measured for a container that has none. */
+/**
+ * Whether the autoscaler targets the utilization of a resource that one of the containers does not
+ * request. Utilization is a share of the request, so no cluster can measure it then.
+ */
 export function measuresWithoutRequests(subject: Subject): boolean {
   const workload = findScaleTarget(subject);
   const sidecars = containersIn(workload, 'initContainers').filter(

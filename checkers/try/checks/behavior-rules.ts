@@ -1,5 +1,7 @@
-// The rule `unused-behavior-rule`: a rule of --pod-behavior-file applies to no container, so the run
-// has not simulated what the user asked for.
+// The rule `unused-behavior-rule` of `frontdesk try`. No container really runs in its cluster, so
+// the user can describe in --pod-behavior-file how some behave, for example that those with a
+// certain image crash. If one of those behavior rules applies to no container, the run has not
+// simulated what the user asked for. The `history` holds every object that the cluster has had.
 import { validateDns1123Label } from '../../../apiserver/apimachinery/validation/names.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import type { Rule } from '../../../simulation/behaviors/parse.js';
@@ -47,7 +49,7 @@ function explainUnusedRule(rule: Rule, pods: readonly Pod[]): string | undefined
 
 /** Returns a message suffix with the likely mistake in the rule's namespace or image. */
 function explainNoMatch({ namespace, image }: Rule, pods: readonly Pod[]): string {
-  // A wildcard stands for valid characters.
+  // The namespace may have wildcards, so each is replaced with a valid character for this test.
   if (namespace !== undefined && validateDns1123Label(namespace.replaceAll('*', 'a')).length > 0)
     return `, because "${namespace}" is not a valid namespace name`;
   const namespaces = pods.map(({ metadata }) => metadata.namespace ?? '');

@@ -1,5 +1,7 @@
-// Names the immutable fields that a rejected update has changed. For a claim and a StatefulSet, the
-// server's error names only `spec`.
+// Names the immutable fields that a rejected update has changed, such as
+// `spec.volumeClaimTemplates[0].spec.storageClassName`. For a PersistentVolumeClaim and a
+// StatefulSet, the server's error names only `spec`, so this file compares what the request sent
+// with the stored object.
 import {
   getObject,
   getObjects,
@@ -67,7 +69,10 @@ function removedByApply(request: RecordedRequest, sentSpec: JsonObject, stored: 
     .filter((key) => !(key in sentSpec));
 }
 
-/** Returns no paths if the kind's error names its fields, or if the request does not show them. */
+/**
+ * Returns no paths if the kind's error names its fields, or if the request does not show them. The
+ * second argument holds the stored object, and its kind as `type`.
+ */
 export function findChangedFields(request: RecordedRequest, { type, object }: Entry): string[] {
   const mutable = mutableFields[type];
   if (mutable === undefined) return [];

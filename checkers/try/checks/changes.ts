@@ -1,4 +1,7 @@
-// Lists what an upgrade has done, for the report.
+// Lists what an upgrade has done, for the report of `frontdesk try`: the workloads whose Pods it
+// replaced, and the objects that it deleted. `before` and `after` are snapshots of the cluster
+// around the upgrade. Helm's hooks are left out of the deletions, because they come and go by
+// design.
 import { isLive, nameOf, type History } from '../history.js';
 import { runningPods } from '../pods.js';
 import type { TryChanges } from '../types.js';

@@ -1,4 +1,7 @@
-// Runs every check on every object that the user created, including those that are gone.
+// Runs the checks of `frontdesk try` that look at one object at a time, on each object that the
+// user's manifests or command have created. The `history` also has the objects that are gone, such
+// as Helm hooks. Each check gets a `Subject`, which is the object together with a way to look up
+// others, and yields problems such as `secret "db" not found (volume config)`.
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { nameOf, type History } from '../history.js';
@@ -57,14 +60,20 @@ export interface CheckContext {
   readonly client: LocalClient;
   /** The resources that the cluster serves. */
   readonly resources: readonly Resource[];
-  /** The times at which the run itself had waited for the cluster. */
+  /**
+   * The times at which `try` had waited for the cluster to settle. Webhooks are ready after those.
+   */
   readonly waitTimesMs: readonly number[];
   /** Whether the cluster calls no webhook at all. */
   readonly skipsWebhooks: boolean;
-  /** The start of the phase. An older object is left out if it is gone, or if `onlyHooks` is set. */
+  /**
+   * The start of the current phase, such as the installation or the upgrade. An older object is
+   * left out if it is gone.
+   */
   readonly sinceMs: number;
+  /** Checks only the Helm hooks that were created since `sinceMs`. */
   readonly onlyHooks?: boolean;
-  /** The release of the run, unless it is older than the default one. */
+  /** The minor Kubernetes version that the server behaves as, such as 36. */
   readonly newestMinor?: number;
 }
 
@@ -84,7 +93,7 @@ export async function checkObjects(history: History, context: CheckContext): Pro
       ...checkServerWarnings(subject, sinceMs),
       ...(context.skipsWebhooks ? checkWebhookUrls(subject) : []),
     ];
-    // A dry run would only repeat such a finding.
+    // If such an object is missing, a dry run of a CronJob's Pod would only report that again.
     const failsAdmission = found.some(({ target }) => admissionKinds.includes(target?.kind ?? ''));
     if (!failsAdmission) found.push(...(await checkCronJobPod(subject, client)));
     problems.push(...found.map((problem) => ({ object: nameOf(entry), ...problem })));

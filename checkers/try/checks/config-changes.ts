@@ -1,5 +1,12 @@
-// The rules `secret-replaced` and `stale-config`: an upgrade changes a value that a Pod depends on.
-// Their messages name keys, and never values.
+// Two rules of `frontdesk try`, for an upgrade that changes a value that a Pod depends on:
+//
+//   stale-config     A Pod reads the value only at its start, and nothing restarts the Pod.
+//   secret-replaced  A Secret gets a new value, such as a password from `randAlphaNum`, while a
+//                    Pod keeps the old one or has stored it on a volume.
+//
+// They compare snapshots of the cluster (`History`) before and after the upgrade. A problem's
+// `cause` holds the facts from which ../assumptions.ts may reduce it to a note. Messages never show
+// values.
 // https://helm.sh/docs/howto/charts_tips_and_tricks/#automatically-roll-deployments
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
@@ -18,7 +25,10 @@ import type { TryProblem } from '../problem.js';
 import type { Outcome } from '../trial.js';
 import { configUsesOf, dataOf, type ConfigUse } from './config-uses.js';
 
-/** Matches a certificate or its key, and a bcrypt hash, whose salt is random. */
+/**
+ * Matches the values that a chart may generate anew without harm: a PEM certificate or key, and a
+ * bcrypt hash such as `$2a$10$…`, whose salt is random.
+ */
 const reissuableValue = /-----BEGIN |\$2[aby]\$\d\d\$/;
 
 /** An upgrade's effect on the keys of a ConfigMap or Secret that one container reads. */
@@ -113,8 +123,9 @@ export function* checkConfigChanges(
 }
 
 /**
- * Returns a line of "Not checked" for the Secrets whose values an upgrade has replaced, although no Pod
- * here depends on the old ones. `reported` are the problems of the others.
+ * Returns a line for the report's "Not checked" section, with the Secrets whose values an upgrade
+ * has replaced although no Pod here depends on the old ones. Secrets with a problem in `reported`
+ * are left out.
  */
 export function describeUncheckedSecrets(
   before: History,

@@ -1,5 +1,7 @@
-// Finds mistakes in a Pod spec that the API server accepts, and that fail only on the Node. They
-// also matter in a template that has no Pods yet.
+// Finds mistakes in a Pod spec that the API server accepts, and that fail only on the Node, such as
+// `memory: 512m` or `command: ["sh -c ls"]`. Each check gets the object under test as a `Subject`,
+// whose `pod` is the Pod itself or its template, so a workload without Pods is checked too. The
+// imported `check*` functions are the simulated kubelet's, and return an error or undefined.
 import { safeSysctlsOf } from '../../../apiserver/admission/plugins/pod-security/baseline.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import type { Container } from '../../../simulation/behaviors/container-plan.js';
@@ -52,6 +54,7 @@ function explainConfig(pod: Pod, container: Container): string | undefined {
 }
 
 function explainMemoryLimit({ name, resources }: Container): string | undefined {
+  // The kubelet's check covers several fields, so it gets only the one in question.
   if (checkStart({ name, resources }) === undefined) return undefined;
   const memory = resources?.limits?.['memory'] ?? '';
   // `512` means bytes, and `512m` means thousandths of a byte.

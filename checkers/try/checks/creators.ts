@@ -1,5 +1,12 @@
-// Predicts who would create a missing object in a real cluster: one of the project's containers, a
-// well-known controller, or an operator. None of them runs here, so the assumptions rely on this.
+// Predicts what would create a missing object in a real cluster. In `frontdesk try`, no container
+// and no third-party controller runs, so a Secret that a Pod needs may be missing only here. There
+// are three candidates:
+//
+//   findCreatingWorkloads  A workload of the project, such as a Job that may create Secrets.
+//   predictObjects         A well-known controller, such as cert-manager for a Certificate.
+//   findOperatorInput      An unknown operator, such as one that creates `db-app` for Cluster `db`.
+//
+// The `subject` is the object with the reference, and the `target` is the missing object.
 import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import type { Container } from '../../../simulation/behaviors/container-plan.js';
@@ -83,17 +90,21 @@ export const predictKeys = (subject: Subject, target: Target): string[] =>
     .filter(({ name }) => name === target.name)
     .flatMap(({ keys }) => keys);
 
-/** A custom resource whose kind ends in one of these words stands for servers. */
+/**
+ * A custom resource whose kind ends in one of these words describes servers that an operator runs.
+ */
 const serverKindEndings = [
   ...['Cluster', 'Database', 'DB', 'Instance', 'Server', 'SQL', 'Tenant'],
   ...knownProjects.flatMap(({ serverKinds = [] }) => serverKinds),
 ].map((ending) => ending.toLowerCase());
-/** So does one whose spec has such a field, unless it is a workload with a Pod template. */
+/** A spec with such a field also describes servers, unless it has a Pod template of its own. */
 const serverFields = ['image', 'instances', 'replicas', 'storage'];
-/** A custom resource of such a kind stands for credentials. A PushSecret only reads them. */
+/**
+ * The operator of such a kind, as of KafkaUser, writes credentials. A PushSecret only reads them.
+ */
 const credentialKind = /(Bucket|BucketClaim|Credentials?|Password|(?<!Push)Secret|User)$/;
 
-function standsForServers(resource: AnyObject): boolean {
+function describesServers(resource: AnyObject): boolean {
   if (serverKindEndings.some((ending) => resource.kind.toLowerCase().endsWith(ending))) return true;
   const spec = getObject(resource, 'spec') ?? {};
   return !hasPodTemplate(resource) && serverFields.some((field) => field in spec);
@@ -104,10 +115,10 @@ function mayCreateKind({ type, object }: Entry, kind: string): boolean {
   // A well-known controller creates exactly what `predictObjects` returns.
   if (createdObjects.some((it) => it.kind === kind && it.inputType === type)) return false;
   if (kind === 'Secret' || kind === 'ConfigMap')
-    return standsForServers(object) || credentialKind.test(object.kind);
+    return describesServers(object) || credentialKind.test(object.kind);
   // A Gateway can get a proxy, but nothing that the user's Pods would read.
   const isPartOfServer = ['Deployment', 'Pod', 'Service', 'StatefulSet'].includes(kind);
-  return isPartOfServer && (standsForServers(object) || object.kind === 'Gateway');
+  return isPartOfServer && (describesServers(object) || object.kind === 'Gateway');
 }
 
 /** Whether `part` is one or more whole words of the name, as `db` is of `owner.db-app`. */

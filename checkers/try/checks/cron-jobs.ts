@@ -1,5 +1,9 @@
-// A CronJob's schedule may be far away, so its Pod goes through admission in a dry run, and its
-// requests are compared with the Nodes.
+// Checks that a CronJob's Pods could start, without waiting for its schedule. Its Pod template is
+// created as a Pod in a dry run, which shows a rejection by Pod Security or a quota. The Pod's
+// resource requests are then compared with the Nodes.
+//
+// The `subject` is the object under test. A problem's `cause` holds the facts from which
+// ../assumptions.ts may reduce it to a note, such as that a quota may have room later.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import type { Node, Pod } from '../../../apiserver/kinds/objects.js';

@@ -1,5 +1,9 @@
-// The rule `custom-reference`: a custom resource of a well-known project refers to an object that
-// does not exist. checkers/known-projects.ts says where each kind has its references.
+// The rule `custom-reference` of `frontdesk try`: a custom resource of a well-known project refers
+// to an object that does not exist, as when a Certificate's `issuerRef` names no Issuer.
+// checkers/known-projects.ts lists the fields that hold such references.
+//
+// The `subject` is the custom resource under test, and the `target` is the object that it names. A
+// problem's `cause` holds the facts from which ../assumptions.ts may reduce it to a note.
 import {
   getBool,
   getObjects,
@@ -18,7 +22,10 @@ import { unknownValue } from './typos.js';
 
 type Mistake = Omit<TryProblem, 'rule'>;
 
-/** Returns none for a type that is not well known. */
+/**
+ * Returns the reference fields of a type such as `Certificate.cert-manager.io`, if it is well
+ * known.
+ */
 export const customReferencesOf = (type: string): CustomReference[] =>
   knownProjects.flatMap(({ references }) => references?.[type] ?? []);
 
@@ -33,9 +40,10 @@ export function* checkCustomReferences(subject: Subject): Iterable<TryProblem> {
   }
 }
 
+/** A kind such as ClusterIssuer is taken to be cluster-scoped. A plain `Cluster` is not. */
 const hasClusterPrefix = (kind: string): boolean => /^Cluster./.test(kind);
 
-/** Returns the type under which a history lists the target. */
+/** Returns the type by which to look up the target: `Deployment`, or `Issuer.cert-manager.io`. */
 function targetTypeOf(kind: string, field: CustomReference, value: JsonObject): string {
   const apiVersion = getString(value, 'apiVersion');
   const statedGroup =
@@ -92,7 +100,8 @@ function diagnoseAbsence(
   const namesake = subject.find(typeOfOtherScope, undefined, target.name);
   if (namesake !== undefined) return { advice: `; there is ${labelOf(namesake)}` };
   const names = subject.names(type, target.namespace);
-  // A project that has objects of the kind in its own namespace means one of those.
+  // A shared object such as an Issuer may come with the user's cluster. But if the project has
+  // objects of that kind in the namespace, it means one of those.
   const belongsToCluster = isClusterScoped || (field.isShared === true && names.length === 0);
   if (belongsToCluster) return unknownValue(findNameToSuggest(target.name, names));
   return {

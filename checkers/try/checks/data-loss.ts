@@ -1,4 +1,6 @@
-// The rule `data-lost`: an upgrade deletes a CRD or a claim, or leaves a claim without a user.
+// The rule `data-lost` of `frontdesk try`: an upgrade deletes a CRD or a PersistentVolumeClaim, or
+// leaves a claim that no Pod uses any more, as when it renames a StatefulSet. `before` and `after`
+// are snapshots of the cluster around the upgrade.
 // https://helm.sh/docs/howto/charts_tips_and_tricks/#tell-helm-not-to-uninstall-a-resource
 import { getInt } from '../../../apiserver/apimachinery/field-accessors.js';
 import { controllerOf, keyFor, type Pod } from '../../../apiserver/kinds/objects.js';
@@ -34,6 +36,8 @@ const replicasOf = (workload: Entry | undefined): number =>
   getInt(workload?.object, 'spec', 'replicas');
 
 function* checkClaims(before: History, after: History): Iterable<TryProblem> {
+  // A workload that has no Pods at present, such as a CronJob, still uses the claims of its
+  // template.
   const templates = after.installed.flatMap((entry) => podOf(entry) ?? []);
   const oldUsers = podsByClaim(runningPods(before));
   const newUsers = podsByClaim([...livePods(after), ...templates]);
@@ -42,12 +46,15 @@ function* checkClaims(before: History, after: History): Iterable<TryProblem> {
     if (controllerOf(claim.object)?.kind === 'Pod') continue;
     const { namespace, name, uid } = claim.object.metadata;
     const key = keyFor(namespace, name);
+    // These are the same workload, that of the Pod which used the claim, before and after the
+    // upgrade.
     const oldWorkload = before.ownerOf(oldUsers.get(key));
     const newWorkload = after.ownerOf(oldUsers.get(key));
     const isScaledDown = isLive(newWorkload) && replicasOf(newWorkload) < replicasOf(oldWorkload);
     const problem = {
       rule: 'data-lost',
       object: nameOf(claim),
+      // ../assumptions.ts reduces the problem to a note if the workload was only scaled down.
       cause: { type: 'claim-released', isScaledDown },
     } as const;
     if (!isLive(after.get(uid))) {

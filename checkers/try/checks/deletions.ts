@@ -1,4 +1,7 @@
-// The rule `deletion-hangs`: after the uninstallation, a finalizer keeps a deleted object.
+// The rule `deletion-hangs` of `frontdesk try`: after the uninstallation, a finalizer keeps a
+// deleted object. For example, a chart removes an operator together with a custom resource that
+// only this operator can finalize. The `history` has an `Entry` for each object that the cluster
+// has had, and `history.installed` are the user's objects that remain.
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/finalizers/
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isTerminating, type Pod } from '../../../apiserver/kinds/objects.js';
@@ -10,10 +13,16 @@ import { rulesOf } from './permissions.js';
 
 /** The garbage collector removes these finalizers from any object. */
 const garbageCollectorFinalizers = ['foregroundDeletion', 'orphan'];
-/** Kubernetes removes such a finalizer from a built-in object once nothing uses that object. */
+/**
+ * Matches finalizers such as `kubernetes.io/pvc-protection`. Kubernetes removes them from a
+ * built-in object once nothing uses that object.
+ */
 const kubernetesFinalizer = /(^|\.)(kubernetes|k8s)\.io(\/|$)/;
 
-/** @param projectStartMs When the project's installation began. Older objects come from -f. */
+/**
+ * @param projectStartMs When the installation of the project under test began. Older objects come
+ * from -f, and describe what the user's cluster already has.
+ */
 export function* checkDeletions(history: History, projectStartMs = 0): Iterable<TryProblem> {
   for (const entry of history.installed) {
     if (entry.isGone || !isTerminating(entry.object)) continue;
@@ -63,7 +72,7 @@ function* checkFinalizers(
   const groups = finalizers.map((name) => name.replace(/\/.*/s, ''));
   if (isCustom) groups.push(entry.resource.group);
   const isOperatorRemoved = groups.some((it) => removesOperatorOf(it, history, projectStartMs));
-  // Unless the operator is removed, an assumption turns this into a note, which omits the advice.
+  // Unless the operator is removed, ../assumptions.ts reduces this to a note without the advice.
   yield {
     rule: 'deletion-hangs',
     object: nameOf(entry),

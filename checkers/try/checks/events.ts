@@ -1,4 +1,7 @@
-// The rule `warning-event`: a controller has reported a problem in an Event, and it still applies.
+// The rule `warning-event` of `frontdesk try`: a controller has reported a problem in a Warning
+// Event, and it still applies. For example, `ProvisioningFailed` counts only while its claim is not
+// bound. The `history` has an `Entry` for each object that the cluster has had, including the
+// Events.
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { append } from '../../append.js';
 import { labelOf, nameOf, type AnyObject, type Entry, type History } from '../history.js';
@@ -12,6 +15,7 @@ const hasFalseCondition = (object: AnyObject, event: AnyObject): boolean =>
     ({ status, reason }) => status === 'False' && reason === event['reason'],
   );
 
+/** Marks the kinds whose Events this rule never reports. */
 const coveredByReadiness = (): boolean => false;
 
 /**
@@ -63,7 +67,10 @@ function repeatsMissingReference(subject: Subject, { reason }: AnyObject): boole
   return reason === 'ProvisioningFailed' && !subject.find('StorageClass', undefined, className);
 }
 
-/** Returns the object under which an entry's Events are reported, unless it is the cluster's own. */
+/**
+ * Returns the object under which an Event is reported: the user's own object that controls the
+ * involved one, such as the Deployment of a Pod. It is undefined for the cluster's own objects.
+ */
 function reportedObjectOf(entry: Entry, history: History): Entry | undefined {
   // The claims of a StatefulSet have no owner, because they outlive it.
   return history.rootOf(entry) ?? (entry.type === 'PersistentVolumeClaim' ? entry : undefined);
@@ -89,6 +96,8 @@ export function* checkEvents(history: History): Iterable<TryProblem> {
         rule: 'warning-event',
         object: nameOf(reported),
         message: `${prefix}${reason}: ${getString(event, 'message')}`,
+        // ../assumptions.ts may reduce this to a note, because the user's cluster can have the
+        // metric.
         cause: isAboutMetrics ? { type: 'no-metrics', subject, event } : undefined,
       };
     }

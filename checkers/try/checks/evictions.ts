@@ -1,4 +1,6 @@
-// The rule `drain-blocked`: the server refuses to evict a Pod, so that a Node drain would hang.
+// The rule `drain-blocked` of `frontdesk try`: the server refuses to evict a Pod, so that a Node
+// drain would hang. The usual cause is a PodDisruptionBudget with `minAvailable: 1` for a single
+// replica. The `history` is a snapshot of the cluster, with an `Entry` for each object.
 // https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getInt, getObject } from '../../../apiserver/apimachinery/field-accessors.js';

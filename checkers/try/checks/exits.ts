@@ -1,5 +1,7 @@
-// The rule `container-always-fails`: a container certainly fails after its workload has become ready,
-// or on a CronJob's schedule. The simulated kubelet's plan for the Pod shows this without running it.
+// The rule `container-always-fails` of `frontdesk try`: a container certainly fails, but only after
+// its workload has become ready, or on a CronJob's schedule. An example is `sleep 5; exit 1` in a
+// Deployment. No container really runs: the simulated kubelet derives a plan for each from its spec
+// and from --pod-behavior-file (`behaviors`), and this rule reads that plan without waiting for it.
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import {
   planPod,
@@ -36,7 +38,8 @@ export function* checkExits(
 function describeCertainFailure(pod: Pod, plan: ContainerPlan): string | undefined {
   const { container, role, run, startError } = plan;
   const { exitAfterMs, exitCode, events = [] } = run;
-  // `container-cannot-start` reports a start error.
+  // A container that never exits is fine, and the rule `container-cannot-start` reports a start
+  // error.
   if (exitAfterMs === Infinity || startError !== undefined || role === 'ephemeral')
     return undefined;
   const isRestarted = role !== 'init' && restartPolicyOf(pod, container, role) === 'Always';

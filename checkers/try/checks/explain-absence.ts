@@ -1,5 +1,6 @@
-// Finds the likeliest reason why the target of a reference is missing. Each reason is a suffix for
-// the finding's message.
+// Finds the likeliest reason why an object that a manifest refers to is missing. The `subject` is
+// the object with the reference, and the `target` is the missing one. Each reason is a suffix for
+// the finding's message, as in `secret "db" not found (volume config); it is in namespace default`.
 import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import { selectorOf } from '../../../controllers/framework/reconcile/object-cache.js';
 import { closestTo } from '../../../runtime/suggest.js';
@@ -33,7 +34,10 @@ export function candidateNames(subject: Subject, { kind, namespace }: Target): s
     .map(({ metadata }) => metadata.name);
 }
 
-/** The history also has the objects that existed only while the subject could not use them. */
+/**
+ * Explains a target that has existed, but not while the subject needed it. The `history` also has
+ * the deleted objects, and `entry` is the subject's own record in it.
+ */
 function explainWrongTime({ history, entry }: Subject, target: Target): string | undefined {
   const unusable = history.latest(target.kind, target.namespace, target.name);
   if (unusable === undefined) return undefined;

@@ -1,4 +1,6 @@
-// The rule `hook-failed`. Helm waits until a hook's Job or Pod has succeeded, and fails otherwise.
+// The rule `hook-failed` of `frontdesk try`. Helm waits until a hook's Job or Pod has succeeded,
+// and fails otherwise. For example, a pre-install hook never starts if it needs a Secret that the
+// chart creates only afterwards. The `history` also has the hooks that Helm has deleted again.
 // https://helm.sh/docs/topics/charts_hooks/
 import { nameOf, type History } from '../history.js';
 import type { TryProblem } from '../problem.js';

@@ -1,4 +1,7 @@
-// Finds problems with the files and the command of a run, as opposed to the resulting objects.
+// Finds problems with the files and the command that `frontdesk try` was given, as opposed to the
+// resulting objects: an object that is defined twice or is too large, manifests in subdirectories
+// that were not read, and a command that created nothing. The `history` has an `Entry` for each
+// object that the cluster has had.
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -17,6 +20,7 @@ import { expandFilename } from '../steps/sources.js';
 /** Returns the object that a manifest has created, unless its name was generated. */
 function findCreated(manifest: KubeObject, history: History, defaultNamespace: string) {
   const { apiVersion, kind, metadata } = manifest;
+  // A history lists a custom resource under `Kind.group`, and a built-in one under `Kind`.
   const customType = `${kind}.${parseApiVersion(apiVersion).group}`;
   const type = history.list(customType).length > 0 ? customType : kind;
   return history

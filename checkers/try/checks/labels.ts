@@ -1,4 +1,7 @@
-// Compares the labels that a selector wants with those that an object has.
+// Compares the labels that a selector wants with those that an object has, to explain why the
+// selector matches nothing. For the selector `app=shop,tier=web` and a Pod with only `app=shpo`,
+// the result is that the Pod "has app=shpo and no label tier". The object that comes closest is the
+// "near miss".
 import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
 import { closestTo } from '../../../runtime/suggest.js';
 import { isWithinTypoDistance } from './suggest.js';
@@ -21,6 +24,7 @@ export interface LabelDifference {
   readonly distance: number;
 }
 
+/** How much each kind of difference counts when the closest object is chosen. */
 const distances = { typo: 1, different: 2, absent: 3 };
 
 type Counterpart =

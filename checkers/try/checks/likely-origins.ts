@@ -1,5 +1,11 @@
-// Decides whether an object or a Pod that is missing here is likely to exist in a real cluster. The
-// assumptions turn such a problem into a note, so each function must leave out the nearby mistakes.
+// Decides whether something that is missing in the cluster of `frontdesk try` is likely to exist in
+// a real one, where system components, operators and the project's own containers run. For example,
+// a Service that selects `cnpg.io/cluster=db` will get its Pods from an operator. ../assumptions.ts
+// then reduces the finding to a note, so these functions must not accept a mere typing mistake.
+//
+// In their arguments, `subject` is the object with the reference or selector, `target` is the
+// missing object, `wanted` are the selector's labels, and `isTypo` says that a Pod has almost those
+// labels.
 import { getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import { knownProjects } from '../../known-projects.js';
@@ -17,6 +23,7 @@ const systemObjects = knownProjects.flatMap((project) => project.systemObjects ?
 const systemPods = knownProjects.flatMap((project) => project.systemPods ?? []);
 const systemRolePrefixes = knownProjects.flatMap((project) => project.clusterRolePrefix ?? []);
 
+/** Whether a real cluster comes with the target, as with the Service kube-system/kube-dns. */
 export function isSystemObject({ subject, target }: MissingObject): boolean {
   const { kind, namespace, name } = target;
   if (namespace === 'kube-system' && systemObjects.includes(name)) return kind !== 'Secret';
@@ -62,7 +69,10 @@ export function findOperatorInputForPods({ subject, wanted, isTypo }: MissingPod
   return undefined;
 }
 
-/** Controllers add these labels to the Pods that they create from a template. */
+/**
+ * Matches the labels that controllers add to the Pods of a template, such as
+ * `statefulset.kubernetes.io/pod-name`, `job-name` and `pod-template-hash`.
+ */
 const generatedLabel =
   /^(statefulset\.kubernetes\.io\/|apps\.kubernetes\.io\/|batch\.kubernetes\.io\/|job-name$)|-hash$/;
 
@@ -87,8 +97,8 @@ export function findTemplateOfFuturePods({ subject, wanted, isTypo }: MissingPod
 export function findSelfLabelingWorkload({ subject, wanted, isTypo }: MissingPods) {
   if (isTypo) return undefined;
   return findWorkloadThatManagesPods(subject, ['patch', 'update'], (pod) => {
-    const { length } = keysToAdd(wanted, pod);
-    return length > 0 && length < Object.keys(wanted).length;
+    const missingCount = keysToAdd(wanted, pod).length;
+    return missingCount > 0 && missingCount < Object.keys(wanted).length;
   });
 }
 
@@ -100,6 +110,6 @@ export function findPodCreatingWorkload({ subject, wanted, isTypo }: MissingPods
 
 /** Whether the Pod has nothing that resembles one of the wanted labels. */
 function hasNoneOf(wanted: Labels, pod: Pod): boolean {
-  const { length } = keysToAdd(wanted, pod);
-  return length > 0 && length === Object.keys(wanted).length;
+  const missingCount = keysToAdd(wanted, pod).length;
+  return missingCount > 0 && missingCount === Object.keys(wanted).length;
 }

@@ -1,4 +1,7 @@
-// Lists the objects that one of the user's objects refers to by name. references.ts checks them.
+// Lists the objects that one of the user's objects refers to by name, such as the Secrets of a Pod
+// or the Services of an Ingress. Each `from…` function reads one kind of object or field, and may
+// yield references without a name, for fields that are not set. references.ts checks that the
+// others exist.
 import {
   getObject,
   getObjects,
@@ -31,9 +34,9 @@ export interface Reference {
     | 'ValidatingAdmissionPolicy';
   /** An empty or undefined name refers to nothing. */
   readonly name: string | undefined;
-  /** The default is the subject's namespace. */
+  /** The default is the namespace of the object that has the reference. */
   readonly namespace?: string | undefined;
-  /** The part of the subject that holds the reference, for messages. */
+  /** Where the reference is, for messages, such as `volume config`. */
   readonly from: string;
   /** The keys that a ConfigMap or Secret must have. */
   readonly keys?: readonly string[];
@@ -83,6 +86,8 @@ const fromPullSecrets = (parent: JsonObject): Reference[] =>
 function* fromIngressBackend(backend: JsonObject | undefined, from: string): Iterable<Reference> {
   const service = getObject(backend, 'service');
   const portName = getOptionalString(service, 'port', 'name');
+  // For some Ingress controllers, a port name such as `use-annotation` means that there is no
+  // Service.
   const isPlaceholder =
     portName !== undefined && knownProjects.some((it) => it.placeholderPort === portName);
   if (isPlaceholder) return;
@@ -156,7 +161,7 @@ function* fromClaim(claim: AnyObject): Iterable<Reference> {
   yield fromField(claim, 'PersistentVolume', 'volumeName');
 }
 
-/** Only a name in the cluster's own domain can be checked. */
+/** Only a name in the cluster's own domain, such as `db.shop.svc.cluster.local`, can be checked. */
 function* fromExternalName(service: AnyObject): Iterable<Reference> {
   const host = getString(service, 'spec', 'externalName');
   const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc\.cluster\.local\.?$/.exec(host) ?? [];

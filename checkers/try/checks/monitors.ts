@@ -1,4 +1,7 @@
-// Checks that a ServiceMonitor or a PodMonitor selects something, and that the ports it names exist.
+// Checks that a ServiceMonitor or a PodMonitor of the Prometheus Operator selects something, and
+// that the ports it names exist. The `subject` is the monitor, together with a way to list the
+// other objects of the installation. custom-references.ts adds the name of the rule to each
+// problem.
 // https://prometheus-operator.dev/docs/platform/troubleshooting/#troubleshooting-servicemonitor-changes
 import {
   getBool,
@@ -32,6 +35,10 @@ function portNamesOf(target: AnyObject): string[] {
     .flatMap((port) => getOptionalString(port, 'name') ?? []);
 }
 
+/**
+ * `kind` is what the monitor selects, Service or Pod. `path` is the field of its spec that holds
+ * the `endpoints`, such as `podMetricsEndpoints`.
+ */
 export function* checkMonitor(
   subject: Subject,
   { kind, path }: CustomReference,
@@ -61,7 +68,12 @@ export function* checkMonitor(
   }
 }
 
-/** `elsewhere` is an object that the selector matches in a namespace where the monitor does not look. */
+/**
+ * Returns advice, and the facts (`cause`) from which ../assumptions.ts may reduce the problem to a
+ * note.
+ * @param elsewhere An object that the selector matches in a namespace where the monitor does not
+ * look.
+ */
 function diagnoseNoMatch(
   subject: Subject,
   inScope: readonly AnyObject[],
@@ -69,17 +81,19 @@ function diagnoseNoMatch(
 ): Pick<TryProblem, 'advice' | 'cause'> {
   const { history, object, namespace = '' } = subject;
   const wanted = getStringMap(object, 'spec', 'selector', 'matchLabels');
+  // Only the user's own objects are compared with the selector, and the closest is the near miss.
   const ownTargets = inScope.filter((target) => history.ownerOf(target) !== undefined);
   const nearMiss = findNearMiss(wanted, ownTargets);
   const isTypo = elsewhere !== undefined || nearMiss?.isTypo === true;
   const namespaces = namespacesOf(subject);
   // A monitor that looks beyond its own namespace, or comes without a target, is for other software.
-  const isPeer = namespaces === 'any' || !namespaces.includes(namespace) || ownTargets.length === 0;
+  const isForOtherSoftware =
+    namespaces === 'any' || !namespaces.includes(namespace) || ownTargets.length === 0;
   return {
     advice:
       elsewhere === undefined
         ? describeOwnerOf(nearMiss, history)
         : `; it matches one in namespace ${elsewhere.metadata.namespace ?? ''}`,
-    cause: { type: 'no-matching-pod', subject, wanted, isTypo, isPeer },
+    cause: { type: 'no-matching-pod', subject, wanted, isTypo, isPeer: isForOtherSoftware },
   };
 }

@@ -1,4 +1,7 @@
-// The rule `policy-blocks-service`: no NetworkPolicy allows the port to which a Service sends traffic.
+// The rule `policy-blocks-service` of `frontdesk try`: no NetworkPolicy allows the port to which a
+// Service sends traffic. A typical mistake is a policy that allows the Service's port 80, while the
+// Pods listen on the `targetPort` 8080. The `subject` is the Service under test, together with a
+// way to list the other objects, and its "backends" are the workloads that it selects.
 // https://kubernetes.io/docs/concepts/services-networking/network-policies/
 import {
   getObject,
@@ -83,25 +86,31 @@ function* checkPortsOfPod(
   const podPorts = [...numberedPortsOf(pod), ...servicePorts.map(targetOf)];
   const unserved = allowed.filter((port) => !podPorts.some((it) => allows(port, pod, it)));
   const allowsOnlyUnserved = allowed.length > 0 && unserved.length === allowed.length;
-  const isUsed = (port: CoreV1.ServicePort): boolean =>
+  // A blocked port is a warning only with a sign that it should get traffic. Otherwise it may be
+  // closed on purpose, and ../assumptions.ts reduces the problem to a note.
+  const shouldGetTraffic = (port: CoreV1.ServicePort): boolean =>
     allowsOnlyUnserved || unserved.some((it) => isMeantFor(it, port)) || isPortUsed(subject, port);
 
-  const verb = allowed.length === 0 ? 'allows no ingress' : `allows only ${formatAllowed(allowed)}`;
+  const effect =
+    allowed.length === 0 ? 'allows no ingress' : `allows only ${formatAllowed(allowed)}`;
   const problemOf = (ports: readonly CoreV1.ServicePort[], isUsed: boolean): TryProblem => ({
     rule: 'policy-blocks-service',
-    message: `it targets ${formatPorts(ports.map(targetOf))}, but ${policies.map(labelOf).join(' and ')} ${verb}`,
+    message: `it targets ${formatPorts(ports.map(targetOf))}, but ${policies.map(labelOf).join(' and ')} ${effect}`,
     advice:
       unserved.length > 0
         ? "; a policy must name the Pod's port and protocol, and not the Service's"
         : '; add an ingress rule for that port',
     cause: { type: 'blocked-port', subject, isUsed },
   });
-  const used = blocked.filter(isUsed);
+  const used = blocked.filter(shouldGetTraffic);
   const unused = blocked.filter((port) => !used.includes(port));
   if (used.length > 0) yield problemOf(used, true);
   if (unused.length > 0) yield problemOf(unused, false);
 }
 
-/** Whether a policy names the Service's number or name for a port, or the Pod's with a wrong protocol. */
+/**
+ * Whether a policy's port looks like a failed attempt to allow this one: it has the Service's own
+ * number or name, or the Pod's port with the wrong protocol.
+ */
 const isMeantFor = ({ port }: PolicyPort, servicePort: CoreV1.ServicePort): boolean =>
   port !== undefined && [servicePort.port, servicePort.name, servicePort.targetPort].includes(port);

@@ -1,4 +1,7 @@
-// The rule `service-outage`: a Service loses all its ready endpoints while Pods are replaced.
+// The rule `service-outage` of `frontdesk try`: a Service loses all its ready endpoints while Pods
+// are replaced, as with the strategy Recreate. A `History` is a snapshot of the cluster that also
+// has each write to each object, so even a short gap in the Endpoints shows. A problem's `cause`
+// holds the facts from which ../assumptions.ts may reduce it to a note.
 // https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#strategy
 import {
   getObjects,
@@ -54,6 +57,7 @@ export function* checkOutages(
       advice: hasNewSelector
         ? `; its selector changes from ${oldSelector} to ${newSelector}: select only labels that stay the same`
         : `; the rollout of ${labels} must keep a Pod ready: use RollingUpdate with a lower maxUnavailable`,
+      // The report groups the Services that lose their endpoints because of the same workloads.
       group: hasNewSelector ? undefined : `${labels} in ${namespace ?? ''} has no ready Pod`,
       cause: {
         type: 'outage',

@@ -1,4 +1,7 @@
-// Reads from the user's roles and bindings what a Pod may do through the API.
+// Reads from the roles and bindings in a snapshot of the cluster (`History`) what a Pod may do
+// through the API. No container runs in `frontdesk try`, so other checks take its permissions as a
+// sign of what it would do. For example, a Job that may create Secrets might create one that is
+// missing.
 // https://kubernetes.io/docs/reference/access-authn-authz/rbac/
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { PolicyRule } from '../../../apiserver/auth/authorization/authorizer.js';
@@ -34,7 +37,10 @@ export function allowsVerb(rules: readonly PolicyRule[], verb: string, plural: s
   return rules.some((rule) => ruleAllows(rule, { verb, resource, path: '' }));
 }
 
-/** Returns the label of a workload whose Pod passes `test`, and may use one of the verbs on Pods. */
+/**
+ * Looks in the namespace of the object under test for a workload whose Pod passes `test`, and may
+ * use one of the verbs on Pods. Returns a text such as `Deployment web`.
+ */
 export function findWorkloadThatManagesPods(
   subject: Subject,
   verbs: readonly string[],

@@ -1,4 +1,9 @@
-// Finds label selectors that match no Pod, and named ports that the selected Pods lack.
+// Finds label selectors that match no Pod, and named ports that the selected Pods lack. It covers
+// Services, PodDisruptionBudgets, NetworkPolicies, Pod affinity and topology spread constraints. A
+// result is, for example, `selector app=shop matches no Pod; Deployment web has app=shpo`.
+//
+// The `subject` is the object under test. Its `pods()` also has the templates of workloads. A
+// problem's `cause` holds the facts from which ../assumptions.ts may reduce it to a note.
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors
 import {
   getObject,
@@ -61,7 +66,7 @@ function podSelectorsOf({ entry: { type }, object, pod }: Subject): Iterable<Pod
   return [{ selector: selectorOf(object), field: 'selector', ports }];
 }
 
-/** The Pod of a hook ends with its hook, so it cannot serve a Service that stays. */
+/** The Pod of a Helm hook ends with its hook, so it cannot serve a Service that stays. */
 function selectablePods(subject: Subject): Pod[] {
   const { entry, history } = subject;
   const pods = subject.pods(subject.namespace);
@@ -101,7 +106,8 @@ function diagnoseNoMatch(
   pods: readonly Pod[],
 ): Pick<TryProblem, 'advice' | 'cause'> {
   const wanted = getStringMap(selector, 'matchLabels');
-  // If several workloads are equally close, prefer the one that has the subject's name.
+  // The near miss is the Pod with the closest labels. Of equally close ones, the first wins, so
+  // those with the subject's name come first.
   const sameNamed = pods.filter(({ metadata }) => metadata.name === subject.object.metadata.name);
   const nearMiss = findNearMiss(wanted, [...sameNamed, ...pods]);
   const isTypo = nearMiss?.isTypo ?? false;

@@ -43,7 +43,10 @@ export interface Backend {
   readonly declaresTarget: boolean;
 }
 
-/** Returns none for a Service without a selector, whose endpoints are managed elsewhere. */
+/**
+ * Returns the workloads that the Service selects, among the objects that `subject` can look up.
+ * There are none for a Service without a selector, whose endpoints are managed elsewhere.
+ */
 export function backendsOf(subject: Subject, service: Objects['Service']): Backend[] {
   const selector = labelSelectorFrom(selectorOf(service));
   if (service.spec.type === 'ExternalName' || selector.empty) return [];

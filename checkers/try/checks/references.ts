@@ -1,4 +1,10 @@
-// The `missing-*` rules: a reference names an object, a key or a Service port that does not exist.
+// The `missing-*` rules of `frontdesk try`: an object refers to another object, a key or a Service
+// port that does not exist, as in `secret "db" has no key "password" (environment of container
+// web)`.
+//
+// The `subject` is the object with the reference, and the `target` is the object that it names. In
+// a problem, `group` joins the reports of one mistake, and `cause` holds the facts from which
+// ../assumptions.ts may reduce it to a note.
 import { getInt, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { keyFor } from '../../../apiserver/kinds/objects.js';
 import type { AnyObject } from '../history.js';
@@ -48,6 +54,7 @@ export function* checkReference(subject: Subject, reference: Reference): Iterabl
   const fullName = `${kind} ${keyFor(namespace, name)}`;
   const isElsewhere = namespace !== undefined && namespace !== subject.namespace;
   const inNamespace = isElsewhere ? ` in namespace ${namespace}` : '';
+  // A controller that does not run here may add keys, as cert-manager adds `tls.crt`.
   const predictedKeys = predictKeys(subject, target);
   if (found === undefined) {
     if (worksWithoutTarget(subject, target)) return;
@@ -99,7 +106,7 @@ function worksWithoutTarget(subject: Subject, { kind, namespace, name }: Target)
     return subject
       .list('PersistentVolume')
       .some((volume) => getString(volume, 'spec', 'storageClassName') === name);
-  // A binding takes effect again whenever Helm creates the hook's account.
+  // A binding may name the ServiceAccount of a Helm hook, which exists only while the hook runs.
   const isBinding = kind === 'ServiceAccount' && subject.pod === undefined;
   return isBinding && subject.history.named(kind, namespace, name).some(({ isHook }) => isHook);
 }

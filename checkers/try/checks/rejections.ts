@@ -1,5 +1,7 @@
-// The rules `immutable-field`, `field-conflict` and `object-rejected`, which explain why the server
-// has rejected a write of an upgrade.
+// The rules `immutable-field`, `field-conflict` and `object-rejected` of `frontdesk try`, which
+// explain why the server has rejected a write of an upgrade. For example, a chart that has its
+// version in a Deployment's selector gets `the upgrade changes spec.selector, which cannot change`.
+// The `history` holds the user's requests, and an `Entry` for each stored object.
 import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
@@ -10,7 +12,10 @@ import { shorten } from '../redact.js';
 import { findChangedFields } from './changed-fields.js';
 
 const maxDetailLength = 300;
-/** The API has no reason for an immutable field, so its clients go by kube-apiserver's words. */
+/**
+ * No status reason identifies an immutable field, so this matches kube-apiserver's words, such as
+ * `field is immutable`.
+ */
 const immutableText = /immutable|(may not|cannot) change|updates to .* are forbidden/;
 
 type Explanation = Pick<TryProblem, 'rule' | 'message' | 'advice' | 'cause'>;
@@ -94,7 +99,7 @@ function explainImmutableField(
   };
 }
 
-/** A new name replaces an object, so it is no advice for one that holds data. */
+/** A new name would replace the object, so that advice is left out for one that may hold data. */
 function adviseOnImmutableField({ type, object, resource }: Entry): string {
   if (type === 'PersistentVolumeClaim')
     return '; keep the stored value, or leave the field out if the cluster has filled it in';

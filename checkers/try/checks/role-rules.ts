@@ -1,5 +1,7 @@
-// The rule `rule-grants-nothing`: an RBAC rule names a resource in the wrong group, or misspells it.
-// The server accepts any name, because the resource may be added later.
+// The rule `rule-grants-nothing` of `frontdesk try`: an RBAC rule names a resource in the wrong
+// group, such as `deployments` in the core group, or misspells it. The server accepts any name,
+// because the resource may be added later. The `subject` is the role under test, and `served` are
+// the resources that the cluster has.
 // https://kubernetes.io/docs/reference/access-authn-authz/rbac/#referring-to-resources
 import { getObjects, getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -74,6 +76,7 @@ export function* checkRoleRules(
       // A chart that supports several releases lists a resource in its old and in its new group.
       if (intended.some((resource) => isGranted(resource, subject))) continue;
       const quotedGroups = groups.map((group) => `"${group}"`).join(' or ');
+      // A rule for a retired group is only left over, so ../assumptions.ts reduces it to a note.
       const isDeprecation = groups.includes('extensions') && formerExtensions.includes(name);
       yield {
         rule: 'rule-grants-nothing',

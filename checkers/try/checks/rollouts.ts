@@ -1,4 +1,7 @@
-// The rule `rollout-stuck`: a rollout cannot finish, because the old Pods hold what the new ones need.
+// The rule `rollout-stuck` of `frontdesk try`: a rollout cannot finish, because the old Pods hold
+// what the new ones need. For example, the old Pod keeps a ReadWriteOnce volume until the new Pod
+// is ready, and the new Pod cannot start without that volume. `before` and `after` are snapshots of
+// the cluster around an upgrade or a restart, with an `Entry` for each object.
 // https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#rolling-update-deployment
 import {
   getObject,
@@ -56,7 +59,7 @@ function waitsForVolume({ metadata, status }: Pod, history: History): boolean {
 export function isBlockedByOldPods(workload: Entry, before: History, after: History): boolean {
   const old = before.get(workload.object.metadata.uid);
   if (old === undefined || !podsOf(old, before).every(isScheduled)) return false;
-  // The old Pods did fit, so a new one with the same needs can lack only their place.
+  // The old Pods were scheduled. If a new one with the same needs is not, they are in its way.
   const hasSameNeeds = semanticDeepEqual(placementOf(old), placementOf(workload));
   return podsOf(workload, after)
     .filter(({ metadata }) => before.get(metadata.uid) === undefined)
@@ -88,8 +91,9 @@ function overlapsPods({ spec: { replicas = 1, strategy } }: Objects['Deployment'
 }
 
 /**
- * Returns a claim that the old Pod keeps attached until the new one is ready. Where the new Pod lands
- * is chance, so the spec decides, and not the rollout that happened.
+ * Returns a claim that the old Pod keeps attached until the new one is ready. The new Pod may
+ * happen to land on the same Node in this run, so the answer comes from the spec, and not from the
+ * rollout.
  */
 function findHeldClaim(workload: Entry, history: History): string | undefined {
   const pod = podOf(workload);

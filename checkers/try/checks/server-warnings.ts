@@ -1,4 +1,6 @@
-// The rule `server-warning`: the server has accepted a write, but with a Warning header.
+// The rule `server-warning` of `frontdesk try`: the server has accepted a write to the object under
+// test (the `Subject`), but with a Warning header, as for a duplicate environment variable. If the
+// warning is only a deprecation, ../assumptions.ts reduces the problem to a note.
 // https://kubernetes.io/blog/2020/09/03/warnings/
 import type { TryProblem } from '../problem.js';
 import type { Subject } from './subject.js';

@@ -1,5 +1,11 @@
-// The rules `service-selects-too-much` and `undeclared-port`: a Service sends traffic to Pods that do
-// not declare its port. A declaration is optional, so each problem says how likely it is a mistake.
+// Two rules of `frontdesk try`, for a Service (the `subject`) that sends traffic to Pods that do
+// not declare its port. A "backend" is a workload that the Service selects.
+//
+//   service-selects-too-much  A backend such as a worker lacks the port that another one has.
+//   undeclared-port           The Service targets 8080, for example, and the Pods declare only 80.
+//
+// A container may listen on a port without declaring it. So each problem has a `cause` with the
+// facts from which ../assumptions.ts decides whether it is a warning or only a note.
 import type { Objects } from '../../../apiserver/kinds/objects.js';
 import { labelOf } from '../history.js';
 import { declaredPortsOf } from '../pods.js';
@@ -32,7 +38,8 @@ function* checkUnintendedBackends(
 ): Iterable<TryProblem> {
   const intended = backends.find(({ declaresTarget }) => declaresTarget);
   if (intended === undefined) return;
-  // A Pod is an endpoint of a named port only if it declares that name.
+  // A Pod is an endpoint of a named port only if it declares that name, and a headless Service
+  // forwards nothing itself.
   const getsTraffic =
     service.spec.clusterIP !== 'None' && targets.some(({ port }) => typeof port === 'number');
   for (const { workload, pod, declaresTarget } of backends) {

@@ -1,5 +1,7 @@
-// Looks in a project for signs that something depends on a Service. No container runs, so these signs
-// are all that tells a broken Service from one that is not needed.
+// Looks in a project's objects for signs that something depends on a Service, such as an Ingress
+// that names it or a variable `DB_HOST=db:5432`. No container runs in `frontdesk try`, so these
+// signs are all that tells a broken Service from one that is not needed. The `subject` is the
+// object under test, and `history.installed` are all objects that the project has installed.
 import {
   getObject,
   getString,
@@ -65,6 +67,7 @@ function isScraped({ history, object }: Subject, servicePort: CoreV1.ServicePort
 function isInAddress(subject: Subject, { port }: CoreV1.ServicePort): boolean {
   const host = `${escapeRegExp(subject.object.metadata.name)}(\\.[\\w.-]+)?`;
   if (hasSetting(subject, new RegExp(`(?<![\\w-])${host}:${port}(?!\\d)`))) return true;
+  // A URL may leave out the default port of its scheme.
   const scheme = { 80: 'http', 443: 'https' }[port];
   return scheme !== undefined && hasSetting(subject, new RegExp(`${scheme}://${host}(?![\\w.:-])`));
 }
@@ -96,12 +99,13 @@ export function isGoverningServiceUsed(subject: Subject, name: string): boolean 
     labelSelectorFrom(selectorOf(service)).matches(pod?.metadata.labels);
   const hasSimilarName = ({ metadata }: AnyObject): boolean =>
     findSimilarName(name, [metadata.name]) !== undefined;
-  // One trait alone also fits an unrelated Service, such as one for metrics.
+  // If another Service has two of these three traits, the StatefulSet probably means that one. One
+  // trait alone also fits an unrelated Service, such as one for metrics.
   const meansOtherService = subject.list('Service', namespace).some((service) => {
     const traits = [isHeadless, selectsPods, hasSimilarName].filter((test) => test(service));
     return traits.length >= 2;
   });
-  // Such a name is chosen for a Service that is meant to exist.
+  // A name such as `db-headless` is chosen for a Service that is meant to exist.
   const isNamedForDns = /(^|-)(headless|hl|discovery|peers?)$/.test(name);
   if (existsElsewhere || meansOtherService || isNamedForDns) return true;
 
@@ -109,8 +113,9 @@ export function isGoverningServiceUsed(subject: Subject, name: string): boolean 
   const addresses = [
     // A Pod's record, as in `db-0.db`, `$(POD).db` or `$POD.db`.
     `(-\\d+|[)}]|\\$\\w+|%[ds])\\.${service}`,
-    // The Service's own record, as in `db.shop`, `db.$(NAMESPACE)`, `db:5432` or `DB_HOST=db`.
+    // The Service's own record, as in `db.shop`, `db.$(NAMESPACE)` or `db:5432`.
     `(?<![\\w/-])${service}(\\.(${namespace ?? ''}\\b|\\$)|:\\d{2,5}\\b(?!\\.))`,
+    // Its bare name where a host is expected, as in `tcp://db`, `DB_HOST=db` or `serviceName: db`.
     `(://|(service|host|domain)\\w*(=|: *))${service}`,
   ];
   const ownTexts = allContainersOf(pod).flatMap(textsOf);

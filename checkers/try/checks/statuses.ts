@@ -1,4 +1,6 @@
-// Finds problems that the controllers have reported in the status of a workload or a CRD.
+// The rules of `frontdesk try` that read a status: a workload that is not ready, as in `0/1 ready;
+// Unschedulable: …`, one that failed before it was deleted, and a CRD that is never established.
+// The `history` has an entry for each object that the cluster has had, even if it is gone.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { namesConflictOf } from '../../../cluster/server/initial-objects/apply-order.js';
 import { nameOf, type History } from '../history.js';

@@ -1,4 +1,10 @@
-// The input of a check: one of the user's objects, and the objects that existed during its lifetime.
+// The input of a check in `frontdesk try`. A `Subject` is one of the user's objects, together with
+// a way to look up the objects that it could use, which depends on when each existed. For example,
+// a Deployment needs a Secret that exists now, but a pre-install hook's Job needed one when it was
+// created.
+//
+// The `History` has an `Entry` for each object that the cluster has ever had. Lookups take a
+// `type`, which is `Secret` for a built-in kind and `Certificate.cert-manager.io` for a custom one.
 import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import {
   isUserRequest,
@@ -9,7 +15,7 @@ import {
 } from '../history.js';
 import { hasPodTemplate, podOf, workloadKinds } from '../pods.js';
 
-/** The period in which an object must have existed for the subject to use it. */
+/** The subject can use an object that existed at some time in this period. */
 interface Lifetime {
   readonly fromMs: number;
   readonly untilMs: number;
@@ -91,6 +97,7 @@ export class Subject {
     const firstLater = writes.findIndex(
       ({ request }) => request.endedAtMs > untilMs && isUserRequest(request),
     );
+    // If there is no later change, the index is negative, and the latest state applies.
     return writes[firstLater - 1]?.object ?? object;
   }
 

@@ -1,5 +1,7 @@
-// The rule `variable-not-expanded`. A kubelet replaces `$(NAME)` only with a variable that is defined
-// earlier, and otherwise leaves it as typed.
+// The rule `variable-not-expanded` of `frontdesk try`. A kubelet replaces `$(NAME)` only with a
+// variable that is defined earlier, and otherwise leaves it as typed. For example,
+// `URL=http://$(HOST)` must come after `HOST`. The `subject` is the workload under test, with a way
+// to look up other objects.
 // https://kubernetes.io/docs/tasks/inject-data-application/define-interdependent-environment-variables/
 import type { Container } from '../../../simulation/behaviors/container-plan.js';
 import { allContainersOf } from '../pods.js';
@@ -75,6 +77,8 @@ export function* checkVariables(subject: Subject): Iterable<TryProblem> {
       let advice = '';
       if (isDefinedLater) advice = `; ${name} must be defined before it is used`;
       else if (intended !== undefined) advice = `; did you mean $(${intended})?`;
+      // Without a sign of a mistake, ../assumptions.ts reduces the problem to a note, because a
+      // webhook may define the variable.
       const isMistake = isDefinedLater || intended !== undefined;
       yield {
         rule: 'variable-not-expanded',

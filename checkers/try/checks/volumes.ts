@@ -1,5 +1,6 @@
-// Finds volumes that a Pod would not get as its author meant: a `subPath` that names no file, and a
-// ReadWriteOnce claim that several Nodes need.
+// Finds volumes that a Pod would not get as its author meant: a `subPath` that names no key of its
+// ConfigMap or Secret, and a ReadWriteOnce claim that Pods on several Nodes need. The `subject` is
+// the object under test, together with a way to look up the other objects of the installation.
 import { posix } from 'node:path';
 import {
   getBool,
@@ -35,6 +36,7 @@ function filesOfSource(subject: Subject, source: JsonObject): string[] | undefin
   const kind = configMap === undefined ? 'Secret' : 'ConfigMap';
   const name = getString(reference, 'name') || getString(reference, 'secretName');
   const config = subject.find(kind, namespace, name);
+  // A controller that does not run here may add keys, as cert-manager adds `tls.crt`.
   const predictedKeys = predictKeys(subject, { kind, namespace, name });
   // The checks of references report the missing object.
   if (config === undefined && predictedKeys.length === 0) return undefined;
@@ -53,6 +55,7 @@ function filesOfVolume(subject: Subject, name: string): string[] | undefined {
 export function* checkSubPaths(subject: Subject): Iterable<TryProblem> {
   for (const container of allContainersOf(subject.pod))
     for (const { name, subPath = '', mountPath } of container.volumeMounts ?? []) {
+      // This is true for an empty `subPath`, and for `.` and `./`.
       const isWholeVolume = posix.join('.', subPath, '.') === '.';
       if (isWholeVolume) continue;
       const files = filesOfVolume(subject, name);

@@ -1,5 +1,11 @@
-// Finds requests that a real cluster would reject because a webhook's server is not running yet.
-// The order of the requests decides, and not their timing, so a sleep does not count as waiting.
+// Finds requests that a real cluster would reject because a webhook's Pods (its "servers") are not
+// running yet. For example, a chart installs a webhook and, right after it, an object that the
+// webhook must admit. `frontdesk try` runs no containers and cannot call such a webhook, so it
+// decides from the order of the recorded requests. Their timing does not count, so a sleep is not a
+// wait.
+//
+// The `subject` is the webhook configuration under test. The `history` holds the user's requests,
+// and an `Entry` for each object that the cluster has had.
 // https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#failure-policy
 import {
   isAdmissionConfigResource,
@@ -103,7 +109,7 @@ function findWaits(
   };
 }
 
-/** `waitTimesMs` are the times at which the run itself had waited for the cluster. */
+/** @param waitTimesMs The times at which `try` itself had waited for the cluster to settle. */
 export function* checkWebhooks(
   subject: Subject,
   waitTimesMs: readonly number[],
@@ -116,6 +122,8 @@ export function* checkWebhooks(
     if (servers.length === 0 || webhook['failurePolicy'] === 'Ignore') continue;
     const name = getString(webhook, 'name');
     const hasMatchConditions = getObjects(webhook, 'matchConditions').length > 0;
+    // With `matchConditions` or after a possible wait, ../assumptions.ts reduces a problem to a
+    // note.
     const cause = { type: 'webhook', hasMatchConditions } as const;
     if (servers.every((pod) => intercepts(subject, webhook, pod))) {
       const message = `webhook ${name} must admit its own Pods, so none can start while none is ready`;
@@ -151,7 +159,7 @@ function webhooksOf(entry: Entry): readonly JsonObject[] {
   return isCrd ? objectsInSpec(entry.object, 'conversion.webhook') : [];
 }
 
-/** Reports the webhooks with a URL, for a cluster that calls none. The others run in simulated Pods. */
+/** Reports that a webhook with a URL was not called, for a run that calls no webhooks. */
 export function* checkWebhookUrls({ entry }: Subject): Iterable<TryProblem> {
   for (const webhook of webhooksOf(entry)) {
     const url = getOptionalString(webhook, 'clientConfig', 'url');

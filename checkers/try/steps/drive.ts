@@ -1,5 +1,7 @@
-// Runs a program against the cluster. In a run with phases, Pods take their realistic time, so this
-// file skips that time while the program waits, and ends a Helm command that can never finish.
+// Runs a program such as `helm install --wait` against the cluster of a `Trial`, which is one run
+// of `frontdesk try`. In a run with phases (install, upgrade and so on), simulated Pods take a
+// realistic time to start. This file therefore moves the simulation's clock forward whenever the
+// program is waiting for them, and ends a Helm command that can never finish.
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { sleep } from '../../../runtime/clock.js';
 import { Command, type CommandEnd, type CommandOutput } from '../../command.js';

@@ -1,4 +1,6 @@
-// Restarts a workload as `kubectl rollout restart` does: by changing an annotation of its Pod template.
+// Restarts a workload as `kubectl rollout restart` does: by changing an annotation of its Pod
+// template. `frontdesk try` uses this to see whether a rollout can finish. The `Trial` is its
+// current run, and an `Entry` holds the workload's object.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import {
   getBool,

@@ -1,4 +1,6 @@
-// Tells charts, kustomizations and plain manifests apart.
+// Tells whether a path that `frontdesk try` was given is a chart, a kustomization or plain
+// manifests. The `require…` and `reject…` functions catch common mistakes, such as a chart's
+// directory after -f, and name the command that would work.
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -29,6 +31,7 @@ export function requireLocalProject(path: string): void {
     throw new UsageError(
       `${path} does not exist locally, and is not downloaded; clone a project, or pass the URL of manifests to -f`,
     );
+  // A path such as `bitnami/redis` may be meant as a chart of a Helm repository.
   const mayBeInRepository = /^[\w-]+\/[\w-]+$/.test(path) && !existsSync(dirname(path));
   const advice = mayBeInRepository ? `; for a chart of a Helm repository, ${pull}` : '';
   throw new UsageError(`${path} does not exist${advice}`);

@@ -1,12 +1,22 @@
-// Decides when a command is waiting for the cluster, and when Helm waits for something that can never
-// happen. These are pure functions: drive.ts polls the command, and passes in what it has seen.
+// Decides when a command such as `helm install --wait` is waiting for the simulated cluster, so
+// that its clock can skip ahead, and when Helm waits for something that can never happen. These are
+// pure functions, which drive.ts calls in a loop:
+//
+//   1. `afterPoll` measures how long the command has been quiet: without a request or CPU use.
+//   2. Once that is long enough, `chooseAction` asks for an "inspection" of the cluster, which
+//      skips simulated time if an object is pending and a timer is due.
+//   3. If there was nothing to skip although Helm is waiting, `afterInspection` marks the wait as
+//      blocked. The command is stopped if it stays blocked for `maxBlockedMs`.
 import type { RecordedRequest } from '../../recorder.js';
 import { isHelmRequest, isRead } from '../history.js';
 
 export const pollIntervalMs = 20;
 /** A longer gap between two polls means that the event loop was blocked, not that the client was quiet. */
 const maxGapMs = 2 * pollIntervalMs;
-/** A client that has opened a watch is waiting. Another one may only be throttling its requests. */
+/**
+ * How long a command must be quiet before an inspection. A client that has just opened a watch is
+ * waiting. Any other may only be throttling its requests.
+ */
 const minQuietMs = { afterWatch: 40, otherwise: 500 };
 /** This is longer than the two seconds between the polls of Helm 3. */
 const maxBlockedMs = 2500;

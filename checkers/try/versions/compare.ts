@@ -1,4 +1,8 @@
-// Decides what a release would do with the user's writes. These are pure functions.
+// Decides what a given Kubernetes release would do with the user's writes, for
+// --kubernetes-version, and finds the oldest release that a project works with. A "feature" is a
+// kind, field or value that not every release has, and a `Use` is one occurrence of it in a write.
+// A release keeps a use, drops it silently, or rejects the write, as in `1.32 drops spec.hostUsers;
+// it needs 1.33`.
 import type { Feature } from '../../../apiserver/releases/features.js';
 import {
   defaultMinor,
@@ -42,6 +46,12 @@ const newestRelease = new Release({ minor: newestMinor });
 const isWithin = (path: string, parent: string): boolean =>
   path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
 
+/**
+ * Returns what the release does with one use. `release.effectOf` judges the feature alone, and
+ * gives `unknown` for a field that the release's schema lacks. The result also depends on the
+ * request's validation, and on the fields around the use: one that is removed takes its contents
+ * with it.
+ */
 function effectOf(use: Use, { uses, isStrict }: Write, release: Release): Effect {
   const effect = release.effectOf(use.feature);
   if (effect === 'keeps') return 'keeps';
@@ -54,6 +64,7 @@ function effectOf(use: Use, { uses, isStrict }: Write, release: Release): Effect
   if (effect === 'unknown' && isStrict && !isInUnknown) return 'rejects';
   if (use.content === 'empty') return 'keeps';
   if (isInUnknown || enclosingEffects.includes('drops')) return 'drops';
+  // An object that loses a needed field is invalid.
   return effect === 'rejects' || use.feature.isNeeded === true ? 'rejects' : 'drops';
 }
 

@@ -1,4 +1,7 @@
-// Finds the features of the table in an object or a patch, as the user wrote it.
+// Finds the "features" in an object or a patch, as the user wrote it. A feature is a kind, field,
+// value or CEL function that not every Kubernetes release has, such as a Pod's `spec.hostUsers`.
+// apiserver/releases/features.ts lists them, and compare.ts decides what a release does with each
+// use.
 import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { KindRef } from '../../../apiserver/apimachinery/local-client-types.js';
@@ -11,9 +14,12 @@ export interface Use {
   readonly feature: Feature;
   /** The field, such as `spec.containers[0].resizePolicy`. It is empty for a kind. */
   readonly path: string;
-  /** The words that follow "rejects" or "drops". */
+  /** Names the use in a message such as `1.32 drops spec.hostUsers`, after the verb. */
   readonly subject: string;
-  /** Whether the value asks for something, for what happens anyway, or is null or empty. */
+  /**
+   * `effective` if the value changes behavior, `no-effect` if it asks for what a cluster does
+   * without the field, and `empty` if it is null or empty.
+   */
   readonly content: 'effective' | 'no-effect' | 'empty';
 }
 
@@ -37,9 +43,10 @@ export function findUses({ apiVersion, kind }: KindRef, object: JsonObject): Use
 }
 
 function describe({ feature, path, value, description }: FoundUse): Use {
-  const what = feature.value === undefined ? description : JSON.stringify(value);
-  if (what !== undefined)
-    return { feature, path, subject: `${what} in ${path}`, content: 'effective' };
+  // The feature is either something within the field, such as a certain value, or the field itself.
+  const partOfField = feature.value === undefined ? description : JSON.stringify(value);
+  if (partOfField !== undefined)
+    return { feature, path, subject: `${partOfField} in ${path}`, content: 'effective' };
   const content = value === feature.noEffect ? 'no-effect' : 'effective';
   return { feature, path, subject: path, content: isEmpty(value) ? 'empty' : content };
 }

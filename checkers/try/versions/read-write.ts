@@ -1,4 +1,7 @@
-// Reads what a request wrote. A stored object would also show the defaults of the current release.
+// Finds in a write request the uses of "features": kinds, fields and values that not every
+// Kubernetes release has. It reads the request's body, because the stored object would also show
+// the defaults that this server has added. compare.ts then decides what another release would do
+// with the write.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RestRequest } from '../../../apiserver/rest/rest-request.js';
@@ -18,7 +21,7 @@ export function readWrite(request: RestRequest): Write | undefined {
   const namespace = resource.scope === 'Namespaced' ? request.namespace : undefined;
   const nameIn = (key: string): string => getString(parts[0], 'metadata', key);
   const name = request.name ?? (nameIn('name') || nameIn('generateName'));
-  // Protobuf has no unknown fields that a server would report.
+  // A strict request fails on an unknown field. In Protobuf, a server does not report such fields.
   const isValidated =
     query.get('fieldValidation') === 'Strict' && !contentType.endsWith('protobuf');
   const isStrict = isValidated || contentType.startsWith('application/apply-patch');

@@ -1,6 +1,9 @@
-// The rule `kubernetes-version`. It checks the user's writes against an older release, and does not
-// emulate it: the server accepts and stores what the default release would. A newer release is
-// emulated.
+// The rule `kubernetes-version` of `frontdesk try`. It watches the user's writes, and reports what
+// the release of --kubernetes-version would reject or drop, as in `1.32 drops spec.hostUsers`.
+//
+// For a release older than frontdesk's default one, the server only reports that version and serves
+// its kinds. It still accepts and stores what the default release would, so that one run finds all
+// differences. For a newer release, the server really behaves as that release.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
@@ -18,7 +21,10 @@ import { findDifferences, findLowestRelease, isNewerThanDefault, type Write } fr
 import { findUses } from './find-uses.js';
 import { readWrite } from './read-write.js';
 
-/** Helm takes `.Capabilities` from /version and discovery, and compares `kubeVersion` with them. */
+/**
+ * Returns the release that /version and discovery show, from which Helm takes `.Capabilities`. An
+ * older one is "nominal": it does not change how objects are validated.
+ */
 export function reportedRelease(release: string | undefined): Release {
   if (release === undefined) return defaultRelease;
   const minor = minorOf(release);
@@ -45,6 +51,7 @@ function readRejectedWrite(request: RestRequest): Write | undefined {
   }
 }
 
+/** Keeps only the uses of features that a release after the default one treats differently. */
 const onlyNewer = (write: Write | undefined): Write | undefined =>
   write && { ...write, uses: write.uses.filter(isNewerThanDefault) };
 
