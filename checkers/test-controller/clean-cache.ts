@@ -20,7 +20,10 @@ const maxEntries = 10;
 /** A shell changes these between two commands. */
 const volatileVariables = ['_', 'OLDPWD', 'SHLVL'];
 
-/** Covers the inputs, the environment and the files that the command names, but not their imports. */
+/**
+ * Returns the name of the entry: a hash of the inputs, the environment and the files that the
+ * command names. It does not cover what those files import.
+ */
 function keyOf(settings: Inputs): string {
   const { command, podBehaviorFile = '' } = settings;
   // Any part of an argument may name a file, as in `--config=app.yaml` or `sh -c "node main.js"`.

@@ -119,9 +119,7 @@ async function adviseOnPeriodicWrites(run: Run): Promise<string[]> {
   return [`If it updates ${names} periodically, pass ${shown.map(ignoreFlagFor).join(' ')}`];
 }
 
-/**
- * If more than half of the writes are distinct, the controller is making progress and not looping.
- */
+/** If more than half of the writes are distinct, they are progress and not a loop. */
 function isMakingProgress(run: Run): boolean {
   const writes = run
     .requests(run.stepStartId)

@@ -210,9 +210,7 @@ export class Confirmation {
   }
 }
 
-/**
- * In `drift`, another client changes an object. No clean run has that change, however long it is.
- */
+/** In `drift`, another client changes an object, which a longer clean run cannot explain. */
 const needsLongRun = ({ type }: PlannedRun): boolean => type !== 'drift';
 
 /**

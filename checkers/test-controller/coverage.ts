@@ -72,9 +72,7 @@ function describeUnselected(faults: readonly FaultType[]): string[] {
   ];
 }
 
-/**
- * Lists the runs without a verdict. Those that were left out as too similar have a note instead.
- */
+/** Lists the runs without a verdict. Those left out as too similar have a note instead. */
 function describeUndecided(runs: CoverageInput['runs']): string[] {
   const typesByReason = new Map<string, string[]>();
   for (const [{ type }, { result, reason, sampledOut }] of runs) {

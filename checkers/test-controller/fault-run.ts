@@ -128,9 +128,10 @@ export class FaultRun {
     const fault = await this.#applyFault(planned);
     this.#applied = planned;
     this.#faultDetails = fault.details ?? planned.details ?? [];
+    // The fault has performed the steps from `planned.index` to `planned.endIndex`. The last of
+    // them and each later step must now end as in the clean runs.
     for (const [index, step] of steps.entries()) {
       if (index < planned.endIndex) continue;
-      // The fault has performed its own steps.
       const followsFault = index > planned.endIndex;
       if (followsFault && !continuesWith(planned, step)) break;
       if (followsFault) await run.perform(step);
@@ -304,7 +305,8 @@ export class FaultRun {
     const planned = this.#applied;
     const clean = baseline.states(index);
     const differences = [...unmet, ...compare(clean, state)];
-    // In later steps, the controller has reasons to write.
+    // The state before the fault matters only in the fault's own step. In later steps, the
+    // controller has new reasons to write.
     const before = index === planned?.endIndex ? this.#before : undefined;
     // The three faults below give the objects another history on purpose, so only differences in
     // the present state count, and not how often an object was created or changed.
@@ -384,9 +386,11 @@ export class FaultRun {
         if (isBeyondCleanRuns(observation)) return deviation;
         const again = this.#compare(index, state, []);
         const warned = again.warnings.map(({ difference }) => difference);
-        // A permanent error ends the wait early, so the controller might have corrected the others.
+        const remaining = type === undefined ? warned : again.errors;
+        // An error that cannot be undone ends the wait early. The controller has then had no time
+        // to correct the other differences, so those alone prove nothing.
         const isDecisive = hasPermanentError ? isPermanent : isCorrectable;
-        if (!(type === undefined ? warned : again.errors).some(isDecisive)) return undefined;
+        if (!remaining.some(isDecisive)) return undefined;
         const subjects = selectShown({ errors: again.errors, warnings: warned });
         return {
           ...deviation,

@@ -8,9 +8,7 @@ export const leaseKind = { group: 'coordination.k8s.io', kind: 'Lease' };
 /** Before Leases, leader election kept its record in this annotation of a ConfigMap or Endpoints. */
 const leaderAnnotation = 'control-plane.alpha.kubernetes.io/leader';
 
-/**
- * Whether an object is a leader lock. Those are renewed all the time, so tests do not compare them.
- */
+/** Whether an object is a leader lock. Locks are renewed all the time, so tests ignore them. */
 export function isLock(record: ObjectRecord): boolean {
   const isHeld = ({ metadata, spec }: KubeObject): boolean =>
     isKind(record, leaseKind)

@@ -26,9 +26,7 @@ import type { Step } from './scenario.js';
 import { InconclusiveError, type Settings } from './settings.js';
 import { maxWallMs, seconds, Stopwatch } from './stopwatch.js';
 
-/**
- * A timer of the simulated cluster, such as a Pod's start, counts as work if it is due this soon.
- */
+/** A simulated timer, such as a Pod's start, counts as work if it is due this soon. */
 const timerHorizonMs = 1000;
 /** After this much quiet time, a run is only waiting. */
 const waitingAfterMs = 250;

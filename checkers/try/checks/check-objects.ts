@@ -60,9 +60,7 @@ export interface CheckContext {
   readonly client: LocalClient;
   /** The resources that the cluster serves. */
   readonly resources: readonly Resource[];
-  /**
-   * The times at which `try` had waited for the cluster to settle. Webhooks are ready after those.
-   */
+  /** When `try` had waited for the cluster to settle, and so for its webhooks to be ready. */
   readonly waitTimesMs: readonly number[];
   /** Whether the cluster calls no webhook at all. */
   readonly skipsWebhooks: boolean;

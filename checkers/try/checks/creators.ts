@@ -90,18 +90,14 @@ export const predictKeys = (subject: Subject, target: Target): string[] =>
     .filter(({ name }) => name === target.name)
     .flatMap(({ keys }) => keys);
 
-/**
- * A custom resource whose kind ends in one of these words describes servers that an operator runs.
- */
+/** A kind that ends in one of these words describes servers that an operator runs. */
 const serverKindEndings = [
   ...['Cluster', 'Database', 'DB', 'Instance', 'Server', 'SQL', 'Tenant'],
   ...knownProjects.flatMap(({ serverKinds = [] }) => serverKinds),
 ].map((ending) => ending.toLowerCase());
 /** A spec with such a field also describes servers, unless it has a Pod template of its own. */
 const serverFields = ['image', 'instances', 'replicas', 'storage'];
-/**
- * The operator of such a kind, as of KafkaUser, writes credentials. A PushSecret only reads them.
- */
+/** The operator of a kind such as KafkaUser writes credentials. A PushSecret only reads them. */
 const credentialKind = /(Bucket|BucketClaim|Credentials?|Password|(?<!Push)Secret|User)$/;
 
 function describesServers(resource: AnyObject): boolean {
