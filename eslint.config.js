@@ -66,7 +66,12 @@ export const mayImport = {
   'store/index': ['store', 'runtime'],
   'store/start-store': ['store', 'runtime'],
 
-  'apiserver/apimachinery': ['runtime/scheduler/incremental', 'runtime/compare', 'runtime/utf8'],
+  'apiserver/apimachinery': [
+    'runtime/scheduler/incremental',
+    'runtime/compare',
+    'runtime/quote-for-cmd',
+    'runtime/utf8',
+  ],
   'apiserver/paths': [],
   'apiserver/patch': ['apiserver/apimachinery', 'runtime/compare'],
   'apiserver/schema': apiBase,
@@ -217,6 +222,7 @@ export const mayImport = {
     'console/lessons',
     'apiserver/apimachinery/test-control-types',
     'apiserver/apimachinery/shell-quote',
+    'apiserver/apimachinery/shells',
   ],
   'console/lessons': ['console/events'],
   console: [

@@ -1,11 +1,11 @@
 // Runs the programs of a check: the user's command, Helm, or a controller.
 import { spawn, type ChildProcess } from 'node:child_process';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { delimiter, resolve as resolvePath } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
+import { isWindows, killProgram, shellExample, toInvocation } from '../runtime/programs.js';
 
 export type CommandOutput =
   /** The command shares this process's terminal. `stdout` is the descriptor for its output. */
@@ -56,16 +56,8 @@ export class Interruption extends Error {
 /** Returns the exit code that a shell reports for a process that the signal ended. */
 export const exitCodeFor = (signal: NodeJS.Signals): number => 128 + constants.signals[signal];
 
-/** Returns the absolute path of the executable file that a command on Linux or macOS would run. */
-export function findProgram(program: string): string | undefined {
-  const directories = program.includes('/') ? ['.'] : (process.env['PATH'] ?? '').split(delimiter);
-  return directories
-    .map((directory) => resolvePath(directory, program))
-    .find((path) => {
-      const stats = fallBackOnError(undefined, () => statSync(path));
-      return stats?.isFile() === true && (stats.mode & 0o111) !== 0;
-    });
-}
+/** Whether `Command.isRunnable` can tell a busy process from an idle one. */
+export const canSeeBusyProcesses = process.platform === 'linux';
 
 const maxLineLength = 500;
 /** A process that has left the group can keep the output pipes open. */
@@ -79,19 +71,22 @@ function killGroups(): void {
 /**
  * A running program. Unless it shares the terminal, it has its own process group, so that a kill also
  * ends the children of a wrapper such as `go run` or `make`. The group ends when this process exits.
+ * On Windows, a kill ends the descendants instead, which are known only while the program runs.
  */
 export class Command {
   /** Resolves after the output has been read. It never rejects. */
   readonly ended: Promise<CommandEnd>;
   readonly #child: ChildProcess;
 
-  constructor([program = '', ...args]: readonly string[], options: CommandOptions) {
+  constructor(command: readonly string[], options: CommandOptions) {
     const { env, cwd, output, signal } = options;
     const inTerminal = output.type === 'terminal';
-    this.#child = spawn(program, args, {
+    const { file, args, windowsVerbatimArguments } = toInvocation(command, { env, cwd });
+    this.#child = spawn(file, args, {
+      windowsVerbatimArguments,
       env,
       cwd,
-      detached: !inTerminal && process.platform !== 'win32',
+      detached: !inTerminal && !isWindows,
       stdio: inTerminal
         ? [0, output.readsStdout ? 'pipe' : output.stdout, output.onErrorLine ? 'pipe' : 2]
         : ['ignore', 'pipe', 'pipe'],
@@ -102,12 +97,14 @@ export class Command {
     }
     const onAbort = (): void => {
       const reason: unknown = signal?.reason;
-      if (inTerminal && reason instanceof Interruption) this.#child.kill(reason.signal);
+      // Windows cannot send a signal to another process.
+      if (inTerminal && reason instanceof Interruption && !isWindows)
+        this.#child.kill(reason.signal);
       else void this.kill();
     };
     if (signal?.aborted === true) onAbort();
     signal?.addEventListener('abort', onAbort);
-    this.ended = this.#waitForEnd(program, output).finally(() => {
+    this.ended = this.#waitForEnd(command[0] ?? '', output).finally(() => {
       signal?.removeEventListener('abort', onAbort);
     });
   }
@@ -138,25 +135,25 @@ export class Command {
     const { pid } = this.#child;
     try {
       if (pid === undefined) return this.ended;
-      if (runningGroups.has(this)) process.kill(-pid, 'SIGKILL');
-      else this.#child.kill('SIGKILL');
+      if (runningGroups.has(this) && !isWindows) process.kill(-pid, 'SIGKILL');
+      else killProgram(this.#child);
     } catch {
-      // The group is empty, or the platform has no process groups.
+      // The group is empty.
       this.#child.kill('SIGKILL');
     }
     return this.ended;
   }
 
-  /** Whether a thread is running, or waiting for a core or the disk. It is known only on Linux. */
+  /** Whether a thread is running, or waiting for a core or the disk. */
   get isRunnable(): boolean {
     const { pid } = this.#child;
-    return pid !== undefined && process.platform === 'linux' && isTreeRunnable(String(pid));
+    return pid !== undefined && canSeeBusyProcesses && isTreeRunnable(String(pid));
   }
 }
 
 function describeStartFailure(program: string, error: NodeJS.ErrnoException): CommandEnd {
   const isMissing = error.code === 'ENOENT';
-  const hint = /\s/.test(program) ? '; for a shell command, use sh -c "..."' : '';
+  const hint = /\s/.test(program) ? `; for a shell command, use ${shellExample}` : '';
   const reason = isMissing ? `${JSON.stringify(program)} not found${hint}` : error.message;
   return { type: 'not-started', isMissing, description: `could not be started: ${reason}` };
 }

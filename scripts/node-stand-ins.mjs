@@ -67,6 +67,7 @@ const nodeOnlyFiles = [
   // The process: its metrics, descriptors, threads and children.
   'runtime/event-loop-monitor',
   'runtime/file-descriptors',
+  'runtime/programs',
   'runtime/prometheus',
   'apiserver/http/metrics/',
   'apiserver/auth/authorization/webhook/webhook-metrics',

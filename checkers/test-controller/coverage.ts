@@ -6,6 +6,7 @@
 // fields, "masked" fields, whose values differ among the clean runs, and values that were replaced
 // by a placeholder such as `<time>`.
 import { append } from '../append.js';
+import { canSeeBusyProcesses } from '../command.js';
 import { pluralize, type Coverage } from '../report.js';
 import type { Baseline } from './baseline.js';
 import { findMasked } from './compare.js';
@@ -30,6 +31,9 @@ export interface CoverageInput {
   readonly differing: readonly Subject[];
 }
 
+const busyCountsAsIdle =
+  'whether the controller was still computing when a step ended, which only Linux shows; raise --quiet-period for a slow one';
+
 const joinUnique = (items: readonly string[]): string => [...new Set(items)].join(', ');
 
 /** Returns a line that lists the items, or no line if there are none. */
@@ -50,6 +54,7 @@ export function describeCoverage(input: CoverageInput): Coverage {
       ...describeMasked(baseline, steps, differing),
       ...lineFor(ignore.map(formatIgnoreRule), (it) => `what is ignored on request: ${it}`),
       ...describePlaceholders(baseline, steps),
+      ...(canSeeBusyProcesses ? [] : [busyCountsAsIdle]),
     ],
   };
 }

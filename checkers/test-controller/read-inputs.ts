@@ -3,6 +3,7 @@
 // install first, and the scenario. A scenario is a list of steps, which comes from a file
 // (--scenario), or applies each --sample in turn and then deletes them all.
 import { availableParallelism } from 'node:os';
+import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { allFaultTypes, defaultFaultTypes, type FaultType } from './fault-types.js';
 import type { ResolvedOptions } from './options.js';
@@ -17,6 +18,7 @@ import {
 } from './scenario.js';
 import { defaultTimeoutMs, type Inputs } from './settings.js';
 import { checkProgram, loadSetup } from './setup.js';
+import { inShellWithArguments, needsShell } from './shell-commands.js';
 
 /** client-go renews a watch within 10 minutes. */
 const defaultStallTimeoutMs = 11 * 60_000;
@@ -26,7 +28,9 @@ const maxDefaultParallelism = 8;
 export async function readInputs(options: ResolvedOptions, signal?: AbortSignal): Promise<Inputs> {
   const { command, namespace, nameOf } = options;
   if (command.length === 0 || command[0] === '')
-    throw new UsageError("name the controller's command after --, as in -- ./bin/manager");
+    throw new UsageError(
+      `name the controller's command after --, as in ${quoteArgument('--')} ./bin/manager`,
+    );
   const { scenario, samples } = await readScenario(options, signal);
   if (options.fillVolume.length > 0 && options.asPod === false)
     throw new UsageError(`${nameOf('fillVolume')} needs ${nameOf('asPod')}`, 'fillVolume');
@@ -152,10 +156,8 @@ function readUpgradeCommand(options: ResolvedOptions): string[] | undefined {
     if (options.faults?.includes('upgrade') !== true) return undefined;
     throw new UsageError(`the fault upgrade needs ${options.nameOf('upgradeFrom')}`, 'upgradeFrom');
   }
-  // A leading assignment such as `A=1`, or a character such as a quote or `$`, needs a shell.
-  const needsShell = /^\S*=|[^\w @%+=:,./{}-]/.test(text);
-  // "$@" passes on the container's arguments, which --as-pod appends to the command.
-  if (needsShell) return ['sh', '-c', `${text} "$@"`, 'sh'];
+  // --as-pod appends the container's arguments to the command.
+  if (needsShell(text)) return inShellWithArguments(text);
   const words = text.split(/ +/);
   checkProgram(words);
   return words;

@@ -21,6 +21,7 @@ import { InputError, isString } from '../../runtime/fields.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import type { Sample } from './samples.js';
+import { inShell } from './shell-commands.js';
 
 export type Action =
   | { readonly type: 'start' }
@@ -184,7 +185,7 @@ async function addStep(
   const { run, advanceTime } = entry;
   if (run !== undefined) {
     if ([run].flat().every((word) => word === '')) throw new InputError('run: expected a command');
-    const command = isString(run) ? ['sh', '-c', run] : run;
+    const command = isString(run) ? inShell(run) : run;
     add(command.join(' '), { type: 'run', command, directory });
   } else if (advanceTime !== undefined) {
     add(advanceTime, { type: 'advanceTime', ms: parseGoDuration(advanceTime) ?? 0 });

@@ -6,11 +6,11 @@ import { existsSync } from 'node:fs';
 import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { isCrd } from '../../cluster/server/initial-objects/apply-order.js';
 import { loadSources } from '../../cluster/server/initial-objects/manifests.js';
+import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { findProgram } from '../command.js';
+import { findProgram, isWindows } from '../../runtime/programs.js';
 import { findKustomization, renderKustomization } from '../kustomize.js';
 import type { Note } from '../report.js';
 import { findUnknownKinds, standInCrd } from '../unknown-kinds.js';
@@ -77,7 +77,7 @@ export async function loadSetup(options: SetupOptions): Promise<Setup> {
 
 const unrenderedNote = (path: string): Note => ({
   assumption: 'kustomization-not-rendered',
-  message: `${path} was read as plain files, without its kustomize patches; to apply them, use -k ${shellQuote(path)}`,
+  message: `${path} was read as plain files, without its kustomize patches; to apply them, use -k ${quoteArgument(path)}`,
 });
 
 function uncalledWebhookNotes(objects: readonly KubeObject[], pod: PodPlan | undefined): Note[] {
@@ -97,7 +97,8 @@ export class MissingProgramError extends UsageError {}
 
 /** @throws MissingProgramError if the command's program cannot be run. */
 export function checkProgram([program = '']: readonly string[]): void {
-  if (process.platform === 'win32' || findProgram(program) !== undefined) return;
+  // Windows also starts programs from the working directory, so there only the start can tell.
+  if (isWindows || findProgram(program) !== undefined) return;
   const name = JSON.stringify(program);
   if (program.includes('/') && existsSync(program))
     throw new MissingProgramError(`${name} is not an executable file`);

@@ -8,6 +8,7 @@ import type { Cluster, ExecConfig } from '../../apiserver/kubeconfig/kubeconfig.
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { toInvocation } from '../../runtime/programs.js';
 
 const group = 'client.authentication.k8s.io';
 
@@ -30,13 +31,16 @@ export async function runExecPlugin(
     ...(exec.provideClusterInfo === true && { cluster: clusterInfo(cluster, ca) }),
     interactive,
   };
-  const child = spawn(command, args, {
+  const pluginEnv = {
+    ...process.env,
+    ...Object.fromEntries(env.map(({ name = '', value = '' }) => [name, value])),
+    KUBERNETES_EXEC_INFO: JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }),
+  };
+  const invocation = toInvocation([command, ...args], { env: pluginEnv });
+  const child = spawn(invocation.file, invocation.args, {
     stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],
-    env: {
-      ...process.env,
-      ...Object.fromEntries(env.map(({ name = '', value = '' }) => [name, value])),
-      KUBERNETES_EXEC_INFO: JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }),
-    },
+    env: pluginEnv,
+    windowsVerbatimArguments: invocation.windowsVerbatimArguments,
   });
   const [output] = await Promise.all([text(child.stdout), once(child, 'close')]).catch(
     (cause: unknown) => {

@@ -1,6 +1,8 @@
 // Runs a program, such as kubectl, against one cluster.
 import { execFile } from 'node:child_process';
+import { systemClock } from '../../runtime/clock.js';
 import { fieldsOf, InputError, isRecord, isString, string } from '../../runtime/fields.js';
+import { killProgram, toInvocation } from '../../runtime/programs.js';
 import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 import { ClusterError } from '../cluster-error.js';
 import { toMs } from './durations.js';
@@ -38,9 +40,13 @@ export function runCommand(
   const { input, cwd } = options;
   const timeoutMs = Math.ceil(toMs(options.timeoutMs) ?? 0);
   const env = isolatedEnvironment(kubeconfigPath, { ...process.env, ...options.env });
-  const limits = { timeout: timeoutMs, maxBuffer: maxOutputBytes, killSignal: 'SIGKILL' } as const;
+  const invocation = toInvocation([program, ...args], { env, cwd });
+  const { file, windowsVerbatimArguments } = invocation;
+  const limits = { maxBuffer: maxOutputBytes, killSignal: 'SIGKILL' } as const;
+  const execOptions = { env, cwd, windowsVerbatimArguments, ...limits };
   return new Promise((resolve, reject) => {
-    const child = execFile(program, args, { env, cwd, ...limits }, (error, stdout, stderr) => {
+    const child = execFile(file, invocation.args, execOptions, (error, stdout, stderr) => {
+      cancelTimeout?.();
       stopped.removeEventListener('abort', kill);
       if (error === null) {
         resolve({ stdout, stderr });
@@ -57,11 +63,13 @@ export function runCommand(
       reject(Object.assign(new ClusterError(message), { exitCode, stdout, stderr }));
     });
     const kill = (): void => {
-      child.kill('SIGKILL');
+      killProgram(child);
       // The children of a wrapper such as `sh` would keep the pipes open, and this process alive.
       child.stdout?.destroy();
       child.stderr?.destroy();
     };
+    // The timeout of execFile would kill only the cmd.exe of a batch file.
+    const cancelTimeout = timeoutMs > 0 ? systemClock.after(timeoutMs, kill) : undefined;
     stopped.addEventListener('abort', kill);
     // A program may exit without reading its input.
     child.stdin?.on('error', () => undefined).end(input);

@@ -4,7 +4,8 @@
 import { existsSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, posix, resolve } from 'node:path';
-import { Command, findProgram, fallBackOnError } from '../../command.js';
+import { findProgram } from '../../../runtime/programs.js';
+import { Command, fallBackOnError } from '../../command.js';
 
 export type Sandbox =
   { readonly isAvailable: true } | { readonly isAvailable: false; readonly reason: string };

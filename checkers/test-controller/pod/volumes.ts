@@ -17,6 +17,7 @@ import {
 } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
+import { isWindows } from '../../../runtime/programs.js';
 import { OptionError } from '../options.js';
 import { readDownward, readRequired, type PodContext } from './container.js';
 import { isFromApi, type Volume } from './pod-spec.js';
@@ -65,6 +66,8 @@ export class Volumes {
   readonly #context: VolumeContext;
   /** The contents that each mount has, to skip a write that would change nothing. */
   readonly #written = new Map<string, string>();
+  /** The files that `#writeWithoutLinks` has written, by directory. */
+  readonly #plainFiles = new Map<string, Files>();
   #version = 0;
 
   /** @throws OptionError if a `subPathExpr` leads out of its volume. */
@@ -152,6 +155,10 @@ export class Volumes {
    */
   #writeDirectory(target: string, files: Files): void {
     mkdirSync(target, { recursive: true });
+    if (isWindows) {
+      this.#writeWithoutLinks(target, files);
+      return;
+    }
     const link = join(target, '..data');
     const previous = lstatSync(link, { throwIfNoEntry: false }) ? readlinkSync(link) : undefined;
     if (files.size === 0 && previous === undefined) return;
@@ -165,6 +172,15 @@ export class Volumes {
       replaceWithLink(join(target, name), `..data/${name}`);
     for (const name of oldNames.filter((it) => !names.includes(it))) rmSync(join(target, name));
     if (previous !== undefined) rmSync(join(target, previous), { recursive: true });
+  }
+
+  /** Windows lets only administrators create links, so there the files change one after another. */
+  #writeWithoutLinks(target: string, files: Files): void {
+    for (const path of this.#plainFiles.get(target)?.keys() ?? [])
+      if (!files.has(path)) rmSync(join(target, path), { force: true });
+    // A read-only file could not be replaced.
+    for (const [path, file] of files) replaceWithFile(join(target, path), { ...file, mode: 0o600 });
+    this.#plainFiles.set(target, files);
   }
 }
 

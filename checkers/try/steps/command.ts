@@ -1,6 +1,7 @@
 // Runs the user's own commands: the one after `--`, and that of --before.
 import { basename } from 'node:path';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { inSystemShell, shellExample } from '../../../runtime/programs.js';
 import type { CommandOutput } from '../../command.js';
 import { nothingCreatedProblem } from '../checks/inputs.js';
 import type { TrySettings } from '../options.js';
@@ -31,7 +32,8 @@ function chooseOutput(
   if (onTerminalLine !== undefined)
     return { ...inTerminal, onErrorLine: alsoTo(onTerminalLine), readsStdout: true };
   // An interactive program, such as a shell, must keep the terminal as its stderr.
-  const mayBeInteractive = process.stderr.isTTY && !['helm', 'kubectl'].includes(basename(program));
+  const programName = basename(program, '.exe');
+  const mayBeInteractive = process.stderr.isTTY && !['helm', 'kubectl'].includes(programName);
   const acceptsUnknownKinds = patterns.some(({ name }) => name === 'unknown-kind');
   if (mayBeInteractive && !acceptsUnknownKinds) return inTerminal;
   return { ...inTerminal, onErrorLine: onLine };
@@ -49,7 +51,7 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
   });
   const { end, isStuck } = await drive(trial, args, { env: commandEnvironment(trial), output });
   if (end.type === 'not-started') {
-    const hint = /\s/.test(program) ? '; for a shell command, use -- sh -c "..."' : '';
+    const hint = /\s/.test(program) ? `; for a shell command, use -- ${shellExample}` : '';
     const reason = end.isMissing ? `command not found${hint}` : end.description;
     throw new Error(`cannot run ${JSON.stringify(program)}: ${reason}`);
   }
@@ -91,8 +93,7 @@ export const shellCommand =
   (line: string): ProjectStep =>
   async (trial) => {
     const startMs = trial.clock.monotonic();
-    const shell = process.platform === 'win32' ? ['cmd.exe', '/d', '/s', '/c'] : ['sh', '-c'];
-    const exitCode = await run(trial, [...shell, line]);
+    const exitCode = await run(trial, inSystemShell(line));
     const { installed } = await trial.observe('workloads');
     if (exitCode === 0 && installed.some(({ createdAtMs }) => createdAtMs > startMs))
       return { ok: true };

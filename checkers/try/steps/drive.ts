@@ -4,7 +4,12 @@
 // program is waiting for them, and ends a Helm command that can never finish.
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { sleep } from '../../../runtime/clock.js';
-import { Command, type CommandEnd, type CommandOutput } from '../../command.js';
+import {
+  canSeeBusyProcesses,
+  Command,
+  type CommandEnd,
+  type CommandOutput,
+} from '../../command.js';
 import { isUserRequest, type History } from '../history.js';
 import type { Trial } from '../trial.js';
 import { hasPendingObjects } from '../waiting-for.js';
@@ -74,10 +79,15 @@ async function skipWaits(trial: Trial, command: Command): Promise<'ended' | 'stu
   return 'ended';
 }
 
+const busyCountsAsWaiting =
+  'whether the command was computing, not waiting, when time was skipped, which only Linux shows';
+
 async function inspect(trial: Trial, alreadySkippedMs: number): Promise<Inspection> {
   const history = await trial.observe('workloads');
   const isPending = hasPendingObjects(history);
   const skippedMs = isPending ? await trial.skipAhead(alreadySkippedMs) : 0;
+  if (skippedMs > 0 && !canSeeBusyProcesses && !trial.notChecked.includes(busyCountsAsWaiting))
+    trial.notChecked.push(busyCountsAsWaiting);
   if (skippedMs > 0) return { type: 'skipped-time', skippedMs };
   return {
     type: 'nothing-to-skip',
