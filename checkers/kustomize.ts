@@ -4,9 +4,9 @@ import { devNull } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
 import { readManifests, type SourceManifest } from '../apiserver/apimachinery/manifest-reader.js';
-import { shellQuote } from '../apiserver/apimachinery/shell-quote.js';
 import { isolatedEnvironment } from '../apiserver/kubeconfig/isolated-environment.js';
 import { inApplyOrder } from '../cluster/server/initial-objects/apply-order.js';
+import { quoteArgument } from '../cluster/terminal-shell.js';
 import { UsageError } from '../runtime/flag-parser.js';
 import { Command } from './command.js';
 
@@ -35,7 +35,7 @@ const unsafeFlags = [
 function adviseOnFlags(reason: string, renderer: string, directory: string): string {
   const flags = unsafeFlags.find(({ error }) => error.test(reason))?.flags;
   if (flags === undefined) return '';
-  const command = `${renderer} ${flags} ${shellQuote(directory)} > rendered.yaml`;
+  const command = `${renderer} ${flags} ${quoteArgument(directory)} > rendered.yaml`;
   return `; frontdesk has no such flag, so run \`${command}\`, and check that file`;
 }
 

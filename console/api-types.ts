@@ -1,5 +1,6 @@
 // The console server's response types, apart from events. Errors are `{message}`, with a
 // human-readable message.
+import type { ShellName } from '../apiserver/apimachinery/shells.js';
 import type { Breakpoint, FieldChange } from './events.js';
 
 /** The first message of every event stream. It resets the UI's state. */
@@ -16,6 +17,8 @@ export interface Hello {
   readonly now: number;
   readonly kubeconfig?: string | undefined;
   readonly etcdEndpoint?: string | undefined;
+  /** The shell of the terminal that started the server. */
+  readonly shell?: ShellName | undefined;
   /** True if the viewer can read the request log. */
   readonly hasRequests: boolean;
   /** True if events about the Raft log will follow. */

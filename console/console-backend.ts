@@ -2,6 +2,7 @@
 // merges the members' events, watches the store's keys and executes commands. Recording runs only
 // while a viewer is connected, unless `alwaysRecord` is set.
 import { basename } from 'node:path';
+import type { ShellName } from '../apiserver/apimachinery/shells.js';
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import type { Clock } from '../runtime/clock.js';
 import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';
@@ -42,6 +43,8 @@ export interface ConsoleBackendOptions {
   readonly alwaysRecord: boolean;
   /** The path of the administrator's kubeconfig, which the UI displays. */
   readonly kubeconfigPath?: string | undefined;
+  /** The shell for which the UI writes the commands that differ by shell. Default: posix. */
+  readonly shell?: ShellName | undefined;
   /** Returns the request log, oldest first. Without it, the UI has no request table. */
   readonly requests?: (() => readonly RequestRecord[]) | undefined;
   /** Returns the content of the request table. It is defined together with `requests`. */
@@ -120,7 +123,7 @@ export class ConsoleBackend {
   async #hello(user: UserInfo | undefined): Promise<Hello> {
     this.#startRecording();
     const { links, mayControl, processes, keyRoot, kubeconfigPath, etcdEndpoint } = this.#options;
-    const { requests, opensOn, hasLog } = this.#options;
+    const { requests, opensOn, hasLog, shell } = this.#options;
     const range = await this.#keyBrowser.revisionRange().catch(() => ({ oldest: 1, revision: 0 }));
     return {
       members: links.map(({ name }) => name),
@@ -135,7 +138,7 @@ export class ConsoleBackend {
       hasRequests: requests !== undefined && (user?.groups.includes(mastersGroup) ?? true),
       opensOn,
       hasLog,
-      ...(user === undefined && { kubeconfig: kubeconfigPath, etcdEndpoint }),
+      ...(user === undefined && { kubeconfig: kubeconfigPath, etcdEndpoint, shell }),
     };
   }
 

@@ -1,7 +1,7 @@
 // Builds the shell command that repeats one run of test-controller, which a report prints below
 // each finding. It is the user's own command with `--replay ID` added, such as `--replay
 // 2/restart`. It keeps the user's spelling of each argument, so that the user recognizes it.
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { flagOf, flagOptions, isSwitch, textsOf, type ResolvedOptions } from './options.js';
 import type { TestControllerOptions } from './types.js';
 
@@ -78,5 +78,5 @@ export function formatReplayCommand(
     '--',
     ...options.command,
   ];
-  return words.map((word) => (word === '' ? "''" : shellQuote(word))).join(' ');
+  return words.map(quoteArgument).join(' ');
 }

@@ -2,9 +2,9 @@
 // field out of the comparison between runs, and --exec gives the result of a command that the
 // controller runs in a simulated Pod. A scenario file can hold the same rules.
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import type { ExecRule } from '../../apiserver/apimachinery/test-control-types.js';
 import { validateInput } from '../../apiserver/schema/validate-input.js';
+import { quoteArgument } from '../../cluster/terminal-shell.js';
 import type { Subject } from './difference.js';
 import type { IgnoreRule } from './scenario.js';
 import { nameInKey } from './state.js';
@@ -32,7 +32,7 @@ export function ignoreFlagFor({ object, field }: Subject): string {
     // A path such as `spec.rules[*] as a whole` stands for its list.
     field: field?.replace(/\[\*\] .*/, ''),
   };
-  return `--ignore ${shellQuote(formatIgnoreRule(rule))}`;
+  return `--ignore ${quoteArgument(formatIgnoreRule(rule))}`;
 }
 
 /** Parses one rule in YAML or JSON, such as `{match: {command: "pg_isready*"}, stdout: ok}`. */

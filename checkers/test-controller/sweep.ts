@@ -9,7 +9,7 @@
 //
 // README.md in this directory names the files of each stage.
 import { setMaxListeners } from 'node:events';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { pluralize } from '../report.js';
 import { Baseline } from './baseline.js';
@@ -288,7 +288,7 @@ export class Sweep {
         summary: `RBAC denied "${permission}"`,
         differences: [record.message ?? ''],
         subjects: [{ object: permission }],
-        hint: `If the controller works without it, pass --optional-permission ${shellQuote(permission)}`,
+        hint: `If the controller works without it, pass --optional-permission ${quoteArgument(permission)}`,
         ...collectEvidence(run, record.id - 1),
       });
     }

@@ -1,4 +1,5 @@
 // Flags of the commands that talk to a server. Names and shorthands are kubectl's.
+import { shellNames } from '../../apiserver/apimachinery/shells.js';
 import {
   parseArguments,
   UsageError,
@@ -76,6 +77,12 @@ export const clientFlags = {
     help: 'Manifest file, directory or URL, or - for standard input. Repeatable or comma-separated.',
     isRepeated: true,
     parse: nonEmpty,
+  },
+  shell: {
+    value: 'NAME',
+    default: undefined,
+    help: 'Shell that evaluates the output: posix (the default), fish, powershell or cmd.',
+    parse: oneOf(...shellNames),
   },
   recursive: {
     ...switchFlag('Also read the subdirectories of a directory given with -f.'),
@@ -168,7 +175,7 @@ const flagsByCommand = {
     'keys-only',
     'show-managed-fields',
   ],
-  at: connectionFlags,
+  at: [...connectionFlags, 'shell'],
   log: [...connectionFlags, 'namespace', 'limit', 'reverse'],
   blame: [...connectionFlags, 'namespace'],
 } as const satisfies Readonly<Record<string, readonly FlagName[]>>;

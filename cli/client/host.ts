@@ -1,5 +1,6 @@
 // Everything outside the process that a client command uses. local-host.ts provides it on this
 // machine, and the playground's shell provides it in a browser.
+import type { Shell } from '../../apiserver/apimachinery/shells.js';
 import { ApiClient } from '../../cluster/client/api-client.js';
 import type { ClientConfig, ConfigOverrides } from '../../cluster/client/kubeconfig-loader.js';
 import type { ManifestInputs } from '../../cluster/client/manifests.js';
@@ -16,6 +17,8 @@ export interface ClientHost {
   readonly onProblem?: ((severity: 'error' | 'warning', problem: unknown) => void) | undefined;
   /** The terminal, file or pipe behind stdout. */
   readonly screen: Screen;
+  /** The shell for the instructions that are written to stderr. */
+  readonly shell: Shell;
   /** Aborts when the user interrupts the command. A process needs none, because it exits. */
   readonly signal?: AbortSignal;
   readonly manifests: ManifestInputs;

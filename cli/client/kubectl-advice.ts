@@ -1,6 +1,6 @@
 // The error for a command, flag or format that kubectl has and frontdesk does not.
 import { resolve } from 'node:path';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { terminalShell } from '../../cluster/terminal-shell.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 
@@ -9,7 +9,7 @@ export class KubectlOnlyError extends UsageError {}
 
 /**
  * Returns the advice for a KubectlOnlyError. Unless $KUBECONFIG already names the command's cluster,
- * it ends with an `export` line, because kubectl would otherwise act on the one in ~/.kube/config.
+ * it ends with a line that sets it, because kubectl would otherwise act on the one in ~/.kube/config.
  */
 export function adviseKubectl(argv: readonly string[], exported = ''): string {
   const args = argv.flatMap((word) => word.split(/(?<=^--kubeconfig)=/));
@@ -17,5 +17,6 @@ export function adviseKubectl(argv: readonly string[], exported = ''): string {
   const named = flagValue === '' ? exported : resolve(flagValue);
   if (named !== '' && named === exported) return 'use kubectl for this';
   const kubeconfig = named === '' ? resolve('frontdesk-data', 'kubeconfig') : named;
-  return `use kubectl for this, after you run:\n  export KUBECONFIG=${printable(shellQuote(kubeconfig))}`;
+  const command = terminalShell(process.stderr).setVariables({ KUBECONFIG: kubeconfig });
+  return `use kubectl for this, after you run:\n  ${printable(command)}`;
 }

@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { HttpTransport } from '../../cluster/client/http-transport.js';
 import { readClientConfig, type ClientConfig } from '../../cluster/client/kubeconfig-loader.js';
 import { localInputs } from '../../cluster/client/local-manifests.js';
+import { terminalShell } from '../../cluster/terminal-shell.js';
 import { stdoutScreen } from '../output/screen.js';
 import type { ClientHost } from './host.js';
 import { formatKubeconfig } from './kubeconfig-writer.js';
@@ -18,6 +19,10 @@ export const createLocalHost = (): ClientHost => ({
   // A terminal can be resized during a watch.
   get screen() {
     return stdoutScreen();
+  },
+  // The first use of process.stderr takes time, which most commands can save.
+  get shell() {
+    return terminalShell(process.stderr);
   },
   manifests: localInputs,
   readFile: (path) => readFile(path),

@@ -5,13 +5,13 @@ import type { Log } from '../../cluster/server/logger.js';
 import { startBackupServer } from '../../cluster/server/time-travel/backup-server.js';
 import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
 import { requireFlag, parseArguments, UsageError } from '../../runtime/flag-parser.js';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { detectRoot } from '../../apiserver/storage/detect-layout.js';
 import { summarizeKeys } from '../../apiserver/storage/key-summary.js';
 import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
+import { terminalShell } from '../../cluster/terminal-shell.js';
 import { openBackup } from '../../store/index.js';
 import { openFlags } from './open-flags.js';
-import { stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
+import { stopWithTimeout, waitForShutdownOrHangup } from '../process/signals.js';
 import { logLine } from '../output/stderr-log.js';
 import { summaryText } from '../output/summary-text.js';
 
@@ -49,10 +49,7 @@ export async function open(argv: readonly string[]): Promise<number> {
     const options = { port, keyRoot, encryptionConfigFile, log, consolePort };
     const server = await startBackupServer(store, options);
     try {
-      const stopped = Promise.race([
-        waitForShutdownSignal({ parent: false, stdin: false }),
-        new Promise((onHangup) => process.once('SIGHUP', onHangup)),
-      ]);
+      const stopped = waitForShutdownOrHangup();
       const kubeconfig = writeKubeconfig(flags.kubeconfig, server.kubeconfig);
       process.stdout.write(`${summaryText(summary)}\n`);
       if (encryptionConfigFile === undefined && summary.prefixes.some((it) => it.encrypted > 0))
@@ -61,7 +58,7 @@ export async function open(argv: readonly string[]): Promise<number> {
         );
       process.stdout.write(
         `frontdesk is ready: ${server.url} (read-only; press Ctrl-C to stop)\n` +
-          `  export KUBECONFIG=${shellQuote(kubeconfig)}\n` +
+          `  ${terminalShell().setVariables({ KUBECONFIG: kubeconfig })}\n` +
           (server.consoleLink === undefined ? '' : `  console: ${server.consoleLink}\n`),
       );
       await stopped;

@@ -12,7 +12,7 @@ import { startServer, type RunningServer } from '../../cluster/server/server.js'
 import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
 import { keepProcessAlive } from '../../cluster/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { terminalShell } from '../../cluster/terminal-shell.js';
 import type { SpanExport } from '../../cluster/tracing/exporter.js';
 import { readTracingConfig, type TracingConfig } from '../../cluster/tracing/tracing-config.js';
 import { FaultInjector } from '../../store/index.js';
@@ -131,7 +131,7 @@ const readyText = {
     `frontdesk is ready: ${url}` +
     (kubeconfigPath === undefined
       ? '\n'
-      : ` kubeconfig ${kubeconfigPath}\n  export KUBECONFIG=${shellQuote(kubeconfigPath)}\n`) +
+      : ` kubeconfig ${kubeconfigPath}\n  ${terminalShell().setVariables({ KUBECONFIG: kubeconfigPath })}\n`) +
     (consoleUrl === undefined ? '' : `  console: ${consoleUrl}\n`),
   /** Test harnesses parse this line (docs/guides/test-in-any-language.md). Fields may be added but never removed. */
   json: ({ url, kubeconfigPath }: RunningServer, consoleUrl?: string) =>

@@ -1,10 +1,10 @@
 // `frontdesk at REVISION` prints shell commands that point kubectl at a read-only view of a past
 // revision. They select a temporary copy of the current kubeconfig, which has the /at/REVISION URL
 // and records the original $KUBECONFIG.
+import { formatAtCommand, shells, type Shell } from '../../apiserver/apimachinery/shells.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import type { ClientConfig } from '../../cluster/client/kubeconfig-loader.js';
-import { parseClientArguments } from '../client/flags.js';
+import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { createClient, type ClientHost } from '../client/host.js';
 import { parsePointInTime, type PointInTime } from './parse-time.js';
 
@@ -15,21 +15,27 @@ interface AtExtension {
 }
 
 const extensionName = 'frontdesk-at';
-const returnHint = 'to return, run: eval "$(frontdesk at now)"';
 
 export async function at(argv: readonly string[], host: ClientHost): Promise<number> {
+  // A terminal gets an instruction for its shell. Captured output depends only on --shell.
+  let shell = host.screen.isTerminal ? host.shell : shells.posix;
   try {
-    return await switchKubeconfig(argv, host);
+    const args = parseClientArguments('at', argv);
+    if (args.flags.shell !== undefined) shell = shells[args.flags.shell];
+    return await switchKubeconfig(args, shell, host);
   } catch (error) {
     // The shell still points at the live cluster, so `eval "$(frontdesk at 7)" && kubectl delete …`
     // must not run its second command.
-    if (!host.screen.isTerminal) host.stdout('false\n');
+    if (!host.screen.isTerminal) host.stdout(`${shell.fail}\n`);
     throw error;
   }
 }
 
-async function switchKubeconfig(argv: readonly string[], host: ClientHost): Promise<number> {
-  const { flags, positionals } = parseClientArguments('at', argv);
+async function switchKubeconfig(
+  { flags, positionals }: ClientArguments,
+  shell: Shell,
+  host: ClientHost,
+): Promise<number> {
   const [when = '', extra] = positionals;
   if (extra !== undefined) throw new UsageError(`unexpected argument: ${JSON.stringify(extra)}`);
   const target = parsePointInTime(when, new Date());
@@ -43,7 +49,7 @@ async function switchKubeconfig(argv: readonly string[], host: ClientHost): Prom
   const revision = isNow ? 0 : await resolveRevision(target, config, host);
   if (host.screen.isTerminal) {
     if (!isNow) await checkRevision(atRevision(config, revision, { back: '' }), host);
-    host.stderr(`to switch this shell, run: eval "$(frontdesk at ${when})"\n`);
+    host.stderr(`to switch this shell, run: ${formatAtCommand(shell, when)}\n`);
     return 0;
   }
   const currentPath = flags.kubeconfig ?? host.kubeconfigs.current;
@@ -51,7 +57,13 @@ async function switchKubeconfig(argv: readonly string[], host: ClientHost): Prom
   const nextPath = isNow
     ? originalPath
     : await writeRevisionKubeconfig(config, revision, originalPath, host);
-  host.stdout(`export KUBECONFIG=${shellQuote(nextPath)}${cleanupCommand(currentPath, host)}\n`);
+  const commands = [shell.setVariables({ KUBECONFIG: nextPath })];
+  // The shell removes the previous temporary kubeconfig, because frontdesk cannot know whether its
+  // output is evaluated.
+  const previousDirectory = host.kubeconfigs.temporaryDirectoryOf(currentPath);
+  if (previousDirectory !== undefined) commands.push(shell.removeDirectory(previousDirectory));
+  host.stdout(`${commands.join(shell.separator)}\n`);
+  const returnHint = `to return, run: ${formatAtCommand(shell, 'now')}`;
   host.stderr(
     `kubectl shows ${isNow ? 'now' : `revision ${revision} (read-only); ${returnHint}`}\n`,
   );
@@ -80,15 +92,6 @@ async function writeRevisionKubeconfig(
   const historical = atRevision(config, revision, { back: originalPath });
   await checkRevision(historical, host);
   return host.kubeconfigs.writeTemporary(historical, `revision-${revision}`);
-}
-
-/**
- * Returns a shell command that removes the previous temporary kubeconfig. The shell does this,
- * because frontdesk cannot know whether its output is evaluated.
- */
-function cleanupCommand(currentPath: string, host: ClientHost): string {
-  const dir = host.kubeconfigs.temporaryDirectoryOf(currentPath);
-  return dir === undefined ? '' : `; rm -rf ${shellQuote(dir)}`;
 }
 
 async function resolveRevision(

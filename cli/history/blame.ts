@@ -1,6 +1,7 @@
 // `frontdesk blame KIND/NAME` prints an object as YAML, with the change that last set each line.
 import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
+import { formatAtCommand } from '../../apiserver/apimachinery/shells.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import { fitToLine, plainScreen } from '../output/screen.js';
 import { colorize } from '../output/colors.js';
@@ -31,7 +32,7 @@ export async function blame(argv: readonly string[], host: ClientHost): Promise<
   if (object === undefined || node === undefined) {
     const name = formatObjectName(args.resource, args.name);
     const lastRevision = deletedAtRevision - 1;
-    const advice = `was deleted in revision ${deletedAtRevision}; eval "$(frontdesk at ${lastRevision})" shows the state before that`;
+    const advice = `was deleted in revision ${deletedAtRevision}; ${formatAtCommand(host.shell, lastRevision)} shows the state before that`;
     throw new Error(deletedAtRevision === 0 ? `there is no ${name}` : `${name} ${advice}`);
   }
   host.stdout(formatBlame(object, node, host.screen));

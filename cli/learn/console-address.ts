@@ -21,7 +21,7 @@ async function readConsoleAddress(): Promise<ConsoleAddress> {
     // Safe because `writeConsoleAddress` wrote this file.
     return JSON.parse(await readFile(file, 'utf8')) as ConsoleAddress;
   } catch (cause) {
-    const advice = 'run the export KUBECONFIG line that it printed';
+    const advice = 'set KUBECONFIG with the line that it printed';
     throw new Error(`cannot find a running frontdesk learn: ${advice}`, { cause });
   }
 }

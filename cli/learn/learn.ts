@@ -5,12 +5,12 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ConsoleServer } from '../../console/console-server.js';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { UsageError } from '../../cluster/flags/config.js';
+import { terminalShell } from '../../cluster/terminal-shell.js';
 import { parseArguments, requireFlag } from '../../runtime/flag-parser.js';
 import { connectEtcd, ensureDirectory, type KeyValueStore } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';
-import { stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
+import { stopWithTimeout, waitForShutdownOrHangup } from '../process/signals.js';
 import { learnFlags } from './flags.js';
 import { createProcessControl } from './console-adapter.js';
 import { freePorts } from '../../runtime/net/free-ports.js';
@@ -24,14 +24,14 @@ import type { MemberState } from '../../console/events.js';
 
 const connectTimeoutMs = 60_000;
 const historyCheckMs = 10_000;
+/** A member that has just been killed can still write its files or, on Windows, lock them. */
+const removal = { recursive: true, force: true, maxRetries: 5 };
 
 export async function learn(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseArguments(learnFlags, argv, process.env);
   if (positionals.length > 0)
     return runControlCommand(positionals, createLocalHost(), sendToConsole);
-  const shutdownRequested = waitForShutdownSignal({ parent: false, stdin: false });
-  // SIGHUP means that the terminal was closed.
-  process.once('SIGHUP', () => process.kill(process.pid, 'SIGTERM'));
+  const shutdownRequested = waitForShutdownOrHangup();
   process.stderr.write('Starting the cluster...\n');
   const dataDirFlag = flags['data-dir'];
   const dir =
@@ -39,12 +39,12 @@ export async function learn(argv: readonly string[]): Promise<number> {
       ? await mkdtemp(join(tmpdir(), 'frontdesk-learn-'))
       : resolve(dataDirFlag);
   const cleanups: (() => Promise<void> | void)[] = [];
-  if (dataDirFlag === undefined) cleanups.push(() => rm(dir, { recursive: true, force: true }));
+  if (dataDirFlag === undefined) cleanups.push(() => rm(dir, removal));
   try {
     const starting = startLearnCluster(dir, Number(requireFlag(flags, 'members')), flags, cleanups);
-    // The result is the instructions to print, or the name of a signal that arrived during startup.
+    // The result is the instructions to print, or undefined if a signal arrived during startup.
     const text = await Promise.race([starting, shutdownRequested]);
-    if (text !== 'SIGINT' && text !== 'SIGTERM') {
+    if (text !== undefined) {
       process.stdout.write(text);
       await shutdownRequested;
     }
@@ -99,6 +99,7 @@ async function startLearnCluster(
     alwaysRecord: true,
     kubeconfigPath: kubeconfig,
     etcdEndpoint,
+    shell: terminalShell().name,
   });
   const link = consoleServer.newLink();
   const cookie = consoleServer.newCookie();
@@ -116,7 +117,7 @@ const simulationFlags = ({ 'simulated-nodes': count = 1 }: Flags): readonly stri
 function cleanUpOnExit(members: readonly MemberProcess[], dir: string | undefined): void {
   process.once('exit', () => {
     for (const member of members) member.kill();
-    if (dir !== undefined) rmSync(dir, { recursive: true, force: true, maxRetries: 5 });
+    if (dir !== undefined) rmSync(dir, removal);
   });
 }
 
@@ -149,7 +150,7 @@ function formatInstructions(link: string, kubeconfig: string, etcdUrl: string, c
     `${members} on this machine. Open the console, which has the lessons:`,
     `  ${link}`,
     'Then, in another terminal:',
-    `  export KUBECONFIG=${shellQuote(kubeconfig)} ETCDCTL_ENDPOINTS=${etcdUrl}`,
+    `  ${terminalShell().setVariables({ KUBECONFIG: kubeconfig, ETCDCTL_ENDPOINTS: etcdUrl })}`,
     ...aliasFor(process.argv[1] ?? ''),
     '  kubectl create configmap hello --from-literal=greeting=hello',
     'If you have no kubectl, type frontdesk in its place.',
@@ -159,10 +160,11 @@ function formatInstructions(link: string, kubeconfig: string, etcdUrl: string, c
 }
 
 /** Suggests an alias when `frontdesk` is not on the PATH, as in a clone or under npx. */
-const aliasFor = (program: string): readonly string[] =>
-  !isStandalone() && /node_modules|\.js$/.test(program)
-    ? [`  alias frontdesk='node ${program}'`]
-    : [];
+function aliasFor(program: string): readonly string[] {
+  if (isStandalone() || !/node_modules|\.js$/.test(program)) return [];
+  const shell = terminalShell();
+  return [`  ${shell.defineAlias('frontdesk', `node ${shell.quote(program)}`)}`];
+}
 
 /**
  * Names, directories and addresses are stable across restarts, because they identify the members.

@@ -1,12 +1,12 @@
 // The parts that the HTML reports of `try` and `test-controller` share.
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { describeObject, type Note } from '../../checkers/report.js';
 import { writeReportFile } from '../../cluster/server/report-file.js';
+import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { buildReport, renderReport, type ReportInput } from '../../console/report/build-report.js';
 import type { ReportFinding } from '../../console/report/report-types.js';
 
 export const formatCommand = (name: string, argv: readonly string[]): string =>
-  ['frontdesk', name, ...argv.map(shellQuote)].join(' ');
+  ['frontdesk', name, ...argv.map(quoteArgument)].join(' ');
 
 export const findingsOfNotes = (notes: readonly Note[]): ReportFinding[] =>
   notes

@@ -40,6 +40,20 @@ export function waitForShutdownSignal({ parent, stdin }: ExitWith): Promise<Node
   });
 }
 
+/**
+ * As `waitForShutdownSignal`, for a command that also ends with its terminal. SIGHUP means that the
+ * terminal was closed. Windows then ends the process after about five seconds.
+ */
+export function waitForShutdownOrHangup(): Promise<void> {
+  return new Promise((resolve) => {
+    const stop = (): void => {
+      resolve();
+    };
+    process.on('SIGHUP', stop);
+    void waitForShutdownSignal({ parent: false, stdin: false }).then(stop);
+  });
+}
+
 function onceOrphaned(onOrphaned: () => void): void {
   const chain = findAncestorPids();
   const watcher = setInterval(() => {

@@ -1,5 +1,4 @@
 // The text and JUnit forms of a sweep's report.
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { printable } from '../../runtime/sanitize.js';
 import { excerptLog } from '../../checkers/test-controller/evidence.js';
@@ -13,6 +12,7 @@ import type {
   SweepRun as RunResult,
   TestControllerReport as Report,
 } from '../../checkers/test-controller/types.js';
+import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { formatCoverage, formatJson, formatNotes, joinSections } from '../output/checker-report.js';
 import { colorize } from '../output/colors.js';
 
@@ -141,7 +141,7 @@ function adviseAcceptance(type: string, message: string): string {
   // --accept matches the start of a message, such as `Secret default/a:`. The text after the name
   // keeps the pattern from matching longer names.
   const [start] = /^[A-Z]\S* [^\s,]+?(?::| is)/.exec(message) ?? [];
-  const narrow = start ? `, or --accept ${shellQuote(`${type}=${start}`)} for one object` : '';
+  const narrow = start ? `, or --accept ${quoteArgument(`${type}=${start}`)} for one object` : '';
   return `If that is intended, pass --accept ${type}${narrow}.`;
 }
 

@@ -2,7 +2,6 @@
 import { basename, dirname } from 'node:path';
 import { checkName, type ServedResource } from './rest-mapper.js';
 import { inApplyOrder } from '../server/initial-objects/apply-order.js';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import {
@@ -16,6 +15,7 @@ import {
 } from '../../apiserver/apimachinery/manifest-reader.js';
 import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
 import { findFieldLine } from '../../apiserver/apimachinery/yaml/field-line.js';
+import { quoteArgument } from '../terminal-shell.js';
 
 export interface ManifestSet {
   /** The objects of all valid files, in the order in which to apply them. */
@@ -72,7 +72,7 @@ function readManifestFile(
   name: string,
   { onWarning }: ManifestInputs,
 ): SourceManifest[] {
-  const directory = shellQuote(dirname(name));
+  const directory = quoteArgument(dirname(name));
   const advice = `${name}: a kustomization is not a manifest; render it with \`kubectl kustomize ${directory}\` and pipe the output to -f -`;
   let manifests: SourceManifest[];
   try {

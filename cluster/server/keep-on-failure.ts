@@ -1,9 +1,9 @@
 // FRONTDESK_KEEP_ON_FAILURE, which keeps the cluster of a failed run open for inspection.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
 import { withUsageError } from '../../runtime/flag-parser.js';
 import { durationIn } from '../flags/parser/value-parsers.js';
+import { terminalShell } from '../terminal-shell.js';
 
 const variableName = 'FRONTDESK_KEEP_ON_FAILURE';
 const maxMs = 24 * 3600_000;
@@ -45,7 +45,7 @@ export async function keepOnFailure(
   process.stderr.write(
     `frontdesk: ${subject} failed. Its cluster stays open for ${keepMs / 1000} s, or until Ctrl-C.\n` +
       `  ${await cluster.consoleLink(failure)}\n` +
-      `  export KUBECONFIG=${shellQuote(cluster.kubeconfigPath)}\n`,
+      `  ${terminalShell(process.stderr).setVariables({ KUBECONFIG: cluster.kubeconfigPath })}\n`,
   );
   // Only an abort rejects the wait.
   await sleep(keepMs, undefined, { signal }).catch(() => undefined);

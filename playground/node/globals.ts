@@ -7,6 +7,7 @@ export const process = {
   platform: 'browser',
   arch: 'js',
   versions: { node: '', v8: '' },
+  stdout: { isTTY: false },
   cwd: () => '/',
   emitWarning: console.warn,
 };

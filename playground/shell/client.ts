@@ -1,5 +1,6 @@
 // The `frontdesk` and `kubectl` commands of the shell. They run the real client commands, with the
 // shell's files and streams and the page's cluster as their host.
+import { shells } from '../../apiserver/apimachinery/shells.js';
 import { defaultRelease } from '../../apiserver/releases/release.js';
 import { clientCommands } from '../../cli/client-commands.js';
 import { reportError, reportWarning, type ClientHost } from '../../cli/client/host.js';
@@ -95,6 +96,7 @@ export class ClientProgram {
       stderr,
       onProblem,
       screen: context.screen,
+      shell: shells.posix,
       signal,
       manifests: {
         exists: (path) => files.has(path),

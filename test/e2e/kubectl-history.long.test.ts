@@ -116,6 +116,16 @@ describe('kubectl at a past revision', () => {
     );
   });
 
+  it('prints the syntax of --shell, and never that of the login shell', async () => {
+    const args = ['at', 'now', '--kubeconfig', pastKubeconfig];
+    expect((await runCommand(args, { SHELL: '/usr/bin/fish' })).stdout).toMatch(
+      /^export KUBECONFIG=/,
+    );
+    expect((await runCommand([...args, '--shell=cmd'])).stdout).toBe(
+      `set "KUBECONFIG=${fixture.server.kubeconfigPath}"\nrmdir /s /q "${dirname(pastKubeconfig)}"\n`,
+    );
+  });
+
   it('reports the newest revision if a future one is requested', async () => {
     const { code, stdout, stderr } = await frontdesk('at', '999999');
     expect(code).toBe(1);

@@ -44,6 +44,6 @@ export function rejectWriteToBackup(info: RequestInfo): void {
 export const rejectHistoricalWrites: Filter = ({ revision, info }) => {
   if (revision === undefined || !isWrite(info)) return;
   throw methodNotAllowed(
-    `revision ${revision} is historical and read-only (run eval "$(frontdesk at now)" to return to the present)`,
+    `revision ${revision} is historical and read-only (run eval "$(frontdesk at now)" to return to the present; in other shells, run frontdesk at now)`,
   );
 };

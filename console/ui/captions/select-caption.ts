@@ -1,6 +1,6 @@
 // Selects the caption for a frame. Captions use short, plain English, with real names, keys,
 // revisions and times.
-import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import { formatAtCommand, shells } from '../../../apiserver/apimachinery/shells.js';
 import { describeAction } from '../view-model/controller-chart.js';
 import { actionCaption } from './actions.js';
 import { dim, httpPanel, largePanel, plain, type Caption } from './detail-panel.js';
@@ -13,11 +13,14 @@ import type { Hello } from '../../api-types.js';
 
 const firstCommand = 'kubectl create configmap hello --from-literal=greeting=hello';
 
-/** The addresses that a terminal needs. */
-type Endpoints = Pick<Hello, 'kubeconfig' | 'etcdEndpoint'>;
+/** The addresses that a terminal needs, and its shell. */
+type Endpoints = Pick<Hello, 'kubeconfig' | 'etcdEndpoint' | 'shell'>;
 
-const exportCommand = ({ kubeconfig = '', etcdEndpoint }: Endpoints): string =>
-  `export KUBECONFIG=${shellQuote(kubeconfig)}${etcdEndpoint === undefined ? '' : ` ETCDCTL_ENDPOINTS=${etcdEndpoint}`}`;
+const exportCommand = ({ kubeconfig = '', etcdEndpoint, shell = 'posix' }: Endpoints): string =>
+  shells[shell].setVariables({
+    KUBECONFIG: kubeconfig,
+    ...(etcdEndpoint !== undefined && { ETCDCTL_ENDPOINTS: etcdEndpoint }),
+  });
 
 /** The caption before any event, which explains the view and suggests a first command. */
 const introCaption = (frame: Frame, endpoints?: Endpoints): Caption => ({
@@ -40,7 +43,7 @@ export function selectCaption(
 ): Caption {
   const { cue } = frame;
   if (frame.realTime === 0 && frame.revision > 0 && frame.playbackTime < 0)
-    return historyCaption(frame);
+    return historyCaption(frame, { shell: endpoints?.shell });
   if (cue === undefined) return introCaption(frame, endpoints);
   if (cue.action) return actionCaption(eventStore, describeAction(eventStore, cue.action));
   const request = eventStore.requests.get(cue.request ?? '');
@@ -52,14 +55,17 @@ export function selectCaption(
   return storeCaptions[cue.scene]?.(context) ?? introCaption(frame);
 }
 
-export const historyCaption = ({ revision }: Frame, oldest = 0): Caption => ({
+export const historyCaption = (
+  { revision }: Frame,
+  { oldestRevision = 0, shell = 'posix' }: Partial<Pick<Hello, 'oldestRevision' | 'shell'>> = {},
+): Caption => ({
   headline: `The store at revision ${revision}.`,
   description:
-    revision > oldest
+    revision > oldestRevision
       ? 'Later changes are not shown.'
       : 'This is the oldest available revision. To keep more history before compaction, raise `--history-bytes`.',
   panel: largePanel(
     dim('To read this revision with kubectl:'),
-    plain(`$ eval "$(frontdesk at ${revision})"`),
+    plain(`$ ${formatAtCommand(shells[shell], revision)}`),
   ),
 });

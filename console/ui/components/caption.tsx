@@ -83,7 +83,7 @@ function currentCaption(app: AppState): SelectionCaption {
 
   const isPast = !app.isPlaying.value && frame.cue === undefined && frame.revision > 0;
   return isPast
-    ? historyCaption(frame, app.hello.value?.oldestRevision)
+    ? historyCaption(frame, app.hello.value)
     : selectCaption(eventStore, frame, app.hello.value);
 }
 
