@@ -60,6 +60,8 @@ if (!process.argv.includes('--assets-only')) {
   mkdirSync(fromRoot('dist/bin'), { recursive: true });
   const launcher = '#!/bin/sh\nexec node "${0%/*}/../bundle/frontdesk/main.js" "$@"\n';
   writeFileSync(fromRoot('dist/bin/frontdesk'), launcher, { mode: 0o755 });
+  const batchFile = '@node "%~dp0..\\bundle\\frontdesk\\main.js" %*\r\n';
+  writeFileSync(fromRoot('dist/bin/frontdesk.cmd'), batchFile);
 
   buildLicenses([esModules, yamlWorker, buildCommonJs(), consolePage], descriptionPackages);
   await buildDeclarations();
