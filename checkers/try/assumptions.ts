@@ -183,6 +183,8 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
   'controller-removes-finalizer': {
     finalizer: ({ isOperatorRemoved }) => !isOperatorRemoved && 'your cluster runs that controller',
   },
+  'operator-adds-no-finalizer': { 'possible-finalizer': () => 'the operator adds none' },
+  'values-are-not-reused': { 'reused-values': () => 'you do not upgrade with that flag' },
 };
 
 type TryAssumption = Assumption<TryProblem, { readonly hasPhases: boolean }>;

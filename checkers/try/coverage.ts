@@ -3,7 +3,7 @@ import type { Coverage } from '../report.js';
 import { describeBlindSpots } from './blind-spots.js';
 import { isWebhookConfiguration } from './checks/webhooks.js';
 import type { Entry, History } from './history.js';
-import { allPhases, type TrySettings } from './options.js';
+import { allPhases } from './options.js';
 import type { Plan } from './steps/plan.js';
 import type { Trial } from './trial.js';
 import type { TryPhaseResult } from './types.js';
@@ -22,7 +22,7 @@ export function describeCoverage(
       `the kinds, fields, values and CEL that Kubernetes ${kubernetesVersion} rejects or drops, in the objects that were sent`,
     );
   const notChecked = [
-    ...describeOtherScenarios(trial.settings, plan, results),
+    ...describeOtherScenarios(trial, plan, results),
     ...trial.notChecked,
     'images, what containers do, and optional references',
     'references in annotations, arguments and configuration files',
@@ -34,7 +34,7 @@ export function describeCoverage(
 
 /** Lists the phases that did not run, and the variants of a phase that the run did not take. */
 function describeOtherScenarios(
-  { upgradeFrom }: TrySettings,
+  { settings: { upgradeFrom }, secondInstallation }: Trial,
   { project, installOld }: Plan,
   results: readonly TryPhaseResult[],
 ): string[] {
@@ -42,8 +42,15 @@ function describeOtherScenarios(
   const omitted = allPhases.filter((name) => !ran.includes(name));
   const isChart = project.releaseName !== undefined;
   const lines = omitted.length > 0 ? [omitted.join(', ')] : [];
-  if (installOld !== undefined) lines.push('a fresh installation of the new version');
-  else if (ran.includes('upgrade')) lines.push('an upgrade from an earlier release');
+  const hasOldVersion = installOld !== undefined;
+  if (hasOldVersion && secondInstallation === undefined)
+    lines.push('a fresh installation of the new version');
+  if (!hasOldVersion && ran.includes('upgrade')) lines.push('an upgrade from an earlier release');
+  const absentApis = project.listAbsentApis?.() ?? [];
+  if (absentApis.length > 0)
+    lines.push(
+      `what the templates do in a cluster with further APIs; pass --api-versions ${absentApis.join()}`,
+    );
   if (isChart) lines.push('other values, helm test and helm rollback');
   else if (upgradeFrom !== undefined)
     lines.push('pruning of the objects that the new version lacks');

@@ -2,13 +2,13 @@
 // it has checked.
 import { isSet } from '../../apiserver/apimachinery/field-accessors.js';
 import { isTerminating } from '../../apiserver/kinds/objects.js';
-import { describeObject, pluralize } from '../report.js';
+import { describeObject, pluralize, type ObjectName } from '../report.js';
 import { checkBehaviorRules } from './checks/behavior-rules.js';
-import { describeChanges } from './checks/changes.js';
+import { checkDeletedObjects, describeChanges, listLeftovers } from './checks/changes.js';
 import { checkObjects } from './checks/check-objects.js';
 import { checkConfigChanges, describeUncheckedSecrets } from './checks/config-changes.js';
 import { checkDataLoss } from './checks/data-loss.js';
-import { checkDeletions } from './checks/deletions.js';
+import { checkDeletions, checkOperatorsResources } from './checks/deletions.js';
 import { checkEvictions, choosePodsToEvict } from './checks/evictions.js';
 import { checkExits } from './checks/exits.js';
 import { checkOutages } from './checks/outages.js';
@@ -23,6 +23,7 @@ import type { Plan } from './steps/plan.js';
 import { findRestartObstacle, restartWorkload } from './steps/restart.js';
 import { provideDeclaredApis } from './steps/stand-ins.js';
 import type { ProjectStep } from './steps/step.js';
+import { listOf } from './steps/values-files.js';
 import type { Outcome, Trial } from './trial.js';
 import type { Readiness, TryChanges, TryPhase, TryPhaseResult } from './types.js';
 import { identityOf } from './verdict.js';
@@ -45,7 +46,11 @@ const describeObjectChecks = ({ history }: Outcome): string =>
 export class Phases {
   /** The cluster after the installation or the upgrade, which is what the report lists. */
   installed: Outcome | undefined;
+  /** The cluster in which the rules of an installation ran on the project's current version. */
+  checkedProject: History | undefined;
   changes: TryChanges | undefined;
+  /** What the uninstallation has left behind. */
+  leftovers: ObjectName[] | undefined;
   readonly #trial: Trial;
   readonly #plan: Plan;
   readonly #ends = new Map<TryPhase, 'completed' | 'stopped' | 'skipped'>();
@@ -126,6 +131,7 @@ export class Phases {
     if (isIncomplete && trial.settings.hasPath) return this.#stopAtFailure('the installation');
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
+    this.checkedProject = outcome.history;
     trial.report(await this.#checkInstalled(outcome, 0));
     this.#addChecked(describeObjectChecks(outcome));
     return isIncomplete ? 'stopped' : outcome;
@@ -169,6 +175,7 @@ export class Phases {
     const trial = this.#trial;
     const { installOld, project } = this.#plan;
     const { history: before } = await this.#letTimePass(installed);
+    const reuseProblems = installOld && (await project.checkReusedValues?.(trial));
     const sinceMs = trial.clock.monotonic();
     const step = installOld ? project.upgrade : (project.upgradeSelf ?? project.upgrade);
     const description = this.#describeUpgrade();
@@ -176,7 +183,11 @@ export class Phases {
     const after = await trial.waitForWorkloads();
     this.installed = after;
     this.changes = describeChanges(before, after.history);
+    this.checkedProject ??= after.history;
     await this.#checkUpgraded(before, after, sinceMs);
+    // If the ordinary upgrade had failed too, the flag would not be the cause.
+    trial.report(reuseProblems ?? []);
+    if (this.#changesOnlyVersions) trial.report(checkDeletedObjects(before, after.history));
     this.#addChecked(
       installOld ? `${description}, and then ${describeObjectChecks(after)}` : description,
     );
@@ -193,6 +204,14 @@ export class Phases {
     trial.report(checkConfigChanges(before, after, final.history));
     trial.notChecked.push(...describeUncheckedSecrets(before, after.history, replaced));
     return final;
+  }
+
+  get #changesOnlyVersions(): boolean {
+    const { upgradeValues, upgradeSet, upgradeSetString } = this.#trial.settings;
+    const hasNewValues = [upgradeValues, upgradeSet, upgradeSetString].some(
+      (it) => listOf(it).length > 0,
+    );
+    return this.#plan.installOld === undefined && !hasNewValues;
   }
 
   #describeUpgrade(): string {
@@ -278,6 +297,8 @@ export class Phases {
     }
     trial.report(await checkObjects(history, { ...trial.checkContext, sinceMs, onlyHooks: true }));
     trial.report(checkDeletions(history, trial.projectStartMs));
+    trial.report(checkOperatorsResources(history, trial.projectStartMs, sinceMs));
+    this.leftovers = listLeftovers(history, trial.projectStartMs);
     this.#addChecked(description);
     return before;
   }

@@ -1,4 +1,5 @@
 // What a check yields. The verdict turns each problem into a finding or a note.
+import type { Source } from '../report.js';
 import type { Labels } from './checks/labels.js';
 import type { Subject } from './checks/subject.js';
 import type { AnyObject } from './history.js';
@@ -72,14 +73,19 @@ export type Cause =
       readonly isStale: boolean;
     }
   | { readonly type: 'stale-config'; readonly workload: AnyObject; readonly config: AnyObject }
+  | { readonly type: 'reused-values' }
+  /** An operator, which does not run here, may add a finalizer. */
+  | { readonly type: 'possible-finalizer' }
   | { readonly type: 'finalizer'; readonly isOperatorRemoved: boolean };
 
 export type CauseOf<Type extends Cause['type']> = Extract<Cause, { type: Type }>;
 
 export interface TryProblem extends Pick<
   TryFinding,
-  'rule' | 'message' | 'object' | 'target' | 'phase' | 'source'
+  'rule' | 'message' | 'object' | 'target' | 'phase'
 > {
+  /** The default is the source of `object`. */
+  readonly source?: Source | undefined;
   /** The default is `warning`. */
   readonly severity?: TryFinding['severity'];
   /** A suffix of the message with the likely mistake or the fix. A note leaves it out. */

@@ -35,18 +35,22 @@ function portsOf(object: KubeObject): string[] {
     .map(String);
 }
 
-function createRedactor({ cluster, sentSecrets }: Trial): Redactor {
-  const stored = cluster.recorder
-    .list({ group: '', kind: 'Secret' })
+function createRedactor(trial: Trial): Redactor {
+  const trials = [trial, trial.secondInstallation ?? []].flat();
+  const records = trials.flatMap(({ cluster }) => cluster.recorder.records);
+  const stored = trials
+    .flatMap(({ cluster }) => cluster.recorder.list({ group: '', kind: 'Secret' }))
     .flatMap(({ writes }) => writes.map(({ object }) => object))
     // No message quotes the Secret in which Helm stores a release, which is large and compressed.
     .filter((secret) => !isReleaseRecord(secret));
-  const secrets = [...stored, ...sentSecrets].map(withEncodedData);
+  const secrets = [...stored, ...trials.flatMap(({ sentSecrets }) => sentSecrets)].map(
+    withEncodedData,
+  );
   // These words are never hidden. Messages must name objects, keys and ports, even if a default
   // password is the word `password`, or a Secret holds the port of a database.
   const publicWords = [
-    ...cluster.recorder.records.map(({ latest }) => latest.metadata.name),
-    ...cluster.recorder.records.flatMap(({ latest }) => portsOf(latest)),
+    ...records.map(({ latest }) => latest.metadata.name),
+    ...records.flatMap(({ latest }) => portsOf(latest)),
     ...secrets.flatMap((secret) => Object.keys(getStringMap(secret, 'data'))),
   ];
   return new Redactor(secrets, publicWords);

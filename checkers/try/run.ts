@@ -3,23 +3,20 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { asClusterError } from '../../cluster/cluster-error.js';
-import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
 import { append } from '../append.js';
-import { startCheckedCluster } from '../checked-cluster.js';
 import { describeObject } from '../report.js';
 import { describeCoverage } from './coverage.js';
 import { nameOf } from './history.js';
 import { allPhases, resolveOptions, type TrySettings } from './options.js';
 import { mainFileOf } from './origins.js';
 import { Phases } from './phases.js';
-import { providePlaceholders } from './placeholders.js';
 import { redactReport } from './redact.js';
+import { SecondInstallation } from './second-installation/second-installation.js';
 import { loadPlan, type Plan } from './steps/plan.js';
-import { Trial } from './trial.js';
+import type { Trial } from './trial.js';
 import type { TryOptions, TryReport } from './types.js';
-import { reportedRelease } from './versions/version-check.js';
+import { withTrial } from './with-trial.js';
 
 const note = 'No container ran: the Pods were simulated.';
 
@@ -51,38 +48,22 @@ export async function runTry(settings: TrySettings, hooks: TryHooks = {}): Promi
   }
 }
 
-async function runPlan(plan: Plan, settings: TrySettings, hooks: TryHooks): Promise<TryReport> {
-  const { simulatedNodes, simulationStrict, podBehaviorFile, namespace } = settings;
-  const cluster = await startCheckedCluster(
-    {
-      simulatedNodes,
-      simulationStrict,
-      podBehaviorFile,
-      // Pods that start at once would hide outages.
-      simulationTiming: settings.hasPhases ? 'realistic' : 'instant',
-      // The server's default range holds only 253 Services.
-      serviceClusterIpRange: ['10.0.0.0/16'],
-    },
-    {
-      reportedRelease: reportedRelease(settings.kubernetesVersion),
-      skipsWebhooks: settings.hasPath,
-    },
-  );
-  const kubeconfig = new KubeconfigFile(() => cluster.kubeconfigs.forAdmin(namespace));
-  try {
-    const trial = new Trial(cluster, settings, kubeconfig.path);
-    await hooks.onStart?.(trial);
-    if (simulationStrict === true) providePlaceholders(trial);
-    if (namespace !== undefined) await ensureNamespace(trial, namespace);
+function runPlan(plan: Plan, settings: TrySettings, hooks: TryHooks): Promise<TryReport> {
+  const run = async (trial: Trial): Promise<TryReport> => {
     const phases = new Phases(trial, plan);
-    await phases.run(hooks.keepsFailure ?? false);
+    const second = SecondInstallation.start(plan, settings);
+    try {
+      await phases.run(hooks.keepsFailure ?? false);
+      // There is nothing to compare with if the project could not be installed here.
+      if (phases.checkedProject !== undefined) await second?.addTo(trial, phases.checkedProject);
+    } finally {
+      await second?.stop();
+    }
     const report = redactReport(buildReport(trial, plan, phases), trial);
     await hooks.onReport?.(report, trial);
     return report;
-  } finally {
-    await cluster.stop();
-    kubeconfig.remove();
-  }
+  };
+  return withTrial(settings, run, hooks.onStart);
 }
 
 function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
@@ -108,6 +89,7 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
     note,
     phases: phases.results,
     upgrade: phases.changes,
+    ...(phases.leftovers && { uninstall: { remaining: phases.leftovers } }),
     command,
     errors,
     ...(errors.length > 0 && { errorSources }),
@@ -141,13 +123,4 @@ export function reportOfRefusal(error: string, path?: string): TryReport {
     notes: [],
     coverage: { checked: [], notChecked: [...allPhases] },
   };
-}
-
-async function ensureNamespace({ cluster }: Trial, name: string): Promise<void> {
-  try {
-    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
-    await cluster.adminClient('frontdesk').create(namespace);
-  } catch (error) {
-    if (!(error instanceof ApiError) || error.code !== 409) throw error;
-  }
 }

@@ -77,6 +77,8 @@ export class Trial {
   phase: TryPhase = 'install';
   /** The objects that are older than this only accompany the project. It is 0 until then. */
   projectStartMs = 0;
+  /** The run that has installed the chart under another name or namespace. Its cluster has stopped. */
+  secondInstallation: Trial | undefined;
   command: TryCommand | undefined;
   /** The request log sees only HTTP, so manifests are then not applied in process. */
   logsRequests = false;

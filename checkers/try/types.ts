@@ -134,6 +134,8 @@ export interface TryReport extends CheckerReport {
   readonly phases: readonly TryPhaseResult[];
   /** Undefined unless an upgrade was applied. */
   readonly upgrade: TryChanges | undefined;
+  /** Absent unless the project was uninstalled. `remaining` has the objects that this left behind. */
+  readonly uninstall?: { readonly remaining: readonly ObjectName[] };
   readonly command: TryCommand | undefined;
   /** Manifests that were rejected, and a cluster that did not settle. */
   readonly errors: readonly string[];

@@ -87,7 +87,7 @@ export function identityOf({ rule, object, message }: TryProblem): string {
 }
 
 /** Merges the equal problems of an object that was created or checked repeatedly. */
-function distinct(problems: readonly TryProblem[]): TryProblem[] {
+export function distinct(problems: readonly TryProblem[]): TryProblem[] {
   const first = new Map<string, TryProblem>();
   for (const problem of problems) {
     const key = identityOf(problem);

@@ -129,6 +129,11 @@ function formatUpgrade({ upgrade }: TryReport): string[] {
   return [line('restarted', upgrade.restarted), line('deleted', upgrade.deleted)];
 }
 
+function formatUninstallation({ uninstall }: TryReport): string[] {
+  const names = (uninstall?.remaining ?? []).map(describeObject);
+  return names.length === 0 ? [] : [printable(`The uninstallation left ${names.join(', ')}.`)];
+}
+
 export const describeExit = ({ args, exitCode }: TryCommand): string =>
   `${shellQuote(args[0] ?? '')} exited with code ${exitCode}`;
 
@@ -214,7 +219,7 @@ function formatText(report: TryReport, options: FailOptions): string {
   const sections = [
     formatObjects(report.objects),
     formatWorkloads(report),
-    formatUpgrade(report),
+    [...formatUpgrade(report), ...formatUninstallation(report)],
     ...formatProblems(report),
     formatCoverage(report.coverage),
     formatLowestRelease(report),

@@ -4,6 +4,8 @@
 // has had, and `history.installed` are the user's objects that remain.
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/finalizers/
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { PolicyRule } from '../../../apiserver/auth/authorization/authorizer.js';
+import { ruleAllows } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
 import { isTerminating, type Pod } from '../../../apiserver/kinds/objects.js';
 import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
 import { isLive, labelOf, nameOf, type Entry, type History } from '../history.js';
@@ -82,20 +84,74 @@ function* checkFinalizers(
   };
 }
 
-/** Whether the uninstallation has removed a workload that is likely the operator of an API group. */
-function removesOperatorOf(group: string, history: History, projectStartMs: number): boolean {
-  const removedLongRunningPods = history.entries
+/** Returns the templates of the workloads that the uninstallation has removed, apart from Jobs. */
+const removedLongRunningPods = (history: History): Pod[] =>
+  history.entries
     .filter((entry) => entry.isUserCreated && !entry.isHook && !isLive(entry))
     .flatMap((entry) => podOf(entry) ?? [])
     .filter(({ spec }) => (spec.restartPolicy ?? 'Always') === 'Always');
-  // A CRD that only accompanies the project, as with -f, belongs to an operator of the cluster.
-  const projectHasCrd = history
+
+/** A CRD that only accompanies the project, as with -f, belongs to an operator of the cluster. */
+const projectHasCrdOf = (group: string, history: History, projectStartMs: number): boolean =>
+  history
     .list('CustomResourceDefinition')
     .filter(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs > projectStartMs)
     .some(({ object }) => getString(object, 'spec', 'group') === group);
+
+/** Whether the uninstallation has removed a workload that is likely the operator of an API group. */
+function removesOperatorOf(group: string, history: History, projectStartMs: number): boolean {
+  const projectHasCrd = projectHasCrdOf(group, history, projectStartMs);
   const mayUpdateGroup = (pod: Pod): boolean =>
     rulesOf(pod, pod.metadata.namespace ?? '', history)
       .filter(({ apiGroups }) => apiGroups.includes(group))
       .some(({ verbs }) => verbs.some((verb) => ['update', 'patch', '*'].includes(verb)));
-  return removedLongRunningPods.some((pod) => projectHasCrd || mayUpdateGroup(pod));
+  return removedLongRunningPods(history).some((pod) => projectHasCrd || mayUpdateGroup(pod));
+}
+
+/**
+ * Finds the custom resources that are deleted together with their operator. No operator runs here, so
+ * they lack the finalizer that it may add. `sinceMs` is the start of the uninstallation.
+ */
+export function* checkOperatorsResources(
+  history: History,
+  projectStartMs: number,
+  sinceMs: number,
+): Iterable<TryProblem> {
+  const preDeleteHooks = history.entries
+    .filter(
+      ({ isHook, object }) =>
+        isHook && object.metadata.annotations?.['helm.sh/hook']?.includes('pre-delete'),
+    )
+    .flatMap((entry) => podOf(entry) ?? []);
+  const removedPods = removedLongRunningPods(history);
+  for (const entry of history.customResources) {
+    const { resource, object, deletedAtMs = 0 } = entry;
+    const hasFinalizer = (object.metadata.finalizers ?? []).length > 0;
+    if (resource === undefined || deletedAtMs < sinceMs || hasFinalizer) continue;
+    const { group, version, plural } = resource;
+    const { name, namespace = '' } = object.metadata;
+    const attributes = { group, version, plural, subresource: '', namespace, name };
+    const rulesAllowing = (pod: Pod, verbs: readonly string[]): PolicyRule[] =>
+      rulesOf(pod, namespace, history).filter((rule) =>
+        verbs.some((verb) => ruleAllows(rule, { verb, resource: attributes, path: '' })),
+      );
+    // A workload that may update everything, such as Argo CD, is not therefore an operator.
+    const ownsGroup = projectHasCrdOf(group, history, projectStartMs);
+    const operator = removedPods.find((pod) =>
+      rulesAllowing(pod, ['update', 'patch']).some(
+        (it) => ownsGroup || it.apiGroups.includes(group),
+      ),
+    );
+    const isDeletedByHook = preDeleteHooks.some(
+      (pod) => rulesAllowing(pod, ['delete', 'deletecollection']).length > 0,
+    );
+    if (operator === undefined || isDeletedByHook) continue;
+    yield {
+      rule: 'deletion-hangs',
+      object: nameOf(entry),
+      message: `it is deleted together with its operator ${operator.metadata.name}, so a finalizer would make its deletion hang`,
+      group: `the operator ${operator.metadata.name} is uninstalled`,
+      cause: { type: 'possible-finalizer' },
+    };
+  }
 }

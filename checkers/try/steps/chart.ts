@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { isRead, isUserRequest } from '../history.js';
 import type { TrySettings } from '../options.js';
 import type { Trial } from '../trial.js';
+import { findAskedApis } from './asked-apis.js';
 import {
   hasSubcharts,
   nextVersion,
@@ -30,7 +31,8 @@ export async function loadChart(
     : resolve(source);
   const { name } = await readChartMetadata(chart);
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
-  const release = new HelmRelease(releaseName, source, workspace);
+  const askedApis = await findAskedApis(chart, workspace.directory);
+  const release = new HelmRelease(releaseName, source, workspace, askedApis);
   const values = {
     files: valuesFilesOf(settings.values),
     set: listOf(settings.set),
@@ -65,6 +67,16 @@ export async function loadChart(
     install: (trial) => release.deploy(trial, { verb: 'install', chart, values }),
     upgrade,
     upgradeSelf: async (trial) => tryInTurn(trial, await listVersionChanges(chart), upgradeToCopy),
+    installAs: (otherName) => (trial) =>
+      new HelmRelease(otherName, source, workspace, askedApis).deploy(trial, {
+        verb: 'install',
+        chart,
+        // After an old version, this version is only ever used with the values of the upgrade.
+        values: settings.upgradeFrom === undefined ? values : upgradeValues,
+      }),
+    checkReusedValues: (trial) =>
+      release.checkReusedValues(trial, { verb: 'upgrade', chart, values: upgradeValues }),
+    listAbsentApis: () => release.absentApis,
     uninstall: (trial) => release.run(trial, ['uninstall', releaseName]),
   };
 }

@@ -9,8 +9,10 @@ import { fallBackOnError } from '../../command.js';
 import { capabilitiesOf, isCustomApi } from '../api-versions.js';
 import type { TrySettings } from '../options.js';
 import { toSource } from '../origins.js';
+import type { TryProblem } from '../problem.js';
 import { shorten } from '../redact.js';
 import type { Trial } from '../trial.js';
+import type { AskedApis } from './asked-apis.js';
 import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
 import { commandEnvironment, drive } from './drive.js';
 import { provideDeclaredApis, provideStandIns } from './stand-ins.js';
@@ -61,18 +63,32 @@ async function readGitVersion({ kubeconfigPath }: Trial): Promise<string> {
 const startOfFile = /^(?=# Source: )/m;
 const sourceInCrdsDirectory = /^# Source: [^/\n]+(\/charts\/[^/\n]+)*\/crds\//;
 
+/** Helm's errors have no codes. These words show that a template or the values' schema has failed. */
+const renderingError = /templates\/|values don't meet/;
+
+/** Helm starts the message of a template's `fail` or `required` with these words. */
+export const deliberateFailure = 'execution error at (';
+
+/** Helm's log lines come before its error. */
+const errorOf = (stderr: string): string =>
+  stderr.slice(Math.max(0, stderr.search(/^Error: /m))).replace(/^Error: /, '');
+
 export class HelmRelease {
+  /** The APIs that the templates ask for, and that the cluster lacked at the last deployment. */
+  absentApis: readonly string[] = [];
   readonly #name: string;
   /** The chart as the user has named it. */
   readonly #source: string;
   readonly #workspace: Workspace;
   readonly #templates: TemplateFiles;
+  readonly #askedApis: AskedApis;
 
-  constructor(name: string, source: string, workspace: Workspace) {
+  constructor(name: string, source: string, workspace: Workspace, askedApis: AskedApis) {
     this.#name = name;
     this.#source = source;
     this.#workspace = workspace;
     this.#templates = new TemplateFiles(source);
+    this.#askedApis = askedApis;
   }
 
   /** Provides the CRDs and Namespaces that the chart expects, and then installs or upgrades it. */
@@ -80,6 +96,27 @@ export class HelmRelease {
     // They must exist before the only attempt, because a second one would run the hooks again.
     await this.#provideMissing(trial, operation);
     return this.run(trial, [operation.verb, ...this.#argumentsOf(operation)], operation.values);
+  }
+
+  /**
+   * With --reuse-values, the old chart's defaults take the place of the new one's, so a template may
+   * read a value that does not exist: https://helm.sh/docs/helm/helm_upgrade/
+   */
+  async checkReusedValues(trial: Trial, operation: HelmOperation): Promise<TryProblem[]> {
+    // Only a dry run on the server lets `lookup` find objects.
+    const args = ['upgrade', ...this.#argumentsOf(operation), '--reuse-values', '--dry-run=server'];
+    const { exitCode, stderr } = await this.#helm(trial, args);
+    const error = errorOf(stderr).replace(/^UPGRADE FAILED: /, '');
+    if (exitCode === 0 || !renderingError.test(error)) return [];
+    const reason = shorten(error.trim(), maxErrorLength).replace(/\s*\n\s*/g, ' ');
+    return [
+      {
+        rule: 'reuse-values-fails',
+        message: `helm upgrade --reuse-values fails: ${reason}`,
+        source: toSource(this.#templates.locateError(error)),
+        cause: { type: 'reused-values' },
+      },
+    ];
   }
 
   /** `values` are those that the command uses, for the advice after a failure. */
@@ -91,8 +128,7 @@ export class HelmRelease {
       const message = `${failed}: what it waited for could never happen`;
       return { ok: false, errors: [{ type: 'unspecific', message }] };
     }
-    // Helm's log lines come before its error.
-    let text = stderr.slice(Math.max(0, stderr.search(/^Error: /m))).replace(/^Error: /, '');
+    let text = errorOf(stderr);
     for (const [file, copy] of this.#workspace.valuesCopies) text = text.replaceAll(copy, file);
     const advice = this.#advise(text, trial.settings, values);
     const lines = [`${failed}: ${shorten(text.trim(), maxErrorLength)}`, ...advice];
@@ -105,16 +141,25 @@ export class HelmRelease {
 
   /** Helm's errors have no codes, so the advice goes by their words. */
   #advise(error: string, settings: TrySettings, values: ChartValues | undefined): string[] {
-    const { namespace, kubernetesVersion } = settings;
+    const { namespace, kubernetesVersion, apis } = settings;
     if (error.includes('missing in charts/'))
       return [`run: helm dependency build ${shellQuote(this.#source)}`];
     if (error.includes('chart requires kubeVersion'))
       return ['to check the chart against a release that it supports, pass --kubernetes-version'];
-    if (values === undefined || !/templates\/|values don't meet/.test(error)) return [];
+    if (values === undefined || !renderingError.test(error)) return [];
     const args = [this.#name, this.#source, ...valueFlags(values)];
     if (namespace !== undefined) args.push('--namespace', namespace);
     if (kubernetesVersion !== undefined) args.push('--kube-version', kubernetesVersion);
-    return [`to see the templates, run: helm template ${args.map(shellQuote).join(' ')} --debug`];
+    if (apis.length > 0) args.push('--api-versions', apis.flatMap(capabilitiesOf).join());
+    const advice = [
+      `to see the templates, run: helm template ${args.map(shellQuote).join(' ')} --debug`,
+    ];
+    if (this.absentApis.length === 0 || !error.includes(deliberateFailure)) return advice;
+    const flag = `--api-versions ${this.absentApis.join()}`;
+    return [
+      `the templates ask for an API that is absent; if your cluster has it, pass ${flag}`,
+      ...advice,
+    ];
   }
 
   #argumentsOf({ chart, values }: HelmOperation): string[] {
@@ -122,7 +167,7 @@ export class HelmRelease {
     return [this.#name, chart, ...valueFlags({ ...values, files })];
   }
 
-  /** Templates can ask which APIs exist, so the chart is rendered again whenever there are more. */
+  /** A chart that asks which APIs exist is rendered again whenever there are more. */
   async #provideMissing(trial: Trial, operation: HelmOperation): Promise<void> {
     const capabilities = new Set([
       ...servedCapabilities(trial),
@@ -137,7 +182,8 @@ export class HelmRelease {
       await provideDeclaredApis(trial, objects);
       for (const added of [...servedCapabilities(trial), ...earlyCrds.flatMap(capabilitiesOfCrd)])
         capabilities.add(added);
-    } while (capabilities.size > renderedCount);
+    } while (this.#askedApis.readsCapabilities && capabilities.size > renderedCount);
+    this.absentApis = this.#askedApis.names.filter((api) => !capabilities.has(api));
   }
 
   /**

@@ -1,6 +1,6 @@
 // A step installs, upgrades or removes a project with its tool.
 import type { Source } from '../../report.js';
-import type { Target } from '../problem.js';
+import type { Target, TryProblem } from '../problem.js';
 import type { Trial } from '../trial.js';
 
 /** An error of a step's tool. It is reported unless findings explain it better. */
@@ -33,4 +33,10 @@ export interface Project {
   readonly firstFile?: Source | undefined;
   /** The Helm release, if the project is a chart. */
   readonly releaseName?: string;
+  /** Installs a chart as another release. */
+  readonly installAs?: (releaseName: string) => ProjectStep;
+  /** Renders a chart's upgrade with the old version's default values, and changes nothing. */
+  readonly checkReusedValues?: (trial: Trial) => Promise<TryProblem[]>;
+  /** Returns the APIs that a chart's templates ask for, and that the cluster did not have. */
+  readonly listAbsentApis?: () => readonly string[];
 }

@@ -272,6 +272,8 @@ const testedElsewhere = [
   'webhook-admits',
   'new-project',
   'crd-is-installed',
+  'values-are-not-reused',
+  'operator-adds-no-finalizer',
   'same-without-field',
   'rule-needs-phases',
 ];

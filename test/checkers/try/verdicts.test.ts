@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../cli/in-process.js';
 import { claim, claimTemplate, deployment, service, statefulSet } from '../../support/workloads.js';
-import { app, crd, nightly, object, secret, template, usesSecret } from './objects.js';
+import { app, binding, crd, nightly, object, secret, template, usesSecret } from './objects.js';
 import { fixture, runTry, write, writeFiles } from './run-try.js';
 
 const input = (name) => fixture(`inputs/${name}`);
@@ -54,6 +54,28 @@ describe('try PATH', () => {
     expect(await runTry(...args, '--phases=uninstall')).toMatchObject({
       lines: [],
       notes: [{ assumption: 'controller-removes-finalizer' }],
+    });
+  });
+
+  it("lists a StatefulSet's claim as left behind, and takes no administrator for an operator", async () => {
+    const role = binding('admin', 'ClusterRole', 'cluster-admin', {
+      kind: 'ServiceAccount',
+      name: 'default',
+    });
+    const file = write(
+      role,
+      object('example.com/v1', 'Widget')('a'),
+      statefulSet('db', {
+        serviceName: '',
+        replicas: 1,
+        volumeClaimTemplates: [claimTemplate('data')],
+      }),
+    );
+    expect(
+      await runTry(file, '-f', write(crd('example.com', 'Widget')), '--phases=uninstall'),
+    ).toMatchObject({
+      notes: [],
+      uninstall: { remaining: [{ kind: 'PersistentVolumeClaim', name: 'data-db-0' }] },
     });
   });
 

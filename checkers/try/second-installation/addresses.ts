@@ -1,0 +1,93 @@
+// Finds the address of a Service, such as `db.default.svc`, that resolves only in the first
+// installation. In a single one, nothing tells a wrong address from one outside the cluster.
+// https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/
+import { getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { isReleaseRecord, nameOf, type Entry, type History } from '../history.js';
+import type { TryProblem } from '../problem.js';
+import type { Renaming } from './renaming.js';
+
+/** Returns each string in a value as `path=string`. A variable's name counts as a part of its path. */
+export function listSettings(value: Json | undefined, path = ''): string[] {
+  if (typeof value === 'string') return [`${path}=${value}`];
+  if (Array.isArray(value)) return value.flatMap((item) => listSettings(item, path));
+  if (!isJsonObject(value)) return [];
+  const { name } = value;
+  return Object.entries(value).flatMap(([key, inner]) =>
+    listSettings(inner, `${path}.${key === 'value' && typeof name === 'string' ? name : key}`),
+  );
+}
+
+const label = '([a-z\\d-]{1,63})';
+const host = `${label}(?:\\.${label})?(?![\\w.-])`;
+/** In `postgres://shop:1234@db`, `shop` is the name of a user. */
+const notUser = '(?![^\\s/]{0,200}@)';
+
+/** Each pattern captures the name of a Service, and its namespace if the address has one. */
+const addressPatterns = [
+  `(?<![\\w-])${label}\\.${label}\\.svc\\b`,
+  `://(?:[^\\s/@]{0,200}@)?${host}${notUser}`,
+  `(?<![\\w./-])${host}:\\d{2,5}(?![\\w.])${notUser}`,
+  `(?:[Hh]ost|HOST|[Aa]ddr|ADDR)(?:ess|ESS|[sS])?"?\\s?[=:] ?["']?${host}`,
+].map((source) => new RegExp(source, 'g'));
+
+export const findHosts = (text: string): { name: string; namespace: string | undefined }[] =>
+  addressPatterns
+    .flatMap((pattern) => [...text.matchAll(pattern)])
+    .map(([, name = '', namespace]) => ({ name, namespace }));
+
+/** The host of an Ingress is a name outside the cluster, and a CRD is large and has only examples. */
+const typesWithoutAddresses = ['Ingress', 'CustomResourceDefinition'];
+
+function textsOf({ type, object }: Entry): string[] {
+  if (typesWithoutAddresses.includes(type) || isReleaseRecord(object)) return [];
+  const data = Object.entries(getStringMap(object, 'data'));
+  return [
+    ...data.map(([key, value]) => `${key}=${type === 'Secret' ? atob(value) : value}`),
+    ...listSettings(object['spec']).filter((setting) => !/^[^=]*\.image=/.test(setting)),
+  ];
+}
+
+interface Address {
+  readonly entry: Entry;
+  readonly name: string;
+  readonly namespace: string;
+  readonly resolves: boolean;
+  /** The same address of the same object has this key in both installations. */
+  readonly key: string;
+}
+
+function listAddresses(history: History, renaming: Renaming): Address[] {
+  return history.entries
+    .filter(({ isUserCreated }) => isUserCreated)
+    .flatMap((entry) => {
+      const { metadata } = entry.object;
+      return textsOf(entry)
+        .flatMap(findHosts)
+        .map(({ name, namespace = metadata.namespace ?? '' }) => ({
+          entry,
+          name,
+          namespace,
+          resolves: history.named('Service', namespace || undefined, name).length > 0,
+          key: [entry.type, metadata.name, name, namespace]
+            .map((it) => renaming.normalize(it))
+            .join(),
+        }));
+    });
+}
+
+export function checkAddresses(first: History, second: History, renaming: Renaming): TryProblem[] {
+  const before = listAddresses(first, renaming);
+  const resolved = new Set(before.filter(({ resolves }) => resolves).map(({ key }) => key));
+  for (const { resolves, key } of before) if (!resolves) resolved.delete(key);
+  return listAddresses(second, renaming)
+    .filter(({ resolves, key }) => !resolves && resolved.has(key))
+    .map(({ entry, name, namespace }) => ({
+      rule: 'missing-service',
+      object: nameOf(entry),
+      target: { kind: 'Service', namespace, name },
+      message: `it has the address of service "${name}", which is not in namespace ${namespace}`,
+      advice: "; build the address from the Service's name and .Release.Namespace",
+      group: `no address ${name}.${namespace}`,
+    }));
+}

@@ -1,0 +1,183 @@
+// By default a release has its chart's name and goes into `default`. That hides a hard-coded namespace,
+// and `.Release.Name` in place of the full name. So the chart is also installed in a second cluster,
+// with whichever of the two the user has not given, and what breaks only there becomes a warning.
+import { errorMessage } from '../../../runtime/error-message.js';
+import { describeObject } from '../../report.js';
+import type { History } from '../history.js';
+import type { TrySettings } from '../options.js';
+import { Phases } from '../phases.js';
+import type { TryProblem } from '../problem.js';
+import type { RuleName } from '../rules.js';
+import { deliberateFailure } from '../steps/helm.js';
+import type { Plan } from '../steps/plan.js';
+import type { ProjectStep, StepError } from '../steps/step.js';
+import type { Trial } from '../trial.js';
+import { withTrial } from '../with-trial.js';
+import { checkAddresses } from './addresses.js';
+import { findNewProblems } from './new-problems.js';
+import { Renaming } from './renaming.js';
+import { UserNames } from './user-names.js';
+
+/** What remains of the second installation after its cluster has stopped. */
+interface Installed {
+  readonly type: 'installed';
+  readonly trial: Trial;
+  readonly history: History;
+  /** The errors of Helm that no finding explains. */
+  readonly helmErrors: readonly StepError[];
+}
+
+type Result = Installed | { readonly type: 'inconclusive'; readonly reason: string };
+
+/** The findings of these rules usually follow from another one, such as a missing ServiceAccount. */
+const symptomRules: readonly RuleName[] = [
+  'workload-not-ready',
+  'hook-failed',
+  'warning-event',
+  'deleted-workload-failed',
+  'second-installation-fails',
+];
+
+/** Matches the server's limits on names, and a name that a template has cut off at 63 characters. */
+const longName = /no more than \d+ (characters|bytes)|[a-z\d-]{62}/;
+
+export class SecondInstallation {
+  readonly #renaming: Renaming;
+  readonly #hasOldVersion: boolean;
+  readonly #controller = new AbortController();
+  readonly #result: Promise<Result>;
+
+  /** Starts the installation beside the main run, if the project and the options call for one. */
+  static start(plan: Plan, settings: TrySettings): SecondInstallation | undefined {
+    const { releaseName, installAs } = plan.project;
+    // The command of --before may create what the chart needs, for the first name and namespace.
+    if (releaseName === undefined || installAs === undefined || settings.before !== undefined)
+      return undefined;
+    const renaming = new Renaming(releaseName, settings);
+    if (!renaming.changesName && !renaming.changesNamespace) return undefined;
+    return new SecondInstallation(plan, settings, renaming, installAs(renaming.second.name));
+  }
+
+  private constructor(plan: Plan, settings: TrySettings, renaming: Renaming, step: ProjectStep) {
+    this.#renaming = renaming;
+    this.#hasOldVersion = plan.installOld !== undefined;
+    const signals = [this.#controller.signal, settings.signal ?? []].flat();
+    const secondSettings: TrySettings = {
+      ...settings,
+      namespace: renaming.second.namespace,
+      phases: ['install'],
+      signal: AbortSignal.any(signals),
+      log: () => undefined,
+    };
+    this.#result = withTrial(secondSettings, (trial) => install(trial, plan, step)).catch(
+      (error: unknown) => ({ type: 'inconclusive', reason: errorMessage(error) }),
+    );
+  }
+
+  /** Resolves when the second cluster has stopped. */
+  async stop(): Promise<void> {
+    this.#controller.abort();
+    await this.#result;
+  }
+
+  /** Adds the result to the main run. `history` is its cluster with the project installed. */
+  async addTo(main: Trial, history: History): Promise<void> {
+    const result = await this.#result;
+    main.settings.signal?.throwIfAborted();
+    const { name, namespace } = this.#renaming.second;
+    const where = `as "${name}" in namespace "${namespace}"`;
+    if (result.type === 'inconclusive') {
+      main.notChecked.push(`a second installation ${where}: ${result.reason}`);
+      return;
+    }
+    main.secondInstallation = result.trial;
+    const { reported, leftOut } = this.#compare(main, history, result);
+    const warnings = reported.map((problem) => ({
+      ...problem,
+      severity: 'warning' as const,
+      message: `installed ${where}: ${problem.message}`,
+      group: problem.group && `${problem.group} ${where}`,
+      source: problem.source ?? result.trial.origins.sourceOf(problem),
+    }));
+    main.report(warnings, 'install');
+    main.checked.push(`install: a second installation, ${where}`);
+    for (const reason of new Set(leftOut))
+      main.notChecked.push(`what breaks ${where} because ${reason}`);
+  }
+
+  /** `leftOut` has the reason for each new problem that is no mistake of the chart. */
+  #compare(main: Trial, history: History, second: Installed) {
+    const renaming = this.#renaming;
+    // After an old version, the rules of the installation run in the upgrade.
+    const known = main.problems.filter(({ phase }) => phase === 'install' || this.#hasOldVersion);
+    const { standing, provided, otherNotes } = findNewProblems(
+      known,
+      second.trial.problems,
+      renaming,
+    );
+    // An upgrade runs other hooks than an installation, so a note may be new for that reason alone.
+    const promoted = provided.map((it) => (this.#hasOldVersion ? it : { ...it, cause: undefined }));
+    const findings = [
+      ...standing,
+      ...checkAddresses(history, second.history, renaming),
+      ...second.helmErrors.map(toProblem),
+    ];
+    const problems = [...findings, ...promoted, ...otherNotes];
+    const reported: TryProblem[] = [];
+    const leftOut: string[] = [];
+    if (problems.length === 0) return { reported, leftOut };
+
+    const { projectStartMs } = second.trial;
+    const accompanying = second.history.installed.filter((it) => it.createdAtMs < projectStartMs);
+    const userNames = new UserNames(history, accompanying, renaming);
+    const hasCause = (symptom: TryProblem): boolean =>
+      findings.some((it) => !isSymptom(it)) ||
+      second.trial.problems.some(
+        (it) => !isSymptom(it) && describeObject(it.object) === describeObject(symptom.object),
+      );
+    for (const problem of problems) {
+      if (isSymptom(problem) && problem.object !== undefined && hasCause(problem)) continue;
+      const reason = findExcuse(problem, userNames);
+      if (reason === undefined) reported.push(problem);
+      else leftOut.push(reason);
+    }
+    return { reported, leftOut };
+  }
+}
+
+const isSymptom = ({ rule }: TryProblem): boolean => symptomRules.includes(rule);
+
+const toProblem = ({ message, source }: StepError): TryProblem => ({
+  rule: 'second-installation-fails',
+  message,
+  source,
+});
+
+/** Returns why a problem says nothing about the chart, if that is so. */
+function findExcuse(problem: TryProblem, userNames: UserNames): string | undefined {
+  const { rule, object, target, message } = problem;
+  if (rule === 'unused-behavior-rule') return '--pod-behavior-file has the first name or namespace';
+  if (longName.test([object?.name, target?.name, message].join(' ')))
+    return 'a name becomes too long';
+  if (message.includes(deliberateFailure)) return 'a template rejects that on purpose';
+  const isUsers = isSymptom(problem) ? userNames.isAnyFixed : userNames.explains(problem);
+  return isUsers ? 'your values or -f have the first name or namespace' : undefined;
+}
+
+async function install(trial: Trial, plan: Plan, step: ProjectStep): Promise<Result> {
+  const stepErrors: StepError[] = [];
+  const recordErrors: ProjectStep = async () => {
+    const result = await step(trial);
+    if (!result.ok) stepErrors.push(...result.errors);
+    return result;
+  };
+  const project = { ...plan.project, install: recordErrors };
+  const phases = new Phases(trial, { prepare: plan.prepare, installOld: undefined, project });
+  await phases.run(false);
+  const helmErrors = stepErrors.filter(({ message }) => trial.errors.includes(message));
+  // A manifest of -f may be rejected in another namespace, and a busy cluster may not settle in time.
+  if (trial.errors.length > helmErrors.length)
+    return { type: 'inconclusive', reason: 'the manifests of -f failed, or it did not settle' };
+  const history = phases.installed?.history ?? (await trial.observe());
+  return { type: 'installed', trial, history, helmErrors };
+}

@@ -1,0 +1,71 @@
+// Finds the APIs that a chart's templates ask for, as in `.Capabilities.APIVersions.Has "…"`. Helm does
+// not report these questions, so they are read from the text of the chart and of its subcharts.
+import { existsSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isCustomApi, matchApi } from '../api-versions.js';
+import { unpackChart } from './chart-files.js';
+import { isArchive } from './sources.js';
+
+/** Helm reports a file that cannot be read. Reading a directory fails too. */
+const readText = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
+
+const listPaths = async (directory: string, recursive: boolean): Promise<string[]> =>
+  (await readdir(directory, { recursive }).catch(() => [])).map((name) => join(directory, name));
+
+interface ChartText {
+  /** The content of each `{{ … }}`, without comments. */
+  readonly actions: readonly string[];
+  readonly values: string;
+}
+
+/** Returns the texts of the chart and of its subcharts. Archives are unpacked below `directory`. */
+async function readChartTexts(chart: string, directory: string): Promise<ChartText[]> {
+  const values = await readText(join(chart, 'values.yaml'));
+  // Templates often pass a value, or a file of `files/`, to `tpl`.
+  const sources = [values.replace(/^\s*#.*/gm, '')];
+  for (const name of ['templates', 'files'])
+    for (const file of await listPaths(join(chart, name), true)) sources.push(await readText(file));
+  const actions = sources.flatMap(
+    (text) => text.replace(/\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}/g, '').match(/\{\{[^]*?\}\}/g) ?? [],
+  );
+  const texts: ChartText[] = [{ actions, values: sources[0] ?? '' }];
+  for (const path of await listPaths(join(chart, 'charts'), false)) {
+    const subchart = isArchive(path) ? await unpackChart(path, directory).catch(() => path) : path;
+    if (existsSync(join(subchart, 'Chart.yaml')))
+      texts.push(...(await readChartTexts(subchart, directory)));
+  }
+  return texts;
+}
+
+/** Matches `.Capabilities.APIVersions`, `$apis.Has`, and a helper such as `common.apiVersions.has`. */
+const question = /\.apiVersions\b|\.Has\b/i;
+/** Matches `.Has $api`, `.Has .Values.api` and `.Has (printf …)`. */
+const computedQuestion = /\.Has\s+[$.(]/;
+
+/** Returns the APIs in a text that a CRD can provide. No flag brings back a removed built-in API. */
+const findApis = (text: string): string[] =>
+  text.split(/[\s"'`,[\]{}()]+/).filter((word) => {
+    const api = word.includes('/v') ? matchApi(word) : undefined;
+    return api !== undefined && isCustomApi(api);
+  });
+
+export interface AskedApis {
+  /** Whether a template reads `.Capabilities.APIVersions` at all. */
+  readonly readsCapabilities: boolean;
+  /** Each is `GROUP/VERSION` or `GROUP/VERSION/KIND`. */
+  readonly names: readonly string[];
+}
+
+export async function findAskedApis(chart: string, directory: string): Promise<AskedApis> {
+  const texts = await readChartTexts(chart, directory);
+  const actions = texts.flatMap((text) => text.actions);
+  const questions = actions.filter((action) => question.test(action));
+  // A computed name may come from any action, or from a default value.
+  const isComputed = questions.some((action) => computedQuestion.test(action));
+  const sources = isComputed ? [...actions, ...texts.map(({ values }) => values)] : questions;
+  return {
+    readsCapabilities: questions.length > 0,
+    names: [...new Set(sources.flatMap(findApis))].sort(),
+  };
+}

@@ -1,0 +1,52 @@
+// Starts the temporary cluster of a run of `try`, and stops it again.
+import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
+import { startCheckedCluster } from '../checked-cluster.js';
+import type { TrySettings } from './options.js';
+import { providePlaceholders } from './placeholders.js';
+import { Trial } from './trial.js';
+import { reportedRelease } from './versions/version-check.js';
+
+/** The cluster runs until `use` has finished. `onStart` runs before the first request. */
+export async function withTrial<T>(
+  settings: TrySettings,
+  use: (trial: Trial) => Promise<T>,
+  onStart?: (trial: Trial) => Promise<void>,
+): Promise<T> {
+  const { simulatedNodes, simulationStrict, podBehaviorFile, namespace } = settings;
+  const cluster = await startCheckedCluster(
+    {
+      simulatedNodes,
+      simulationStrict,
+      podBehaviorFile,
+      // Pods that start at once would hide outages.
+      simulationTiming: settings.hasPhases ? 'realistic' : 'instant',
+      // The server's default range holds only 253 Services.
+      serviceClusterIpRange: ['10.0.0.0/16'],
+    },
+    {
+      reportedRelease: reportedRelease(settings.kubernetesVersion),
+      skipsWebhooks: settings.hasPath,
+    },
+  );
+  const kubeconfig = new KubeconfigFile(() => cluster.kubeconfigs.forAdmin(namespace));
+  try {
+    const trial = new Trial(cluster, settings, kubeconfig.path);
+    await onStart?.(trial);
+    if (simulationStrict === true) providePlaceholders(trial);
+    if (namespace !== undefined) await ensureNamespace(trial, namespace);
+    return await use(trial);
+  } finally {
+    await cluster.stop();
+    kubeconfig.remove();
+  }
+}
+
+async function ensureNamespace({ cluster }: Trial, name: string): Promise<void> {
+  try {
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+    await cluster.adminClient('frontdesk').create(namespace);
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code !== 409) throw error;
+  }
+}
