@@ -6,7 +6,7 @@
 //   overlap        Step 3 begins right after one of the controller's writes for step 2.
 //   recreate       For a deletion and an apply: the objects return as soon as they are gone.
 //
-// What each step changes is read from the baseline, which records the clean runs (those without a
+// The changes of each step come from the baseline, which records the clean runs (those without a
 // fault).
 import type { Span } from './assumptions.js';
 import type { Baseline } from './baseline.js';

@@ -26,7 +26,7 @@ import type { Outcome } from '../trial.js';
 import { configUsesOf, dataOf, type ConfigUse } from './config-uses.js';
 
 /**
- * Matches the values that a chart may generate anew without harm: a PEM certificate or key, and a
+ * Matches the values that a chart may regenerate without harm: a PEM certificate or key, and a
  * bcrypt hash such as `$2a$10$…`, whose salt is random.
  */
 const reissuableValue = /-----BEGIN |\$2[aby]\$\d\d\$/;
