@@ -40,7 +40,7 @@ export interface PlannedRun {
   readonly drift?: { readonly key: string; readonly patch?: JsonObject };
   /** Why the fault cannot affect this controller. */
   readonly notApplicable?: string | undefined;
-  /** Whether it is left out by default, because similar writes are tested instead. */
+  /** True if a sweep skips this run by default, because it tests similar writes instead. */
   readonly isSampledOut?: boolean;
 }
 

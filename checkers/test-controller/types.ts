@@ -126,7 +126,7 @@ export interface SweepRun {
   readonly result: 'passed' | 'failed' | 'inconclusive' | 'not-applicable' | 'not-run';
   readonly reason?: string | undefined;
   readonly details?: readonly string[];
-  /** Whether it was left out because similar writes were tested instead. */
+  /** True if the sweep skipped this run, because it tested similar writes instead. */
   readonly sampledOut?: boolean;
   readonly durationMs: number;
   readonly replay: string;
