@@ -4,7 +4,7 @@ import { assumptions } from './assumptions.js';
 import type { Target, TryProblem } from './problem.js';
 import { ruleNames } from './rules.js';
 
-type Candidate = Pick<TryProblem, 'rule' | 'object' | 'target'> & {
+export type Candidate = Pick<TryProblem, 'rule' | 'object' | 'target'> & {
   assumption?: string | undefined;
 };
 

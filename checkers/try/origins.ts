@@ -1,4 +1,5 @@
-// Remembers the manifest and the file of each object of a run, so that a finding can name its source.
+// Remembers the manifest and the file of each object of a run, so that a finding can name its source,
+// and an annotation can accept it.
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -8,7 +9,9 @@ import { fallBackOnError } from '../command.js';
 import { findKustomizationFile } from '../kustomize.js';
 import { groupKindOf, type ClusterRecorder } from '../recorder.js';
 import type { ObjectName, Source } from '../report.js';
+import { readIgnoreAnnotation } from './checks/ignore-annotation.js';
 import { findRoot, nameOf, toEntry, type Entry } from './history.js';
+import type { IgnorePattern } from './ignore.js';
 import type { Target, TryProblem } from './problem.js';
 import { portablePath } from './repository-root.js';
 import { chartPathOf } from './steps/sources.js';
@@ -59,11 +62,28 @@ export class Origins {
 
   /** A problem of the whole run, such as a missing Namespace, has the source of its first cause. */
   sourceOf({ object, target }: Pick<TryProblem, 'object' | 'target'>): Source | undefined {
-    if (object !== undefined)
-      return toSource((this.#find(object) ?? this.#find(this.#ownerOf(object)))?.position);
+    if (object !== undefined) return toSource(this.#findWithOwner(object)?.position);
     if (target?.kind !== 'Namespace') return toSource(this.#find(target)?.position);
     const all = [...this.#byName.values()].flat();
     return toSource(all.find(({ namespace }) => namespace === target.name)?.position);
+  }
+
+  /** Returns the patterns in the annotations of a problem's object and of its target. */
+  patternsOf({ object, target }: Pick<TryProblem, 'object' | 'target'>): IgnorePattern[] {
+    const manifests = [object && this.manifestOf(object), this.#find(target)?.manifest];
+    return manifests.flatMap((manifest) => readIgnoreAnnotation(manifest).patterns);
+  }
+
+  /** The server may have rejected a manifest, so the stored object counts only if there is none. */
+  manifestOf(object: ObjectName): KubeObject | undefined {
+    return this.#findWithOwner(object)?.manifest ?? this.#ownerOf(object)?.object;
+  }
+
+  #findWithOwner(object: ObjectName): Origin | undefined {
+    const own = this.#find(object);
+    if (own !== undefined) return own;
+    const owner = this.#ownerOf(object);
+    return owner && this.#find(nameOf(owner));
   }
 
   #find(object: ObjectName | Target | undefined): Origin | undefined {
@@ -76,14 +96,13 @@ export class Origins {
       .findLast(({ namespace }) => [undefined, namespace].includes(object.namespace));
   }
 
-  /** Returns the user's object that controls this one, such as the Deployment of a Pod. */
-  #ownerOf(object: ObjectName): ObjectName | undefined {
+  /** Returns the user's object that is or controls this one, such as the Deployment of a Pod. */
+  #ownerOf(object: ObjectName): Entry | undefined {
     const get = (uid: string): Entry | undefined => {
       const record = this.#recorder.get(uid);
       return record && toEntry(record);
     };
     const record = this.#recorder.named(groupKindOf(object), object.namespace, object.name).at(-1);
-    const root = findRoot(record && toEntry(record), get);
-    return root && nameOf(root);
+    return findRoot(record && toEntry(record), get);
   }
 }

@@ -15,7 +15,8 @@ import {
 import { podOf } from './pods.js';
 import type { Trial } from './trial.js';
 
-export function providePlaceholders({ cluster, client, settings, aliasesOf }: Trial): void {
+export function providePlaceholders(trial: Trial): void {
+  const { cluster, client } = trial;
   const get = (uid: string): Entry | undefined => {
     const record = cluster.recorder.get(uid);
     return record && toEntry(record);
@@ -30,7 +31,7 @@ export function providePlaceholders({ cluster, client, settings, aliasesOf }: Tr
       if (kind === 'PersistentVolumeClaim') continue;
       const rule = kind === 'Secret' ? 'missing-secret' : 'missing-configmap';
       const problem = { rule, object: nameOf(root), target: { kind, namespace, name } } as const;
-      if (!settings.patterns.some((pattern) => pattern.matches(problem, aliasesOf))) continue;
+      if (!trial.isIgnored(problem)) continue;
       const data = Object.fromEntries(keys.map((key) => [key, '']));
       const metadata = { name, namespace, annotations: { [placeholderAnnotation]: 'true' } };
       const placeholder = { apiVersion: 'v1', kind, metadata, data };

@@ -46,6 +46,7 @@ export const ruleNames = [
   'duplicate-object',
   'too-large-for-apply',
   'unused-behavior-rule',
+  'invalid-ignore',
   'unknown-kind',
   'missing-namespace',
   'undeclared-port',

@@ -3,6 +3,7 @@
 import type { ObjectName, Source } from '../report.js';
 import { checkObjects } from './checks/check-objects.js';
 import { checkHooks } from './checks/hooks.js';
+import { readIgnoreAnnotation } from './checks/ignore-annotation.js';
 import { checkRejections, type Rejection } from './checks/rejections.js';
 import type { History } from './history.js';
 import type { Target, TryProblem } from './problem.js';
@@ -90,6 +91,11 @@ export async function runStep(
     message: prefix + problem.message,
   }));
   trial.report(problems);
+  // The checks of the objects do not run after a failure, which a misspelled rule may have caused.
+  for (const { object } of problems) {
+    const invalid = readIgnoreAnnotation(object && trial.origins.manifestOf(object)).problems;
+    trial.report(invalid.map((problem) => ({ ...problem, object })));
+  }
   // A hook's own mistakes, such as a missing ServiceAccount, say why it has failed.
   if (causes.failedHooks.length > 0 && version === 'current')
     trial.report(await checkObjects(history, { ...trial.checkContext, sinceMs, onlyHooks: true }));

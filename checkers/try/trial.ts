@@ -14,6 +14,7 @@ import type { ObjectName } from '../report.js';
 import type { UnknownKind } from '../unknown-kinds.js';
 import type { CheckContext } from './checks/check-objects.js';
 import { History, toEntry } from './history.js';
+import type { Candidate } from './ignore.js';
 import type { TrySettings } from './options.js';
 import { Origins } from './origins.js';
 import type { TryProblem } from './problem.js';
@@ -159,8 +160,24 @@ export class Trial {
 
   judge(problems: readonly TryProblem[] = this.problems): TryVerdict {
     const sourceOf = (problem: TryProblem) => this.origins.sourceOf(problem);
-    return judge(problems, { ...this.settings, aliasesOf: this.aliasesOf, sourceOf });
+    return judge(problems, {
+      ...this.settings,
+      aliasesOf: this.aliasesOf,
+      sourceOf,
+      isIgnoredByAnnotation: this.#isIgnoredByAnnotation,
+    });
   }
+
+  /** Whether --ignore or an annotation accepts a problem. */
+  isIgnored(candidate: Candidate): boolean {
+    return (
+      this.settings.patterns.some((it) => it.matches(candidate, this.aliasesOf)) ||
+      this.#isIgnoredByAnnotation(candidate)
+    );
+  }
+
+  readonly #isIgnoredByAnnotation = (candidate: Candidate): boolean =>
+    this.origins.patternsOf(candidate).some((it) => it.matches(candidate, this.aliasesOf));
 
   /** Reads the current objects, and returns a snapshot. `workloads` reads only what readiness needs. */
   async observe(scope: 'all' | 'workloads' = 'all'): Promise<History> {

@@ -69,8 +69,9 @@ export interface TryFinding {
   /** The object that a wrong reference names. */
   readonly target?: Omit<ObjectName, 'apiVersion'> | undefined;
   readonly message: string;
-  /** Whether `ignore` has accepted it. */
+  /** Whether `ignore` or the annotation `frontdesk.test/ignore` has accepted it. */
   readonly ignored: boolean;
+  readonly ignoredByAnnotation?: true;
   /** Findings with one cause, such as a missing Secret, have the same text here. Others have none. */
   readonly group?: string;
   /** The file that defines the object, or its owner. It is absent for the objects of a command. */
@@ -80,6 +81,7 @@ export interface TryFinding {
 export interface TryNote extends Note {
   /** As for a finding. */
   readonly group?: string;
+  readonly ignoredByAnnotation?: true;
 }
 
 export interface AwaitedObject extends ObjectName {

@@ -3,7 +3,7 @@ import { append } from '../append.js';
 import { applyAssumptions } from '../assumptions.js';
 import { causesFailure, type FailOptions, type Source } from '../report.js';
 import { assumptions, needsPhasesAssumption } from './assumptions.js';
-import type { IgnorePattern } from './ignore.js';
+import type { Candidate, IgnorePattern } from './ignore.js';
 import type { TryProblem } from './problem.js';
 import type { TryFinding, TryNote } from './types.js';
 
@@ -13,6 +13,7 @@ export interface VerdictOptions extends FailOptions {
   /** Returns the other names that kubectl accepts for a kind. */
   readonly aliasesOf: (kind: string) => string[];
   readonly sourceOf?: (problem: TryProblem) => Source | undefined;
+  readonly isIgnoredByAnnotation?: (candidate: Candidate) => boolean;
 }
 
 export interface TryVerdict {
@@ -23,13 +24,18 @@ export interface TryVerdict {
   readonly unusedPatterns: IgnorePattern[];
 }
 
+type IgnoredFields = Pick<TryFinding, 'ignored' | 'ignoredByAnnotation'>;
+
 export function judge(problems: readonly TryProblem[], options: VerdictOptions): TryVerdict {
   const { patterns, aliasesOf } = options;
   const used = new Set<IgnorePattern>();
-  const isIgnored = (problem: TryProblem, assumption?: string): boolean => {
-    const matching = patterns.filter((it) => it.matches({ ...problem, assumption }, aliasesOf));
+  const ignoredFieldsOf = (problem: TryProblem, assumption?: string): IgnoredFields => {
+    const candidate = { ...problem, assumption };
+    const matching = patterns.filter((it) => it.matches(candidate, aliasesOf));
     for (const pattern of matching) used.add(pattern);
-    return matching.length > 0;
+    if (options.isIgnoredByAnnotation?.(candidate) === true)
+      return { ignored: true, ignoredByAnnotation: true };
+    return { ignored: matching.length > 0 };
   };
   const unique = distinct(problems);
   const groupOf = sharedGroups(unique);
@@ -42,7 +48,7 @@ export function judge(problems: readonly TryProblem[], options: VerdictOptions):
     const { rule, severity = 'warning', object, target, advice = '' } = problem;
     const message = `${problem.message}${advice}`;
     const phase = options.hasPhases ? { phase: problem.phase } : {};
-    const ignored = isIgnored(problem);
+    const ignored = ignoredFieldsOf(problem);
     return {
       rule,
       severity,
@@ -50,7 +56,7 @@ export function judge(problems: readonly TryProblem[], options: VerdictOptions):
       object,
       target,
       message,
-      ignored,
+      ...ignored,
       ...optionalFieldsOf(problem),
     };
   });
@@ -58,8 +64,14 @@ export function judge(problems: readonly TryProblem[], options: VerdictOptions):
     // Any other assumption says that there is no mistake, so advice would contradict it.
     const advice = assumption === needsPhasesAssumption.name ? (problem.advice ?? '') : '';
     const message = `${problem.message}${advice}; ${explanation}`;
-    const ignored = isIgnored(problem, assumption);
-    return { assumption, object: problem.object, message, ignored, ...optionalFieldsOf(problem) };
+    const ignored = ignoredFieldsOf(problem, assumption);
+    return {
+      assumption,
+      object: problem.object,
+      message,
+      ...ignored,
+      ...optionalFieldsOf(problem),
+    };
   });
   const fails =
     findings.some(({ severity, ignored }) => !ignored && causesFailure(severity, options)) ||

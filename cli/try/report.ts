@@ -122,6 +122,17 @@ function formatFindings(findings: readonly TryFinding[]): string[] {
   return lines.length === 0 ? [] : ['Findings:', ...lines];
 }
 
+/** An annotation, unlike --ignore, is not in front of the user who reads the report. */
+function formatIgnored({ findings, notes }: TryReport): string[] {
+  const lines = [...findings, ...notes.map((note) => ({ ...note, rule: note.assumption }))]
+    .filter(({ ignoredByAnnotation }) => ignoredByAnnotation)
+    .map(({ object, message, rule, source }) => {
+      const text = printable(`${describeObject(object)}: ${message} [${rule}]`);
+      return `  ${text}${formatSource(source, '    ')}`;
+    });
+  return lines.length === 0 ? [] : ['Ignored by an annotation:', ...lines];
+}
+
 function formatUpgrade({ upgrade }: TryReport): string[] {
   if (upgrade === undefined) return [];
   const line = (verb: string, objects: readonly ObjectName[]): string =>
@@ -212,6 +223,7 @@ export function formatProblems(report: TryReport): string[][] {
     formatAwaited(report.command),
     errors.length === 0 ? [] : ['Errors:', ...errors.map((line) => `  ${printable(line)}`)],
     formatNotes(foldRepeats(report.notes, ({ assumption }) => assumption)),
+    formatIgnored(report),
   ];
 }
 

@@ -29,7 +29,10 @@ export const namedReportsOf = ({ cases, errors }: TryRepositoryReport): NamedRep
   ...cases,
 ];
 
-const hasDetails = (report: TryReport): boolean => !report.ok || countWarnings(report) > 0;
+const hasDetails = (report: TryReport): boolean =>
+  !report.ok ||
+  countWarnings(report) > 0 ||
+  report.findings.some(({ ignoredByAnnotation }) => ignoredByAnnotation);
 
 function formatDetails({ name, report }: NamedReport): string[] {
   const lines = formatProblems(report).flat().join('\n').split('\n');

@@ -57,6 +57,9 @@ export const podBehaviorAdmission: AdmissionPlugin = {
   },
 };
 
+/** `frontdesk try` reads this annotation, which accepts the findings of an object. */
+export const ignoreAnnotation = 'frontdesk.test/ignore';
+
 const knownKeys = {
   annotations: [
     behaviorAnnotation,
@@ -64,6 +67,7 @@ const knownKeys = {
     stoppedAnnotation,
     indexAnnotation,
     fallbackClassAnnotation,
+    ignoreAnnotation,
   ],
   labels: [simulatedLabel],
 };

@@ -12,6 +12,7 @@ import { checkContainers, checkHandlers, checkSysctls } from './containers.js';
 import { checkCronJobPod } from './cron-jobs.js';
 import { checkCustomReferences } from './custom-references.js';
 import { checkEvents } from './events.js';
+import { readIgnoreAnnotation } from './ignore-annotation.js';
 import { checkNetworkPolicies } from './network-policies.js';
 import { checkNodeSelector } from './node-selectors.js';
 import { checkPodSelectors } from './pod-selectors.js';
@@ -50,6 +51,7 @@ const checks: readonly Check[] = [
   checkServicePorts,
   checkNetworkPolicies,
   checkVariables,
+  ({ object }) => readIgnoreAnnotation(object).problems,
 ];
 
 /** Admission rejects a Pod that names a missing object of these kinds. */

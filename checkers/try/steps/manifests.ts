@@ -28,10 +28,7 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
         describeFailure(error).line,
         toSource({ file: error.file ?? '', line: error.line }),
       );
-    const objects = files.manifests.map(({ object }) => object);
-    trial.addSecrets(objects);
-    await provideStandIns(trial, objects);
-    const { accepted, errors } = await applyAll(trial, files.manifests);
+    const { accepted, errors } = await applyManifests(trial, files.manifests);
     trial.inputChecks.push(async (history) => [
       ...checkManifests(accepted, history, settings.namespace),
       ...(filename === undefined || settings.recursive === true
@@ -51,10 +48,31 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
   };
 }
 
-async function applyAll(
-  { cluster, settings, kubeconfigPath, versions, origins, logsRequests }: Trial,
+interface ApplyResult {
+  readonly accepted: SourceManifest[];
+  readonly errors: StepError[];
+}
+
+/** Provides the CRDs and Namespaces that the manifests expect, and then applies them in their order. */
+async function applyManifests(
+  trial: Trial,
   manifests: readonly SourceManifest[],
-): Promise<{ accepted: SourceManifest[]; errors: StepError[] }> {
+): Promise<ApplyResult> {
+  const { hasPath, namespace } = trial.settings;
+  const named = hasPath
+    ? manifests.map((it) => ({ ...it, object: withName(it.object) }))
+    : manifests;
+  for (const { object, position } of named) trial.origins.add(object, position, namespace);
+  const objects = named.map(({ object }) => object);
+  trial.addSecrets(objects);
+  await provideStandIns(trial, objects);
+  return applyAll(trial, named);
+}
+
+async function applyAll(
+  { cluster, settings, kubeconfigPath, versions, logsRequests }: Trial,
+  manifests: readonly SourceManifest[],
+): Promise<ApplyResult> {
   const client = await openClient(kubeconfigPath);
   const admin = cluster.adminClient(adminName);
   const applier = new Applier(client, {
@@ -70,10 +88,8 @@ async function applyAll(
   const errors: StepError[] = [];
   for (const manifest of manifests) {
     if (settings.signal?.aborted === true) break;
-    const object = settings.hasPath ? withName(manifest.object) : manifest.object;
-    const { position } = manifest;
-    origins.add(object, position, settings.namespace);
-    if (!versions.checkKind(manifest.object)) continue;
+    const { object, position } = manifest;
+    if (!versions.checkKind(object)) continue;
     try {
       await applier.apply(object);
       accepted.push(manifest);

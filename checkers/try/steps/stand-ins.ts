@@ -43,7 +43,7 @@ export async function provideStandIns(
     } as const satisfies TryProblem;
     const isAccepted =
       settings.apis.some((api) => api.group === group && (api.kind ?? kind) === kind) ||
-      settings.patterns.some((it) => it.matches(problem, trial.aliasesOf));
+      trial.isIgnored(problem);
     if (!settings.hasPath && !isAccepted) {
       const message = `the kind ${kind} of ${group} has no CRD`;
       const advice = '; apply it with -f, or skip its validation with --ignore unknown-kind';

@@ -3,16 +3,19 @@ import type { Source } from '../../report.js';
 import type { Target, TryProblem } from '../problem.js';
 import type { Trial } from '../trial.js';
 
+interface ErrorText {
+  readonly message: string;
+  readonly source?: Source | undefined;
+}
+
 /** An error of a step's tool. It is reported unless findings explain it better. */
-export type StepError = { readonly source?: Source | undefined } &
+export type StepError =
   /** One object could not be applied or deleted. */
-  (
-    | { readonly type: 'object'; readonly message: string; readonly object: Target }
-    /** Helm has failed, perhaps for several objects. `message` may have only the start of `fullText`. */
-    | { readonly type: 'helm'; readonly message: string; readonly fullText: string }
-    /** The tool has failed or was stopped, and has not said for which object. */
-    | { readonly type: 'unspecific'; readonly message: string }
-  );
+  | (ErrorText & { readonly type: 'object'; readonly object: Target })
+  /** Helm has failed, perhaps for several objects. `message` may have only the start of `fullText`. */
+  | (ErrorText & { readonly type: 'helm'; readonly fullText: string })
+  /** The tool has failed or was stopped, and has not said for which object. */
+  | (ErrorText & { readonly type: 'unspecific' });
 
 export type StepResult =
   { readonly ok: true } | { readonly ok: false; readonly errors: readonly StepError[] };

@@ -1,0 +1,32 @@
+// The annotation `frontdesk.test/ignore`, which has patterns as --ignore takes them, separated by
+// commas. The rule `invalid-ignore` reports a pattern that can accept nothing.
+import { valueAt } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { errorMessage } from '../../../runtime/error-message.js';
+import { ignoreAnnotation } from '../../../simulation/behaviors/admission.js';
+import { parseIgnorePattern, type IgnorePattern } from '../ignore.js';
+import type { TryProblem } from '../problem.js';
+
+/** Many charts let their users annotate only the Pod template. */
+const annotatedPaths = [[], ['spec', 'template'], ['spec', 'jobTemplate', 'spec', 'template']];
+
+export function readIgnoreAnnotation(object: KubeObject | undefined): {
+  patterns: IgnorePattern[];
+  problems: TryProblem[];
+} {
+  const values = annotatedPaths
+    .map((path) => valueAt(object, [...path, 'metadata', 'annotations', ignoreAnnotation]))
+    .filter((value) => typeof value === 'string');
+  const patterns: IgnorePattern[] = [];
+  const problems: TryProblem[] = [];
+  for (const text of values.join(',').match(/[^\s,]+/g) ?? []) {
+    try {
+      patterns.push(parseIgnorePattern(text));
+    } catch (error) {
+      // It is only a warning, because a later release of frontdesk may have that rule.
+      const message = `the annotation ${ignoreAnnotation} cannot accept "${text}": ${errorMessage(error)}`;
+      problems.push({ rule: 'invalid-ignore', message });
+    }
+  }
+  return { patterns, problems };
+}

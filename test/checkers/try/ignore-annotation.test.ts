@@ -1,0 +1,68 @@
+// Tests the annotation `frontdesk.test/ignore`.
+import { describe, expect, it } from '@jest/globals';
+import { runCli } from '../../cli/in-process.js';
+import { job } from '../../support/workloads.js';
+import { app, object, usesSecret } from './objects.js';
+import { runTry, write } from './run-try.js';
+
+const ignoring = (patterns: string, manifest) => ({
+  ...manifest,
+  metadata: { ...manifest.metadata, annotations: { 'frontdesk.test/ignore': patterns } },
+});
+
+describe('the annotation frontdesk.test/ignore', () => {
+  it('accepts the findings of its object only, and the report lists them', async () => {
+    const file = write(
+      ignoring('drain-blocked, missing-secret', app('a', usesSecret('db'))),
+      ignoring('missing-secret:Secret/other', app('b', usesSecret('db'))),
+      app('c', usesSecret('db')),
+    );
+    const { code, stdout } = await runCli(['try', '-f', file, '--fail-on-warning']);
+    expect(stdout).toMatch(
+      /^Ignored by an annotation:\n {2}Deployment default\/a: secret "db" not found .*\[missing-secret\]\n {4}at .*app\.yaml:1\n\n/m,
+    );
+    expect(stdout).toContain('Ignored 1 finding.\nFailed: 2 warnings.');
+    expect(code).toBe(1);
+  });
+
+  it('provides a placeholder and a CRD, as --ignore does', async () => {
+    const file = write(
+      ignoring('missing-secret:Secret/db', app('a', usesSecret('db'))),
+      ignoring('unknown-kind', object('example.com/v1', 'Widget')('w')),
+    );
+    expect(await runTry('-f', file, '--simulation-strict', '--fail-on-note')).toMatchObject({
+      code: 0,
+      findings: [{ rule: 'missing-secret', ignored: true, ignoredByAnnotation: true }],
+      notes: [{ assumption: 'crd-is-installed', ignoredByAnnotation: true }],
+    });
+  });
+
+  it('is also read from the Pod template', async () => {
+    const web = app('a', usesSecret('db'));
+    web.spec.template = ignoring('missing-secret', web.spec.template);
+    expect(await runTry('-f', write(web), '--fail-on-note')).toMatchObject({
+      code: 0,
+      findings: [{ rule: 'missing-secret', ignored: true }],
+    });
+  });
+
+  it('gives a warning for a misspelled rule, which accepts nothing', async () => {
+    const file = write(ignoring('missing-secrte', app('a', usesSecret('db'))));
+    expect((await runTry('-f', file)).findings).toMatchObject([
+      { rule: 'missing-secret', ignored: false },
+      { rule: 'invalid-ignore', message: expect.stringMatching(/did you mean "?missing-secret/) },
+    ]);
+  });
+
+  it.each([
+    ['immutable-field', 0, ['immutable-field']],
+    ['imutable-field', 1, ['immutable-field', 'invalid-ignore']],
+  ])('reads %s from a manifest that the server rejects', async (pattern, code, rules) => {
+    const old = write(job('migrate', {}, { image: 'db:1' }));
+    const current = write(ignoring(pattern, job('migrate', {}, { image: 'db:2' })));
+    expect(await runTry(current, '--upgrade-from', old, '--phases', 'upgrade')).toMatchObject({
+      code,
+      findings: rules.map((rule) => ({ rule })),
+    });
+  });
+});
