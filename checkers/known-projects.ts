@@ -28,6 +28,8 @@ export interface CustomReference {
   readonly group?: string;
   /** Whether the target usually belongs to the cluster, and is shared by many installations. */
   readonly isShared?: boolean;
+  /** Whether the target is often defined elsewhere, so that only a near miss is a mistake. */
+  readonly isOftenElsewhere?: boolean;
   /** Whether `spec.selector` selects the targets. The path then leads to their port names. */
   readonly usesSelector?: boolean;
 }
@@ -108,6 +110,13 @@ const kedaTriggers: CustomReference = {
   kind: 'TriggerAuthentication',
   group: 'keda.sh',
 };
+
+const fluxSourceAt = (path: string): CustomReference => ({
+  path,
+  kind: 'GitRepository',
+  group: 'source.toolkit.fluxcd.io',
+  isOftenElsewhere: true,
+});
 
 const parentGateways: CustomReference = {
   path: 'parentRefs',
@@ -196,7 +205,15 @@ export const knownProjects: readonly KnownProject[] = [
   },
   {
     name: 'Flux',
-    source: 'https://fluxcd.io/flux/components/kustomize/kustomizations/#force',
+    source: 'https://fluxcd.io/flux/components/kustomize/kustomizations/',
+    references: {
+      'HelmChart.source.toolkit.fluxcd.io': [fluxSourceAt('sourceRef')],
+      'HelmRelease.helm.toolkit.fluxcd.io': [
+        fluxSourceAt('chartRef'),
+        fluxSourceAt('chart.spec.sourceRef'),
+      ],
+      'Kustomization.kustomize.toolkit.fluxcd.io': [fluxSourceAt('sourceRef')],
+    },
     replacesObject: (annotations) =>
       annotations['kustomize.toolkit.fluxcd.io/force']?.toLowerCase() === 'enabled',
   },

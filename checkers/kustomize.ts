@@ -15,6 +15,9 @@ const fileNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 /** Matches kustomize's deprecation warnings, and klog lines such as `W0102 10:00:00 …`. */
 const warningOrLogLine = /^(# Warning|[IWE]\d{4} )/;
 
+/** Some builds of kubectl print their error as a klog line that starts like this. */
+const errorLogPrefix = /^E\d{4} .*"command failed" err=/m;
+
 /** Neither program runs plugins or Helm unless a flag enables them. */
 const renderers = [
   ['kubectl', 'kustomize'],
@@ -31,9 +34,13 @@ const unsafeFlags = [
   },
 ];
 
+/** Returns those of the flags that an error of kustomize asks for. */
+export const findUnsafeFlags = (reason: string): string | undefined =>
+  unsafeFlags.find(({ error }) => error.test(reason))?.flags;
+
 /** Returns a message suffix if the kustomization needs one of those flags. */
 function adviseOnFlags(reason: string, renderer: string, directory: string): string {
-  const flags = unsafeFlags.find(({ error }) => error.test(reason))?.flags;
+  const flags = findUnsafeFlags(reason);
   if (flags === undefined) return '';
   const command = `${renderer} ${flags} ${quoteArgument(directory)} > rendered.yaml`;
   return `; frontdesk has no such flag, so run \`${command}\`, and check that file`;
@@ -73,7 +80,7 @@ export async function renderKustomization(
     signal?.throwIfAborted();
     if (end.type === 'not-started') continue;
     if (end.exitCode !== 0) {
-      const lines = end.stderr.split('\n').filter((line) => !warningOrLogLine.test(line));
+      const lines = end.stderr.replace(errorLogPrefix, '').split('\n').filter((line) => !warningOrLogLine.test(line));
       const reason = lines.join(' ').trim() || end.description;
       const command = renderer.join(' ');
       const advice = adviseOnFlags(reason, command, directory);

@@ -45,7 +45,7 @@ export interface SourceManifest {
   /** The location for error messages, such as `app.yaml, document 2, line 14`. */
   readonly source: string;
   /** Where the object starts. */
-  readonly position?: FilePosition;
+  readonly position?: FilePosition | undefined;
   /** Returns the location of a field, or else of its closest ancestor in the file. */
   readonly locate?: (path: FieldPath) => { readonly source: string; readonly line: number };
 }

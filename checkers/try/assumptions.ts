@@ -16,6 +16,7 @@ import {
 } from './checks/likely-origins.js';
 import { matchesOtherPlatform } from './checks/node-selectors.js';
 import { isGoverningServiceUsed } from './checks/signs-of-use.js';
+import { unrenderedSourceAssumption, type GitOpsFacts } from './gitops/state.js';
 import { labelOf } from './history.js';
 import type { Cause, CauseOf, TryProblem } from './problem.js';
 import { rulesThatNeedPhases } from './rules.js';
@@ -187,7 +188,7 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
   'values-are-not-reused': { 'reused-values': () => 'you do not upgrade with that flag' },
 };
 
-type TryAssumption = Assumption<TryProblem, { readonly hasPhases: boolean }>;
+type TryAssumption = Assumption<TryProblem, { readonly hasPhases: boolean } & GitOpsFacts>;
 
 function toAssumption(name: string, explainers: Explainers): TryAssumption {
   return {
@@ -211,5 +212,6 @@ export const needsPhasesAssumption: TryAssumption = {
 
 export const assumptions: readonly TryAssumption[] = [
   ...Object.entries(explainersByName).map(([name, explainers]) => toAssumption(name, explainers)),
+  unrenderedSourceAssumption,
   needsPhasesAssumption,
 ];

@@ -16,12 +16,13 @@ export function describeCoverage(
   history: History | undefined,
 ): Coverage {
   const { kubernetesVersion } = trial.settings;
-  const checked = [...trial.checked];
+  const checked = [...trial.checked, ...trial.gitOps.coverage.checked];
   if (kubernetesVersion !== undefined)
     checked.push(
       `the kinds, fields, values and CEL that Kubernetes ${kubernetesVersion} rejects or drops, in the objects that were sent`,
     );
   const notChecked = [
+    ...trial.gitOps.coverage.notChecked,
     ...describeOtherScenarios(trial, plan, results),
     ...trial.notChecked,
     'images, what containers do, and optional references',

@@ -1,5 +1,6 @@
 // Remembers the manifest and the file of each object of a run, so that a finding can name its source,
-// and an annotation can accept it.
+// and an annotation can accept it. For example, a finding about the Pod web-5d9c-x2x gets the file
+// of the Deployment web. The manifests include those that the server has rejected.
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -32,9 +33,8 @@ export function mainFileOf(path: string | undefined): Source | undefined {
 }
 
 interface Origin {
+  /** It always has a namespace, which has no effect on some kinds. */
   readonly manifest: KubeObject;
-  /** The manifest's namespace, or else the default one. It has no effect on some kinds. */
-  readonly namespace: string;
   readonly position: FilePosition | undefined;
 }
 
@@ -42,7 +42,9 @@ export class Origins {
   /** The source of each error of the run that has one, by its message. */
   readonly ofErrors = new Map<string, Source | undefined>();
   readonly #recorder: ClusterRecorder;
-  /** The origins by kind and name, oldest first. */
+  /** Both lists have the oldest origin first. */
+  readonly #all: Origin[] = [];
+  /** By kind and name. */
   readonly #byName = new Map<string, Origin[]>();
 
   constructor(recorder: ClusterRecorder) {
@@ -56,16 +58,31 @@ export class Origins {
     defaultNamespace = 'default',
   ): void {
     const { name = '', namespace } = manifest.metadata;
-    const origin = { manifest, position, namespace: namespace || defaultNamespace };
+    const metadata = { ...manifest.metadata, namespace: namespace || defaultNamespace };
+    const origin = { manifest: { ...manifest, metadata }, position };
+    this.#all.push(origin);
     append(this.#byName, `${manifest.kind}/${name}`, origin);
+  }
+
+  get count(): number {
+    return this.#all.length;
+  }
+
+  /** Returns the manifests that were added between two values of `count`. */
+  listManifests(start?: number, end?: number): KubeObject[] {
+    return this.#all.slice(start, end).map(({ manifest }) => manifest);
+  }
+
+  findManifest(target: Target): KubeObject | undefined {
+    return this.#find(target)?.manifest;
   }
 
   /** A problem of the whole run, such as a missing Namespace, has the source of its first cause. */
   sourceOf({ object, target }: Pick<TryProblem, 'object' | 'target'>): Source | undefined {
     if (object !== undefined) return toSource(this.#findWithOwner(object)?.position);
     if (target?.kind !== 'Namespace') return toSource(this.#find(target)?.position);
-    const all = [...this.#byName.values()].flat();
-    return toSource(all.find(({ namespace }) => namespace === target.name)?.position);
+    const first = this.#all.find(({ manifest }) => manifest.metadata.namespace === target.name);
+    return toSource(first?.position);
   }
 
   /** Returns the patterns in the annotations of a problem's object and of its target. */
@@ -93,7 +110,9 @@ export class Origins {
     return this.#byName
       .get(`${object.kind}/${object.name}`)
       ?.filter(isSameGroup)
-      .findLast(({ namespace }) => [undefined, namespace].includes(object.namespace));
+      .findLast(({ manifest }) =>
+        [undefined, manifest.metadata.namespace].includes(object.namespace),
+      );
   }
 
   /** Returns the user's object that is or controls this one, such as the Deployment of a Pod. */

@@ -31,6 +31,7 @@ export const ruleNames = [
   'missing-class',
   'missing-scale-target',
   'missing-policy',
+  'missing-path',
   'selector-matches-nothing',
   'no-matching-node',
   'container-cannot-start',

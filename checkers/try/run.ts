@@ -84,6 +84,7 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
   });
   const errorSources = errors.map((message) => trial.origins.ofErrors.get(message) ?? null);
   const source = mainFileOf(settings.path ?? settings.kustomize) ?? plan.project.firstFile;
+  const notRendered = trial.gitOps.notRendered.map(({ object, reason }) => ({ object, reason }));
   return {
     ok: ok && phases.results.every(({ result }) => result !== 'failed'),
     note,
@@ -98,6 +99,7 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
     workloads,
     findings,
     notes,
+    ...(notRendered.length > 0 && { notRendered }),
     coverage: describeCoverage(trial, plan, phases.results, history),
     lowestRelease:
       settings.kubernetesVersion === undefined ? trial.versions.lowestRelease : undefined,

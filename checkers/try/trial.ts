@@ -14,6 +14,7 @@ import type { ObjectName } from '../report.js';
 import type { UnknownKind } from '../unknown-kinds.js';
 import type { CheckContext } from './checks/check-objects.js';
 import { History, toEntry } from './history.js';
+import { GitOpsState } from './gitops/state.js';
 import type { Candidate } from './ignore.js';
 import type { TrySettings } from './options.js';
 import { Origins } from './origins.js';
@@ -60,6 +61,7 @@ export class Trial {
   readonly client: LocalClient;
   readonly versions: VersionCheck;
   readonly origins: Origins;
+  readonly gitOps = new GitOpsState();
   readonly problems: TryProblem[] = [];
   /** Rejected manifests, and waits that timed out. */
   readonly errors: string[] = [];
@@ -164,6 +166,7 @@ export class Trial {
       ...this.settings,
       aliasesOf: this.aliasesOf,
       sourceOf,
+      notRendered: this.gitOps.notRendered,
       isIgnoredByAnnotation: this.#isIgnoredByAnnotation,
     });
   }
@@ -177,7 +180,7 @@ export class Trial {
   }
 
   readonly #isIgnoredByAnnotation = (candidate: Candidate): boolean =>
-    this.origins.patternsOf(candidate).some((it) => it.matches(candidate, this.aliasesOf));
+    [this, this.secondInstallation].flatMap((trial) => trial?.origins.patternsOf(candidate) ?? []).some((it) => it.matches(candidate, this.aliasesOf));
 
   /** Reads the current objects, and returns a snapshot. `workloads` reads only what readiness needs. */
   async observe(scope: 'all' | 'workloads' = 'all'): Promise<History> {

@@ -128,6 +128,12 @@ export interface TryChanges {
   readonly deleted: readonly ObjectName[];
 }
 
+/** A source of a Flux or Argo CD object that was not rendered, so its objects were not checked. */
+export interface UnrenderedSource {
+  readonly object: ObjectName;
+  readonly reason: string;
+}
+
 export interface TryReport extends CheckerReport {
   /** The verdict. `frontdesk try` exits with code 1 if it is false. */
   readonly ok: boolean;
@@ -150,6 +156,8 @@ export interface TryReport extends CheckerReport {
   readonly workloads: readonly TryWorkload[];
   readonly findings: readonly TryFinding[];
   readonly notes: readonly TryNote[];
+  /** It is absent if there is none. */
+  readonly notRendered?: readonly UnrenderedSource[];
   /** Undefined with `kubernetesVersion`, because a chart may have adapted its objects to that. */
   readonly lowestRelease: LowestRelease | undefined;
 }

@@ -3,11 +3,12 @@ import { append } from '../append.js';
 import { applyAssumptions } from '../assumptions.js';
 import { causesFailure, type FailOptions, type Source } from '../report.js';
 import { assumptions, needsPhasesAssumption } from './assumptions.js';
+import type { GitOpsFacts } from './gitops/state.js';
 import type { Candidate, IgnorePattern } from './ignore.js';
 import type { TryProblem } from './problem.js';
 import type { TryFinding, TryNote } from './types.js';
 
-export interface VerdictOptions extends FailOptions {
+export interface VerdictOptions extends FailOptions, Pick<GitOpsFacts, 'notRendered'> {
   readonly hasPhases: boolean;
   readonly patterns: readonly IgnorePattern[];
   /** Returns the other names that kubectl accepts for a kind. */
@@ -43,7 +44,7 @@ export function judge(problems: readonly TryProblem[], options: VerdictOptions):
     const source = problem.source ?? options.sourceOf?.(problem);
     return { ...groupOf(problem), ...(source && { source }) };
   };
-  const { standing, excused } = applyAssumptions(unique, assumptions, options);
+  const { standing, excused } = applyAssumptions(unique, assumptions, { ...options, problems });
   const findings = standing.map((problem): TryFinding => {
     const { rule, severity = 'warning', object, target, advice = '' } = problem;
     const message = `${problem.message}${advice}`;

@@ -202,6 +202,21 @@ export function describeFailedRun(report: TryReport, options: FailOptions): stri
   return `Failed${where}: ${reasons.join('; ')}.`;
 }
 
+const maxNamedSources = 2;
+
+/** Returns a sentence for the last line, with a space before it. */
+export function describeNotRendered(reports: readonly TryReport[]): string {
+  const objects = reports.flatMap(({ notRendered = [] }) =>
+    notRendered.map(({ object }) => object),
+  );
+  const labels = [...new Set(objects.map(describeObject))];
+  if (labels.length === 0) return '';
+  const verb = labels.length === 1 ? 'was' : 'were';
+  const omitted = labels.splice(maxNamedSources).length;
+  const more = omitted > 0 ? ` and ${omitted} more` : '';
+  return printable(` ${labels.join(', ')}${more} ${verb} not rendered.`);
+}
+
 function formatVerdict(report: TryReport, options: FailOptions): string[] {
   const lines = [];
   const ignoredCount = report.findings.filter(({ ignored }) => ignored).length;
@@ -212,7 +227,7 @@ function formatVerdict(report: TryReport, options: FailOptions): string[] {
       `Found ${pluralize(warnings, 'warning')}. With --fail-on-warning, this run would fail.`,
     );
   const verdict = report.ok ? describePass(report) : describeFailedRun(report, options);
-  return [...lines, `${verdict} ${report.note}`];
+  return [...lines, `${verdict}${describeNotRendered([report])} ${report.note}`];
 }
 
 /** Returns the sections of the findings, the errors and the notes. */

@@ -17,7 +17,7 @@ import type { Target, TryProblem } from '../problem.js';
 import { checkMonitor } from './monitors.js';
 import { checkReference } from './references.js';
 import type { Subject } from './subject.js';
-import { findNameToSuggest, suggest } from './suggest.js';
+import { correctTypo, findNameToSuggest, suggest } from './suggest.js';
 import { unknownValue } from './typos.js';
 
 type Mistake = Omit<TryProblem, 'rule'>;
@@ -100,6 +100,7 @@ function diagnoseAbsence(
   const namesake = subject.find(typeOfOtherScope, undefined, target.name);
   if (namesake !== undefined) return { advice: `; there is ${labelOf(namesake)}` };
   const names = subject.names(type, target.namespace);
+  if (field.isOftenElsewhere === true) return unknownValue(correctTypo(target.name, names));
   // A shared object such as an Issuer may come with the user's cluster. But if the project has
   // objects of that kind in the namespace, it means one of those.
   const belongsToCluster = isClusterScoped || (field.isShared === true && names.length === 0);

@@ -28,6 +28,7 @@ export function readYamlOrEmpty(file: string): JsonObject {
 
 export interface ChartDependency {
   readonly name: string;
+  readonly alias: string;
   /** The absolute path of a dependency whose repository is `file://PATH`. */
   readonly directory: string | undefined;
 }
@@ -39,11 +40,22 @@ export const dependenciesOf = (chart: string): ChartDependency[] =>
     .map((dependency) => {
       const path = /^file:\/\/(.*)/.exec(getString(dependency, 'repository'))?.[1];
       const directory = path === undefined ? undefined : resolve(chart, path);
-      return { name: getString(dependency, 'name'), directory };
+      return {
+        name: getString(dependency, 'name'),
+        alias: getString(dependency, 'alias'),
+        directory,
+      };
     });
 
 /** Only these fields may lead out of a kustomization's directory, and only to other directories. */
-const baseFields = ['resources', 'bases', 'components', 'generators', 'transformers', 'validators'];
+export const baseFields = [
+  'resources',
+  'bases',
+  'components',
+  'generators',
+  'transformers',
+  'validators',
+];
 
 function basesOf(directory: string): string[] {
   const file = findKustomizationFile(directory);

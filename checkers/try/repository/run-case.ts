@@ -1,7 +1,10 @@
 // Runs one case, with the old version that git has of it.
 import { sep } from 'node:path';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import type { TrySettings } from '../options.js';
+import { isInside } from '../repository-root.js';
 import { runTry, type TryHooks } from '../run.js';
 import type { Trial } from '../trial.js';
 import type { TryReport } from '../types.js';
@@ -77,7 +80,10 @@ const toGitPaths = (text: string, { root, ref }: FoundVersion): string =>
   text.split(`${root}${sep}`).join(`${ref}:`).split(root).join(ref);
 
 const withGitPaths = (report: TryReport, old: FoundVersion): TryReport =>
-  // Safe because only the contents of strings change.
-  JSON.parse(JSON.stringify(report), (_, value: unknown) =>
-    typeof value === 'string' ? toGitPaths(value, old) : value,
-  ) as TryReport;
+  // Safe because only the contents of strings change, and an optional field.
+  JSON.parse(JSON.stringify(report), (key, value: Json) => {
+    // A temporary file is gone when the report is read, so it is no source.
+    if (key === 'source' && isJsonObject(value))
+      return isInside(old.root, getString(value, 'file')) ? undefined : value;
+    return typeof value === 'string' && key !== 'file' ? toGitPaths(value, old) : value;
+  }) as TryReport;

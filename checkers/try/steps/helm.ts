@@ -1,7 +1,10 @@
 // Runs the user's Helm, version 3 or 4, for one release. It does not pass --wait, because Helm 4 would
 // wait for custom resources whose operators do not run here.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
+import {
+  readManifests,
+  type SourceManifest,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
 import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
 import { openClient } from '../../../cluster/client/http-transport.js';
 import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
@@ -16,7 +19,7 @@ import type { AskedApis } from './asked-apis.js';
 import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
 import { commandEnvironment, drive } from './drive.js';
 import { provideDeclaredApis, provideStandIns } from './stand-ins.js';
-import type { StepResult } from './step.js';
+import type { StepError, StepResult } from './step.js';
 import { TemplateFiles } from './template-files.js';
 
 const maxErrorLength = 1500;
@@ -41,6 +44,8 @@ export interface HelmOperation {
   /** The directory or archive to give to Helm. */
   readonly chart: string;
   readonly values: ChartValues;
+  /** Further flags, which `helm template` must also accept. */
+  readonly flags?: readonly string[];
 }
 
 const valueFlags = ({ files, set, setString }: ChartValues): string[] => [
@@ -58,6 +63,12 @@ async function readGitVersion({ kubeconfigPath }: Trial): Promise<string> {
     client.close();
   }
 }
+
+const listCapabilities = (trial: Trial): Set<string> =>
+  new Set([
+    ...servedCapabilities(trial),
+    ...trial.settings.apis.filter(isCustomApi).flatMap(capabilitiesOf),
+  ]);
 
 /** `helm template` starts each file with its source, such as `# Source: shop/crds/cart.yaml`. */
 const startOfFile = /^(?=# Source: )/m;
@@ -82,8 +93,11 @@ export class HelmRelease {
   readonly #workspace: Workspace;
   readonly #templates: TemplateFiles;
   readonly #askedApis: AskedApis;
+  readonly #namespace: string | undefined;
 
-  constructor(name: string, source: string, workspace: Workspace, askedApis: AskedApis) {
+  /** Without `namespace`, the release is in that of the run. */
+  constructor(name: string, source: string, workspace: Workspace, askedApis: AskedApis, namespace?: string) {
+    this.#namespace = namespace;
     this.#name = name;
     this.#source = source;
     this.#workspace = workspace;
@@ -124,24 +138,47 @@ export class HelmRelease {
     const { exitCode, stderr, isStuck } = await this.#helm(trial, args);
     if (exitCode === 0) return { ok: true };
     const failed = `helm ${args[0] ?? ''} failed`;
-    if (isStuck) {
-      const message = `${failed}: what it waited for could never happen`;
-      return { ok: false, errors: [{ type: 'unspecific', message }] };
-    }
+    if (!isStuck)
+      return { ok: false, errors: [this.#describeError(trial, failed, stderr, values)] };
+    const message = `${failed}: what it waited for could never happen`;
+    return { ok: false, errors: [{ type: 'unspecific', message }] };
+  }
+
+  /** Renders the chart for a tool that applies the objects itself. */
+  async template(
+    trial: Trial,
+    operation: HelmOperation,
+  ): Promise<{ manifests: SourceManifest[]; errors: StepError[] }> {
+    const { manifests, exitCode, stderr } = await this.#render(
+      trial,
+      operation,
+      listCapabilities(trial),
+    );
+    if (exitCode === 0) return { manifests, errors: [] };
+    return {
+      manifests: [],
+      errors: [this.#describeError(trial, 'helm template failed', stderr, operation.values)],
+    };
+  }
+
+  #describeError(
+    trial: Trial,
+    failed: string,
+    stderr: string,
+    values: ChartValues | undefined,
+  ): StepError {
     let text = errorOf(stderr);
     for (const [file, copy] of this.#workspace.valuesCopies) text = text.replaceAll(copy, file);
     const advice = this.#advise(text, trial.settings, values);
     const lines = [`${failed}: ${shorten(text.trim(), maxErrorLength)}`, ...advice];
     const source = toSource(this.#templates.locateError(text));
-    return {
-      ok: false,
-      errors: [{ type: 'helm', message: lines.join('\n'), fullText: text, source }],
-    };
+    return { type: 'helm', message: lines.join('\n'), fullText: text, source };
   }
 
   /** Helm's errors have no codes, so the advice goes by their words. */
   #advise(error: string, settings: TrySettings, values: ChartValues | undefined): string[] {
-    const { namespace, kubernetesVersion, apis } = settings;
+    const { kubernetesVersion, apis } = settings;
+    const namespace = this.#namespace ?? settings.namespace;
     if (error.includes('missing in charts/'))
       return [`run: helm dependency build ${shellQuote(this.#source)}`];
     if (error.includes('chart requires kubeVersion'))
@@ -162,21 +199,21 @@ export class HelmRelease {
     ];
   }
 
-  #argumentsOf({ chart, values }: HelmOperation): string[] {
+  #argumentsOf({ chart, values, flags = [] }: HelmOperation): string[] {
     const files = values.files.map((file) => this.#workspace.valuesCopies.get(file) ?? file);
-    return [this.#name, chart, ...valueFlags({ ...values, files })];
+    return [this.#name, chart, ...valueFlags({ ...values, files }), ...flags];
   }
 
   /** A chart that asks which APIs exist is rendered again whenever there are more. */
   async #provideMissing(trial: Trial, operation: HelmOperation): Promise<void> {
-    const capabilities = new Set([
-      ...servedCapabilities(trial),
-      ...trial.settings.apis.filter(isCustomApi).flatMap(capabilitiesOf),
-    ]);
+    const capabilities = listCapabilities(trial);
     let renderedCount: number;
     do {
       renderedCount = capabilities.size;
-      const { objects, earlyCrds } = await this.#render(trial, operation, capabilities);
+      const { manifests, earlyCrds } = await this.#render(trial, operation, capabilities);
+      for (const { object, position } of manifests)
+        trial.origins.add(object, position, this.#namespace ?? trial.settings.namespace);
+      const objects = manifests.map(({ object }) => object);
       trial.addSecrets(objects);
       await provideStandIns(trial, objects);
       await provideDeclaredApis(trial, objects);
@@ -192,7 +229,7 @@ export class HelmRelease {
    * https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
    */
   async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
-    const { stdout } = await this.#helm(trial, [
+    const { stdout, stderr, exitCode } = await this.#helm(trial, [
       'template',
       ...this.#argumentsOf(operation),
       '--include-crds',
@@ -201,25 +238,25 @@ export class HelmRelease {
       `--is-upgrade=${operation.verb === 'upgrade'}`,
       `--api-versions=${[...capabilities].join(',')}`,
     ]);
-    const objects: KubeObject[] = [];
+    const manifests: SourceManifest[] = [];
     const earlyCrds: KubeObject[] = [];
     for (const file of stdout.split(startOfFile)) {
       // Helm itself reports an invalid manifest when it deploys the chart.
-      const manifests = fallBackOnError([], () => readManifests(Buffer.from(file), this.#source));
-      const found = manifests.map(({ object }) => object);
-      objects.push(...found);
-      const position = this.#templates.locate(/^# Source: (.*)/.exec(file)?.[1] ?? '');
-      for (const object of found) trial.origins.add(object, position, trial.settings.namespace);
+      const read = fallBackOnError([], () => readManifests(Buffer.from(file), this.#source));
+      const found = read.map(({ object }) => object);
+      const source = /^# Source: (.*)/.exec(file)?.[1] ?? this.#source;
+      const position = this.#templates.locate(source);
+      manifests.push(...found.map((object) => ({ object, source, position })));
       if (operation.verb === 'install' && sourceInCrdsDirectory.test(file))
         earlyCrds.push(...found.filter(isCrd));
     }
-    return { objects, earlyCrds };
+    return { manifests, earlyCrds, stderr, exitCode };
   }
 
   async #helm(trial: Trial, args: readonly string[]) {
     const env = {
       ...commandEnvironment(trial),
-      HELM_NAMESPACE: trial.settings.namespace ?? 'default',
+      HELM_NAMESPACE: this.#namespace ?? trial.settings.namespace ?? 'default',
       HELM_CACHE_HOME: this.#workspace.directory,
       HELM_DEBUG: 'false',
       // Helm's own rate limit would only slow the run down.

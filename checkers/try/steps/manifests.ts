@@ -16,7 +16,7 @@ import { localEndpoint } from './local-endpoint.js';
 import { provideStandIns } from './stand-ins.js';
 import type { Project, StepError, StepResult } from './step.js';
 
-const resultOf = (errors: readonly StepError[]): StepResult =>
+export const resultOf = (errors: readonly StepError[]): StepResult =>
   errors.length === 0 ? { ok: true } : { ok: false, errors };
 
 /** `filename` names the files, unless a program has rendered the manifests. */
@@ -42,7 +42,7 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
     install: apply,
     upgrade: apply,
     upgradeSelf: apply,
-    uninstall,
+    uninstall: deleteObjects,
     isRepeatable: true,
     firstFile,
   };
@@ -54,7 +54,7 @@ interface ApplyResult {
 }
 
 /** Provides the CRDs and Namespaces that the manifests expect, and then applies them in their order. */
-async function applyManifests(
+export async function applyManifests(
   trial: Trial,
   manifests: readonly SourceManifest[],
 ): Promise<ApplyResult> {
@@ -122,7 +122,7 @@ function withName(object: KubeObject): KubeObject {
 }
 
 /** Deletes the project's objects, the newest first. */
-async function uninstall(trial: Trial): Promise<StepResult> {
+export async function deleteObjects(trial: Trial): Promise<StepResult> {
   const client = trial.cluster.adminClient('frontdesk');
   const { installed } = await trial.observe();
   const errors: StepError[] = [];

@@ -2,6 +2,9 @@
 import { localInputs } from '../../../cluster/client/local-manifests.js';
 import { readManifestSet, type ManifestSet } from '../../../cluster/client/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { readClusterDirectory } from '../gitops/flux-kustomization.js';
+import { followGitOps } from '../gitops/follow.js';
+import { Repository } from '../gitops/repository.js';
 import type { TrySettings } from '../options.js';
 import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
@@ -62,6 +65,22 @@ async function loadFiles(
 }
 
 async function loadProject(
+  path: string,
+  settings: TrySettings,
+  workspace: Workspace,
+): Promise<Project> {
+  const repository = new Repository(path, settings.path ?? settings.kustomize);
+  const { directory } = workspace;
+  const context = { repository, directory, signal: settings.signal };
+  const isPlain = path !== settings.kustomize && formatOf(path) === 'manifests';
+  const cluster = isPlain ? await readClusterDirectory(path, context) : undefined;
+  const project = cluster
+    ? manifestProject(cluster)
+    : await loadByFormat(path, settings, workspace);
+  return followGitOps(project, repository, directory);
+}
+
+async function loadByFormat(
   path: string,
   settings: TrySettings,
   workspace: Workspace,

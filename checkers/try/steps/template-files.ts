@@ -1,44 +1,38 @@
 // Finds the file behind Helm's name of a template, such as `shop/charts/db/templates/secret.yaml`.
 // That name has the names or aliases of the charts, which may differ from those of their directories.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import {
-  readDocuments,
-  type FilePosition,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../command.js';
+import { dependenciesOf, readYamlOrEmpty } from '../repository/project-inputs.js';
 import { isArchive } from './sources.js';
 
-function readYaml(chart: string, name: string): JsonObject {
-  const value = fallBackOnError(
-    null,
-    () => readDocuments(readFileSync(join(chart, name)))[0]?.value,
-  );
-  return isJsonObject(value) ? value : {};
+const nameOfChart = (directory: string): string =>
+  getString(readYamlOrEmpty(join(directory, 'Chart.yaml')), 'name');
+
+/** Returns the directory or the archive in `charts/` that has the chart with this name. */
+function findInCharts(chart: string, name: string): string | undefined {
+  const parent = join(chart, 'charts');
+  const hasChart = (entry: string): boolean =>
+    isArchive(entry)
+      ? entry.startsWith(name) && /^(-v?\d|\.t)/.test(entry.slice(name.length))
+      : nameOfChart(join(parent, entry)) === name;
+  const entry = fallBackOnError([], () => readdirSync(parent)).find(hasChart);
+  return entry && join(parent, entry);
 }
 
-/** Returns the directory or the archive of a subchart. */
+/** Returns the name of a dependency that `helm dependency build` has yet to provide. */
+export const findMissingDependency = (chart: string): string | undefined =>
+  dependenciesOf(chart).find(({ name }) => findInCharts(chart, name) === undefined)?.name;
+
 function findSubchart(chart: string, alias: string): string | undefined {
-  const dependency = ['Chart.yaml', 'requirements.yaml']
-    .flatMap((file) => getObjects(readYaml(chart, file), 'dependencies'))
-    .find((it) => (getString(it, 'alias') || getString(it, 'name')) === alias);
-  const name = getString(dependency ?? {}, 'name') || alias;
-  const hasName = (directory: string): boolean =>
-    getString(readYaml(directory, 'Chart.yaml'), 'name') === name;
-  const parent = join(chart, 'charts');
-  const entries = fallBackOnError([], () => readdirSync(parent));
-  const directories = entries.map((entry) => join(parent, entry));
+  const { name = alias, directory } =
+    dependenciesOf(chart).find((it) => (it.alias || it.name) === alias) ?? {};
+  const found = findInCharts(chart, name);
+  const isPacked = found === undefined || isArchive(found);
   // `helm dependency build` packs a local dependency, but its directory is what the user edits.
-  const repository = getString(dependency ?? {}, 'repository');
-  if (repository.startsWith('file://'))
-    directories.push(resolve(chart, repository.slice('file://'.length)));
-  const archive = entries.find(
-    (entry) =>
-      isArchive(entry) && entry.startsWith(name) && /^-v?\d/.test(entry.slice(name.length)),
-  );
-  return directories.find(hasName) ?? (archive && join(parent, archive));
+  return isPacked && directory !== undefined && existsSync(directory) ? directory : found;
 }
 
 export class TemplateFiles {

@@ -269,6 +269,7 @@ const finalizing =
 
 /** The tests of whole runs cover these, or they apply to every problem of their rule. */
 const testedElsewhere = [
+  'unrendered-source-provides',
   'webhook-admits',
   'new-project',
   'crd-is-installed',

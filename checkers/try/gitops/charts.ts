@@ -1,0 +1,67 @@
+// Prepares a chart of the repository, with the values that a GitOps object gives it.
+import { existsSync, statSync } from 'node:fs';
+import { mkdtemp, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { findProgram } from '../../../runtime/programs.js';
+import { portablePath } from '../repository-root.js';
+import { findAskedApis } from '../steps/asked-apis.js';
+import { unpackChart } from '../steps/chart-files.js';
+import { HelmRelease } from '../steps/helm.js';
+import { isArchive } from '../steps/sources.js';
+import { findMissingDependency } from '../steps/template-files.js';
+import { NotRendered, type GitOpsContext, type Release } from './delivery.js';
+
+export interface ChartRequest {
+  readonly name: string;
+  readonly namespace: string;
+  readonly path: string;
+  /** Values files of the repository. */
+  readonly files: readonly string[];
+  readonly skipsMissingFiles: boolean;
+  /** Values as YAML, which take precedence over the files. */
+  readonly texts: readonly string[];
+  readonly set: readonly string[];
+  readonly setString: readonly string[];
+  readonly flags: readonly string[];
+}
+
+/** Returns the argument of --set for one value. A comma ends a value, unless that is a list. */
+export const assignment = (key: string, value: string): string =>
+  `${key}=${/^\{.*\}$/s.test(value) ? value : value.replace(/(?<!\\),/g, '\\,')}`;
+
+/** @throws NotRendered */
+export async function prepareRelease(
+  request: ChartRequest,
+  context: GitOpsContext,
+): Promise<Release> {
+  const { name, namespace, path, set, setString, flags } = request;
+  const { repository } = context;
+  if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
+  // Helm would read a name with a leading dash as a flag.
+  if (!/^[a-z\d]/i.test(name)) throw new NotRendered(`"${name}" is no name for a release`);
+  repository.confineTree(path);
+  const source = portablePath('.', path) || '.';
+  const missing = statSync(path).isDirectory() ? findMissingDependency(path) : undefined;
+  if (missing !== undefined)
+    throw new NotRendered(
+      `its chart needs ${missing}; run: helm dependency build ${quoteArgument(source)}`,
+    );
+
+  // Messages have the keys of this map, and Helm gets its values.
+  const valuesCopies = new Map<string, string>();
+  for (const file of request.files.map((it) => repository.confine(it)))
+    if (existsSync(file) || !request.skipsMissingFiles)
+      valuesCopies.set(portablePath('.', file), file);
+  const directory = await mkdtemp(join(context.directory, 'values-'));
+  for (const [index, text] of request.texts.entries()) {
+    const file = `INLINE-VALUES-${index + 1}.yaml`;
+    await writeFile(join(directory, file), text);
+    valuesCopies.set(file, join(directory, file));
+  }
+  const unpacked = isArchive(path) ? await unpackChart(path, directory) : path;
+  const askedApis = await findAskedApis(unpacked, directory);
+  const helm = new HelmRelease(name, source, { directory, valuesCopies }, askedApis, namespace);
+  const values = { files: [...valuesCopies.keys()], set, setString };
+  return { name, namespace, helm, chart: path, values, flags };
+}

@@ -1,0 +1,74 @@
+// What a Flux or Argo CD object delivers to the cluster, and what the readers of those objects need.
+// For example, a Flux Kustomization with `path: ./apps` delivers the manifests of that directory.
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { TryProblem } from '../problem.js';
+import type { HelmOperation, HelmRelease } from '../steps/helm.js';
+import type { StepError } from '../steps/step.js';
+import type { Trial } from '../trial.js';
+import type { Location, Repository } from './repository.js';
+
+export interface GitOpsContext {
+  readonly trial: Trial;
+  readonly repository: Repository;
+  /** For temporary files. */
+  readonly directory: string;
+}
+
+export interface Rendering {
+  readonly manifests: readonly SourceManifest[];
+  readonly errors: readonly StepError[];
+}
+
+/** A chart that Helm itself installs. */
+export interface Release extends Omit<HelmOperation, 'verb'> {
+  readonly name: string;
+  readonly namespace: string;
+  readonly helm: HelmRelease;
+}
+
+export interface Delivery extends Rendering {
+  readonly locations: readonly Location[];
+  readonly release?: Release;
+  /** Why some of the object's sources are missing from the delivery. */
+  readonly omissions?: readonly NotRendered[];
+}
+
+/** A source cannot be rendered here. The message completes "not rendered, because". */
+export class NotRendered extends Error {
+  /** Set if the reason is a likely mistake. */
+  readonly problem: TryProblem | undefined;
+
+  constructor(reason: string, problem?: TryProblem) {
+    super(reason);
+    this.problem = problem;
+  }
+}
+
+/** Reads one kind of Flux or Argo CD object. Such an object always has its namespace. */
+export interface GitOpsKind {
+  readonly group: string;
+  readonly kind: string;
+  /** @throws NotRendered */
+  readonly load: (object: KubeObject, context: GitOpsContext) => Promise<Delivery>;
+  /** The namespace of the delivered objects, or `''` if they may be in any. */
+  readonly targetNamespaceOf: (object: KubeObject) => string;
+  /** The fields of `spec` that `load` honors, or that cannot change a verdict. */
+  readonly knownFields: readonly string[];
+}
+
+export const withAnnotations = (manifest: SourceManifest, added: JsonObject): SourceManifest =>
+  withMetadata(manifest, { annotations: { ...manifest.object.metadata.annotations, ...added } });
+
+export function withMetadata(manifest: SourceManifest, fields: JsonObject): SourceManifest {
+  const { object } = manifest;
+  return { ...manifest, object: { ...object, metadata: { ...object.metadata, ...fields } } };
+}
+
+/** Returns the Namespace that an option asks the tool to create, unless the cluster has it. */
+export function createNamespace(name: string, { trial }: GitOpsContext): SourceManifest[] {
+  const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+  const exists = trial.cluster.recorder.named({ group: '', kind: 'Namespace' }, undefined, name);
+  const isBuiltIn = name === 'default' || name.startsWith('kube-');
+  return exists.length > 0 || isBuiltIn ? [] : [{ object, source: `Namespace ${name}` }];
+}

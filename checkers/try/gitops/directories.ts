@@ -1,0 +1,185 @@
+// Renders the manifests and kustomizations of a GitOps source, with the overlay of its object.
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { copyFile, mkdtemp, realpath, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { getStrings, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { localInputs } from '../../../cluster/client/local-manifests.js';
+import { readManifestSet } from '../../../cluster/client/manifests.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import { findProgram } from '../../../runtime/programs.js';
+import { fallBackOnError } from '../../command.js';
+import { findKustomizationFile, findUnsafeFlags } from '../../kustomize.js';
+import { toSource } from '../origins.js';
+import { portablePath } from '../repository-root.js';
+import { baseFields, readYamlOrEmpty } from '../repository/project-inputs.js';
+import { renderWithPositions } from '../steps/kustomization.js';
+import type { StepError } from '../steps/step.js';
+import { NotRendered, type GitOpsContext, type Rendering } from './delivery.js';
+import { withoutCredentials, type Repository } from './repository.js';
+
+/** Rendering needs no cluster. */
+export type RenderContext = Omit<GitOpsContext, 'trial'> & {
+  readonly signal: AbortSignal | undefined;
+};
+
+/** Lists the files below a directory, apart from hidden ones. It stops at each `isLeaf` directory. */
+export function listEntries(path: string, isLeaf: (directory: string) => boolean): string[] {
+  if (!statSync(path).isDirectory() || isLeaf(path)) return [path];
+  return readdirSync(path, { withFileTypes: true })
+    .filter(({ name }) => !name.startsWith('.'))
+    .flatMap((entry) => {
+      const child = join(path, entry.name);
+      return entry.isDirectory() ? listEntries(child, isLeaf) : child;
+    })
+    .sort();
+}
+
+/** A file with a syntax error counts, so that it is reported. A values file does not. */
+const hasManifests = (file: string): boolean =>
+  fallBackOnError(true, () =>
+    readDocuments(readFileSync(file)).some(({ value }) => isJsonObject(value) && 'kind' in value),
+  );
+
+/** Reads those of the files that have manifests. */
+export async function readFiles(
+  files: readonly string[],
+  repository: Repository,
+): Promise<Rendering> {
+  const wanted = files.map((file) => repository.confine(file)).filter(hasManifests);
+  // The reader's warnings are about encodings that the tools accept.
+  const inputs = { ...localInputs, onWarning: () => undefined };
+  const sets = [];
+  for (const file of wanted)
+    sets.push(await readManifestSet({ filename: portablePath('.', file) }, inputs));
+  const errors = sets
+    .flatMap((set) => set.errors)
+    .map(({ message, file = '', line }): StepError => ({
+      type: 'unspecific',
+      message,
+      source: toSource({ file, line }),
+    }));
+  return { manifests: sets.flatMap((set) => set.manifests), errors };
+}
+
+/** These fields name files, which kustomize itself confines to their kustomization, or URLs. */
+const fileFields = [
+  'path',
+  'files',
+  'envs',
+  'env',
+  'crds',
+  'configurations',
+  'patchesStrategicMerge',
+];
+/** https://github.com/kubernetes-sigs/kustomize/blob/master/examples/remoteBuild.md */
+const remoteBase = /^(git::|[\w+.-]+:\/\/|[\w.-]+@|github\.com[/:])/i;
+
+function listFileReferences(value: Json | undefined, field = ''): string[] {
+  // A generator's file may be given as KEY=PATH.
+  if (typeof value === 'string')
+    return fileFields.includes(field) ? [value.replace(/^[\w.-]+=/, '')] : [];
+  if (Array.isArray(value)) return value.flatMap((item) => listFileReferences(item, field));
+  if (!isJsonObject(value)) return [];
+  return Object.entries(value).flatMap(([key, member]) => listFileReferences(member, key));
+}
+
+/** @throws NotRendered if a kustomization, or one of its bases, needs anything from elsewhere. */
+function requireLocalBases(
+  file: string,
+  repository: Repository,
+  visited = new Set<string>(),
+): void {
+  if (visited.has(file)) return;
+  visited.add(file);
+  const content = readYamlOrEmpty(file);
+  const bases = baseFields.flatMap((field) => getStrings(content, field));
+  const remote =
+    bases.find((it) => remoteBase.test(it)) ??
+    listFileReferences(content).find((it) => /^https?:/i.test(it));
+  if (remote !== undefined)
+    throw new NotRendered(`its resource ${withoutCredentials(remote)} is remote`);
+  for (const base of bases) {
+    const baseFile = findKustomizationFile(resolve(dirname(file), base));
+    if (baseFile === undefined) continue;
+    repository.confine(dirname(baseFile));
+    requireLocalBases(repository.confine(baseFile), repository, visited);
+  }
+}
+
+export interface Overlay {
+  /** The directory that the GitOps object names. */
+  readonly path: string;
+  /** Kustomizations, and files with manifests. */
+  readonly entries: readonly string[];
+  /** Fields of a kustomization. `components` are relative to `path`. */
+  readonly fields: JsonObject;
+}
+
+const isKustomization = (path: string): boolean => findKustomizationFile(path) !== undefined;
+
+/** Renders the entries through a temporary kustomization, unless they are plain files. */
+export async function renderOverlay(overlay: Overlay, context: RenderContext): Promise<Rendering> {
+  const { repository } = context;
+  const bases = overlay.entries.filter(isKustomization);
+  const plain = await readFiles(
+    overlay.entries.filter((it) => !bases.includes(it)),
+    repository,
+  );
+  const fields = Object.entries(overlay.fields).filter(([, value]) => !isEmpty(value));
+  if (plain.errors.length > 0 || bases.length + fields.length === 0) return plain;
+  if ((findProgram('kubectl') ?? findProgram('kustomize')) === undefined)
+    throw new NotRendered('neither kubectl nor kustomize is on PATH');
+
+  const wrapper = await realpath(await mkdtemp(join(context.directory, 'overlay-')));
+  // Kustomize reads no file outside the wrapper, so the plain files are copied into it.
+  const files = new Set(plain.manifests.flatMap(({ position }) => position?.file ?? []));
+  const originals = new Map(
+    [...files].map((file, index) => [join(wrapper, `${index}.yaml`), file]),
+  );
+  for (const [copy, file] of originals) await copyFile(file, copy);
+  const components = getStrings(overlay.fields, 'components').map((it) =>
+    repository.confine(join(overlay.path, it)),
+  );
+  const kustomization = {
+    ...Object.fromEntries(fields),
+    resources: [...bases, ...originals.keys()].map((it) => portablePath(wrapper, it)),
+    components: components.map((it) => portablePath(wrapper, it)),
+  };
+  const file = join(wrapper, 'kustomization.yaml');
+  await writeFile(file, JSON.stringify(kustomization));
+  requireLocalBases(file, repository);
+  return renderWrapper(wrapper, overlay.path, originals, context);
+}
+
+/** `originals` has the file behind each copy in the wrapper, which stands for the directory `path`. */
+async function renderWrapper(
+  wrapper: string,
+  path: string,
+  originals: ReadonlyMap<string, string>,
+  { directory, signal }: RenderContext,
+): Promise<Rendering> {
+  const name = portablePath('.', path) || '.';
+  try {
+    const manifests = (await renderWithPositions(wrapper, directory, signal)).map(
+      ({ object, position }) => ({
+        object,
+        source: `${name} (${object.kind} ${object.metadata.name ?? ''})`,
+        position: position && { ...position, file: originals.get(position.file) ?? position.file },
+      }),
+    );
+    return { manifests, errors: [] };
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const flags = findUnsafeFlags(error.message);
+    if (flags !== undefined) throw new NotRendered(`kustomize would need ${flags}`);
+    const message = error.message.replaceAll(wrapper, name);
+    const source = toSource({ file: findKustomizationFile(path) ?? '' });
+    return { manifests: [], errors: [{ type: 'unspecific', message, source }] };
+  }
+}

@@ -1,0 +1,124 @@
+// Reads a Flux HelmRelease: https://fluxcd.io/flux/components/helm/helmreleases/
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import {
+  getBool,
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+  isSet,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { assignment, prepareRelease } from './charts.js';
+import {
+  createNamespace,
+  NotRendered,
+  type Delivery,
+  type GitOpsContext,
+  type GitOpsKind,
+} from './delivery.js';
+import { requireActive } from './flux-kustomization.js';
+import { locateInSource, readData, requirePlainText, targetOf } from './flux-sources.js';
+
+const maxReleaseNameLength = 53;
+
+const targetNamespaceOf = (object: KubeObject): string =>
+  getString(object, 'spec', 'targetNamespace') || getString(object, 'metadata', 'namespace');
+
+function releaseNameOf(object: KubeObject): string {
+  const parts = [getString(object, 'spec', 'targetNamespace'), object.metadata.name];
+  const name = getString(object, 'spec', 'releaseName') || parts.filter(Boolean).join('-');
+  if (name.length <= maxReleaseNameLength) return name;
+  return `${name.slice(0, 40)}-${createHash('sha256').update(name).digest('hex').slice(0, 12)}`;
+}
+
+/** Returns the fields of a HelmChart's spec, and the object that has them. */
+function findChart(
+  object: KubeObject,
+  { trial }: GitOpsContext,
+): { spec: JsonObject; owner: KubeObject } {
+  const chartRef = getObject(object, 'spec', 'chartRef');
+  if (chartRef === undefined)
+    return { spec: getObject(object, 'spec', 'chart', 'spec') ?? {}, owner: object };
+  const helmChart =
+    chartRef['kind'] === 'HelmChart'
+      ? trial.origins.findManifest(targetOf(chartRef, object))
+      : undefined;
+  return {
+    spec: getObject(helmChart, 'spec') ?? { sourceRef: chartRef },
+    owner: helmChart ?? object,
+  };
+}
+
+/** The inline values override those of `valuesFrom`, apart from those with a `targetPath`. */
+function readValues(
+  object: KubeObject,
+  context: GitOpsContext,
+): { texts: string[]; set: string[] } {
+  const texts: string[] = [];
+  const set: string[] = [];
+  for (const reference of getObjects(object, 'spec', 'valuesFrom')) {
+    const key = getString(reference, 'valuesKey') || 'values.yaml';
+    const text = readData(reference, object, context)[key];
+    if (text === undefined && getBool(reference, 'optional')) continue;
+    if (text === undefined) {
+      const message = `${getString(reference, 'kind')} "${getString(reference, 'name')}" has no key "${key}" (valuesFrom)`;
+      throw new NotRendered(message, { rule: 'missing-key', message });
+    }
+    const targetPath = getString(reference, 'targetPath');
+    if (targetPath === '') texts.push(text);
+    else set.push(assignment(targetPath, text));
+  }
+  const inline = getObject(object, 'spec', 'values');
+  if (inline !== undefined) texts.push(stringifyJson(inline));
+  return { texts: texts.map(requirePlainText), set: set.map(requirePlainText) };
+}
+
+async function load(object: KubeObject, context: GitOpsContext): Promise<Delivery> {
+  requireActive(object);
+  const { spec, owner } = findChart(object, context);
+  const location = locateInSource(
+    getObject(spec, 'sourceRef'),
+    getString(spec, 'chart'),
+    owner,
+    context,
+  );
+  // Without its patches, a chart may have mistakes that the release does not.
+  if (isSet(object, 'spec', 'postRenderers')) throw new NotRendered('it has postRenderers');
+  const install = getObject(object, 'spec', 'install');
+  const namespace = targetNamespaceOf(object);
+  const flags = [
+    !getBool(install, 'disableTakeOwnership') && '--take-ownership',
+    getBool(install, 'disableHooks') && '--no-hooks',
+    getBool(install, 'disableSchemaValidation') && '--skip-schema-validation',
+    (getBool(install, 'skipCRDs') || getString(install, 'crds') === 'Skip') && '--skip-crds',
+  ];
+  const request = {
+    name: releaseNameOf(object),
+    namespace,
+    path: location.path,
+    files: getStrings(spec, 'valuesFiles').map((file) =>
+      join(context.repository.root, location.prefix, file),
+    ),
+    skipsMissingFiles: getBool(spec, 'ignoreMissingValuesFiles'),
+    ...readValues(object, context),
+    setString: [],
+    flags: flags.filter((flag) => flag !== false),
+  };
+  const release = await prepareRelease(request, context);
+  const manifests = getBool(install, 'createNamespace') ? createNamespace(namespace, context) : [];
+  return { locations: [location], manifests, errors: [], release };
+}
+
+export const fluxHelmRelease: GitOpsKind = {
+  group: 'helm.toolkit.fluxcd.io',
+  kind: 'HelmRelease',
+  load,
+  targetNamespaceOf,
+  knownFields: [
+    ...['chart', 'chartRef', 'releaseName', 'targetNamespace', 'values', 'valuesFrom', 'install'],
+    ...['suspend', 'dependsOn', 'interval', 'maxHistory'],
+  ],
+};

@@ -1,0 +1,178 @@
+// Reads a Flux Kustomization: https://fluxcd.io/flux/components/kustomize/kustomizations/
+import { existsSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  getBool,
+  getObject,
+  getObjects,
+  getString,
+  getStringMap,
+  isSet,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  ManifestError,
+  readManifests,
+  type SourceManifest,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
+import type { ManifestSet } from '../../../cluster/client/manifests.js';
+import { inApplyOrder } from '../../../cluster/server/initial-objects/apply-order.js';
+import { findKustomization } from '../../kustomize.js';
+import {
+  NotRendered,
+  withAnnotations,
+  withMetadata,
+  type Delivery,
+  type GitOpsContext,
+  type GitOpsKind,
+  type Rendering,
+} from './delivery.js';
+import { listEntries, renderOverlay, type RenderContext } from './directories.js';
+import { locateInSource, readData, requirePlainText } from './flux-sources.js';
+
+/** Without a kustomization, Flux takes the YAML files and the kustomizations at every depth. */
+async function renderDirectory(
+  path: string,
+  fields: JsonObject,
+  context: RenderContext,
+): Promise<Rendering> {
+  const isKustomization = (directory: string): boolean =>
+    findKustomization(directory) === directory;
+  const entries = listEntries(path, isKustomization).filter(
+    (it) => isKustomization(it) || /\.ya?ml$/.test(it),
+  );
+  const { manifests, errors } = await renderOverlay({ path, entries, fields }, context);
+  return { manifests: manifests.map(withoutEncryption), errors };
+}
+
+/** Reads a directory that `flux bootstrap` has set up as Flux does. Any other path gives undefined. */
+export async function readClusterDirectory(
+  path: string,
+  context: RenderContext,
+): Promise<ManifestSet | undefined> {
+  if (!existsSync(join(path, 'flux-system', 'gotk-sync.yaml'))) return undefined;
+  try {
+    const { manifests, errors } = await renderDirectory(await realpath(path), {}, context);
+    return {
+      manifests: inApplyOrder(manifests),
+      errors: errors.map(({ message }) => new ManifestError(message)),
+    };
+  } catch (error) {
+    // The directory's own files can still be read, and a finding then names the others.
+    if (error instanceof NotRendered) return undefined;
+    throw error;
+  }
+}
+
+/** @throws NotRendered for a Kustomization or a HelmRelease that does not act on this cluster. */
+export function requireActive(object: KubeObject): void {
+  if (getBool(object, 'spec', 'suspend')) throw new NotRendered('it is suspended');
+  if (isSet(object, 'spec', 'kubeConfig')) throw new NotRendered('it is meant for another cluster');
+}
+
+const overlayFields = ['namePrefix', 'nameSuffix', 'patches', 'images', 'components'];
+
+async function load(object: KubeObject, context: GitOpsContext): Promise<Delivery> {
+  requireActive(object);
+  const spec = getObject(object, 'spec') ?? {};
+  const location = locateInSource(
+    getObject(spec, 'sourceRef'),
+    getString(spec, 'path'),
+    object,
+    context,
+  );
+  const variables = readVariables(object, context);
+  const fields: JsonObject = { namespace: getString(spec, 'targetNamespace') };
+  for (const field of overlayFields) fields[field] = spec[field];
+  const { signal } = context.trial.settings;
+  const { manifests, errors } = await renderDirectory(location.path, fields, {
+    ...context,
+    signal,
+  });
+  if (errors.length > 0 && existsSync(join(context.repository.root, '.sourceignore')))
+    throw new NotRendered('it has a file that cannot be read, and .sourceignore is not evaluated');
+  const finished = manifests
+    .map((manifest) => substitute(manifest, variables))
+    .map((manifest) => withCommonMetadata(manifest, spec));
+  return { locations: [location], manifests: finished, errors };
+}
+
+/** It is valid JSON, as the value of an image pull Secret must be. */
+const encryptedValue = Buffer.from('{"value":"ENC[]"}').toString('base64');
+
+/** A Secret of SOPS keeps its keys, so that the references to them are checked. */
+function withoutEncryption(manifest: SourceManifest): SourceManifest {
+  if (!isSet(manifest.object, 'sops')) return manifest;
+  const object = { ...manifest.object };
+  delete object['sops'];
+  if (object.kind === 'Secret') {
+    const keys = Object.keys({ ...getObject(object, 'data'), ...getObject(object, 'stringData') });
+    delete object['stringData'];
+    object['data'] = Object.fromEntries(keys.map((key) => [key, encryptedValue]));
+  }
+  return { ...manifest, object };
+}
+
+function withCommonMetadata(manifest: SourceManifest, spec: JsonObject): SourceManifest {
+  const labels = {
+    ...manifest.object.metadata.labels,
+    ...getStringMap(spec, 'commonMetadata', 'labels'),
+  };
+  return withAnnotations(withMetadata(manifest, { labels }), {
+    ...getStringMap(spec, 'commonMetadata', 'annotations'),
+    // The annotation has the same effect as the field, and an assumption reads it.
+    ...(getBool(spec, 'force') && { 'kustomize.toolkit.fluxcd.io/force': 'enabled' }),
+  });
+}
+
+function readVariables(object: KubeObject, context: GitOpsContext): Map<string, string> {
+  const postBuild = getObject(object, 'spec', 'postBuild');
+  const sets = getObjects(postBuild, 'substituteFrom').map((it) => readData(it, object, context));
+  return new Map(
+    [...sets, getStringMap(postBuild, 'substitute')].flatMap((it) => Object.entries(it)),
+  );
+}
+
+/** Flux replaces variables in an object's text, so `replicas: ${count}` becomes a number. */
+function substitute(
+  manifest: SourceManifest,
+  variables: ReadonlyMap<string, string>,
+): SourceManifest {
+  const { labels, annotations } = manifest.object.metadata;
+  const isDisabled =
+    { ...labels, ...annotations }['kustomize.toolkit.fluxcd.io/substitute'] === 'disabled';
+  if (variables.size === 0 || isDisabled) return manifest;
+  const text = stringifyYaml(manifest.object).replace(
+    /\$\$|\$\{([^}]*)\}/g,
+    (match, expression?: string) => {
+      if (expression === undefined) return '$';
+      const [, name, fallback = ''] = /^(\w+)(?::?[=-]([^$]*))?$/.exec(expression) ?? [];
+      if (name === undefined)
+        throw new NotRendered(`${match} in ${manifest.source} is not evaluated`);
+      return requirePlainText(variables.get(name) ?? '') || fallback;
+    },
+  );
+  try {
+    return {
+      ...manifest,
+      object: readManifests(Buffer.from(text), manifest.source)[0]?.object ?? manifest.object,
+    };
+  } catch (error) {
+    if (!(error instanceof ManifestError)) throw error;
+    throw new NotRendered(`${manifest.source} is not valid YAML with its variables`);
+  }
+}
+
+export const fluxKustomization: GitOpsKind = {
+  group: 'kustomize.toolkit.fluxcd.io',
+  kind: 'Kustomization',
+  load,
+  targetNamespaceOf: (object) => getString(object, 'spec', 'targetNamespace'),
+  knownFields: [
+    ...overlayFields,
+    ...['sourceRef', 'path', 'targetNamespace', 'postBuild', 'commonMetadata', 'force', 'suspend'],
+    ...['dependsOn', 'interval', 'retryInterval'],
+  ],
+};

@@ -1,0 +1,115 @@
+// Resolves the references of Flux objects: to a source, and to the data of a ConfigMap or a Secret.
+// https://fluxcd.io/flux/components/source/
+import { posix } from 'node:path';
+import {
+  getBool,
+  getObjects,
+  getString,
+  getStringMap,
+  isSet,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { NotRendered, type GitOpsContext } from './delivery.js';
+import { withoutCredentials, type GitSource, type Location } from './repository.js';
+
+/** A reference to another object. Its namespace defaults to that of the referring object. */
+export function targetOf(reference: JsonObject | undefined, from: KubeObject) {
+  const namespace = getString(reference, 'namespace') || from.metadata.namespace;
+  return { kind: getString(reference, 'kind'), namespace, name: getString(reference, 'name') };
+}
+
+/** A directory of a Git repository that is the root of a source's artifact. */
+interface Artifact {
+  readonly git: GitSource;
+  readonly prefix: string;
+}
+
+function findArtifact(
+  reference: JsonObject | undefined,
+  from: KubeObject,
+  context: GitOpsContext,
+): Artifact {
+  const target = targetOf(reference, from);
+  const { kind, name } = target;
+  if (kind === 'ExternalArtifact') return findGeneratedArtifact(name, target.namespace, context);
+  const source = context.trial.origins.findManifest(target);
+  const isBootstrap = kind === 'GitRepository' && name === 'flux-system';
+  if (source === undefined && !isBootstrap)
+    throw new NotRendered(`its source, ${kind} "${name}", is not in the project`);
+  const url = getString(source, 'spec', 'url');
+  if (kind !== 'GitRepository')
+    throw new NotRendered(`its source ${withoutCredentials(url) || name} is remote`);
+  if (isSet(source, 'spec', 'include'))
+    throw new NotRendered('its source includes other repositories');
+  const isPinned = ['tag', 'semver', 'commit'].some((field) => isSet(source, 'spec', 'ref', field));
+  return { git: { url, isBootstrap, isPinned }, prefix: '' };
+}
+
+/**
+ * An ArtifactGenerator copies files. That is followed if the copies keep the layout of one directory,
+ * as `@repo/apps/base/**` to `@artifact/base/` does.
+ */
+function findGeneratedArtifact(
+  name: string,
+  namespace: string | undefined,
+  context: GitOpsContext,
+): Artifact {
+  const artifactOf = (generator: KubeObject): JsonObject | undefined =>
+    getObjects(generator, 'spec', 'artifacts').find((it) => it['name'] === name);
+  const generator = context.trial.origins
+    .listManifests()
+    .findLast(
+      (it) =>
+        it.kind === 'ArtifactGenerator' && it.metadata.namespace === namespace && artifactOf(it),
+    );
+  if (generator === undefined)
+    throw new NotRendered(`its source, ExternalArtifact "${name}", is not in the project`);
+  const roots = getObjects(artifactOf(generator), 'copy').map((copy) => {
+    const from = /^@([^*]*\/)\*\*$/.exec(getString(copy, 'from'))?.[1];
+    const to = getString(copy, 'to').replace(/^@artifact/, '');
+    const keepsLayout = from?.endsWith(to) === true && !isSet(copy, 'exclude');
+    return keepsLayout ? from.slice(0, from.length - to.length) : undefined;
+  });
+  const [alias, ...directories] = new Set(roots).size === 1 ? (roots[0]?.split('/') ?? []) : [];
+  const reference = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === alias);
+  if (reference === undefined || reference['kind'] === 'ExternalArtifact')
+    throw new NotRendered(
+      `ArtifactGenerator ${generator.metadata.name ?? ''} rearranges its files`,
+    );
+  return { ...findArtifact(reference, generator, context), prefix: directories.join('/') };
+}
+
+/** Returns a path of a source, and the source's root. @throws NotRendered */
+export function locateInSource(
+  reference: JsonObject | undefined,
+  path: string,
+  from: KubeObject,
+  context: GitOpsContext,
+): Location & { readonly prefix: string } {
+  const { git, prefix } = findArtifact(reference, from, context);
+  return { ...context.repository.locate(git, posix.join(prefix, path)), prefix };
+}
+
+/** Returns the text of each key of a ConfigMap or a Secret. @throws NotRendered */
+export function readData(
+  reference: JsonObject,
+  from: KubeObject,
+  { trial }: GitOpsContext,
+): Record<string, string> {
+  const target = targetOf(reference, from);
+  const label = `${target.kind} "${target.name}"`;
+  const object = trial.origins.findManifest(target);
+  if (object === undefined && !getBool(reference, 'optional'))
+    throw new NotRendered(`it needs ${label}, which is not in the project; pass it with -f`);
+  const data = { ...getStringMap(object, 'data') };
+  if (target.kind === 'Secret')
+    for (const [key, value] of Object.entries(data))
+      data[key] = Buffer.from(value, 'base64').toString();
+  return { ...data, ...getStringMap(object, 'stringData') };
+}
+
+/** SOPS replaces each value with `ENC[…]`. @throws NotRendered for such a text. */
+export function requirePlainText(text: string): string {
+  if (text.includes('ENC[')) throw new NotRendered('it needs values that are encrypted');
+  return text;
+}

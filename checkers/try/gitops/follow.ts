@@ -1,0 +1,155 @@
+// Does the work of Flux and Argo CD after each step of a project, for the sources that are in the
+// user's repository. For example, after a HelmRelease with `chart: ./charts/shop` has been applied,
+// it installs that chart with the release's values. Nothing is downloaded. collect.ts finds and
+// renders the sources, and this file applies them to the cluster of the run, the `Trial`.
+import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { inApplyOrder } from '../../../cluster/server/initial-objects/apply-order.js';
+import { groupKindOf, isKind } from '../../recorder.js';
+import { describeObject } from '../../report.js';
+import { findUnknownKinds } from '../../unknown-kinds.js';
+import { applyManifests, deleteObjects, resultOf } from '../steps/manifests.js';
+import { provideStandIns } from '../steps/stand-ins.js';
+import type { Project, ProjectStep, StepError, StepResult } from '../steps/step.js';
+import type { Trial } from '../trial.js';
+import { Collector, gitOpsKindOf, type Outcome } from './collect.js';
+import type { GitOpsContext, Release } from './delivery.js';
+import type { Repository } from './repository.js';
+
+const errorsOf = (result: StepResult): readonly StepError[] => (result.ok ? [] : result.errors);
+
+export function followGitOps(project: Project, repository: Repository, directory: string): Project {
+  const following =
+    (step: ProjectStep, isSameVersion = false): ProjectStep =>
+    async (trial) => {
+      const start = trial.origins.count;
+      const result = await step(trial);
+      const objects = trial.origins.listManifests(start).filter(gitOpsKindOf);
+      if (!result.ok || objects.length === 0) return result;
+      const earlier = trial.origins.listManifests(0, start);
+      if (isSameVersion && objects.every((it) => isUnchanged(it, earlier))) {
+        if (trial.gitOps.checked.length > 0)
+          trial.notChecked.push('an upgrade of what Flux or Argo CD delivers');
+        return result;
+      }
+      const collector = new Collector({ trial, repository, directory }, start);
+      const errors = await deliverAll(collector, trial);
+      recordOutcomes(collector.outcomes, { trial, repository, directory });
+      trial.inputChecks.push(() => collector.outcomes.flatMap(problemsOf));
+      return resultOf(errors);
+    };
+  const { installAs, uninstall } = project;
+  return {
+    ...project,
+    install: following(project.install),
+    upgrade: following(project.upgrade),
+    upgradeSelf: following(project.upgradeSelf ?? project.upgrade, true),
+    ...(installAs && { installAs: (name) => following(installAs(name)) }),
+    ...(uninstall && { uninstall: (trial) => uninstallAll(trial, uninstall) }),
+  };
+}
+
+/** Neither tool acts if its object and the repository stay the same. */
+const isUnchanged = (object: KubeObject, earlier: readonly KubeObject[]): boolean =>
+  earlier.some(
+    (it) =>
+      it.kind === object.kind &&
+      it.metadata.name === object.metadata.name &&
+      equalJson(it['spec'], object['spec']),
+  );
+
+/** A chart can deliver further GitOps objects, which are known only once it is installed. */
+async function deliverAll(collector: Collector, trial: Trial): Promise<StepError[]> {
+  for (;;) {
+    const outcomes = await collector.collect();
+    if (outcomes.length === 0) return [];
+    const errors = await deliver(outcomes, trial);
+    if (errors.length > 0) return errors;
+  }
+}
+
+/**
+ * Both tools retry until all that an object needs exists. Here, an order that works takes the place
+ * of that: Namespaces and CRDs, other objects, charts, and last what may need one of the charts.
+ */
+async function deliver(outcomes: readonly Outcome[], trial: Trial): Promise<StepError[]> {
+  const errors = outcomes.flatMap((it) => attribute(it.errors, it, trial));
+  if (errors.length > 0) return errors;
+  const manifests = inApplyOrder(outcomes.flatMap((it) => it.manifests));
+  const unknownKinds = findUnknownKinds(
+    manifests.map(({ object }) => object),
+    trial.cluster.resources(),
+  );
+  // Unlike a workload, a Pod is rejected for good if its ServiceAccount is missing.
+  const isLate = ({ object }: SourceManifest): boolean =>
+    object.kind === 'Pod' || unknownKinds.some((kind) => isKind(kind, groupKindOf(object)));
+  errors.push(
+    ...(
+      await applyManifests(
+        trial,
+        manifests.filter((it) => !isLate(it)),
+      )
+    ).errors,
+  );
+  for (const outcome of outcomes)
+    if (outcome.release !== undefined)
+      errors.push(...attribute(errorsOf(await deploy(outcome.release, trial)), outcome, trial));
+  errors.push(...(await applyManifests(trial, manifests.filter(isLate))).errors);
+  return errors;
+}
+
+/** Names the GitOps object in the errors of its source. */
+const attribute = (errors: readonly StepError[], { object }: Outcome, trial: Trial): StepError[] =>
+  errors.map((error) => ({
+    ...error,
+    message: `${describeObject(object)}: ${error.message}`,
+    source: error.source ?? trial.origins.sourceOf({ object }),
+  }));
+
+async function deploy(release: Release, trial: Trial): Promise<StepResult> {
+  const { name, namespace, helm } = release;
+  const key = `${namespace}/${name}`;
+  const { releases } = trial.gitOps;
+  // Helm stores the release in a Secret, which needs its Namespace.
+  await provideStandIns(trial, [
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } },
+  ]);
+  const result = await helm.deploy(trial, {
+    ...release,
+    verb: releases.has(key) ? 'upgrade' : 'install',
+  });
+  if (result.ok) releases.set(key, release);
+  return result;
+}
+
+const problemsOf = ({ object, omissions = [] }: Outcome) =>
+  omissions.flatMap(({ problem }) => (problem === undefined ? [] : { ...problem, object }));
+
+function recordOutcomes(outcomes: readonly Outcome[], { trial, repository }: GitOpsContext): void {
+  const { gitOps } = trial;
+  gitOps.checked = outcomes.flatMap(({ object, locations }) =>
+    locations.map(({ path, assumedUrl }) => {
+      const assumption =
+        assumedUrl === undefined ? '' : `, assuming that ${assumedUrl} is this repository`;
+      return `${describeObject(object)}, with ${repository.describe(path)}${assumption}`;
+    }),
+  );
+  gitOps.notRendered = outcomes.flatMap(({ object, targetNamespace, omissions = [] }) =>
+    omissions.map(({ message }) => ({ object, reason: message, targetNamespace })),
+  );
+  const fields = outcomes.flatMap(({ object, unusedFields }) =>
+    unusedFields.map((field) => `${object.kind}.${field}`),
+  );
+  gitOps.unusedFields = [...new Set(fields)].sort();
+}
+
+async function uninstallAll(trial: Trial, uninstallProject: ProjectStep): Promise<StepResult> {
+  const { releases, checked } = trial.gitOps;
+  if (checked.length === 0) return uninstallProject(trial);
+  const errors: StepError[] = [];
+  for (const { helm, name } of [...releases.values()].reverse())
+    errors.push(...errorsOf(await helm.run(trial, ['uninstall', name])));
+  errors.push(...errorsOf(await uninstallProject(trial)));
+  return errors.length > 0 ? resultOf(errors) : deleteObjects(trial);
+}

@@ -1,0 +1,75 @@
+// What a run knows about its Flux and Argo CD objects, and what that means for its verdict.
+// For example, a Secret that is missing beside a HelmRelease with a remote chart gives only a note,
+// because that chart may have it.
+import type { Assumption } from '../../assumptions.js';
+import { describeObject, type Coverage } from '../../report.js';
+import { candidateNames } from '../checks/explain-absence.js';
+import { findSimilarName } from '../checks/suggest.js';
+import type { TryProblem } from '../problem.js';
+import type { UnrenderedSource } from '../types.js';
+import type { Release } from './delivery.js';
+
+interface Omission extends UnrenderedSource {
+  /** The namespace of the objects that the source would deliver, or `''` if they may be in any. */
+  readonly targetNamespace: string;
+}
+
+export class GitOpsState {
+  /** The Helm releases of Flux, by namespace and name, in the order of their installation. */
+  readonly releases = new Map<string, Release>();
+  /** A line of "Checked" for each source that was followed. */
+  checked: readonly string[] = [];
+  notRendered: readonly Omission[] = [];
+  /** The fields of the followed objects that have no effect here, such as `Kustomization.prune`. */
+  unusedFields: readonly string[] = [];
+
+  get coverage(): Coverage {
+    const notChecked = this.notRendered.map(
+      ({ object, reason }) => `what ${describeObject(object)} delivers, because ${reason}`,
+    );
+    if (this.unusedFields.length > 0)
+      notChecked.push(`the effect of ${this.unusedFields.join(', ')}`);
+    return { checked: this.checked, notChecked };
+  }
+}
+
+export interface GitOpsFacts {
+  readonly notRendered?: readonly Omission[];
+  /** All problems that are being judged. */
+  readonly problems?: readonly TryProblem[];
+}
+
+/** Returns the source that may deliver what a problem misses, unless that looks like a mistake. */
+function findProvider(
+  { cause }: TryProblem,
+  { notRendered = [] }: GitOpsFacts,
+): Omission | undefined {
+  const findIn = (namespace: string | undefined): Omission | undefined =>
+    notRendered.find(({ targetNamespace }) => targetNamespace === namespace) ??
+    notRendered.find(({ targetNamespace }) => targetNamespace === '' || namespace === undefined);
+  if (notRendered.length === 0) return undefined;
+  if (cause?.type === 'no-matching-pod')
+    return cause.isTypo ? undefined : findIn(cause.subject.namespace);
+  if (cause?.type !== 'missing-object') return undefined;
+  const { subject, target } = cause;
+  const isProjectsOwn =
+    subject.history.named(target.kind, target.namespace, target.name).length > 0;
+  const isTypo = findSimilarName(target.name, candidateNames(subject, target)) !== undefined;
+  return isProjectsOwn || isTypo ? undefined : findIn(target.namespace);
+}
+
+/** No Pod starts without these, also in a simulation that is not strict. */
+const blockingRules = ['missing-service-account', 'missing-claim'];
+
+export const unrenderedSourceAssumption: Assumption<TryProblem, GitOpsFacts> = {
+  name: 'unrendered-source-provides',
+  explain: (problem, facts) => {
+    const isBlocking = ({ rule, object }: TryProblem): boolean =>
+      blockingRules.includes(rule) && describeObject(object) === describeObject(problem.object);
+    const causes =
+      problem.rule === 'workload-not-ready' ? (facts.problems ?? []).filter(isBlocking) : [problem];
+    const [first, ...others] = causes.map((cause) => findProvider(cause, facts));
+    if (first === undefined || others.includes(undefined)) return undefined;
+    return `${describeObject(first.object)}, which was not rendered, delivers what is missing`;
+  },
+};

@@ -1,0 +1,329 @@
+// Tests that `try` follows Flux and Argo CD objects, with the real Helm and kustomize.
+import { symlinkSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { runCli } from '../../cli/in-process.js';
+import { service } from '../../support/workloads.js';
+import { app, configMap, crd, object, usesSecret } from './objects.js';
+import { putProgramsOnPath } from './programs-on-path.js';
+import { chartFile, enterRepository } from './repository-files.js';
+import { fixture, runTry, writeFiles } from './run-try.js';
+
+putProgramsOnPath();
+
+const url = 'https://git.example.com/team/fleet';
+const remote = { '.git/config': '[remote "origin"]\n\turl = git@git.example.com:team/fleet.git\n' };
+const withSpec = (apiVersion: string, kind: string) => (name: string, spec: object) =>
+  object(apiVersion, kind)(name, { spec }, { namespace: 'default' });
+const gitRepository = withSpec('source.toolkit.fluxcd.io/v1', 'GitRepository');
+const source = gitRepository('fleet', { url });
+const sourceRef = { kind: 'GitRepository', name: 'fleet' };
+const kustomization = (name: string, spec: object) =>
+  withSpec('kustomize.toolkit.fluxcd.io/v1', 'Kustomization')(name, { sourceRef, ...spec });
+const helmRelease = (name: string, chart: string, spec: object = {}) =>
+  withSpec('helm.toolkit.fluxcd.io/v2', 'HelmRelease')(name, {
+    chart: { spec: { chart, sourceRef } },
+    ...spec,
+  });
+const application = (name: string, fields: object, spec: object = {}) =>
+  withSpec('argoproj.io/v1alpha1', 'Application')(name, {
+    source: { repoURL: url, ...fields },
+    destination: { server: 'https://kubernetes.default.svc', namespace: name },
+    syncPolicy: { syncOptions: ['CreateNamespace=true'] },
+    ...spec,
+  });
+
+const chart = {
+  'chart/Chart.yaml': chartFile('shop'),
+  'chart/values.yaml': { a: 'x', b: 'x', c: 'x' },
+  'chart/templates/map.yaml': configMap(
+    '{{ .Release.Name }}-{{ .Values.a }}{{ .Values.b }}{{ .Values.c }}',
+  ),
+};
+
+const install = (path: string) => runTry(path, '--phases', 'install');
+const namesOf = ({ objects }, ...kinds: string[]): string[] =>
+  objects
+    .filter(({ kind }) => kinds.includes(kind))
+    .map(({ namespace, name }) => `${namespace}/${name}`)
+    .sort();
+const reasonsOf = ({ notRendered = [] }) =>
+  Object.fromEntries(notRendered.map(({ object, reason }) => [object.name, reason]));
+const timeoutMs = 120_000;
+
+describe('try with Flux', () => {
+  it('warns about a near miss of a source, and says that the release was not rendered', async () => {
+    const { stdout } = await runCli(['try', fixture('inputs/flux-release'), '--phases=install']);
+    expect(stdout).toMatch(
+      /warning in install: OCIRepository "shpo" not found .*did you mean "shop"/,
+    );
+    expect(stdout).toMatch(
+      /no workloads\. HelmRelease default\/shop was not rendered\. No container.*\n$/,
+    );
+  });
+
+  it(
+    'follows a bootstrapped cluster through all phases, with overlays, variables and values',
+    async () => {
+      const bootstrap = { kind: 'GitRepository', name: 'flux-system' };
+      const web = app('web', usesSecret('db'));
+      enterRepository({
+        ...chart,
+        'cluster/flux-system/kustomization.yaml': { resources: ['gotk-sync.yaml'] },
+        'cluster/flux-system/gotk-sync.yaml': [
+          gitRepository('flux-system', { url }),
+          kustomization('flux-system', { path: './cluster', sourceRef: bootstrap, prune: true }),
+        ],
+        'cluster/apps.yaml': [
+          helmRelease('shop', 'chart', {
+            targetNamespace: 'prod',
+            valuesFrom: [{ kind: 'ConfigMap', name: 'values' }],
+            values: { b: 'b' },
+          }),
+          kustomization('apps', {
+            path: './apps',
+            targetNamespace: 'prod',
+            patches: [
+              {
+                target: { kind: 'Deployment' },
+                patch: '- {op: add, path: /spec/replicas, value: "${count}"}',
+              },
+            ],
+            postBuild: { substitute: { count: '2' } },
+          }),
+          kustomization('base', { path: 'base', sourceRef: bootstrap }),
+        ],
+        'base/all.yaml': [
+          source,
+          configMap('values', { data: { 'values.yaml': 'a: a\nb: y' } }),
+          object('v1', 'Namespace')('prod'),
+        ],
+        'apps/web/web.yaml': [web, service('${name:=api}', { selector: { app: 'wbe' } })],
+        'apps/db.yaml': object('v1', 'Secret')('db', {
+          data: { a: 'ENC[AES256_GCM,data:x]' },
+          sops: {},
+        }),
+      });
+      const report = await runTry('cluster');
+      expect(report).toMatchObject({
+        code: 0,
+        errors: [],
+        workloads: [{ namespace: 'prod', name: 'web', status: '2/2 ready' }],
+        findings: [{ object: { name: 'api' }, source: { file: 'apps/web/web.yaml' } }],
+      });
+      expect(new Set(report.notes.map(({ assumption }) => assumption))).toEqual(
+        new Set(['crd-is-installed']),
+      );
+      expect(namesOf(report, 'ConfigMap')).toEqual(['default/values', 'prod/prod-shop-abx']);
+      expect(report.notRendered).toBeUndefined();
+      expect(report.coverage.notChecked).toContain('the effect of Kustomization.prune');
+    },
+    timeoutMs,
+  );
+
+  it(
+    "upgrades a release from the old repository, and applies a resource after its chart's CRD",
+    async () => {
+      const version = (name: string, label: string) => {
+        const web = app('web');
+        web.spec.selector.matchLabels = web.spec.template.metadata.labels = { app: label };
+        return {
+          [`${name}/.git/HEAD`]: '',
+          [`${name}/cluster.yaml`]: [
+            source,
+            kustomization('widgets', { path: 'widgets' }),
+            helmRelease('shop', 'chart'),
+          ],
+          [`${name}/widgets/a.yaml`]: object('example.com/v1', 'Widget')('a'),
+          [`${name}/chart/Chart.yaml`]: chartFile('shop'),
+          [`${name}/chart/templates/web.yaml`]: [web, crd('example.com', 'Widget')],
+        };
+      };
+      enterRepository({ ...version('old', 'a'), ...version('new', 'b') });
+      const report = await runTry('new/cluster.yaml', '--upgrade-from', 'old/cluster.yaml');
+      expect(report).toMatchObject({
+        errors: [],
+        findings: [{ rule: 'immutable-field', source: { file: 'new/chart/templates/web.yaml' } }],
+      });
+      expect(JSON.stringify(report.notes)).not.toContain('Widget');
+    },
+    timeoutMs,
+  );
+
+  it('renders nothing that is remote or outside the repository, and gives each reason', async () => {
+    const outside = writeFiles({
+      'a.yaml': [configMap('outside')],
+      'kustomization.yaml': [{ resources: ['a.yaml'] }],
+    });
+    enterRepository({
+      ...remote,
+      ...chart,
+      'cluster.yaml': [
+        source,
+        gitRepository('upstream', { url: 'https://user:token@git.example.com/other/project' }),
+        kustomization('remote', { path: 'chart', sourceRef: { ...sourceRef, name: 'upstream' } }),
+        kustomization('no-source', {
+          path: 'chart',
+          sourceRef: { ...sourceRef, name: 'elsewhere' },
+        }),
+        ...['..', 'link', 'linked-file', 'linked-base', 'remote-base', 'remote-bsae'].map((path) =>
+          kustomization(path.replace('..', 'parent'), { path }),
+        ),
+        kustomization('variables', {
+          path: 'chart',
+          postBuild: { substituteFrom: [{ kind: 'Secret', name: 'vars' }] },
+        }),
+        helmRelease('linked-template', 'chart'),
+        helmRelease('dependency', 'umbrella'),
+      ],
+      'linked-file/.keep': '',
+      'linked-base/kustomization.yaml': { resources: ['../link'] },
+      'remote-base/kustomization.yaml': { resources: ['http://127.0.0.1:1/a.yaml'] },
+      'umbrella/Chart.yaml': chartFile('umbrella', {
+        dependencies: [{ name: 'db', version: '1.0.0' }],
+      }),
+    });
+    symlinkSync(outside, 'link');
+    for (const link of ['linked-file/a.yaml', 'chart/templates/a.yaml'])
+      symlinkSync(`${outside}/a.yaml`, link);
+    const report = await install('cluster.yaml');
+    expect(reasonsOf(report)).toEqual({
+      remote: 'its source https://git.example.com/other/project is remote',
+      'no-source': 'its source, GitRepository "elsewhere", is not in the project',
+      parent: '.. leads out of the repository',
+      link: 'link leads out of the repository',
+      'linked-file': 'linked-file/a.yaml leads out of the repository',
+      'linked-base': 'link leads out of the repository',
+      'remote-base': 'its resource http://127.0.0.1:1/a.yaml is remote',
+      'remote-bsae': 'the repository has no remote-bsae',
+      variables: 'it needs Secret "vars", which is not in the project; pass it with -f',
+      'linked-template': 'chart/templates/a.yaml leads out of the repository',
+      dependency: 'its chart needs db; run: helm dependency build umbrella',
+    });
+    expect(namesOf(report, 'ConfigMap')).toEqual([]);
+    expect(report.lines).toEqual([
+      'missing-path Kustomization/remote-bsae: the repository has no remote-bsae; did you mean "remote-base"?',
+    ]);
+    expect(report.code).toBe(0);
+  });
+
+  it(
+    'assumes that a remote chart delivers what is missing in its namespace, but no near miss',
+    async () => {
+      const elsewhere = app('c', usesSecret('db'));
+      elsewhere.metadata.namespace = 'kube-public';
+      enterRepository({
+        'cluster.yaml': [
+          helmRelease('db', 'db'),
+          app('a', usesSecret('db'), { serviceAccountName: 'db-client' }),
+          object('v1', 'Secret')('token'),
+          app('b', usesSecret('tokne')),
+          elsewhere,
+        ],
+      });
+      const { code, lines, notes } = await install('cluster.yaml');
+      expect(lines).toEqual([
+        expect.stringContaining('missing-secret Deployment/b'),
+        expect.stringContaining('missing-secret Deployment/c'),
+      ]);
+      expect(notes).toContainEqual(
+        expect.objectContaining({ assumption: 'unrendered-source-provides' }),
+      );
+      expect(code).toBe(0);
+    },
+    timeoutMs,
+  );
+});
+
+describe('try with Argo CD', () => {
+  it(
+    'follows a chart of Applications to charts, kustomizations and directories',
+    async () => {
+      const hook = (name: string, type: string) =>
+        configMap(name, {}, { annotations: { 'helm.sh/hook': type } });
+      const sources = [
+        { repoURL: url, ref: 'values' },
+        { repoURL: 'https://charts.example.com', chart: 'db' },
+        {
+          repoURL: url,
+          path: 'chart',
+          helm: { releaseName: 'r', valueFiles: ['$values/prod.yaml'] },
+        },
+      ];
+      const helm = {
+        valueFiles: ['../prod.yaml'],
+        valuesObject: { b: 'b' },
+        parameters: [{ name: 'c', value: 'c' }],
+      };
+      enterRepository({
+        ...remote,
+        ...chart,
+        'prod.yaml': { a: 'a', b: 'y' },
+        'root/Chart.yaml': chartFile('root'),
+        'root/templates/all.yaml': [
+          application('helm', { path: 'chart', helm }),
+          application('several', {}, { sources }),
+          application('overlay', {
+            path: 'base',
+            kustomize: { namePrefix: 'p-', images: ['nginx=nginx:2'] },
+          }),
+          application('plain', {
+            path: 'plain',
+            directory: { recurse: true, exclude: '{old/*,b.yaml}' },
+          }),
+          application('far', { path: 'plain' }, { destination: { name: 'prod' } }),
+          application('jsonnet', { path: 'jsonnet' }),
+        ],
+        'base/kustomization.yaml': { resources: ['a.yaml'] },
+        'base/a.yaml': configMap('a'),
+        'plain/new/a.yaml': [
+          configMap('a'),
+          hook('early', 'pre-install'),
+          hook('last', 'pre-delete'),
+        ],
+        'plain/old/a.yaml': configMap('old'),
+        'jsonnet/a.jsonnet': '{}',
+      });
+      const report = await runTry(
+        'root',
+        '--phases=uninstall',
+        '--release-name=root',
+        '-n',
+        'default',
+      );
+      expect(report).toMatchObject({ code: 0, errors: [], findings: [] });
+      expect(namesOf(report, 'ConfigMap')).toEqual([
+        'helm/helm-abc',
+        'overlay/p-a',
+        'plain/a',
+        'plain/early',
+        'several/r-ayx',
+      ]);
+      expect(reasonsOf(report)).toEqual({
+        several: 'its source https://charts.example.com is remote',
+        far: 'it is meant for another cluster, prod',
+        jsonnet: 'it uses Jsonnet',
+      });
+    },
+    timeoutMs,
+  );
+
+  it(
+    'fails for a source that cannot be rendered, and names the Application',
+    async () => {
+      enterRepository({
+        'app.yaml': application('shop', { path: 'base' }),
+        'base/kustomization.yaml': { resources: ['absent.yaml'] },
+      });
+      expect(await install('app.yaml')).toMatchObject({
+        code: 1,
+        errors: [
+          expect.stringMatching(
+            /^Application default\/shop: kubectl kustomize base failed: .*absent\.yaml/,
+          ),
+        ],
+        errorSources: [{ file: 'base/kustomization.yaml' }],
+      });
+    },
+    timeoutMs,
+  );
+});
