@@ -80,7 +80,10 @@ export async function renderKustomization(
     signal?.throwIfAborted();
     if (end.type === 'not-started') continue;
     if (end.exitCode !== 0) {
-      const lines = end.stderr.replace(errorLogPrefix, '').split('\n').filter((line) => !warningOrLogLine.test(line));
+      const lines = end.stderr
+        .replace(errorLogPrefix, '')
+        .split('\n')
+        .filter((line) => !warningOrLogLine.test(line));
       const reason = lines.join(' ').trim() || end.description;
       const command = renderer.join(' ');
       const advice = adviseOnFlags(reason, command, directory);

@@ -1,0 +1,87 @@
+name: frontdesk try
+description: Installs, upgrades, restarts, drains and uninstalls charts and manifests in a temporary cluster.
+
+# Without inputs, the action reads .frontdesk.yaml. It uses the runner's Node.js, Helm and kubectl.
+inputs:
+  path:
+    description: Charts, kustomizations or manifests, with one path or glob on each line.
+  config:
+    description: The configuration file.
+  each-values:
+    description: Globs of values files, relative to each chart, one on each line. Each file is a case.
+  values:
+    description: Values files for every case, one on each line.
+  upgrade-from-ref:
+    description: The git commit, branch or tag that has the old version of each project.
+  changed-since:
+    description: Skips the projects that have not changed since this git commit, branch or tag.
+  kubernetes-version:
+    description: The Kubernetes release to check against, in quotes, such as '1.30'.
+  fail-on-warning:
+    description: Whether a warning fails the step, true or false.
+  args:
+    description: Further arguments, one on each line, such as --namespace=shop. No shell reads them.
+  output:
+    description: The format of the report, which is github, sarif, junit, json or text.
+    default: github
+  output-file:
+    description: The file for the report. By default, the report goes to the log.
+  working-directory:
+    description: The directory to which the other paths are relative.
+    default: .
+
+runs:
+  using: composite
+  steps:
+    - name: Build frontdesk
+      shell: bash
+      run: node "$GITHUB_ACTION_PATH/scripts/prepare.mjs"
+
+    - name: Run frontdesk try
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      # The inputs reach the script only as variables, so their text is never run.
+      env:
+        TRY_PATH: ${{ inputs.path }}
+        TRY_CONFIG: ${{ inputs.config }}
+        TRY_EACH_VALUES: ${{ inputs.each-values }}
+        TRY_VALUES: ${{ inputs.values }}
+        TRY_UPGRADE_FROM_REF: ${{ inputs.upgrade-from-ref }}
+        TRY_CHANGED_SINCE: ${{ inputs.changed-since }}
+        TRY_KUBERNETES_VERSION: ${{ inputs.kubernetes-version }}
+        TRY_FAIL_ON_WARNING: ${{ inputs.fail-on-warning }}
+        TRY_ARGS: ${{ inputs.args }}
+        TRY_OUTPUT: ${{ inputs.output }}
+        TRY_OUTPUT_FILE: ${{ inputs.output-file }}
+      run: |
+        args=()
+        # Adds each line of $2 as one argument, after the prefix $1.
+        add() {
+          while read -r line; do
+            if [[ -n $line ]]; then args+=("$1$line"); fi
+          done <<<"${2//$'\r'/}"
+        }
+
+        add '' "$TRY_PATH"
+        # A path must not be read as a flag.
+        args=("${args[@]/#-/./-}")
+        add --config= "$TRY_CONFIG"
+        add --each-values= "$TRY_EACH_VALUES"
+        add --values= "$TRY_VALUES"
+        add --upgrade-from-ref= "$TRY_UPGRADE_FROM_REF"
+        add --changed-since= "$TRY_CHANGED_SINCE"
+        add --kubernetes-version= "$TRY_KUBERNETES_VERSION"
+        add --fail-on-warning= "$TRY_FAIL_ON_WARNING"
+        add --output= "$TRY_OUTPUT"
+        add '' "$TRY_ARGS"
+
+        # One stream keeps the order of the lines.
+        exec 2>&1
+        # Only the format github may give the runner commands.
+        if [[ $TRY_OUTPUT != github ]]; then
+          token=$(node --print 'crypto.randomUUID()')
+          echo "::stop-commands::$token"
+          trap 'echo "::$token::"' EXIT
+        fi
+        run() { node "$GITHUB_ACTION_PATH/dist/bundle/frontdesk/main.js" try "${args[@]}"; }
+        if [[ -n $TRY_OUTPUT_FILE ]]; then run >"$TRY_OUTPUT_FILE"; else run; fi
