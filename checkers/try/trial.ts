@@ -180,7 +180,9 @@ export class Trial {
   }
 
   readonly #isIgnoredByAnnotation = (candidate: Candidate): boolean =>
-    [this, this.secondInstallation].flatMap((trial) => trial?.origins.patternsOf(candidate) ?? []).some((it) => it.matches(candidate, this.aliasesOf));
+    [this, this.secondInstallation]
+      .flatMap((trial) => trial?.origins.patternsOf(candidate) ?? [])
+      .some((it) => it.matches(candidate, this.aliasesOf));
 
   /** Reads the current objects, and returns a snapshot. `workloads` reads only what readiness needs. */
   async observe(scope: 'all' | 'workloads' = 'all'): Promise<History> {

@@ -96,7 +96,13 @@ export class HelmRelease {
   readonly #namespace: string | undefined;
 
   /** Without `namespace`, the release is in that of the run. */
-  constructor(name: string, source: string, workspace: Workspace, askedApis: AskedApis, namespace?: string) {
+  constructor(
+    name: string,
+    source: string,
+    workspace: Workspace,
+    askedApis: AskedApis,
+    namespace?: string,
+  ) {
     this.#namespace = namespace;
     this.#name = name;
     this.#source = source;
