@@ -14,7 +14,7 @@ const kinds = [fluxKustomization, fluxHelmRelease, argoApplication, argoApplicat
 export const gitOpsKindOf = (object: KubeObject): GitOpsKind | undefined =>
   kinds.find((kind) => isKind(kind, groupKindOf(object)));
 
-/** What has become of one Flux or Argo CD object. */
+/** The result of following one Flux or Argo CD object. */
 export interface Outcome extends Delivery {
   readonly object: ObjectName;
   readonly targetNamespace: string;

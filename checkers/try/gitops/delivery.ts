@@ -1,4 +1,4 @@
-// What a Flux or Argo CD object delivers to the cluster, and what the readers of those objects need.
+// The types and helpers that the readers of Flux and Argo CD objects share.
 // For example, a Flux Kustomization with `path: ./apps` delivers the manifests of that directory.
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';

@@ -10,9 +10,9 @@ import { NotRendered } from './delivery.js';
 export interface GitSource {
   /** Empty if it is not known. */
   readonly url: string;
-  /** Whether it is the one that `flux bootstrap` sets up, which holds the cluster's own manifests. */
+  /** Whether `flux bootstrap` has set up the source, which then holds the cluster's manifests. */
   readonly isBootstrap?: boolean;
-  /** Whether it names a tag or a commit, whose paths may differ from those of the work tree. */
+  /** Whether the source names a tag or a commit, whose paths may differ from those of the work tree. */
   readonly isPinned: boolean;
 }
 

@@ -1,4 +1,4 @@
-// What a run knows about its Flux and Argo CD objects, and what that means for its verdict.
+// Records the GitOps sources that a run has followed or left out, for its coverage and its verdict.
 // For example, a Secret that is missing beside a HelmRelease with a remote chart gives only a note,
 // because that chart may have it.
 import type { Assumption } from '../../assumptions.js';
