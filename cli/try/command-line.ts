@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { isGlob, type Namer } from '../../checkers/try/repository/projects.js';
 import type { RepositoryRequest } from '../../checkers/try/repository/select-cases.js';
+import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { parseArguments, UsageError, type FlagValues } from '../../runtime/flag-parser.js';
 import { splitShorthands } from '../client/flags.js';
 import { tryFlags } from './flags.js';
@@ -33,7 +34,7 @@ function rejectMisplacedCommand(words: readonly string[]): void {
   const word = words.find((it) => !existsSync(it) && !isGlob(it));
   if (words.length > 1 && word !== undefined)
     throw new UsageError(
-      `unexpected argument ${JSON.stringify(word)}: no such PATH exists; put -- before a command`,
+      `unexpected argument ${JSON.stringify(word)}: no such PATH exists; put ${quoteArgument('--')} before a command`,
     );
 }
 

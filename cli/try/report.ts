@@ -1,5 +1,4 @@
 // The text and JUnit forms of the report of `frontdesk try`.
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
 import { append } from '../../checkers/append.js';
 import { formatJUnit, type JUnitCase, type JUnitSuite } from '../../checkers/junit.js';
 import {
@@ -18,6 +17,7 @@ import type {
   TryReport,
   TryWorkload,
 } from '../../checkers/try/types.js';
+import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { printable } from '../../runtime/sanitize.js';
 import {
   formatCoverage,
@@ -146,7 +146,7 @@ function formatUninstallation({ uninstall }: TryReport): string[] {
 }
 
 export const describeExit = ({ args, exitCode }: TryCommand): string =>
-  `${shellQuote(args[0] ?? '')} exited with code ${exitCode}`;
+  `${quoteArgument(args[0] ?? '')} exited with code ${exitCode}`;
 
 function formatAwaited(command: TryCommand | undefined): string[] {
   const lines = (command?.waitingFor ?? []).map((it) =>

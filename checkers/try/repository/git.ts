@@ -3,9 +3,10 @@
 import { execFile } from 'node:child_process';
 import { devNull } from 'node:os';
 import { resolve } from 'node:path';
-import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import { quoteArgument } from '../../../cluster/terminal-shell.js';
 import { errorMessage } from '../../../runtime/error-message.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { findProgram } from '../../../runtime/programs.js';
 
 export interface TreeEntry {
   readonly type: 'file' | 'symlink' | 'submodule';
@@ -55,7 +56,9 @@ const runGit = (cwd: string, args: readonly string[], options: GitOptions = {}):
   new Promise((onOutput, onFailure) => {
     const env = environmentFor(options.settings);
     const settings = { cwd, env, encoding: 'buffer', maxBuffer: Infinity } as const;
-    const child = execFile('git', args, settings, (error, stdout, stderr) => {
+    // Given only a name, Windows would prefer a git.exe in the repository.
+    const git = findProgram('git') ?? 'git';
+    const child = execFile(git, args, settings, (error, stdout, stderr) => {
       if (error === null) onOutput(stdout);
       else if (error.code === 'ENOENT') onFailure(new Error('git is not on PATH'));
       else onFailure(new GitFailure(`git ${args[0] ?? ''} failed: ${stderr.toString().trim()}`));
@@ -164,11 +167,11 @@ export class GitRepository {
 /** Returns a message suffix with the command that makes `ref` available. */
 function adviseFetch(ref: string, remote: string, isShallow: boolean): string {
   if (/[~^@:]/.test(ref)) return isShallow ? '; run: git fetch --unshallow' : '';
-  const fetch = `git fetch ${isShallow ? '--depth=1 ' : ''}${shellQuote(remote)}`;
+  const fetch = `git fetch ${isShallow ? '--depth=1 ' : ''}${quoteArgument(remote)}`;
   if (/^[\da-f]{40,}$/.test(ref)) return `; run: ${fetch} ${ref}`;
   if (ref.startsWith(`${remote}/`)) {
     const branch = ref.slice(remote.length + 1);
-    return `; run: ${fetch} ${shellQuote(`${branch}:refs/remotes/${ref}`)}`;
+    return `; run: ${fetch} ${quoteArgument(`${branch}:refs/remotes/${ref}`)}`;
   }
-  return `; run: ${fetch} ${shellQuote(`${ref}:${ref}`)}, or for a tag: ${fetch} tag ${shellQuote(ref)}`;
+  return `; run: ${fetch} ${quoteArgument(`${ref}:${ref}`)}, or for a tag: ${fetch} tag ${quoteArgument(ref)}`;
 }

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
+import { isWindows } from '../../../runtime/programs.js';
 import { fallBackOnError } from '../../command.js';
 import { isInside } from '../repository-root.js';
 import { formatOf, isArchive } from '../steps/sources.js';
@@ -130,7 +131,12 @@ export class OldTree {
           throw new IncompleteVersion(
             `the link ${relative('.', entry.path)} leaves the repository`,
           );
-        await symlink(target, file);
+        await symlink(target, file).catch((error: unknown) => {
+          if (!isWindows) throw error;
+          throw new IncompleteVersion(
+            'it has a link, which Windows lets only administrators create',
+          );
+        });
         targets.push(target);
       }
       this.#pending.delete(entry);

@@ -5,9 +5,9 @@ import {
   readManifests,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
 import { openClient } from '../../../cluster/client/http-transport.js';
 import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
+import { quoteArgument } from '../../../cluster/terminal-shell.js';
 import { fallBackOnError } from '../../command.js';
 import { capabilitiesOf, isCustomApi } from '../api-versions.js';
 import type { TrySettings } from '../options.js';
@@ -186,7 +186,7 @@ export class HelmRelease {
     const { kubernetesVersion, apis } = settings;
     const namespace = this.#namespace ?? settings.namespace;
     if (error.includes('missing in charts/'))
-      return [`run: helm dependency build ${shellQuote(this.#source)}`];
+      return [`run: helm dependency build ${quoteArgument(this.#source)}`];
     if (error.includes('chart requires kubeVersion'))
       return ['to check the chart against a release that it supports, pass --kubernetes-version'];
     if (values === undefined || !renderingError.test(error)) return [];
@@ -195,7 +195,7 @@ export class HelmRelease {
     if (kubernetesVersion !== undefined) args.push('--kube-version', kubernetesVersion);
     if (apis.length > 0) args.push('--api-versions', apis.flatMap(capabilitiesOf).join());
     const advice = [
-      `to see the templates, run: helm template ${args.map(shellQuote).join(' ')} --debug`,
+      `to see the templates, run: helm template ${args.map(quoteArgument).join(' ')} --debug`,
     ];
     if (this.absentApis.length === 0 || !error.includes(deliberateFailure)) return advice;
     const flag = `--api-versions ${this.absentApis.join()}`;

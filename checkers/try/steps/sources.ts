@@ -4,8 +4,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
 import { expandGlob, findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
+import { quoteArgument } from '../../../cluster/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findKustomization } from '../../kustomize.js';
 import { isUrl } from './values-files.js';
@@ -24,7 +24,7 @@ export function formatOf(path: string): 'chart' | 'kustomization' | 'manifests' 
 /** @throws UsageError if the path does not exist. For a remote project, it says how to download it. */
 export function requireLocalProject(path: string): void {
   if (existsSync(path)) return;
-  const pull = `run \`helm pull ${shellQuote(path)}\`, and pass the archive`;
+  const pull = `run \`helm pull ${quoteArgument(path)}\`, and pass the archive`;
   if (path.startsWith('oci://') || (isUrl(path) && isArchive(path)))
     throw new UsageError(`${path} does not exist locally, and is not downloaded; ${pull}`);
   if (isUrl(path))
@@ -51,7 +51,7 @@ export async function rejectRawSources(filename: string, recursive = false): Pro
   for (const path of [...paths, ...files]) {
     const format = formatOf(path);
     if (format === 'manifests') continue;
-    const source = shellQuote(findKustomization(path) ?? chartPathOf(path));
+    const source = quoteArgument(findKustomization(path) ?? chartPathOf(path));
     throw new ManifestError(
       `${source} is a ${format}, not plain manifests; run: frontdesk try ${source}`,
     );
@@ -67,7 +67,7 @@ export async function rejectProjectRoot(path: string): Promise<void> {
     (directory) => formatOf(directory) !== 'manifests',
   );
   if (projects.length === 0) return;
-  const commands = projects.slice(0, 10).map((it) => `\n  frontdesk try ${shellQuote(it)}`);
+  const commands = projects.slice(0, 10).map((it) => `\n  frontdesk try ${quoteArgument(it)}`);
   throw new UsageError(
     `${path} is not a chart or a kustomization; run one of:${commands.join('')}`,
   );
