@@ -235,3 +235,17 @@ startStore().then(async (store) => {
   });
   expect((await run(process.execPath, [outfile])).stdout).toBe('200\n');
 });
+
+it('passes the smoke test that other systems run too', async () => {
+  const { dependencies } = JSON.parse(await readFile(inPackage('package.json'), 'utf8'));
+  for (const name of Object.keys(dependencies)) {
+    const [nameOrScope] = name.split('/');
+    if (!existsSync(join(project, 'node_modules', nameOrScope))) await link(nameOrScope);
+  }
+  const smokeTest = join(root, 'test/installed/smoke.mjs');
+  // A failure has its report in stdout, which the error's message omits.
+  const { stdout } = await run(process.execPath, ['--test-reporter=tap', smokeTest]).catch(
+    (error) => error,
+  );
+  expect(stdout).toContain('# fail 0\n# cancelled 0\n# skipped 0\n');
+}, 600_000);
