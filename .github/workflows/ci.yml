@@ -1,3 +1,4 @@
+# Runs the checks of .ci/run as separate jobs, and tests the package on each system.
 name: CI
 
 on:
@@ -14,9 +15,29 @@ defaults:
     shell: bash
 
 jobs:
-  check:
+  lint:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      # This also installs the packages.
+      - run: npm run build
+      - run: npm run format:check
+      - run: npm run typecheck
+      - run: npm run lint
+      - run: npm run lint:unused
+
+  tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest and the newest supported version.
+        node: ['20.19.0', '26']
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,15 +45,58 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
+          node-version: ${{ matrix.node }}
+      - uses: ./.github/actions/install-test-programs
+      # A path adds the end-to-end tests and the slow ones.
+      - run: npm test -- dist/test/
+
+  long-tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - uses: ./.github/actions/install-test-programs
+      - run: npm run playground
+      - run: npm run test:long -- --testPathIgnorePatterns=/dist/test/browser/
+      # The browser tests time out beside others, and would be skipped if the image had no browser.
+      - run: command -v chromium || command -v google-chrome
+      - run: npm run test:long -- --testPathPatterns=/dist/test/browser/
+      - run: npm run soak -- --seconds=60
+      - run: npm run chaos -- --seconds=95
+
+  # The runner's image has Java, Maven and Python.
+  examples:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
           node-version: 24
       - uses: actions/setup-go@v6
         with:
           go-version: stable
           cache-dependency-path: docs/examples/*/go.sum
-      # .ci/run installs the Kubernetes binaries with micromamba.
-      - uses: mamba-org/setup-micromamba@v2
-      - run: sudo apt-get update && sudo apt-get install -y etcd-server etcd-client haproxy chromium-browser
-      - run: bash .ci/run
+      - run: npm run examples
+
+  smoke-test:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-15, windows-2025]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm run test:installed
 
   package:
     strategy:
