@@ -8,11 +8,13 @@ import { list, watch } from './reads.js';
 import { etcdCases, requestCases } from './requests.js';
 import { largeSimulation, simulation, simulationScaling } from './simulation.js';
 import { testController } from './test-controller.js';
+import { tryRepositoryCases } from './try-repository.js';
 
 export const cases: readonly Case[] = [
   firstCluster,
   tryObjects,
   tryPhases,
+  ...tryRepositoryCases,
   ...requestCases,
   ...etcdCases,
   list,

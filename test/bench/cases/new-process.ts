@@ -16,7 +16,7 @@ const reportCpu = `data:text/javascript,process.on('exit', () => {
 })`.replaceAll('\n', '');
 
 /** Runs Node.js. The CPU time leaves out what later `exit` listeners do, and the elapsed time does not. */
-async function runNode(args: readonly string[]) {
+export async function runNode(args: readonly string[]) {
   const startedMs = performance.now();
   const options = { maxBuffer: 2 ** 28 };
   const { stderr } = await promisify(execFile)(
@@ -30,7 +30,7 @@ async function runNode(args: readonly string[]) {
   };
 }
 
-const inBuild = ({ target }: Server, file: string): string =>
+export const inBuild = ({ target }: Server, file: string): string =>
   join(target.directory!, 'dist/bundle/frontdesk', file);
 
 const libraryScript = (server: Server, body: string): string =>
