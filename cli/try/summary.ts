@@ -35,9 +35,15 @@ const hasDetails = (report: TryReport): boolean =>
   countWarnings(report) > 0 ||
   report.findings.some(({ ignoredByAnnotation }) => ignoredByAnnotation);
 
-function formatDetails({ name, report }: NamedReport): string[] {
-  const lines = formatProblems(report).flat().join('\n').split('\n');
-  return [printable(`${name}:`), ...lines.map((line) => `  ${line}`)];
+/** The values files of one chart often have the same findings, which then share one section. */
+function formatDetails(cases: readonly NamedReport[]): string[][] {
+  const namesByDetails = new Map<string, string[]>();
+  for (const { name, report } of cases.filter((each) => hasDetails(each.report)))
+    append(namesByDetails, formatProblems(report).flat().join('\n'), printable(name));
+  return [...namesByDetails].map(([details, names]) => [
+    `${names.join(',\n')}:`,
+    ...details.split('\n').map((line) => `  ${line}`),
+  ]);
 }
 
 function describeResult(report: TryReport, options: FailOptions): string {
@@ -121,9 +127,7 @@ function formatVerdict(summary: TryRepositoryReport): string[] {
 
 function formatText(summary: TryRepositoryReport, options: FailOptions): string {
   return joinSections([
-    ...namedReportsOf(summary)
-      .filter(({ report }) => hasDetails(report))
-      .map(formatDetails),
+    ...formatDetails(namedReportsOf(summary)),
     formatCoverage({ checked: [], notChecked: listNotChecked(summary.cases) }),
     formatTable(summary, options),
     formatVerdict(summary),

@@ -1,10 +1,11 @@
-// Decides which projects have changed since a git commit. In doubt, a project counts as changed.
+// Decides which projects `--changed-since` skips. For example, a change in `base/` selects every
+// overlay that is built from it. In doubt, a project counts as changed.
 import { realpathSync } from 'node:fs';
+import { expandFilename } from '../steps/sources.js';
 import { valuesFilesOf } from '../steps/values-files.js';
 import type { GitRepository } from './git.js';
 import { listInputs, locationOf, overlaps } from './project-inputs.js';
 import { isGlob, type PlannedCase } from './projects.js';
-import { expandFilename } from '../steps/sources.js';
 import type { Selection } from './select-cases.js';
 
 /** A glob stands for the directory that it searches, because a match may have been deleted. */

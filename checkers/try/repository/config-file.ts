@@ -23,7 +23,13 @@ import { parseIgnorePattern } from '../ignore.js';
 import { findRepositoryRoot, isInside } from '../repository-root.js';
 import { isStandardInput, isUrl, listOf } from '../steps/values-files.js';
 import { listInputs, locationOf } from './project-inputs.js';
-import { findValuesFiles, onlyGiven, type ProjectEntry, type ProjectOptions } from './projects.js';
+import {
+  findValuesFiles,
+  onlyGiven,
+  requireEffect,
+  type ProjectEntry,
+  type ProjectOptions,
+} from './projects.js';
 import type { TryRepositoryOptions } from './types.js';
 
 export const defaultConfigFile = '.frontdesk.yaml';
@@ -135,11 +141,12 @@ class ConfigReader {
       for (const chart of paths) await this.#requireSafe(await findValuesFiles(chart, pattern));
     });
     const files = await this.#expandAll([...field, 'values'], values);
-    return {
-      paths,
-      options: onlyGiven({ ...options, values: files, ignore: listOf(ignore) }),
-      locate: (option) => this.#locate([...field, option]),
-    };
+    const given = onlyGiven({ ...options, values: files, ignore: listOf(ignore) });
+    await requireEffect(paths, given, (option) => option).catch((error: unknown) => {
+      if (!(error instanceof UsageError)) throw error;
+      throw this.#errorAt([...field, error.unknown ?? 'path'], error.message);
+    });
+    return { paths, options: given };
   }
 
   /** Converts each string of a field, and adds its line to an error. */
@@ -194,13 +201,10 @@ class ConfigReader {
     }
   }
 
-  #locate(field: FieldPath): string {
-    const { line } = this.#document;
-    return `${this.#file}, line ${findFieldLine(this.#text, line, field) ?? line}`;
-  }
-
   #errorAt(field: FieldPath, message: string): UsageError {
-    return new UsageError(printable(`${this.#locate(field)}: ${message}`));
+    const firstLine = this.#document.line;
+    const line = findFieldLine(this.#text, firstLine, field) ?? firstLine;
+    return new UsageError(printable(`${this.#file}, line ${line}: ${message}`));
   }
 }
 

@@ -95,7 +95,7 @@ export class GitRepository {
 
   /** Resolves to the hash of a commit. Only that hash is passed to other commands. */
   async resolveCommit(ref: string): Promise<string> {
-    if (/^[-^]|^$|\0/.test(ref))
+    if (/^[-^]|^$|\p{Cc}/u.test(ref))
       throw new UsageError(`${JSON.stringify(ref)} is not a git commit, branch or tag`);
     const commit = await this.#query('rev-parse', '--verify', '--quiet', `${ref}^{commit}`);
     if (commit !== undefined) return commit;

@@ -1,4 +1,6 @@
-// Copies the old version of each project from a git commit into a temporary directory.
+// Copies the old version of each project from a git commit into a temporary directory, for
+// `--upgrade-from-ref`. The directory has the layout of the repository, so that a base such as
+// `../base` is found there too.
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -7,9 +9,9 @@ import { fallBackOnError } from '../../command.js';
 import { isInside } from '../repository-root.js';
 import { formatOf, isArchive } from '../steps/sources.js';
 import { isUrl, valuesFilesOf } from '../steps/values-files.js';
+import type { TryOptions } from '../types.js';
 import type { GitRepository, TreeEntry } from './git.js';
 import { dependenciesOf, listInputs, locationOf, overlaps } from './project-inputs.js';
-import type { TryOptions } from '../types.js';
 
 /** What a commit has of one case. `ref` is the commit as the user has named it. */
 export type OldVersion = { readonly ref: string } & (

@@ -1,4 +1,6 @@
-// Expands projects into cases: one for each values file of a chart, or else one for the project.
+// Expands projects into cases. A project is a chart, a kustomization or manifests, and a case is one
+// run of `try` on it. With `--each-values 'ci/*'`, `charts/web` gives a case such as
+// `charts/web (ci/ha.yaml)` for each file. A project without such files is one case.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
@@ -19,8 +21,6 @@ export type Namer = (option: string) => string;
 export interface ProjectEntry {
   readonly paths: readonly string[];
   readonly options: ProjectOptions;
-  /** Returns the file and the line of a setting, if the entry is from a file. */
-  readonly locate?: (option: string) => string;
 }
 
 export interface PlannedCase {

@@ -1,8 +1,9 @@
-// Runs one case, with the old version that git has of it.
+// Runs one case, which is a project with one values file. With `--upgrade-from-ref main`, it upgrades
+// from the copy that old-version.ts has made, or else adds to the report why it could not. A `Trial`
+// is the cluster of the run, with what the run has found so far.
 import { sep } from 'node:path';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { describeFailure } from '../../../cluster/describe-failure.js';
+import { isRecord, isString } from '../../../runtime/fields.js';
 import type { TrySettings } from '../options.js';
 import { isInside } from '../repository-root.js';
 import { runTry, type TryHooks } from '../run.js';
@@ -79,11 +80,15 @@ const hasReachedUpgrade = ({ phases }: TryReport): boolean =>
 const toGitPaths = (text: string, { root, ref }: FoundVersion): string =>
   text.split(`${root}${sep}`).join(`${ref}:`).split(root).join(ref);
 
-const withGitPaths = (report: TryReport, old: FoundVersion): TryReport =>
-  // Safe because only the contents of strings change, and an optional field.
-  JSON.parse(JSON.stringify(report), (key, value: Json) => {
-    // A temporary file is gone when the report is read, so it is no source.
-    if (key === 'source' && isJsonObject(value))
-      return isInside(old.root, getString(value, 'file')) ? undefined : value;
-    return typeof value === 'string' && key !== 'file' ? toGitPaths(value, old) : value;
-  }) as TryReport;
+/** Removes the paths of the old version's temporary files, which are gone when a user reads them. */
+function withGitPaths(report: TryReport, old: FoundVersion): TryReport {
+  const convert = (_: string, value: unknown): unknown => {
+    if (isString(value)) return toGitPaths(value, old);
+    const isOldSource =
+      isRecord(value) && isString(value['file']) && isInside(old.root, value['file']);
+    // An object that only the old version has belongs to the project as a whole.
+    return isOldSource ? report.source : value;
+  };
+  // Safe because each value is replaced with one of its own type.
+  return JSON.parse(JSON.stringify(report, convert)) as TryReport;
+}

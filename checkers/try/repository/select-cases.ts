@@ -1,5 +1,5 @@
-// Combines the options with the configuration file into a list of cases, and validates all of them
-// before any cluster starts.
+// Combines the options with the configuration file into a list of cases, each of which is one project
+// with one values file. It validates all of them before any cluster starts.
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { normalize, resolve } from 'node:path';
@@ -115,7 +115,6 @@ async function findEntries(
       entry.paths.some((it) => resolve(it) === absolute),
     );
     if (listed.length === 0) return [{ paths: [path], options: {} }];
-    // The other paths of such an entry may be the only ones on which a setting has an effect.
     return listed.map(({ options }) => ({ paths: [path], options }));
   });
 }
@@ -143,19 +142,13 @@ function planWithoutProject(
 
 /** The given options win over those of the entry, and these over the file's `defaults`. */
 async function expandEntry(
-  { paths, options, locate }: ProjectEntry,
+  { paths, options }: ProjectEntry,
   defaults: TryOptions,
   given: ProjectOptions,
   nameOf: Namer,
 ): Promise<PlannedCase[]> {
   const merged = { ...defaults, ...options, ...given };
   const ignore = [...(given.ignore ?? defaults.ignore ?? []), ...(options.ignore ?? [])];
-  try {
-    if (locate !== undefined) await requireEffect(paths, options, (option) => option);
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    throw new UsageError(`${locate?.(error.unknown ?? 'path')}: ${error.message}`);
-  }
   const cases: PlannedCase[] = [];
   for (const path of paths)
     cases.push(...(await expandProject(path, { ...merged, ignore }, nameOf)));

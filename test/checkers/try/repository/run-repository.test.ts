@@ -1,13 +1,14 @@
 // Several cases from the command line and the library, in real child processes.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
 import { tryRepository } from '../../../../checkers/index.js';
 import { runCli } from '../../../cli/in-process.js';
 import { until } from '../../../support/until.js';
+import { claim } from '../../../support/workloads.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
 import { chart, commit, configMap, enterRepository, writeFiles } from './test-repository.js';
 
@@ -61,6 +62,17 @@ Failed: 1 of 3 cases. Skipped 1 project. No container ran: the Pods were simulat
       findings: [],
       notes: [{ assumption: 'new-project', message: expect.stringContaining('main has no app') }],
     });
+  });
+
+  it('names no temporary file as the source of an object that the upgrade has deleted', async () => {
+    enterRepository({ ...chart('web'), 'web/templates/claim.yaml': claim('data') });
+    rmSync('web/templates/claim.yaml');
+    const args = ['web', '--upgrade-from-ref=main', '--phases=upgrade', '-o', 'json'];
+    const { stdout } = await runCli(['try', ...args]);
+    expect(stdout).not.toContain('frontdesk-try-');
+    const { findings, coverage } = JSON.parse(stdout);
+    expect(findings).toMatchObject([{ rule: 'data-lost', source: { file: 'web/Chart.yaml' } }]);
+    expect(coverage.checked).toContain('install: that main:web installs and becomes ready');
   });
 
   it('says in its last line that nothing was checked', async () => {

@@ -2,6 +2,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { selectCases } from '../../../../checkers/try/repository/select-cases.js';
 import { UsageError } from '../../../../runtime/flag-parser.js';
+import { blocksOf } from '../../../docs/pages.js';
 import { chart, configMap, enterRepository, writeFiles } from './test-repository.js';
 
 const files = {
@@ -113,6 +114,17 @@ changedSince: main
       { name: 'charts/db' },
       { name: 'charts/db #2', options: { values: ['prod.yaml'] } },
     ]);
+  });
+
+  it('is valid in each example of the guide', async () => {
+    const blocks = blocksOf('docs/guides/check-a-repository.md').map(({ code }) => code);
+    const counts = [];
+    enterRepository({ ...files, 'test/cluster/a.yaml': configMap('a') });
+    for (const code of blocks.filter((it) => it.includes('projects:'))) {
+      writeFiles({ '.frontdesk.yaml': code });
+      counts.push((await namesOf()).length);
+    }
+    expect(counts).toEqual([3, 4]);
   });
 
   const project = 'projects:\n  - path: charts/web\n';
