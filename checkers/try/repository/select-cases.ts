@@ -57,9 +57,9 @@ export function asksForSeveral(request: RepositoryRequest): boolean {
 
 /** @throws UsageError for an invalid option or configuration file. */
 export async function selectCases(request: RepositoryRequest, nameOf: Namer): Promise<Selection> {
-  const { paths, config: _, upgradeFromRef, changedSince, parallel, ...rest } = request;
+  const { paths, config: namedFile, upgradeFromRef, changedSince, parallel, ...rest } = request;
   const given: ProjectOptions = onlyGiven(rest);
-  const configFile = configFileOf(request);
+  const configFile = namedFile ?? configFileOf(request);
   const config = configFile === undefined ? undefined : await loadConfig(configFile);
   const { upgradeFromRef: fileRef, changedSince: fileBase, ...defaults } = config?.options ?? {};
   const common = {
