@@ -5,7 +5,7 @@ import type { TryProblem } from '../problem.js';
 import { distinct } from '../verdict.js';
 import type { Renaming } from './renaming.js';
 
-/** Returns the problems that remain after each of `known` has cancelled at most one. */
+/** Each of `known` cancels the problems with its own text, or else at most one similar problem. */
 function subtract(
   problems: readonly TryProblem[],
   known: readonly TryProblem[],
@@ -20,10 +20,13 @@ function subtract(
   const textOf = (problem: TryProblem): string =>
     namesOf(problem) + renaming.normalize(problem.message);
 
-  let remaining = [...problems];
-  const unmatched = [...known];
+  // A chart may repeat an object in `default` and in the release's namespace, and with it a problem.
+  const texts = new Set(problems.map(textOf));
+  const knownTexts = new Set(known.map(textOf));
+  let remaining = problems.filter((problem) => !knownTexts.has(textOf(problem)));
+  const unmatched = known.filter((problem) => !texts.has(textOf(problem)));
   // The closest pairs go first. The last key pairs names that were truncated or have a hash.
-  for (const keyOf of [textOf, namesOf, kindsOf]) {
+  for (const keyOf of [namesOf, kindsOf]) {
     const keys = unmatched.map(keyOf);
     remaining = remaining.filter((problem) => {
       const index = keys.indexOf(keyOf(problem));
