@@ -2,7 +2,12 @@
 // so a check looks up what they would do. For example, a Pod's Secret is not missing if a
 // cert-manager Certificate names it in `spec.secretName`. To teach the checks about a project, add
 // a row with its documentation.
-import { getString, getStringMap, isSet } from '../apiserver/apimachinery/field-accessors.js';
+import {
+  getBool,
+  getString,
+  getStringMap,
+  isSet,
+} from '../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   type JsonObject,
@@ -11,7 +16,7 @@ import {
 
 /** An object that a controller creates from one of the user's objects, its input. */
 export interface CreatedObject {
-  readonly kind: 'ConfigMap' | 'Secret';
+  readonly kind: 'ConfigMap' | 'Secret' | 'ServiceAccount';
   /** The type of the input: `Kind.group` for a custom resource, and `Kind` for a built-in one. */
   readonly inputType: string;
   readonly namesOf: (input: KubeObject) => readonly string[];
@@ -40,7 +45,7 @@ export interface KnownProject {
   readonly name: string;
   /** The documentation that the row follows. */
   readonly source: string;
-  /** The Secrets and ConfigMaps that its controller would create. */
+  /** The objects that its controller would create. */
   readonly creates?: readonly CreatedObject[];
   /** The references of each type of custom resource. */
   readonly references?: Readonly<Record<string, readonly CustomReference[]>>;
@@ -137,6 +142,14 @@ function reloaderRestarts(annotations: Annotations, { kind, metadata }: KubeObje
     listedNames.some((name) => name.trim() === metadata.name)
   );
 }
+
+/** The operator creates `NAME-SUFFIX` for the part of the spec at `path`, unless that names an account. */
+const openTelemetryAccount =
+  (suffix: string, ...path: string[]) =>
+  (input: KubeObject): string[] =>
+    getString(input, 'spec', ...path, 'serviceAccount') === ''
+      ? ownName(input).map((name) => `${name}-${suffix}`)
+      : [];
 
 export const knownProjects: readonly KnownProject[] = [
   {
@@ -259,6 +272,28 @@ export const knownProjects: readonly KnownProject[] = [
       'kube-dns',
       'kube-proxy',
       'kube-scheduler',
+    ],
+  },
+  {
+    name: 'OpenTelemetry Operator',
+    source:
+      'https://github.com/open-telemetry/opentelemetry-helm-charts/blob/main/charts/opentelemetry-kube-stack/templates/clusterrole.yaml',
+    creates: [
+      {
+        kind: 'ServiceAccount',
+        inputType: 'OpenTelemetryCollector.opentelemetry.io',
+        namesOf: (input) => [
+          ...openTelemetryAccount('collector')(input),
+          ...(getBool(input, 'spec', 'targetAllocator', 'enabled')
+            ? openTelemetryAccount('targetallocator', 'targetAllocator')(input)
+            : []),
+        ],
+      },
+      {
+        kind: 'ServiceAccount',
+        inputType: 'OpAMPBridge.opentelemetry.io',
+        namesOf: openTelemetryAccount('opamp-bridge'),
+      },
     ],
   },
   {

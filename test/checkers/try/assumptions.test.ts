@@ -298,6 +298,15 @@ const cases = [
     [certificate, app('web', usesSecret('web-tls'))],
     [certificate, app('web', usesSecret('web-db'))],
   ],
+  [
+    'controller-creates-object',
+    'missing-service-account',
+    [resource('opentelemetry.io', 'OpenTelemetryCollector', 'agent'), runsAs('agent-collector')],
+    [
+      resource('opentelemetry.io', 'OpenTelemetryCollector', 'agent', { serviceAccount: 'own' }),
+      runsAs('agent-collector'),
+    ],
+  ],
   ['container-creates-object', 'missing-secret', generator('admission'), generator('serving')],
   [
     'operator-creates-object',
