@@ -1,6 +1,13 @@
-// Run Jest through the npm scripts, which first transpile the tests to dist/.
+// Jest runs the transpiled tests in dist/. The npm scripts select a project; `npx jest` runs all.
+import { execFileSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
+import { fromRoot } from './scripts/project.mjs';
 import { groupTestFiles } from './test/support/jest/projects.mjs';
+
+// `npm test` has done this already, but `npx jest` and editors have not.
+execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--assets-only'], {
+  stdio: 'inherit',
+});
 
 const inProcessProjects = ['unit', 'integration'];
 

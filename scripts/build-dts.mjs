@@ -25,9 +25,7 @@ const moduleTypes = { 'dist/bundle/types': 'module', 'dist/bundle/types-commonjs
  */
 const require = createRequire(import.meta.url);
 
-/** This takes two seconds, so it is skipped, and the compiler not loaded, if no input changed. */
-export async function buildDeclarations() {
-  if (isUpToDate()) return;
+async function buildDeclarations() {
   const ts = require('typescript');
   const sources = findReachableSources(ts);
   const flagsDirectory = dirname(optionsFile);
@@ -163,3 +161,6 @@ function formatOptions(ts, checker, file, options) {
   });
   return `export interface FlagOptions {\n${lines.join('\n')}\n}\n`;
 }
+
+// This takes two seconds, so it is skipped, and the compiler not loaded, if no input changed.
+if (!isUpToDate()) await buildDeclarations();

@@ -8,7 +8,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { formatLicenseSection, formatPackageLicenses } from './build-licenses.mjs';
 import { writeBundle } from './esbuild.mjs';
-import { fromRoot, readJson, readManifest, root } from './project.mjs';
+import { fromRoot, readLockfile, readManifest, root } from './project.mjs';
 
 const outdir = fromRoot('dist/executable');
 const scratch = join(outdir, 'build');
@@ -36,11 +36,8 @@ function readTree(directory) {
 
 /** Lists the installed packages that are not only for development. */
 function findRuntimePackages() {
-  const lockfile = /** @type {{ packages: Record<string, { dev?: true }> }} */ (
-    readJson('package-lock.json')
-  );
-  return Object.entries(lockfile.packages)
-    .filter(([path, { dev }]) => path !== '' && dev !== true && fs.existsSync(fromRoot(path)))
+  return Object.entries(readLockfile('.'))
+    .filter(([path, { dev }]) => dev !== true && fs.existsSync(fromRoot(path)))
     .map(([path]) => path);
 }
 

@@ -3,18 +3,16 @@
 // @kubernetes/client-node. That package has none for fields of a named type, so those come from
 // kubernetes-types, which describes an older Kubernetes release.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { findModelPackage, stableModelFile } from './model-package.mjs';
 import { fromRoot, readManifest } from './project.mjs';
 
 /** @typedef {[description: string, fields: Record<string, string>]} Model */
 
-const primaryPackage = 'node_modules/@kubernetes/client-node';
+const primaryPackage = findModelPackage().directory;
 const fallbackPackage = 'node_modules/kubernetes-types';
 export const descriptionPackages = [primaryPackage, fallbackPackage];
 
 const target = fromRoot('dist/bundle/field-texts.json');
-
-/** Matches V1Pod and CoreV1Event but not V1beta1IPAddress, since only stable versions are served. */
-const stableModelFile = /V[0-9]+[A-Z]\w*\.d\.ts$/;
 
 /** Matches a one-line doc comment of client-node and the class or field that follows it. */
 const primaryComment = /\/\*\*\n\s*\* (.*)\n\s*\*\/\n\s*(?:export declare class|'([^']+)'\??:)/g;
@@ -39,7 +37,7 @@ export function buildFieldDescriptions() {
   /** @type {Record<string, Model>} */
   const models = {};
   for (const file of readdirSync(fromRoot(directory))) {
-    if (!stableModelFile.test(file)) continue;
+    if (!stableModelFile.test(`dist/gen/models/${file}`)) continue;
     const model = parseModel(readFileSync(fromRoot(directory, file), 'utf8'));
     const [description, fields] = model;
     if (description !== '' || Object.keys(fields).length > 0)

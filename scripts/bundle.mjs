@@ -5,7 +5,6 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { buildCommonJs } from './build-cjs.mjs';
 import { buildConsole } from './build-console.mjs';
-import { buildDeclarations } from './build-dts.mjs';
 import { buildFieldDescriptions, descriptionPackages } from './build-field-descriptions.mjs';
 import { buildLicenses } from './build-licenses.mjs';
 import { buildValidators } from './build-validators.mjs';
@@ -64,7 +63,6 @@ if (!process.argv.includes('--assets-only')) {
   writeFileSync(fromRoot('dist/bin/frontdesk.cmd'), batchFile);
 
   buildLicenses([esModules, yamlWorker, buildCommonJs(), consolePage], descriptionPackages);
-  await buildDeclarations();
 }
 
 /** Names the commit for `frontdesk version`. A copy inside another repository has none. */

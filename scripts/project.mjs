@@ -44,8 +44,26 @@ export const readJson = (path) => JSON.parse(readFileSync(fromRoot(path), 'utf8'
  * @property {string} version
  * @property {string} [license]
  * @property {Record<string, string>} [dependencies]
+ * @property {Record<string, string>} [devDependencies]
  */
 
 /** @param {string} directory A package's directory, relative to the repository root. */
 export const readManifest = (directory) =>
   /** @type {Manifest} */ (readJson(join(directory, 'package.json')));
+
+/** @typedef {{ version: string, integrity: string, dev?: true, optional?: true, link?: true }} Locked */
+/** @typedef {{ packages: Record<string, Locked> }} Lockfile */
+
+/**
+ * Returns the third-party packages of a lockfile, by the path at which they are installed.
+ *
+ * @param {string} directory The lockfile's directory, relative to the repository root.
+ */
+export function readLockfile(directory) {
+  const { packages } = /** @type {Lockfile} */ (readJson(join(directory, 'package-lock.json')));
+  return Object.fromEntries(
+    Object.entries(packages).filter(
+      ([path, { link }]) => path.startsWith('node_modules/') && link !== true,
+    ),
+  );
+}

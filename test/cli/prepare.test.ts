@@ -11,6 +11,20 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lockfile = (packages) => JSON.stringify({ packages });
 
+const locked = {
+  'node_modules/ws': { version: '1.0.0' },
+  'node_modules/other-platform': { version: '1.0.0', optional: true },
+  'node_modules/esbuild': { version: '2.0.0', dev: true },
+  'node_modules/typescript': { version: '3.0.0', dev: true },
+  'node_modules/jest': { version: '4.0.0', dev: true },
+  'node_modules/@kubernetes/client-node': { version: '5.0.0', dev: true },
+};
+
+/** This stub records its arguments, and installs the whole lockfile. */
+const npmStub = `#!/bin/sh
+echo "$*" >> npm-calls
+cp package-lock.json node_modules/.package-lock.json`;
+
 const server = `
 for (const signal of ['SIGINT', 'SIGTERM']) {
   process.on(signal, () => {
@@ -28,17 +42,31 @@ async function write(path, text) {
   await writeFile(join(clone, path), text);
 }
 
-async function prepare(env = {}) {
-  const options = { cwd: clone, env: { PATH: process.env.PATH, ...env } };
-  return (await promisify(execFile)(process.execPath, ['scripts/prepare.mjs'], options)).stderr;
+async function prepare(...flags) {
+  const env = { PATH: `${join(clone, 'stubs')}${delimiter}${process.env.PATH}` };
+  const args = ['scripts/prepare.mjs', ...flags];
+  return (await promisify(execFile)(process.execPath, args, { cwd: clone, env })).stderr;
 }
+
+/** Records the packages that count as installed, as npm does. */
+function setInstalled(names, changes = {}) {
+  const paths = names.map((name) => `node_modules/${name}`);
+  const installed = Object.fromEntries(paths.map((path) => [path, locked[path]]));
+  return write('node_modules/.package-lock.json', lockfile({ ...installed, ...changes }));
+}
+
+const npmCalls = async () => (await readFile(join(clone, 'npm-calls'), 'utf8')).trim().split('\n');
 
 beforeEach(async () => {
   clone = await mkdtemp(join(tmpdir(), 'frontdesk-clone-'));
   for (const path of ['package.json', 'scripts'])
     await cp(join(root, path), join(clone, path), { recursive: true });
-  await write('package-lock.json', lockfile({ 'node_modules/a': { version: '1.0.0' } }));
-  await cp(join(clone, 'package-lock.json'), join(clone, 'node_modules/.package-lock.json'));
+  await write('package-lock.json', lockfile(locked));
+  await setInstalled(['ws', 'esbuild', 'typescript']);
+  await mkdir(join(clone, 'node_modules/.cache/frontdesk/client-node-5.0.0'), { recursive: true });
+  await write('stubs/npm', npmStub);
+  await chmod(join(clone, 'stubs/npm'), 0o755);
+  await write('scripts/build-dts.mjs', '');
   await write('apiserver/a.ts', '');
   await write('scripts/bundle.mjs', '');
   await write('dist/bundle/frontdesk/main.js', server);
@@ -63,23 +91,48 @@ describe('prepare.mjs', () => {
     await expect(prepare()).rejects.toThrow('syntax error');
   });
 
-  it('installs only if the installed versions differ from the lockfile', async () => {
-    await write('bin/npm', '#!/bin/sh\necho "$1" >> npm-calls\n');
-    await chmod(join(clone, 'bin/npm'), 0o755);
-    const env = { PATH: `${join(clone, 'bin')}${delimiter}${process.env.PATH}` };
-    const optional = { 'node_modules/other-platform': { version: '1.0.0', optional: true } };
-    await write(
-      'package-lock.json',
-      lockfile({ 'node_modules/a': { version: '1.0.0' }, ...optional }),
-    );
-    expect(await prepare(env)).not.toContain('packages');
-
-    await write('package-lock.json', lockfile({ 'node_modules/a': { version: '1.0.1' } }));
-    await prepare(env);
-    await rm(join(clone, 'node_modules'), { recursive: true });
-    await prepare(env);
-    expect(await readFile(join(clone, 'npm-calls'), 'utf8')).toBe('install\nci\n');
+  it('installs neither Jest, TypeScript nor the tools for a server', async () => {
+    await setInstalled([]);
+    expect(await prepare('--no-types')).not.toContain('declarations');
+    const [call, ...others] = await npmCalls();
+    expect(others).toEqual([]);
+    expect(call).toMatch(/ --omit=dev --save-prod .* esbuild@2\.0\.0 /);
+    expect(call).not.toMatch(/ jest@| typescript@|--workspaces/);
   });
+
+  it('adds TypeScript and the declarations to the build of a server', async () => {
+    await setInstalled(['ws', 'esbuild']);
+    expect(await prepare('--no-types')).not.toContain('packages');
+    const output = await prepare();
+    expect(output).toContain('declarations');
+    expect(output).not.toContain('bundling');
+    expect(await npmCalls()).toEqual([expect.stringContaining(' typescript@3.0.0')]);
+  });
+
+  it('keeps the installed tools when a package differs from the lockfile', async () => {
+    await mkdir(join(clone, 'node_modules/jest'));
+    await setInstalled(['esbuild', 'jest'], { 'node_modules/ws': { version: '0.9.0' } });
+    await prepare('--no-types');
+    expect(await npmCalls()).toEqual([expect.stringContaining('--include=dev --workspaces')]);
+  });
+
+  it('installs the tools and builds once if several scripts start together', async () => {
+    const outputs = await Promise.all([1, 2, 3].map(() => prepare('--tools')));
+    expect(await npmCalls()).toEqual([expect.stringContaining('--workspaces')]);
+    expect(outputs.join('').match(/bundling/g)).toHaveLength(1);
+  });
+
+  it('takes over the lock of a build that was killed', async () => {
+    await write('scripts/bundle.mjs', `process.kill(process.ppid, 'SIGKILL');`);
+    await expect(prepare()).rejects.toMatchObject({ signal: 'SIGKILL' });
+    await write('scripts/bundle.mjs', '');
+    expect(await prepare()).toMatch(/^frontdesk: bundling/);
+  });
+});
+
+it('the lockfile puts every tool in the top-level node_modules, where the tests find it', async () => {
+  const { packages } = JSON.parse(await readFile(join(root, 'package-lock.json'), 'utf8'));
+  expect(Object.keys(packages).filter((path) => path.startsWith('test/'))).toEqual(['test/tools']);
 });
 
 describe('npm start', () => {

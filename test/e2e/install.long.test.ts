@@ -37,21 +37,17 @@ async function run(cwd, command, ...args) {
   return stdout.trim();
 }
 
-/** Installing from git installs every devDependency. The build does not use these large ones. */
-const testTools = /jest(?!\/diff-sequences)|eslint|prettier|playwright|kubectl|etcd3|fast-check/;
-
 let directory;
 const sources = {};
 
 /** Commits a copy of the working tree, so that uncommitted changes are tested too. */
 async function createRepository(repository) {
   const files = await run(root, 'git', 'ls-files', '-co', '--exclude-standard', '--', ':!test');
-  for (const file of files.split('\n'))
+  for (const file of [...files.split('\n'), 'test/tools/package.json'])
     if (existsSync(join(root, file))) cpSync(join(root, file), join(repository, file));
   const manifest = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
-  manifest.devDependencies = Object.fromEntries(
-    Object.entries(manifest.devDependencies).filter(([name]) => !testTools.test(name)),
-  );
+  // Installing from git installs every devDependency. Jest is most of them, and the build needs none of it.
+  delete manifest.devDependencies.jest;
   await writeFile(join(repository, 'package.json'), JSON.stringify(manifest));
   const identity = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
   await run(repository, 'git', 'init');
@@ -105,6 +101,9 @@ it.concurrent.each([
     expect(await run(project, process.execPath, 'program.mjs')).toBe('true 200');
     const installed = (path) => readFile(join(project, 'node_modules/frontdesk', path), 'utf8');
     expect(await installed('THIRD_PARTY_LICENSES')).toContain('Permission is hereby granted');
+    // A build without the tools downloads the descriptions instead of reading an installed package.
+    const descriptions = 'dist/bundle/field-texts.json';
+    expect(await installed(descriptions)).toBe(await readFile(join(root, descriptions), 'utf8'));
     const { types } = JSON.parse(await installed('package.json'));
     expect(await installed(types)).toContain('@packageDocumentation');
     const typesOf = (layer) => installed(types.replace('index', `${layer}/index`));
