@@ -20,7 +20,6 @@ import { isUrl } from '../steps/values-files.js';
 import { assignment, prepareRelease } from './charts.js';
 import {
   createNamespace,
-  NotRendered,
   withAnnotations,
   withMetadata,
   type Delivery,
@@ -28,6 +27,7 @@ import {
   type GitOpsKind,
   type Rendering,
 } from './delivery.js';
+import { NotRendered } from './not-rendered.js';
 import { listEntries, readFiles, renderOverlay } from './directories.js';
 import { withoutCredentials, type GitSource, type Location } from './repository.js';
 

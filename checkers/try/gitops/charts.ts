@@ -10,7 +10,8 @@ import { unpackChart } from '../steps/chart-files.js';
 import { HelmRelease } from '../steps/helm.js';
 import { isArchive } from '../steps/sources.js';
 import { findMissingDependency } from '../steps/template-files.js';
-import { NotRendered, type GitOpsContext, type Release } from './delivery.js';
+import type { GitOpsContext, Release } from './delivery.js';
+import { NotRendered } from './not-rendered.js';
 
 export interface ChartRequest {
   readonly name: string;

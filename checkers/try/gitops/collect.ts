@@ -4,7 +4,8 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { groupKindOf, isKind } from '../../recorder.js';
 import { describeObject, type ObjectName } from '../../report.js';
 import { argoApplication, argoApplicationSet } from './argo-application.js';
-import { NotRendered, type Delivery, type GitOpsContext, type GitOpsKind } from './delivery.js';
+import type { Delivery, GitOpsContext, GitOpsKind } from './delivery.js';
+import { NotRendered } from './not-rendered.js';
 import { fluxHelmRelease } from './flux-helm-release.js';
 import { fluxKustomization } from './flux-kustomization.js';
 import { targetOf } from './flux-sources.js';

@@ -2,10 +2,10 @@
 // For example, a Flux Kustomization with `path: ./apps` delivers the manifests of that directory.
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import type { TryProblem } from '../problem.js';
 import type { HelmOperation, HelmRelease } from '../steps/helm.js';
 import type { StepError } from '../steps/step.js';
 import type { Trial } from '../trial.js';
+import type { NotRendered } from './not-rendered.js';
 import type { Location, Repository } from './repository.js';
 
 export interface GitOpsContext {
@@ -32,17 +32,6 @@ export interface Delivery extends Rendering {
   readonly release?: Release;
   /** Why some of the object's sources are missing from the delivery. */
   readonly omissions?: readonly NotRendered[];
-}
-
-/** A source cannot be rendered here. The message completes "not rendered, because". */
-export class NotRendered extends Error {
-  /** Set if the reason is a likely mistake. */
-  readonly problem: TryProblem | undefined;
-
-  constructor(reason: string, problem?: TryProblem) {
-    super(reason);
-    this.problem = problem;
-  }
 }
 
 /** Reads one kind of Flux or Argo CD object. Such an object always has its namespace. */

@@ -20,7 +20,8 @@ import { portablePath } from '../repository-root.js';
 import { baseFields, readYamlOrEmpty } from '../repository/project-inputs.js';
 import { renderWithPositions } from '../steps/kustomization.js';
 import type { StepError } from '../steps/step.js';
-import { NotRendered, type GitOpsContext, type Rendering } from './delivery.js';
+import type { GitOpsContext, Rendering } from './delivery.js';
+import { NotRendered } from './not-rendered.js';
 import { withoutCredentials, type Repository } from './repository.js';
 
 /** Rendering needs no cluster. */

@@ -12,13 +12,8 @@ import {
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { assignment, prepareRelease } from './charts.js';
-import {
-  createNamespace,
-  NotRendered,
-  type Delivery,
-  type GitOpsContext,
-  type GitOpsKind,
-} from './delivery.js';
+import { createNamespace, type Delivery, type GitOpsContext, type GitOpsKind } from './delivery.js';
+import { NotRendered } from './not-rendered.js';
 import { requireActive } from './flux-kustomization.js';
 import { locateInSource, readData, requirePlainText, targetOf } from './flux-sources.js';
 

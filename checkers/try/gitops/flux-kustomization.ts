@@ -21,7 +21,6 @@ import type { ManifestSet } from '../../../cluster/client/manifests.js';
 import { inApplyOrder } from '../../../cluster/server/initial-objects/apply-order.js';
 import { findKustomization } from '../../kustomize.js';
 import {
-  NotRendered,
   withAnnotations,
   withMetadata,
   type Delivery,
@@ -29,6 +28,7 @@ import {
   type GitOpsKind,
   type Rendering,
 } from './delivery.js';
+import { NotRendered } from './not-rendered.js';
 import { listEntries, renderOverlay, type RenderContext } from './directories.js';
 import { locateInSource, readData, requirePlainText } from './flux-sources.js';
 

@@ -9,7 +9,8 @@ import {
   isSet,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { NotRendered, type GitOpsContext } from './delivery.js';
+import type { GitOpsContext } from './delivery.js';
+import { NotRendered } from './not-rendered.js';
 import { withoutCredentials, type GitSource, type Location } from './repository.js';
 
 /** A reference to another object. Its namespace defaults to that of the referring object. */

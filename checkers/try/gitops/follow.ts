@@ -17,6 +17,15 @@ import { Collector, gitOpsKindOf, type Outcome } from './collect.js';
 import type { GitOpsContext, Release } from './delivery.js';
 import type { Repository } from './repository.js';
 
+/** The Helm releases of Flux in each run, by namespace and name, in the order of their installation. */
+const releasesByTrial = new WeakMap<Trial, Map<string, Release>>();
+
+function releasesOf(trial: Trial): Map<string, Release> {
+  const releases = releasesByTrial.get(trial) ?? new Map<string, Release>();
+  releasesByTrial.set(trial, releases);
+  return releases;
+}
+
 const errorsOf = (result: StepResult): readonly StepError[] => (result.ok ? [] : result.errors);
 
 export function followGitOps(project: Project, repository: Repository, directory: string): Project {
@@ -110,7 +119,7 @@ const attribute = (errors: readonly StepError[], { object }: Outcome, trial: Tri
 async function deploy(release: Release, trial: Trial): Promise<StepResult> {
   const { name, namespace, helm } = release;
   const key = `${namespace}/${name}`;
-  const { releases } = trial.gitOps;
+  const releases = releasesOf(trial);
   // Helm stores the release in a Secret, which needs its Namespace.
   await provideStandIns(trial, [
     { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } },
@@ -145,10 +154,9 @@ function recordOutcomes(outcomes: readonly Outcome[], { trial, repository }: Git
 }
 
 async function uninstallAll(trial: Trial, uninstallProject: ProjectStep): Promise<StepResult> {
-  const { releases, checked } = trial.gitOps;
-  if (checked.length === 0) return uninstallProject(trial);
+  if (trial.gitOps.checked.length === 0) return uninstallProject(trial);
   const errors: StepError[] = [];
-  for (const { helm, name } of [...releases.values()].reverse())
+  for (const { helm, name } of [...releasesOf(trial).values()].reverse())
     errors.push(...errorsOf(await helm.run(trial, ['uninstall', name])));
   errors.push(...errorsOf(await uninstallProject(trial)));
   return errors.length > 0 ? resultOf(errors) : deleteObjects(trial);

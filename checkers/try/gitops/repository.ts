@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fallBackOnError } from '../../command.js';
 import { correctTypo } from '../checks/suggest.js';
 import { findRepositoryRoot, isInside, portablePath } from '../repository-root.js';
-import { NotRendered } from './delivery.js';
+import { NotRendered } from './not-rendered.js';
 
 /** A Git repository, as a GitOps object names it. */
 export interface GitSource {

@@ -7,7 +7,6 @@ import { candidateNames } from '../checks/explain-absence.js';
 import { findSimilarName } from '../checks/suggest.js';
 import type { TryProblem } from '../problem.js';
 import type { UnrenderedSource } from '../types.js';
-import type { Release } from './delivery.js';
 
 interface Omission extends UnrenderedSource {
   /** The namespace of the objects that the source would deliver, or `''` if they may be in any. */
@@ -15,8 +14,6 @@ interface Omission extends UnrenderedSource {
 }
 
 export class GitOpsState {
-  /** The Helm releases of Flux, by namespace and name, in the order of their installation. */
-  readonly releases = new Map<string, Release>();
   /** A line of "Checked" for each source that was followed. */
   checked: readonly string[] = [];
   notRendered: readonly Omission[] = [];
