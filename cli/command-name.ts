@@ -8,7 +8,7 @@ const serverCommands: readonly (string | undefined)[] = [
   'etcd',
 ];
 
-const historyFlags = ['--history=', '--keys-only', '--limit=', '--reverse'];
+const historyFlags = ['--history=', '--keys-only', '--limit=', '--reverse', '--shell='];
 const watchFlags = ['--resource-version=', '--show-resource-version'];
 const clientFlags = [...Object.values(kubectlFlags).flat(), ...historyFlags, ...watchFlags];
 

@@ -42,6 +42,7 @@ The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
       title: 'Cluster',
       names: [
         'kubernetes-version',
+        'api-versions',
         'simulated-nodes',
         'simulation-*',
         'pod-behavior-file',
