@@ -1,5 +1,5 @@
 // Finds the APIs that a chart's templates ask for, as in `.Capabilities.APIVersions.Has "…"`. Helm does
-// not report these questions, so they are read from the text of the chart and of its subcharts.
+// not report these checks, so they are read from the text of the chart and of its subcharts.
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { isCustomApi, matchApi } from '../api-versions.js';
 import { unpackChart } from './chart-files.js';
 import { isArchive } from './sources.js';
 
-/** Helm reports a file that cannot be read. Reading a directory fails too. */
+/** Resolves to `''` for a directory, and for an unreadable file, which Helm itself reports. */
 const readText = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
 
 const listPaths = async (directory: string, recursive: boolean): Promise<string[]> =>
@@ -39,9 +39,9 @@ async function readChartTexts(chart: string, directory: string): Promise<ChartTe
 }
 
 /** Matches `.Capabilities.APIVersions`, `$apis.Has`, and a helper such as `common.apiVersions.has`. */
-const question = /\.apiVersions\b|\.Has\b/i;
+const capabilityCheck = /\.apiVersions\b|\.Has\b/i;
 /** Matches `.Has $api`, `.Has .Values.api` and `.Has (printf …)`. */
-const computedQuestion = /\.Has\s+[$.(]/;
+const computedCheck = /\.Has\s+[$.(]/;
 
 /** Returns the APIs in a text that a CRD can provide. No flag brings back a removed built-in API. */
 const findApis = (text: string): string[] =>
@@ -60,12 +60,12 @@ export interface AskedApis {
 export async function findAskedApis(chart: string, directory: string): Promise<AskedApis> {
   const texts = await readChartTexts(chart, directory);
   const actions = texts.flatMap((text) => text.actions);
-  const questions = actions.filter((action) => question.test(action));
+  const checks = actions.filter((action) => capabilityCheck.test(action));
   // A computed name may come from any action, or from a default value.
-  const isComputed = questions.some((action) => computedQuestion.test(action));
-  const sources = isComputed ? [...actions, ...texts.map(({ values }) => values)] : questions;
+  const isComputed = checks.some((action) => computedCheck.test(action));
+  const sources = isComputed ? [...actions, ...texts.map(({ values }) => values)] : checks;
   return {
-    readsCapabilities: questions.length > 0,
+    readsCapabilities: checks.length > 0,
     names: [...new Set(sources.flatMap(findApis))].sort(),
   };
 }

@@ -1,4 +1,5 @@
-// Lists the entries that a chart finds in `.Capabilities.APIVersions`.
+// Lists the entries that a Helm chart finds in `.Capabilities.APIVersions`, such as `apps/v1` and
+// `apps/v1/Deployment`: those that a CRD would add, and those that the run's cluster serves.
 import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { capabilitiesOf } from '../api-versions.js';

@@ -1,4 +1,7 @@
-// The steps of a chart. Nothing is written to the chart's own directory.
+// Builds the steps that install, upgrade and uninstall a Helm chart in the cluster of a `Trial`,
+// which is one run of `frontdesk try`. Without an old version to upgrade from, the chart is
+// upgraded to a temporary copy of itself with higher versions, such as 1.2.4 for 1.2.3. Nothing is
+// written to the chart's own directory.
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isRead, isUserRequest } from '../history.js';
@@ -66,7 +69,8 @@ export async function loadChart(
     isRepeatable: true,
     install: (trial) => release.deploy(trial, { verb: 'install', chart, values }),
     upgrade,
-    upgradeSelf: async (trial) => tryInTurn(trial, await listVersionChanges(chart), upgradeToCopy),
+    upgradeSelf: async (trial) =>
+      upgradeWithFallbacks(trial, await listVersionChanges(chart), upgradeToCopy),
     installAs: (otherName) => (trial) =>
       new HelmRelease(otherName, source, workspace, askedApis).deploy(trial, {
         verb: 'install',
@@ -90,7 +94,10 @@ interface VersionChanges {
   readonly notChecked: readonly string[];
 }
 
-/** Templates may accept only the versions that they know, so smaller changes follow the full one. */
+/**
+ * Returns the version changes to try, the largest first. The smaller ones are fallbacks for
+ * templates that reject a version that they do not know.
+ */
 async function listVersionChanges(chart: string): Promise<VersionChanges[]> {
   const old = await readChartMetadata(chart);
   const all = {
@@ -121,7 +128,7 @@ async function listVersionChanges(chart: string): Promise<VersionChanges[]> {
 }
 
 /** Goes on to the next choice as long as an upgrade fails before it has written anything. */
-async function tryInTurn(
+async function upgradeWithFallbacks(
   trial: Trial,
   choices: readonly VersionChanges[],
   upgrade: (trial: Trial, changes: VersionChanges) => Promise<StepResult>,

@@ -1,4 +1,6 @@
-// Runs the user's own commands: the one after `--`, and that of --before.
+// Runs the user's own commands against the cluster of a `Trial`, which is one run of
+// `frontdesk try`. These are the command after `--`, as in `frontdesk try -- make deploy`, and the
+// command of --before, which installs an old version.
 import { basename } from 'node:path';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { inSystemShell, shellExample } from '../../../runtime/programs.js';
@@ -16,7 +18,10 @@ const noKindMatch = /no matches for kind "(\w+)" in version "([^"]+)"/g;
 
 const stuckMessage = 'the command was stopped, because what Helm waited for could never happen';
 
-/** `onLine` gets the lines that may name an unknown kind, as far as they can be read. */
+/**
+ * Chooses where the command's output goes. `onLine` gets each line that can be captured, so that
+ * the caller can look for errors about unknown kinds.
+ */
 function chooseOutput(
   { terminal, onTerminalLine, hasPhases, patterns, log }: TrySettings,
   program: string,
@@ -39,7 +44,10 @@ function chooseOutput(
   return { ...inTerminal, onErrorLine: onLine };
 }
 
-/** Resolves to the exit code. The command runs again if --ignore has provided a kind that it lacked. */
+/**
+ * Resolves to the exit code. If the command fails on a kind without a CRD, and the user accepts
+ * that kind, a stand-in CRD is generated and the command runs again.
+ */
 async function run(trial: Trial, args: readonly string[]): Promise<number> {
   const { log } = trial.settings;
   const [program = ''] = args;
@@ -77,11 +85,11 @@ export function commandProject(args: readonly string[]): Project {
       const hasSentRequests = requests.some(({ startedAtMs }) => startedAtMs > startMs);
       const hasCreated = entries.some((it) => it.isUserCreated && it.createdAtMs > startMs);
       // An upgrade may only change objects, and a command beside -f may only read them.
-      const hasChecked =
+      const hasDoneWork =
         trial.phase === 'upgrade'
           ? hasSentRequests
           : hasCreated || trial.settings.filename !== undefined;
-      return hasChecked ? [] : [nothingCreatedProblem(args, hasSentRequests)];
+      return hasDoneWork ? [] : [nothingCreatedProblem(args, hasSentRequests)];
     });
     return { ok: true };
   };

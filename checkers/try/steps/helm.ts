@@ -1,5 +1,10 @@
-// Runs the user's Helm, version 3 or 4, for one release. It does not pass --wait, because Helm 4 would
-// wait for custom resources whose operators do not run here.
+// Runs the user's Helm, version 3 or 4, for one release in the cluster of a `Trial`, which is one
+// run of `frontdesk try`. For example, `deploy` first runs `helm template` to learn what the chart
+// expects of the cluster, creates stand-ins for what is missing (such as CRDs and Namespaces), and
+// then runs `helm install`.
+//
+// It does not pass --wait, because Helm 4 would wait for custom resources whose operators do not
+// run here.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   readManifests,
@@ -95,7 +100,7 @@ export class HelmRelease {
   readonly #askedApis: AskedApis;
   readonly #namespace: string | undefined;
 
-  /** Without `namespace`, the release is in that of the run. */
+  /** `namespace` defaults to the namespace of the run. */
   constructor(
     name: string,
     source: string,
@@ -113,7 +118,7 @@ export class HelmRelease {
 
   /** Provides the CRDs and Namespaces that the chart expects, and then installs or upgrades it. */
   async deploy(trial: Trial, operation: HelmOperation): Promise<StepResult> {
-    // They must exist before the only attempt, because a second one would run the hooks again.
+    // They are provided in advance, because a retry after a failure would run the hooks again.
     await this.#provideMissing(trial, operation);
     return this.run(trial, [operation.verb, ...this.#argumentsOf(operation)], operation.values);
   }
@@ -181,7 +186,7 @@ export class HelmRelease {
     return { type: 'helm', message: lines.join('\n'), fullText: text, source };
   }
 
-  /** Helm's errors have no codes, so the advice goes by their words. */
+  /** Returns advice for an error. Helm's errors have no codes, so this matches their text. */
   #advise(error: string, settings: TrySettings, values: ChartValues | undefined): string[] {
     const { kubernetesVersion, apis } = settings;
     const namespace = this.#namespace ?? settings.namespace;
@@ -210,7 +215,11 @@ export class HelmRelease {
     return [this.#name, chart, ...valueFlags({ ...values, files }), ...flags];
   }
 
-  /** A chart that asks which APIs exist is rendered again whenever there are more. */
+  /**
+   * Renders the chart, and creates stand-ins for what it expects. If the chart reads
+   * `.Capabilities.APIVersions`, new CRDs may change its output, so this repeats until no API is
+   * added.
+   */
   async #provideMissing(trial: Trial, operation: HelmOperation): Promise<void> {
     const capabilities = listCapabilities(trial);
     let renderedCount: number;

@@ -21,8 +21,9 @@ const keyOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
   JSON.stringify([apiVersion, kind, metadata.namespace, metadata.name]);
 
 /**
- * The objects come from the kustomization itself, and only their positions from a wrapper. So the
- * cluster never sees the annotation, and fields that count only at the top level keep their effect.
+ * Renders the kustomization twice: as it is, for the objects, and through a wrapper kustomization
+ * that turns on the origin annotation, for their files. That way the cluster never sees the
+ * annotation, and fields that apply only in a top-level kustomization keep their effect.
  */
 export async function renderWithPositions(
   path: string,
@@ -64,7 +65,10 @@ async function findPositions(
   return positions;
 }
 
-/** Overlays add prefixes and suffixes to names. There is a line only if one document fits. */
+/**
+ * Returns the line of the object's document, if exactly one matches. Names are matched as
+ * substrings, because overlays add prefixes and suffixes.
+ */
 function findLine(object: KubeObject, documents: readonly SourceDocument[]): number | undefined {
   const [only, ...others] = documents.filter(
     ({ value }) =>

@@ -1,4 +1,6 @@
-// Sends the requests of an apply in process, because HTTP would cost more than the writes.
+// Lets the `Applier`, which does the work of `kubectl apply`, call the API server in process,
+// because HTTP would take longer than the writes themselves. Errors are converted to those that it
+// would get over HTTP.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';

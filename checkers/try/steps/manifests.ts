@@ -1,4 +1,7 @@
-// Applies and deletes a set of manifests.
+// The steps for a project of plain or already rendered manifests. They do the work of
+// `kubectl apply` and `kubectl delete` in the cluster of a `Trial`, which is one run of
+// `frontdesk try`. Before an apply, stand-ins are created for what the manifests expect to exist,
+// such as the CRD of a ServiceMonitor.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -113,7 +116,7 @@ async function applyAll(
 /** The API server shortens `generateName` to this length, and adds five characters. */
 const maxPrefixLength = 58;
 
-/** As with Argo CD, an object with `generateName` is created anew each time. */
+/** Names an object that has only `generateName`, so each apply creates a new one, as in Argo CD. */
 function withName(object: KubeObject): KubeObject {
   const { name, generateName } = object.metadata;
   if (name !== undefined || typeof generateName !== 'string') return object;

@@ -1,4 +1,7 @@
-// Reads the inputs of a run before its cluster starts, and chooses the step of each phase.
+// Reads the inputs of `frontdesk try` before its cluster starts, and returns a `Plan`: the steps
+// that the phases will run. For example,
+// `frontdesk try charts/shop -f crds.yaml --upgrade-from old/shop` applies crds.yaml (`prepare`),
+// installs old/shop (`installOld`), and upgrades it to charts/shop (`project`).
 import { localInputs } from '../../../cluster/client/local-manifests.js';
 import { readManifestSet, type ManifestSet } from '../../../cluster/client/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
@@ -40,7 +43,7 @@ export async function loadPlan(settings: TrySettings, directory: string): Promis
   };
 }
 
-/** The reader's warnings go the way of all progress, which the command line makes safe to print. */
+/** Warnings go to `settings.log`, whose output the command line sanitizes for the terminal. */
 function loadManifests(settings: TrySettings): Promise<ManifestSet> {
   const onWarning = (text: string): void => {
     settings.log(`Warning: ${text}`);
@@ -73,9 +76,9 @@ async function loadProject(
   const { directory } = workspace;
   const context = { repository, directory, signal: settings.signal };
   const isPlain = path !== settings.kustomize && formatOf(path) === 'manifests';
-  const cluster = isPlain ? await readClusterDirectory(path, context) : undefined;
-  const project = cluster
-    ? manifestProject(cluster)
+  const fluxManifests = isPlain ? await readClusterDirectory(path, context) : undefined;
+  const project = fluxManifests
+    ? manifestProject(fluxManifests)
     : await loadByFormat(path, settings, workspace);
   return followGitOps(project, repository, directory);
 }

@@ -1,5 +1,9 @@
-// Provides the StorageClasses, PriorityClasses and RuntimeClasses that a project names, but does not
-// define. An IngressClass need not exist here, because no controller reads it.
+// Creates stand-ins for the StorageClasses, PriorityClasses and RuntimeClasses that a project names
+// but does not define, because the user's real cluster probably has them. For example,
+// `storageClassName: gp3` gets a StorageClass `gp3`, so that the claim can bind, and the run
+// (`Trial`) reports that it was missing. A name that looks like a typo gets no stand-in.
+//
+// An IngressClass needs none, because no controller here reads it.
 import {
   getObject,
   getObjects,
@@ -21,7 +25,7 @@ interface ClassKind {
   readonly field: string;
   /** Returns the parts of a manifest that may have the field. */
   readonly specsOf: (object: KubeObject) => (JsonObject | undefined)[];
-  /** The content of a class that is made up. */
+  /** The fields of a stand-in, apart from its metadata. */
   readonly content: JsonObject;
 }
 
@@ -97,7 +101,7 @@ export async function provideClasses(trial: Trial, objects: readonly KubeObject[
   }
 }
 
-/** `own` has the classes that the project defines. `all` adds the cluster's, but no made-up one. */
+/** `own` has the classes that the project defines. `all` adds the cluster's, except stand-ins. */
 async function listClassNames(
   { client }: Trial,
   { apiVersion, kind }: ClassKind,
@@ -110,7 +114,8 @@ async function listClassNames(
     .filter(({ metadata }) => metadata.annotations?.[standInAnnotation] === undefined)
     .map(nameOf);
   if (kind !== 'StorageClass') return { own, all: [...own, ...stored] };
-  // A static volume binds by the name of a class that need not exist.
+  // A claim binds to a static PersistentVolume with the same class name, even without a
+  // StorageClass.
   const { items } = await client.list({ apiVersion: 'v1', kind: 'PersistentVolume' });
   const volumes = [
     ...objects.filter((object) => isCoreKind(object, 'PersistentVolume')),

@@ -1,4 +1,9 @@
-// Provides the Nodes that a project asks for, such as a node pool, and the labels of its topology keys.
+// Adds the simulated Nodes and Node labels that a project asks for, because the user's real cluster
+// probably has them. For example, `nodeSelector: { pool: gpu }` gets a pool of Nodes with that
+// label, and the run (`Trial`) reports that they were added. A label that looks like a typo gets no
+// Nodes.
+//
+// A `Term` is a list of label requirements that one Node must all meet, as in `nodeSelectorTerms`.
 import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { buildNode } from '../../../simulation/nodes.js';
@@ -97,7 +102,10 @@ async function addNodes(trial: Trial, term: Term, existing: readonly Labels[]): 
   return count > 0;
 }
 
-/** Makes each Node that lacks the label a domain of its own, which satisfies every constraint. */
+/**
+ * Adds a topology key to each Node that lacks it, with the Node's name as the value. Each Node is
+ * then its own topology domain, which satisfies every spread constraint.
+ */
 async function provideTopologyKey(trial: Trial, object: KubeObject, key: string): Promise<void> {
   const nodes = await listNodes(trial);
   const keys = nodes.flatMap((node) => Object.keys(labelsOf(node)));

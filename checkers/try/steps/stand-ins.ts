@@ -1,4 +1,7 @@
-// Provides the CRDs, Namespaces, classes and Nodes that a project expects to find in the user's cluster.
+// Creates stand-ins: substitutes for the CRDs, Namespaces, classes and Nodes that a project expects
+// to find in the user's real cluster. For example, a chart with a ServiceMonitor gets a generated
+// CRD that accepts any content, so that the installation can go on. Each stand-in is reported to
+// the `Trial`, which is the current run of `frontdesk try`.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -22,10 +25,11 @@ export async function provideStandIns(
   objects: readonly KubeObject[],
 ): Promise<boolean> {
   const { cluster, settings, standIns } = trial;
-  // A group that has only made-up CRDs may have further kinds that are unknown.
+  // Stand-in CRDs do not count as served, because their group may have further unknown kinds.
   const served = cluster.resources().filter((it) => !standIns.some((kind) => isKind(it, kind)));
   let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
-  // The manifests of -f describe the user's cluster, and strict mode asks for no guesses about it.
+  // Classes and Nodes are added only for the project itself, not for the manifests of -f, which
+  // describe the user's cluster. Strict mode adds none.
   const isProject = settings.hasPath && trial.projectStartMs > 0;
   if (isProject && settings.simulationStrict !== true) {
     await provideClasses(trial, objects);
@@ -57,7 +61,7 @@ export async function provideStandIns(
   return hasAdded;
 }
 
-/** Discovery lists a group and a version only if they have a kind. */
+/** The kind for an API that is declared without one, because discovery omits empty versions. */
 const placeholderKind = 'Placeholder';
 
 /**

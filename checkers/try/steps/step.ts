@@ -1,4 +1,7 @@
-// A step installs, upgrades or removes a project with its tool.
+// The interface between the phases of `frontdesk try` and the tools that install a project. A step
+// is one action of such a tool, such as `helm upgrade` or applying manifests, on the cluster of a
+// `Trial`, which is the current run. chart.ts, manifests.ts and command.ts each build a `Project`
+// from steps.
 import type { Source } from '../../report.js';
 import type { Target, TryProblem } from '../problem.js';
 import type { Trial } from '../trial.js';
@@ -27,7 +30,7 @@ export interface Project {
   readonly install: ProjectStep;
   /** Upgrades an older version to this one. */
   readonly upgrade: ProjectStep;
-  /** Upgrades this version when there is no older one. */
+  /** Used if there is no older version: upgrades the installed version to a copy of itself. */
   readonly upgradeSelf?: ProjectStep;
   readonly uninstall?: ProjectStep;
   /** Whether running the upgrade twice is known to be harmless. */
