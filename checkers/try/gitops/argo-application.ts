@@ -1,4 +1,7 @@
-// Reads an Argo CD Application:
+// Renders the manifests that Argo CD would apply for an Application, which are its `Delivery`. For
+// example, a source with `path: charts/shop` in the user's own repository is rendered with
+// `helm template`. A source that cannot be reproduced here, such as a remote chart or a plugin,
+// throws `NotRendered`, and the report lists it as not checked.
 // https://argo-cd.readthedocs.io/en/stable/user-guide/application-specification/
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,14 +50,18 @@ const gitSourceOf = (source: JsonObject): GitSource => ({
   isPinned: /^v?\d+\.|^[\da-f]{7,}$/.test(getString(source, 'targetRevision')),
 });
 
-/** The result is `''` for the cluster in which Argo CD runs. */
+/** Returns the destination cluster, or `''` for the cluster in which Argo CD runs. */
 function clusterOf(application: KubeObject): string {
   const destination = getObject(application, 'spec', 'destination');
   const cluster = getString(destination, 'server') || getString(destination, 'name');
   return /^in-cluster$|^https:\/\/kubernetes\.default\.svc\b/.test(cluster) ? '' : cluster;
 }
 
-/** The objects of two clusters may collide, so the run stands for Argo CD's own, or else the first. */
+/**
+ * Only one destination is simulated, because objects for different clusters may collide. It is Argo
+ * CD's own cluster if any Application targets that, and otherwise the first destination.
+ * @throws NotRendered if the Application has another destination.
+ */
 function requireSimulatedCluster(application: KubeObject, { trial }: GitOpsContext): void {
   const clusters = trial.origins
     .listManifests()
@@ -217,7 +224,7 @@ async function renderSource(
   if (!statSync(path).isDirectory()) throw new NotRendered('its path is not a directory');
   const overrides = readdirSync(path).find((name) => name.startsWith('.argocd-source'));
   if (overrides !== undefined) throw new NotRendered(`${overrides} is not evaluated`);
-  // The options of a tool select it, and otherwise the files do.
+  // A `helm`, `kustomize` or `directory` field selects the tool. Otherwise the files decide.
   const isChart = existsSync(join(path, 'Chart.yaml'));
   const detected = isChart ? 'helm' : findKustomization(path) && 'kustomize';
   const tool = ['helm', 'kustomize', 'directory'].find((it) => isSet(source, it)) ?? detected;
@@ -231,7 +238,7 @@ async function renderSource(
 const syncHook = /\b((Pre|Post)?Sync|(pre|post)-(install|upgrade)|crd-install)\b/;
 const hookAnnotation = 'argocd.argoproj.io/hook';
 
-/** Returns the manifest as a sync applies it, if it does. */
+/** Returns the manifest as a sync applies it, or nothing for a hook that is not part of a sync. */
 function forSync(manifest: SourceManifest, namespace: string): SourceManifest[] {
   const { metadata } = manifest.object;
   const hook =
@@ -240,7 +247,8 @@ function forSync(manifest: SourceManifest, namespace: string): SourceManifest[] 
   const placed =
     metadata.namespace || namespace === '' ? manifest : withMetadata(manifest, { namespace });
   if (hook === '') return [placed];
-  // An assumption reads this annotation, because Argo CD replaces a hook instead of changing it.
+  // Argo CD replaces a hook instead of updating it. This annotation tells ../assumptions.ts that a
+  // changed immutable field is therefore harmless.
   return syncHook.test(hook) ? [withAnnotations(placed, { [hookAnnotation]: hook })] : [];
 }
 

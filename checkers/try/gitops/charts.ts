@@ -1,4 +1,6 @@
-// Prepares a chart of the repository, with the values that a GitOps object gives it.
+// Prepares the Helm release for a Flux HelmRelease or an Argo CD Application whose chart is in the
+// user's repository. For example, the object's inline values are written to a temporary file, which
+// Helm gets after the values files. If the chart cannot be used here, `NotRendered` says why.
 import { existsSync, statSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -27,7 +29,9 @@ export interface ChartRequest {
   readonly flags: readonly string[];
 }
 
-/** Returns the argument of --set for one value. A comma ends a value, unless that is a list. */
+/**
+ * Returns the argument of --set for one value. Commas are escaped, except in a list like `{a,b}`.
+ */
 export const assignment = (key: string, value: string): string =>
   `${key}=${/^\{.*\}$/s.test(value) ? value : value.replace(/(?<!\\),/g, '\\,')}`;
 
@@ -49,7 +53,7 @@ export async function prepareRelease(
       `its chart needs ${missing}; run: helm dependency build ${quoteArgument(source)}`,
     );
 
-  // Messages have the keys of this map, and Helm gets its values.
+  // Maps the name of each values file, as messages show it, to the path that Helm reads.
   const valuesCopies = new Map<string, string>();
   for (const file of request.files.map((it) => repository.confine(it)))
     if (existsSync(file) || !request.skipsMissingFiles)

@@ -1,4 +1,9 @@
-// Finds the Flux and Argo CD objects among a project's manifests, and among those that they deliver.
+// Finds the Flux and Argo CD objects among a project's manifests, and renders what each one
+// delivers: the manifests or the Helm release that its controller would apply. That is recursive.
+// For example, a Flux Kustomization may deliver a HelmRelease, which delivers a chart. follow.ts
+// applies the results.
+//
+// The manifests are read from `trial.origins`, which lists every manifest of the run in order.
 import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { groupKindOf, isKind } from '../../recorder.js';
@@ -24,14 +29,14 @@ export interface Outcome extends Delivery {
 }
 
 export class Collector {
-  /** By the object's label. Each object has one outcome, which ends the cycles. */
+  /** By the object's kind, namespace and name. A retry replaces the earlier outcome. */
   readonly #outcomes = new Map<string, Outcome>();
-  /** The objects that are loaded, or are being loaded. */
+  /** The objects that are loaded or being loaded. Skipping them breaks dependency cycles. */
   readonly #visited = new Set<string>();
   readonly #context: GitOpsContext;
   readonly #start: number;
 
-  /** The manifests of the run from the index `start` on are the project's. */
+  /** `start` is the index in `trial.origins` of the project's first manifest. */
   constructor(context: GitOpsContext, start: number) {
     this.#context = context;
     this.#start = start;

@@ -1,4 +1,5 @@
-// The types and helpers that the readers of Flux and Argo CD objects share.
+// The types and helpers that the readers of Flux and Argo CD objects share. A `Delivery` is what
+// the controller of such an object would put into the cluster: manifests, a Helm release, or both.
 // For example, a Flux Kustomization with `path: ./apps` delivers the manifests of that directory.
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -9,6 +10,7 @@ import type { NotRendered } from './not-rendered.js';
 import type { Location, Repository } from './repository.js';
 
 export interface GitOpsContext {
+  /** The current run of `frontdesk try`, with its cluster. */
   readonly trial: Trial;
   readonly repository: Repository;
   /** For temporary files. */
@@ -28,6 +30,7 @@ export interface Release extends Omit<HelmOperation, 'verb'> {
 }
 
 export interface Delivery extends Rendering {
+  /** The paths in the repository from which it was rendered. */
   readonly locations: readonly Location[];
   readonly release?: Release;
   /** Why some of the object's sources are missing from the delivery. */

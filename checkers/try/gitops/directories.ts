@@ -1,4 +1,7 @@
-// Renders the manifests and kustomizations of a GitOps source, with the overlay of its object.
+// Renders a directory that a Flux or Argo CD object points to. Such an object can add kustomize
+// settings of its own, such as `namePrefix` or `patches`. These are its `Overlay`, and they are
+// applied through the "wrapper": a temporary kustomization that has the directory's content as its
+// resources.
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { copyFile, mkdtemp, realpath, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -41,7 +44,7 @@ export function listEntries(path: string, isLeaf: (directory: string) => boolean
     .sort();
 }
 
-/** A file with a syntax error counts, so that it is reported. A values file does not. */
+/** Whether a file has manifests. An invalid file counts, so that its error is reported. */
 const hasManifests = (file: string): boolean =>
   fallBackOnError(true, () =>
     readDocuments(readFileSync(file)).some(({ value }) => isJsonObject(value) && 'kind' in value),
@@ -68,7 +71,10 @@ export async function readFiles(
   return { manifests: sets.flatMap((set) => set.manifests), errors };
 }
 
-/** These fields name files, which kustomize itself confines to their kustomization, or URLs. */
+/**
+ * The fields of a kustomization that name files or URLs. Kustomize itself rejects a file outside
+ * the kustomization's directory, so only URLs are checked here.
+ */
 const fileFields = [
   'path',
   'files',
@@ -158,7 +164,7 @@ export async function renderOverlay(overlay: Overlay, context: RenderContext): P
   return renderWrapper(wrapper, overlay.path, originals, context);
 }
 
-/** `originals` has the file behind each copy in the wrapper, which stands for the directory `path`. */
+/** `originals` maps each copy in the wrapper to its file. Messages show `path`, not the wrapper. */
 async function renderWrapper(
   wrapper: string,
   path: string,

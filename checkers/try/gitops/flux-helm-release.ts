@@ -1,4 +1,8 @@
-// Reads a Flux HelmRelease: https://fluxcd.io/flux/components/helm/helmreleases/
+// Works out the Helm release that Flux would install for a HelmRelease: its name, chart and values.
+// For example, `chart: ./charts/shop` with the user's own GitRepository as its source gives a
+// release of that directory. A release that cannot be reproduced here, such as one of a remote
+// chart, throws `NotRendered`, and the report lists it as not checked.
+// https://fluxcd.io/flux/components/helm/helmreleases/
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import {
@@ -22,6 +26,9 @@ const maxReleaseNameLength = 53;
 const targetNamespaceOf = (object: KubeObject): string =>
   getString(object, 'spec', 'targetNamespace') || getString(object, 'metadata', 'namespace');
 
+/**
+ * As in Flux, the default is `[targetNamespace-]name`, and a long name is shortened with a hash.
+ */
 function releaseNameOf(object: KubeObject): string {
   const parts = [getString(object, 'spec', 'targetNamespace'), object.metadata.name];
   const name = getString(object, 'spec', 'releaseName') || parts.filter(Boolean).join('-');
@@ -80,7 +87,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     owner,
     context,
   );
-  // Without its patches, a chart may have mistakes that the release does not.
+  // Post-renderers are not run here, and the unpatched chart could give false findings.
   if (isSet(object, 'spec', 'postRenderers')) throw new NotRendered('it has postRenderers');
   const install = getObject(object, 'spec', 'install');
   const namespace = targetNamespaceOf(object);

@@ -1,4 +1,8 @@
-// Reads a Flux Kustomization: https://fluxcd.io/flux/components/kustomize/kustomizations/
+// Renders the manifests that Flux would apply for a Kustomization, which are its `Delivery`. For
+// example, `path: ./apps` gives the manifests of that directory, with the object's patches and
+// `postBuild` variables applied. What cannot be reproduced here throws `NotRendered`, and the
+// report lists it as not checked.
+// https://fluxcd.io/flux/components/kustomize/kustomizations/
 import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -47,7 +51,9 @@ async function renderDirectory(
   return { manifests: manifests.map(withoutEncryption), errors };
 }
 
-/** Reads a directory that `flux bootstrap` has set up as Flux does. Any other path gives undefined. */
+/**
+ * Reads a directory as Flux does, if `flux bootstrap` has set it up. Otherwise returns undefined.
+ */
 export async function readClusterDirectory(
   path: string,
   context: RenderContext,
@@ -60,7 +66,7 @@ export async function readClusterDirectory(
       errors: errors.map(({ message }) => new ManifestError(message)),
     };
   } catch (error) {
-    // The directory's own files can still be read, and a finding then names the others.
+    // The caller then reads the directory as plain manifests, and a finding names what that omits.
     if (error instanceof NotRendered) return undefined;
     throw error;
   }
@@ -99,10 +105,12 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   return { locations: [location], manifests: finished, errors };
 }
 
-/** It is valid JSON, as the value of an image pull Secret must be. */
+/** The placeholder for an encrypted value. It is JSON, because an image pull Secret needs that. */
 const encryptedValue = Buffer.from('{"value":"ENC[]"}').toString('base64');
 
-/** A Secret of SOPS keeps its keys, so that the references to them are checked. */
+/**
+ * Removes the SOPS metadata. A Secret keeps its keys, so that references to them can be checked.
+ */
 function withoutEncryption(manifest: SourceManifest): SourceManifest {
   if (!isSet(manifest.object, 'sops')) return manifest;
   const object = { ...manifest.object };
@@ -122,7 +130,8 @@ function withCommonMetadata(manifest: SourceManifest, spec: JsonObject): SourceM
   };
   return withAnnotations(withMetadata(manifest, { labels }), {
     ...getStringMap(spec, 'commonMetadata', 'annotations'),
-    // The annotation has the same effect as the field, and an assumption reads it.
+    // The annotation is equivalent to `force`. It tells ../assumptions.ts that Flux replaces the
+    // object if an immutable field changes.
     ...(getBool(spec, 'force') && { 'kustomize.toolkit.fluxcd.io/force': 'enabled' }),
   });
 }

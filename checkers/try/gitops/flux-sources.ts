@@ -1,4 +1,7 @@
-// Resolves the references of Flux objects: to a source, and to the data of a ConfigMap or a Secret.
+// Resolves the references of Flux objects. For example, a `sourceRef` to a GitRepository becomes a
+// directory of the user's repository, and an entry of `valuesFrom` becomes the data of a ConfigMap
+// or a Secret. The referenced objects are looked up in `trial.origins`, which has every manifest of
+// the run. A reference that cannot be resolved throws `NotRendered`.
 // https://fluxcd.io/flux/components/source/
 import { posix } from 'node:path';
 import {
@@ -47,8 +50,8 @@ function findArtifact(
 }
 
 /**
- * An ArtifactGenerator copies files. That is followed if the copies keep the layout of one directory,
- * as `@repo/apps/base/**` to `@artifact/base/` does.
+ * An ArtifactGenerator builds an artifact by copying files. It is supported only if all copies keep
+ * the layout of one source directory, as `@repo/apps/base/**` to `@artifact/base/` does.
  */
 function findGeneratedArtifact(
   name: string,
@@ -71,6 +74,7 @@ function findGeneratedArtifact(
     const keepsLayout = from?.endsWith(to) === true && !isSet(copy, 'exclude');
     return keepsLayout ? from.slice(0, from.length - to.length) : undefined;
   });
+  // All copies must have the same root, such as `repo/apps`: a source's alias, and a directory.
   const [alias, ...directories] = new Set(roots).size === 1 ? (roots[0]?.split('/') ?? []) : [];
   const reference = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === alias);
   if (reference === undefined || reference['kind'] === 'ExternalArtifact')

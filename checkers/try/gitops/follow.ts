@@ -28,8 +28,9 @@ function releasesOf(trial: Trial): Map<string, Release> {
 
 const errorsOf = (result: StepResult): readonly StepError[] => (result.ok ? [] : result.errors);
 
+/** Wraps each step of the project, so that it also applies what its GitOps objects deliver. */
 export function followGitOps(project: Project, repository: Repository, directory: string): Project {
-  const following =
+  const withDeliveries =
     (step: ProjectStep, isSameVersion = false): ProjectStep =>
     async (trial) => {
       const start = trial.origins.count;
@@ -51,10 +52,10 @@ export function followGitOps(project: Project, repository: Repository, directory
   const { installAs, uninstall } = project;
   return {
     ...project,
-    install: following(project.install),
-    upgrade: following(project.upgrade),
-    upgradeSelf: following(project.upgradeSelf ?? project.upgrade, true),
-    ...(installAs && { installAs: (name) => following(installAs(name)) }),
+    install: withDeliveries(project.install),
+    upgrade: withDeliveries(project.upgrade),
+    upgradeSelf: withDeliveries(project.upgradeSelf ?? project.upgrade, true),
+    ...(installAs && { installAs: (name) => withDeliveries(installAs(name)) }),
     ...(uninstall && { uninstall: (trial) => uninstallAll(trial, uninstall) }),
   };
 }
@@ -79,11 +80,12 @@ async function deliverAll(collector: Collector, trial: Trial): Promise<StepError
 }
 
 /**
- * Both tools retry until all that an object needs exists. Here, an order that works takes the place
- * of that: Namespaces and CRDs, other objects, charts, and last what may need one of the charts.
+ * Flux and Argo CD retry until everything that an object needs exists. Instead of retrying, this
+ * applies in an order that works: Namespaces and CRDs, other objects, charts, and last the objects
+ * that may depend on a chart.
  */
 async function deliver(outcomes: readonly Outcome[], trial: Trial): Promise<StepError[]> {
-  const errors = outcomes.flatMap((it) => attribute(it.errors, it, trial));
+  const errors = outcomes.flatMap((it) => attributeErrors(it.errors, it, trial));
   if (errors.length > 0) return errors;
   const manifests = inApplyOrder(outcomes.flatMap((it) => it.manifests));
   const unknownKinds = findUnknownKinds(
@@ -103,13 +105,19 @@ async function deliver(outcomes: readonly Outcome[], trial: Trial): Promise<Step
   );
   for (const outcome of outcomes)
     if (outcome.release !== undefined)
-      errors.push(...attribute(errorsOf(await deploy(outcome.release, trial)), outcome, trial));
+      errors.push(
+        ...attributeErrors(errorsOf(await deploy(outcome.release, trial)), outcome, trial),
+      );
   errors.push(...(await applyManifests(trial, manifests.filter(isLate))).errors);
   return errors;
 }
 
 /** Names the GitOps object in the errors of its source. */
-const attribute = (errors: readonly StepError[], { object }: Outcome, trial: Trial): StepError[] =>
+const attributeErrors = (
+  errors: readonly StepError[],
+  { object }: Outcome,
+  trial: Trial,
+): StepError[] =>
   errors.map((error) => ({
     ...error,
     message: `${describeObject(object)}: ${error.message}`,

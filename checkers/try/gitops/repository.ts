@@ -1,4 +1,7 @@
-// Decides whether a GitOps source is the user's own repository, and keeps its paths inside that.
+// Decides whether the source of a Flux or Argo CD object is the user's own Git repository, and
+// resolves its paths without leaving that repository. For example, `https://github.com/acme/infra`
+// matches a checkout with the remote `git@github.com:acme/infra.git`. Any other source throws
+// `NotRendered`, because nothing is downloaded.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fallBackOnError } from '../../command.js';
@@ -19,7 +22,7 @@ export interface GitSource {
 export interface Location {
   /** The real path. */
   readonly path: string;
-  /** The URL that is taken for this repository, if none of its remotes confirms that. */
+  /** The source's URL, if it is assumed to be this repository although no remote matches it. */
   readonly assumedUrl: string | undefined;
 }
 
@@ -90,7 +93,7 @@ export class Repository {
   /** @throws NotRendered if the source is another repository, or does not have the path. */
   locate(source: GitSource, relativePath: string): Location {
     const url = withoutCredentials(source.url);
-    const remote = new NotRendered(`its source ${url} is remote`);
+    const remoteError = new NotRendered(`its source ${url} is remote`);
     const identity = ownerAndName(url);
     const isConfirmed = this.#remotes.includes(identity);
     // A fork has the same name.
@@ -98,16 +101,18 @@ export class Repository {
       isConfirmed ||
       source.isBootstrap === true ||
       this.#remotes.some((it) => basename(it) === basename(identity));
-    // Without remotes, only the path is a sign, and every repository has the path `.`.
+    // Without remotes, the only evidence is that the path exists. That proves nothing for `.`.
     const isPossible = this.#remotes.length === 0 && /[^./]/.test(relativePath);
-    if (!isLikely && !isPossible) throw remote;
+    if (!isLikely && !isPossible) throw remoteError;
 
     const path = this.confine(join(this.root, relativePath));
     if (existsSync(path)) return { path, assumedUrl: isConfirmed || url === '' ? undefined : url };
     const intended = this.#correctPath(path);
     const message = `the repository has no ${this.describe(path)}`;
+    // A missing path is a finding only if it looks like a typo, or if the source is certainly this
+    // work tree.
     if (intended === undefined && (!isConfirmed || source.isPinned))
-      throw isLikely ? new NotRendered(message) : remote;
+      throw isLikely ? new NotRendered(message) : remoteError;
     const advice = intended === undefined ? '' : `; did you mean "${this.describe(intended)}"?`;
     throw new NotRendered(message, { rule: 'missing-path', message, advice });
   }

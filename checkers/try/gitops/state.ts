@@ -36,7 +36,10 @@ export interface GitOpsFacts {
   readonly problems?: readonly TryProblem[];
 }
 
-/** Returns the source that may deliver what a problem misses, unless that looks like a mistake. */
+/**
+ * Returns an unrendered source that may contain the object or the Pods that a problem reports as
+ * missing. Returns undefined if the reference looks like a mistake, such as a typo.
+ */
 function findProvider(
   { cause }: TryProblem,
   { notRendered = [] }: GitOpsFacts,
@@ -55,9 +58,13 @@ function findProvider(
   return isProjectsOwn || isTypo ? undefined : findIn(target.namespace);
 }
 
-/** No Pod starts without these, also in a simulation that is not strict. */
+/** The rules for missing objects that keep a Pod from starting, even without strict simulation. */
 const blockingRules = ['missing-service-account', 'missing-claim'];
 
+/**
+ * Reduces a problem to a note if an unrendered source may provide what is missing. A workload that
+ * is not ready is excused only if that holds for everything that blocks its Pods.
+ */
 export const unrenderedSourceAssumption: Assumption<TryProblem, GitOpsFacts> = {
   name: 'unrendered-source-provides',
   explain: (problem, facts) => {
