@@ -1,5 +1,9 @@
-// Finds the address of a Service, such as `db.default.svc`, that resolves only in the first
-// installation. In a single one, nothing tells a wrong address from one outside the cluster.
+// Finds hard-coded addresses of Services. A chart is installed twice, under different release names
+// and namespaces, and an address such as `db.default.svc` is reported if it resolves only in the
+// first installation. One installation is not enough, because an address that does not resolve may
+// belong to something outside the project.
+//
+// A `History` is a snapshot of one installation's objects, and an `Entry` is one of them.
 // https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/
 import { getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
@@ -25,9 +29,13 @@ const notUser = '(?![^\\s/]{0,200}@)';
 
 /** Each pattern captures the name of a Service, and its namespace if the address has one. */
 const addressPatterns = [
+  // Matches `db.shop.svc`.
   `(?<![\\w-])${label}\\.${label}\\.svc\\b`,
+  // Matches `postgres://user@db.shop`.
   `://(?:[^\\s/@]{0,200}@)?${host}${notUser}`,
+  // Matches `db:5432`.
   `(?<![\\w./-])${host}:\\d{2,5}(?![\\w.])${notUser}`,
+  // Matches `DB_HOST=db` and `address: db`.
   `(?:[Hh]ost|HOST|[Aa]ddr|ADDR)(?:ess|ESS|[sS])?"?\\s?[=:] ?["']?${host}`,
 ].map((source) => new RegExp(source, 'g'));
 

@@ -1,11 +1,16 @@
-// Finds the problems of the second installation that the first one does not have.
+// A chart is installed twice, under different release names and namespaces. This file finds the
+// problems that only the second installation has. Names are compared without the parts that differ,
+// so a problem of `alt-db` is not new if `shop-db` had it too.
 import { applyAssumptions } from '../../assumptions.js';
 import { assumptions } from '../assumptions.js';
 import type { TryProblem } from '../problem.js';
 import { distinct } from '../verdict.js';
 import type { Renaming } from './renaming.js';
 
-/** Each of `known` cancels the problems with its own text, or else at most one similar problem. */
+/**
+ * Returns the problems that are not in `known`. A known problem removes every problem with the same
+ * text. If there is none, it removes at most one with the same rule and kinds.
+ */
 function subtract(
   problems: readonly TryProblem[],
   known: readonly TryProblem[],
@@ -25,7 +30,7 @@ function subtract(
   const knownTexts = new Set(known.map(textOf));
   let remaining = problems.filter((problem) => !knownTexts.has(textOf(problem)));
   const unmatched = known.filter((problem) => !texts.has(textOf(problem)));
-  // The closest pairs go first. The last key pairs names that were truncated or have a hash.
+  // Match by names first, and then only by rule and kinds, for names that are truncated or hashed.
   for (const keyOf of [namesOf, kindsOf]) {
     const keys = unmatched.map(keyOf);
     remaining = remaining.filter((problem) => {
@@ -42,7 +47,10 @@ function subtract(
 export interface NewProblems {
   /** The findings, including those that were only notes in the first installation. */
   readonly standing: TryProblem[];
-  /** The notes that say that the cluster must provide something that the first one had. */
+  /**
+   * The new notes of the assumption `cluster-provides`: the user's cluster must have something that
+   * the first installation did not need from it.
+   */
   readonly provided: TryProblem[];
   readonly otherNotes: TryProblem[];
 }

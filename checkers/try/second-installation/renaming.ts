@@ -1,4 +1,6 @@
-// The release names and namespaces of the two installations, and how to compare texts across them.
+// Chooses the release name and namespace for the second installation of a chart, and compares texts
+// across the two installations. For example, a chart that is first installed as `shop` in `default`
+// is installed again as `alt` in `elsewhere`.
 import type { TrySettings } from '../options.js';
 
 export interface ReleaseLocation {
@@ -22,7 +24,10 @@ export class Renaming {
   readonly #firstName: RegExp;
   readonly #changedWords: RegExp;
 
-  /** Only what the user has not given changes, so no pattern has a text of the user's. */
+  /**
+   * A name or namespace that the user has given stays the same. The patterns therefore never
+   * contain the user's text, and need no escaping.
+   */
   constructor(name: string, settings: Pick<TrySettings, 'releaseName' | 'namespace'>) {
     this.changesName = settings.releaseName === undefined;
     this.changesNamespace = settings.namespace === undefined;

@@ -1,6 +1,12 @@
-// By default a release has its chart's name and goes into `default`. That hides a hard-coded namespace,
-// and `.Release.Name` in place of the full name. So the chart is also installed in a second cluster,
-// with whichever of the two the user has not given, and what breaks only there becomes a warning.
+// Installs a chart a second time, in another cluster, under another release name and namespace.
+// A problem that occurs only there becomes a warning of the main run.
+//
+// By default a release has its chart's name and goes into `default`. That hides mistakes such as a
+// hard-coded `namespace: default`, or `.Release.Name` in place of the full name. A name or
+// namespace that the user has chosen stays the same.
+//
+// Each installation has its own `Trial` (a cluster, and the problems found in it). A `History` is a
+// snapshot of a cluster's objects.
 import { errorMessage } from '../../../runtime/error-message.js';
 import { describeObject } from '../../report.js';
 import type { History } from '../history.js';
@@ -18,7 +24,7 @@ import { findNewProblems } from './new-problems.js';
 import { Renaming } from './renaming.js';
 import { UserNames } from './user-names.js';
 
-/** What remains of the second installation after its cluster has stopped. */
+/** The results of the second installation, which stay readable after its cluster has stopped. */
 interface Installed {
   readonly type: 'installed';
   readonly trial: Trial;
@@ -105,17 +111,22 @@ export class SecondInstallation {
       main.notChecked.push(`what breaks ${where} because ${reason}`);
   }
 
-  /** `leftOut` has the reason for each new problem that is no mistake of the chart. */
+  /**
+   * Returns the new problems to report, and in `leftOut` why the others are not the chart's fault.
+   */
   #compare(main: Trial, history: History, second: Installed) {
     const renaming = this.#renaming;
-    // After an old version, the rules of the installation run in the upgrade.
+    // With an old version, the main run checks the current version in its upgrade phase.
     const known = main.problems.filter(({ phase }) => phase === 'install' || this.#hasOldVersion);
     const { standing, provided, otherNotes } = findNewProblems(
       known,
       second.trial.problems,
       renaming,
     );
-    // An upgrade runs other hooks than an installation, so a note may be new for that reason alone.
+    // If only the second installation needs the cluster to provide something, that is a mistake, so
+    // the note becomes a finding: without a `cause`, no assumption excuses it. After an upgrade it
+    // stays a note, because an upgrade runs different hooks, which alone may explain the
+    // difference.
     const promoted = provided.map((it) => (this.#hasOldVersion ? it : { ...it, cause: undefined }));
     const findings = [
       ...standing,

@@ -1,5 +1,9 @@
-// The user's values and the manifests of -f were written for the first installation. What breaks in
-// the second one because they name its release or its namespace is no mistake of the chart.
+// A chart is installed twice, under different release names and namespaces, but the user's values
+// and `-f` manifests were written for the first installation. This file recognizes the problems
+// that they cause in the second one, which are not the chart's fault. For example,
+// `--set db.host=shop-db` names a Service that exists only if the release is called `shop`.
+//
+// A `History` is a snapshot of a cluster's objects, and an `Entry` is one of them.
 import { gunzipSync } from 'node:zlib';
 import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -66,6 +70,7 @@ export class UserNames {
     return this.#fixedObjects.length + this.#namesInValues.length > 0 || this.#isNamespaceInValues;
   }
 
+  /** Whether the user's values or `-f` manifests may have caused the problem. */
   explains({ object, target, message }: TryProblem): boolean {
     const label = describeObject(object);
     if (this.#accompanying.some((entry) => describeObject(nameOf(entry)) === label)) return true;
