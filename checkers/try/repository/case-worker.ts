@@ -1,4 +1,5 @@
-// The process that runs cases for worker-pool.ts, one at a time. It cleans up and exits when the pool
+// The child process that runs cases for worker-pool.ts, one at a time. A case is one run of
+// `frontdesk try` on a project with one values file. The process cleans up and exits when the pool
 // disconnects, which also happens if the pool's process is killed.
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { resolveOptions } from '../options.js';

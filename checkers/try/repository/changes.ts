@@ -12,6 +12,7 @@ import type { Selection } from './select-cases.js';
 const searchedPathOf = (path: string): string =>
   isGlob(path) ? path.replace(/[^\\/]*[*?{].*/s, '') : path;
 
+/** Returns the files besides the project that a case (one run on that project) reads. */
 async function pathsOf({ options }: PlannedCase): Promise<string[]> {
   const { values, upgradeValues, podBehaviorFile, upgradeFrom, filename } = options;
   const files = valuesFilesOf(values, upgradeValues, podBehaviorFile, upgradeFrom);
@@ -21,7 +22,7 @@ async function pathsOf({ options }: PlannedCase): Promise<string[]> {
   return [...files, ...manifests.map(searchedPathOf), ...matches.flat()];
 }
 
-/** Resolves to the paths of the projects of which no input differs from the merge base with `ref`. */
+/** Resolves to the projects whose inputs are all unchanged since the merge base with `ref`. */
 export async function findUnchanged(
   git: GitRepository,
   ref: string,

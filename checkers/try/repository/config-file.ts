@@ -1,5 +1,8 @@
-// Reads .frontdesk.yaml. The file is data from a pull request: its schema has no field for a command
-// or an output file, and each of its paths must stay within the repository.
+// Reads .frontdesk.yaml, which lists a repository's projects and their settings for
+// `frontdesk try`, as in `projects: [{ path: charts/web, eachValues: ci/ha.yaml }]`.
+//
+// The file may come from an untrusted pull request. So its schema has no field for a command or an
+// output file, and each of its paths must stay within the repository.
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import {
@@ -123,7 +126,7 @@ class ConfigReader {
       firstLine: this.#document.line,
       onDuplicate: (message: string) => duplicates.push(message),
     };
-    // Some JSON is not YAML.
+    // This parse only looks for duplicate keys. It may fail, because some valid JSON is not YAML.
     fallBackOnError(undefined, () => parseYamlDocument(this.#text, options));
     if (duplicates[0] !== undefined) throw new UsageError(`${this.#file}, ${duplicates[0]}`);
     try {
@@ -171,7 +174,7 @@ class ConfigReader {
     return (await this.#map(field, patterns, (pattern) => this.#expand(pattern))).flat();
   }
 
-  /** Resolves to the paths that a path or a glob of the file names, of which there must be one. */
+  /** Resolves to the paths that a path or a glob matches. It rejects if there are none. */
   async #expand(pattern: string): Promise<string[]> {
     if (isUrl(pattern)) throw new Error('expected a path in the repository, not a URL');
     if (isStandardInput(pattern))

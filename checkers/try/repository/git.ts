@@ -1,5 +1,6 @@
-// Reads commits and changes from a git repository. It writes nothing, not even the index, and lets
-// git run no hook, filter or download.
+// Reads commits and changes from the user's git repository, for `--changed-since` and
+// `--upgrade-from-ref`. It writes nothing, not even the index, and lets git run no hook, filter or
+// download.
 import { execFile } from 'node:child_process';
 import { devNull } from 'node:os';
 import { resolve } from 'node:path';
@@ -51,7 +52,7 @@ function environmentFor(settings: GitOptions['settings']): NodeJS.ProcessEnv {
   return { ...env, GIT_CONFIG_COUNT: String(count) };
 }
 
-/** `Command` has no standard input and reads only text, and the contents of files need both. */
+/** Runs git. It does not use `Command` (../../command.ts), which lacks stdin and binary output. */
 const runGit = (cwd: string, args: readonly string[], options: GitOptions = {}): Promise<Buffer> =>
   new Promise((onOutput, onFailure) => {
     const env = environmentFor(options.settings);
@@ -106,8 +107,8 @@ export class GitRepository {
   }
 
   /**
-   * Resolves to the commit at which HEAD has left the history of `commit`. A shallow clone may lack
-   * it, and then `commit` itself is the base.
+   * Resolves to the merge base of HEAD and `commit`, or to `commit` itself if there is none, as may
+   * happen in a shallow clone.
    */
   async findMergeBase(commit: string): Promise<string> {
     return (await this.#query('merge-base', commit, 'HEAD')) ?? commit;

@@ -13,7 +13,10 @@ import type { TryOptions } from '../types.js';
 import type { GitRepository, TreeEntry } from './git.js';
 import { dependenciesOf, listInputs, locationOf, overlaps } from './project-inputs.js';
 
-/** What a commit has of one case. `ref` is the commit as the user has named it. */
+/**
+ * The old version of one case, which is a project with one values file. `ref` is the commit as the
+ * user has named it.
+ */
 export type OldVersion = { readonly ref: string } & (
   | {
       readonly type: 'found';
@@ -43,6 +46,7 @@ const findSubcharts = (chart: string, name: string): string[] =>
     (file) => file === name || (isArchive(file) && file.replace(/-v?\d+\.\d+.*/, '') === name),
   );
 
+/** A partial copy of one commit, whose files are extracted when a project needs them. */
 export class OldTree {
   readonly #git: GitRepository;
   readonly #ref: string;
@@ -146,7 +150,10 @@ export class OldTree {
     for (const target of targets) await this.#extract(target);
   }
 
-  /** Does the work of `helm dependency build` without a download. `parents` lead to the chart. */
+  /**
+   * Does the work of `helm dependency build` without a download. `parents` are the charts that
+   * depend on this one, for detecting cycles.
+   */
   async #addDependencies(chart: string, parents: readonly string[]): Promise<void> {
     if (parents.includes(chart)) throw new IncompleteVersion('its dependencies form a cycle');
     const current = this.#toWorkTree(chart);

@@ -1,5 +1,7 @@
-// Finds the files and directories that a project is built from: its own, the targets of its symbolic
-// links, a chart's local dependencies, and a kustomization's bases.
+// Finds the files and directories that a project is built from: its own, the targets of its
+// symbolic links, a chart's local dependencies, and a kustomization's bases. For example, the
+// inputs of `overlays/prod` include `base` if it lists `../../base`. They decide whether a project
+// has changed, and what to copy from git for its old version.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import {
@@ -20,7 +22,7 @@ export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isI
 export const locationOf = (project: string): string =>
   findKustomization(project) ?? chartPathOf(project);
 
-/** A missing or invalid file counts as empty, because the run of its case reports it. */
+/** A missing or invalid file counts as empty, because the run of the project reports it later. */
 export function readYamlOrEmpty(file: string): JsonObject {
   const value = fallBackOnError(undefined, () => readDocuments(readFileSync(file))[0]?.value);
   return isJsonObject(value) ? value : {};

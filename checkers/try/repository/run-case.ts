@@ -38,7 +38,10 @@ function reportMissingVersion(trial: Trial, old: Exclude<OldVersion, FoundVersio
   trial.report([{ rule: 'no-old-version', message, cause: { type: 'no-old-version' } }]);
 }
 
-/** A change may repair a broken old version, so the case then runs again without that version. */
+/**
+ * Runs the case as an upgrade from the old version. If that version cannot be installed, the case
+ * runs again without it, because the user's change may be the fix.
+ */
 async function runUpgrade(
   settings: TrySettings,
   old: FoundVersion,

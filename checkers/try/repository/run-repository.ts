@@ -1,5 +1,7 @@
-// The engine of `try` for a repository: it selects the cases, takes their old versions from git, and
-// runs them in parallel.
+// Runs `frontdesk try` on several projects of a repository, as in
+// `tryRepository({ paths: 'charts/*', upgradeFromRef: 'origin/main' })`. It selects the cases (a
+// case is one project with one values file), takes their old versions from git, and runs them in
+// parallel.
 import { statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

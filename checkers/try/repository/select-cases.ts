@@ -1,5 +1,6 @@
-// Combines the options with the configuration file into a list of cases, each of which is one project
-// with one values file. It validates all of them before any cluster starts.
+// Combines the options with .frontdesk.yaml into a list of cases, each of which is one project with
+// one values file. For example, `charts/web --each-values 'ci/*'` gives one case for each file in
+// charts/web/ci. All cases are validated before any cluster starts.
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { normalize, resolve } from 'node:path';
@@ -98,7 +99,7 @@ export async function selectCases(request: RepositoryRequest, nameOf: Namer): Pr
   };
 }
 
-/** A path that the file also lists keeps its settings from there. */
+/** Expands the given paths. One that the configuration file also lists gets its settings there. */
 async function findEntries(
   patterns: readonly string[],
   config: Config | undefined,
@@ -140,7 +141,7 @@ function planWithoutProject(
   return { name: listOf(options.filename).join(), path: undefined, valuesFile: undefined, options };
 }
 
-/** The given options win over those of the entry, and these over the file's `defaults`. */
+/** Options take precedence in this order: `given`, the project's entry, the file's `defaults`. */
 async function expandEntry(
   { paths, options }: ProjectEntry,
   defaults: TryOptions,
@@ -155,7 +156,7 @@ async function expandEntry(
   return cases;
 }
 
-/** Each case reads its files anew, in another process. */
+/** A pipe can be read only once, but each case reads its files again in another process. */
 function rejectPipes({ values, upgradeValues, filename, podBehaviorFile }: TryOptions): void {
   const isPipe = (file: string): boolean =>
     isStandardInput(file) || (existsSync(file) && statSync(file).isFIFO());

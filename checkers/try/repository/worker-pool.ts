@@ -1,5 +1,6 @@
-// Runs cases in child processes (case-worker.ts), because a cluster keeps one thread busy. A process
-// runs many cases in turn, so that V8 compiles the server only once.
+// Runs cases in child processes (case-worker.ts). A case is one run of `frontdesk try`, whose
+// cluster keeps one thread busy. A process runs many cases, one after another, so that V8 compiles
+// the server only once.
 import { fork, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';

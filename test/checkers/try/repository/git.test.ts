@@ -1,4 +1,4 @@
-// What `changedSince` and `upgradeFromRef` take from git. No case runs here.
+// Tests how `changedSince` and `upgradeFromRef` read from git, without running any case.
 import { execSync } from 'node:child_process';
 import {
   chmodSync,
