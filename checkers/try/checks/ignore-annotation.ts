@@ -1,5 +1,6 @@
-// The annotation `frontdesk.test/ignore`, which has patterns as --ignore takes them, separated by
-// commas. The rule `invalid-ignore` reports a pattern that can accept nothing.
+// Reads the annotation `frontdesk.test/ignore`, which accepts findings about its object. Its value
+// is a comma-separated list of --ignore patterns, such as `missing-secret,missing-class`. The rule
+// `invalid-ignore` reports a pattern that is malformed or names an unknown rule.
 import { valueAt } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { errorMessage } from '../../../runtime/error-message.js';

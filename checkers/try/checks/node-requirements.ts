@@ -1,5 +1,8 @@
-// Reads which Nodes a manifest asks for, and works out the labels of Nodes that would fit. The
-// manifests have not been validated yet, so any field may have any type.
+// Reads which Nodes a manifest asks for, and works out the labels of Nodes that would fit, so that
+// ../steps/provide-nodes.ts can add them. For example, `nodeSelector: { pool: gpu }` gives a Node
+// with the label `pool=gpu`, but `kubernetes.io/os: Linux` is taken for a typo and gives none.
+//
+// The manifests have not been validated yet, so any field may have any type.
 // https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/
 import {
   getObject,
@@ -46,7 +49,7 @@ const fromNodeSelector = (selector: JsonObject | undefined): Term[] =>
     fromExpressions(getObjects(term, 'matchExpressions')),
   );
 
-/** Returns the terms of which a Node must fit one. An object that needs no Node has none. */
+/** Returns the object's terms. A Node must fit at least one. Most kinds have no terms. */
 export function nodeTermsOf(object: KubeObject): Term[] {
   switch (`${object.apiVersion}/${object.kind}`) {
     case 'v1/PersistentVolume':
@@ -116,8 +119,9 @@ function valuesThatMeet({ operator, values }: Requirement): string[] {
 }
 
 /**
- * Changes the labels of a new Node so that it fits the term. Returns undefined if the term has a
- * typing mistake or contradicts itself. The Nodes of a pool take the allowed values in turn.
+ * Returns the labels of a new Node, changed so that it fits the term, or undefined if the term has
+ * a typo or contradicts itself. If a requirement allows several values, `position` (the Node's
+ * index in its pool) picks one, round-robin.
  */
 export function labelsThatFit(
   term: Term,

@@ -1,4 +1,7 @@
-// The rule `no-matching-node`, for a `nodeSelector` or a required node affinity that no Node meets.
+// The rule `no-matching-node`, for a `nodeSelector` or a required node affinity that no Node meets,
+// such as `kubernetes.io/os: Linux` instead of `linux`. The `subject` is the workload being
+// checked. The `cause` of a problem lets ../assumptions.ts reduce it to a note if the workload is
+// meant for another platform, such as Windows.
 // https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/
 import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import type { Node, Pod } from '../../../apiserver/kinds/objects.js';

@@ -1,5 +1,9 @@
-// Finds topology keys, Namespace labels, subdomains and data sources that match nothing. The user's
-// cluster may provide them, so each problem says whether an existing value is close to it.
+// Finds topology keys, Namespace labels, subdomains and data sources that match nothing, such as
+// `topologyKey: kubernetes.io/zone`, which lacks the prefix `topology.`.
+//
+// The user's real cluster may provide such a value. So each problem has a `cause` that says whether
+// an existing value is close to it, and ../assumptions.ts reduces it to a note if none is. The
+// `subject` is the object being checked.
 import {
   getObject,
   getObjects,
