@@ -1,5 +1,12 @@
-// The assumptions under which a problem is only a note. Their names are a public interface, and
-// docs/reference/try.md explains each one. The first one that applies wins.
+// Some problems are harmless under an assumption that `frontdesk try` cannot verify. Such a problem
+// is reported as a note instead of a finding. For example, a missing Secret is only a note if a
+// cert-manager Certificate names it, "assuming that" the Certificate's controller creates it.
+//
+// A check attaches a `cause` to its problem, with the facts that the assumptions need (problem.ts).
+// In a cause, `subject` is the object that was checked, and `target` is the object that it names.
+//
+// The first assumption that applies wins. The names are a public interface, and
+// docs/reference/try.md explains each one.
 import { getString, getStringMap } from '../../apiserver/apimachinery/field-accessors.js';
 import type { Assumption } from '../assumptions.js';
 import { knownProjects } from '../known-projects.js';
@@ -201,7 +208,10 @@ function toAssumption(name: string, explainers: Explainers): TryAssumption {
   };
 }
 
-/** Keeps a CI job with only `-f` or a command passing, if it was written before a rule existed. */
+/**
+ * Reduces the newer rules to notes in a run with only `-f` or a command, so that a CI job that was
+ * written before those rules keeps passing.
+ */
 export const needsPhasesAssumption: TryAssumption = {
   name: 'rule-needs-phases',
   explain: ({ rule }, { hasPhases }) =>

@@ -1,4 +1,7 @@
-// Says what a verdict covers, and what it does not. The phases add their own lines to the trial.
+// Builds the "Checked" and "Not checked" sections of the report, so that a user knows what a
+// passing run does not prove. For example, a project with a Role gets a line that RBAC verbs were
+// not checked. The phases have already added their own lines to the `Trial`, which is the current
+// run.
 import type { Coverage } from '../report.js';
 import { describeBlindSpots } from './blind-spots.js';
 import { isWebhookConfiguration } from './checks/webhooks.js';
@@ -8,7 +11,7 @@ import type { Plan } from './steps/plan.js';
 import type { Trial } from './trial.js';
 import type { TryPhaseResult } from './types.js';
 
-/** `history` is the cluster that the report lists. */
+/** `history` is the snapshot of the cluster after the installation or the upgrade. */
 export function describeCoverage(
   trial: Trial,
   plan: Plan,
@@ -59,7 +62,7 @@ function describeOtherScenarios(
   return lines;
 }
 
-/** Lists what is left out for every object of a kind. */
+/** Lists what is never checked about the kinds that the project has installed. */
 function describeKinds(installed: readonly Entry[]): string[] {
   const has = (...types: string[]): boolean => installed.some(({ type }) => types.includes(type));
   const customKinds = installed.flatMap(({ resource }) =>

@@ -1,9 +1,12 @@
-// The patterns of --ignore, which accept the findings of a rule or the notes of an assumption.
+// Parses and matches the patterns of --ignore, which accept the findings of a rule or the notes of
+// an assumption. For example, `missing-secret:deploy/web-*` accepts each missing Secret of the
+// Deployments whose names start with `web-`.
 import { didYouMean } from '../../runtime/suggest.js';
 import { assumptions } from './assumptions.js';
 import type { Target, TryProblem } from './problem.js';
 import { ruleNames } from './rules.js';
 
+/** A problem to match against a pattern. `assumption` is set if the problem is a note. */
 export type Candidate = Pick<TryProblem, 'rule' | 'object' | 'target'> & {
   assumption?: string | undefined;
 };

@@ -1,4 +1,6 @@
-// Validates the options of a run, for both the library and the command line.
+// Validates the options of `frontdesk try`, for both the library and the command line, and turns
+// them into `TrySettings`. For example, `timeout: '1m'` becomes `timeoutMs: 60000`, and `values` is
+// rejected unless `path` is a chart.
 import { existsSync } from 'node:fs';
 import { parseRelease } from '../../apiserver/releases/release.js';
 import { durationIn, integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
@@ -36,7 +38,7 @@ export interface TrySettings extends TryOptions {
   readonly command: readonly string[];
   /** Whether the project is given as `path` or `kustomize`. */
   readonly hasPath: boolean;
-  /** False for the plain installation of `-f` or a command. */
+  /** False if the run only installs `-f` or runs a command, without `phases` or `before`. */
   readonly hasPhases: boolean;
   readonly phases: readonly TryPhase[];
   /** If set, a command may share the terminal, and writes its output to this descriptor. */

@@ -32,8 +32,9 @@ export function mainFileOf(path: string | undefined): Source | undefined {
   return chartFile ?? toSource({ file: findKustomizationFile(path) ?? path });
 }
 
+/** A manifest that the project has supplied, and the file and line that it came from. */
 interface Origin {
-  /** It always has a namespace, which has no effect on some kinds. */
+  /** Its namespace is always filled in, even if its kind is cluster-scoped. */
   readonly manifest: KubeObject;
   readonly position: FilePosition | undefined;
 }
@@ -77,7 +78,10 @@ export class Origins {
     return this.#find(target)?.manifest;
   }
 
-  /** A problem of the whole run, such as a missing Namespace, has the source of its first cause. */
+  /**
+   * Returns the file and line for a problem. A missing Namespace has no manifest, so it gets those
+   * of the first object in that namespace.
+   */
   sourceOf({ object, target }: Pick<TryProblem, 'object' | 'target'>): Source | undefined {
     if (object !== undefined) return toSource(this.#findWithOwner(object)?.position);
     if (target?.kind !== 'Namespace') return toSource(this.#find(target)?.position);
@@ -91,7 +95,10 @@ export class Origins {
     return manifests.flatMap((manifest) => readIgnoreAnnotation(manifest).patterns);
   }
 
-  /** The server may have rejected a manifest, so the stored object counts only if there is none. */
+  /**
+   * Returns the manifest of the object or of its owner, or else the stored object. The manifest
+   * comes first, because the server may have rejected it.
+   */
   manifestOf(object: ObjectName): KubeObject | undefined {
     return this.#findWithOwner(object)?.manifest ?? this.#ownerOf(object)?.object;
   }

@@ -1,5 +1,10 @@
-// The five phases of an installation's life. Each acts on the cluster, runs its checks, and says what
-// it has checked.
+// Runs the phases of `frontdesk try` in order: install, upgrade, restart, drain and uninstall. Each
+// phase acts on the cluster, runs its checks, and adds a line to the report's "Checked" section.
+// For example, `restart` restarts each Deployment, and reports a rollout that does not finish.
+//
+// The `Trial` is the run, with its cluster and its problems. The `Plan` has the steps that install,
+// upgrade and remove the project. An `Outcome` is a snapshot (`History`) of the settled cluster,
+// with the readiness of each workload. An `Entry` is one object of that snapshot.
 import { isSet } from '../../apiserver/apimachinery/field-accessors.js';
 import { isTerminating } from '../../apiserver/kinds/objects.js';
 import { describeObject, pluralize, type ObjectName } from '../report.js';
@@ -31,7 +36,7 @@ import { identityOf } from './verdict.js';
 /** An autoscaler scales down after five minutes by default. */
 const autoscalerDelayMs = 330_000;
 
-/** The cluster that a phase leaves for the next one, unless a failure has left nothing to go on from. */
+/** The state from which the next phase starts, or `stopped` if a failure prevents later phases. */
 type PhaseEnd = Outcome | 'stopped';
 
 const readinessOf = ({ object }: Entry, { readiness }: Outcome): Readiness | undefined =>
@@ -46,10 +51,10 @@ const describeObjectChecks = ({ history }: Outcome): string =>
 export class Phases {
   /** The cluster after the installation or the upgrade, which is what the report lists. */
   installed: Outcome | undefined;
-  /** The cluster in which the rules of an installation ran on the project's current version. */
+  /** The snapshot in which the project's current version, not an old one, was first checked. */
   checkedProject: History | undefined;
   changes: TryChanges | undefined;
-  /** What the uninstallation has left behind. */
+  /** The objects that still exist after the uninstallation. */
   leftovers: ObjectName[] | undefined;
   readonly #trial: Trial;
   readonly #plan: Plan;
@@ -127,7 +132,7 @@ export class Phases {
     trial.projectStartMs = trial.clock.monotonic();
     if (isPrepared && installOld !== undefined) return this.#installOld(installOld);
     const isIncomplete = !isPrepared || (await runStep(trial, project.install)) === 'failed';
-    // A project that is only half installed would give untrue findings.
+    // Checking a partly installed project would give false findings.
     if (isIncomplete && trial.settings.hasPath) return this.#stopAtFailure('the installation');
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
@@ -151,11 +156,11 @@ export class Phases {
     return true;
   }
 
-  /** Of the old version, it matters only that it installs and becomes ready. */
+  /** Installs the old version, and reports only whether it installs and becomes ready. */
   async #installOld(step: ProjectStep): Promise<PhaseEnd> {
     const trial = this.#trial;
     const oldVersion = trial.settings.upgradeFrom ?? 'the old version';
-    // The checks of the accompanying manifests wait for the upgrade, after which they are reported.
+    // The checks of the `-f` manifests are queued again below, so that the upgrade reports them.
     const accompanyingChecks = [...trial.inputChecks];
     if ((await runStep(trial, step, 'old')) === 'failed')
       return this.#stopAtFailure(`the installation of ${oldVersion}`);
@@ -185,7 +190,7 @@ export class Phases {
     this.changes = describeChanges(before, after.history);
     this.checkedProject ??= after.history;
     await this.#checkUpgraded(before, after, sinceMs);
-    // If the ordinary upgrade had failed too, the flag would not be the cause.
+    // A failure with --reuse-values is reported only now that the upgrade without it has succeeded.
     trial.report(reuseProblems ?? []);
     if (this.#changesOnlyVersions) trial.report(checkDeletedObjects(before, after.history));
     this.#addChecked(
@@ -206,6 +211,7 @@ export class Phases {
     return final;
   }
 
+  /** Whether the project is upgraded to a copy of itself, with the same values. */
   get #changesOnlyVersions(): boolean {
     const { upgradeValues, upgradeSet, upgradeSetString } = this.#trial.settings;
     const hasNewValues = [upgradeValues, upgradeSet, upgradeSetString].some(
@@ -303,7 +309,9 @@ export class Phases {
     return before;
   }
 
-  /** Runs the rules of an installation. An object that was gone by `sinceMs` is left out. */
+  /**
+   * Runs the checks of an installed project. It skips objects that were deleted before `sinceMs`.
+   */
   async #checkInstalled({ history, readiness }: Outcome, sinceMs: number): Promise<TryProblem[]> {
     const trial = this.#trial;
     const problems: TryProblem[] = [];

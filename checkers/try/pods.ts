@@ -1,4 +1,7 @@
-// Reads the Pods of a history, and the Pods that workloads describe in their templates.
+// Helpers that let a check treat Pods and Pod templates alike. For example, `podOf` returns a Pod
+// for a CronJob, so that its containers can be checked although it has never run.
+//
+// A `History` is a snapshot of the objects that the cluster has had, and an `Entry` is one of them.
 import { getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
 import { ownValue } from '../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';

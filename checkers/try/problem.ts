@@ -1,4 +1,9 @@
-// What a check yields. The verdict turns each problem into a finding or a note.
+// The types of what a check of `frontdesk try` yields. verdict.ts turns each `TryProblem` into a
+// finding, or into a note if an assumption (assumptions.ts) excuses it.
+//
+// For example, a Deployment that mounts a missing Secret gives a problem with the rule
+// `missing-secret`. Its `cause` is `missing-object`, with the Deployment as the `subject` (the
+// object being checked) and the Secret as the `target`.
 import type { Source } from '../report.js';
 import type { Labels } from './checks/labels.js';
 import type { Subject } from './checks/subject.js';
@@ -32,10 +37,10 @@ export type Cause =
   | {
       readonly type: 'webhook';
       readonly hasMatchConditions: boolean;
-      /** What the installer did before the request that may have been a wait for the webhook. */
+      /** An earlier action of the installer that may have waited for the webhook to be ready. */
       readonly possibleWait?: string | undefined;
     }
-  /** The run has made up a CRD for an unknown kind. */
+  /** The run has generated a stand-in CRD for a kind that the project uses but does not define. */
   | { readonly type: 'stand-in' }
   | { readonly type: 'no-old-version' }
   | { readonly type: 'webhook-url' }
@@ -84,13 +89,13 @@ export interface TryProblem extends Pick<
   TryFinding,
   'rule' | 'message' | 'object' | 'target' | 'phase'
 > {
-  /** The default is the source of `object`. */
+  /** The file and line to report. The default is the manifest of `object`. */
   readonly source?: Source | undefined;
   /** The default is `warning`. */
   readonly severity?: TryFinding['severity'];
   /** A suffix of the message with the likely mistake or the fix. A note leaves it out. */
   readonly advice?: string;
-  /** Names the mistake, if it can give several problems, such as `Secret shop/db is missing`. */
+  /** Joins the problems that one mistake causes, such as `Secret shop/db is missing`. */
   readonly group?: string | undefined;
   /** Without a cause, no assumption applies. */
   readonly cause?: Cause | undefined;

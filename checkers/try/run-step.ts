@@ -1,5 +1,7 @@
-// Runs one step of a project, and reports its failure: as findings where they explain it, and otherwise
-// in the words of the step's tool.
+// Runs one step of a project, such as `helm upgrade`, and reports its failure to the `Trial`, which
+// is the current run. If findings explain the failure, they replace the tool's error. For example,
+// a failed pre-upgrade Job gives a `hook-failed` finding. Any other error is reported as the tool
+// printed it.
 import type { ObjectName, Source } from '../report.js';
 import { checkObjects } from './checks/check-objects.js';
 import { checkHooks } from './checks/hooks.js';
@@ -64,7 +66,7 @@ function findSource(
   return quoted && trial.origins.sourceOf(quoted);
 }
 
-/** A step has `failed` unless --ignore has `accepted` all findings that explain its errors. */
+/** `accepted` means that the step failed, but findings explain every error and all are ignored. */
 export type StepEnd = 'succeeded' | 'accepted' | 'failed';
 
 export const oldVersionPrefix = 'the old version: ';
@@ -91,7 +93,8 @@ export async function runStep(
     message: prefix + problem.message,
   }));
   trial.report(problems);
-  // The checks of the objects do not run after a failure, which a misspelled rule may have caused.
+  // A misspelled rule in an ignore annotation may be why a failure is not accepted. It is reported
+  // here, because the usual checks of the objects do not run after a failure.
   for (const { object } of problems) {
     const invalid = readIgnoreAnnotation(object && trial.origins.manifestOf(object)).problems;
     trial.report(invalid.map((problem) => ({ ...problem, object })));

@@ -1,5 +1,8 @@
-// The engine of `try`: it installs a project in a temporary cluster with simulated nodes, and reports
-// what would break in a real one.
+// The entry point of `frontdesk try`, as in `tryInstall({ path: 'charts/shop' })`. It installs a
+// project in a temporary cluster with simulated Nodes, and reports what would break in a real one.
+//
+// A run reads its inputs into a `Plan`, starts a `Trial` (the cluster, and the problems found in
+// it), runs the `Phases` from install to uninstall, and builds the report.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +23,7 @@ import { withTrial } from './with-trial.js';
 
 const note = 'No container ran: the Pods were simulated.';
 
-/** The steps that the command line adds to a run. */
+/** Lets the command line, or the runner of several projects, extend a run. */
 export interface TryHooks {
   /** Leaves out the uninstallation of a run that has failed, so that its cluster can be inspected. */
   readonly keepsFailure?: boolean;

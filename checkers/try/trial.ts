@@ -1,4 +1,10 @@
-// The cluster of one run of `try`, what the run has found so far, and the ways to wait for it.
+// A `Trial` is one run of `frontdesk try`: its temporary cluster, its settings, and the problems
+// that it has found so far. For example, the restart phase patches a Deployment through
+// `trial.client`, calls `trial.waitForWorkloads()`, and passes what its checks find to
+// `trial.report()`.
+//
+// The checks do not query the cluster. They read a `History`, which is a snapshot of the objects
+// and requests that the cluster's recorder has seen, including deleted objects.
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
@@ -41,11 +47,15 @@ const baseKinds = Object.entries({
 const readinessKinds = baseKinds.filter(({ kind }) => readinessTypes.includes(kind));
 /** The cluster has settled when nothing has been written for this long. */
 const quietMs = 200;
+/** The length of the first skip of simulated time. */
 const firstSkipMs = 5000;
-/** This covers a Deployment's default progress deadline and a Job's default retries. */
+/**
+ * The most simulated time to skip. It covers a Deployment's default progress deadline and a Job's
+ * default retries.
+ */
 const maxSimulatedMs = 15 * 60_000;
 
-/** The cluster after it has come to rest, with the readiness of each workload by its UID. */
+/** A snapshot of the settled cluster, with the readiness of each workload by its UID. */
 export interface Outcome {
   readonly history: History;
   readonly readiness: ReadonlyMap<string, Readiness>;
@@ -55,9 +65,11 @@ export class Trial {
   readonly cluster: CheckedCluster;
   readonly settings: TrySettings;
   readonly kubeconfigPath: string;
-  /** Its monotonic time is also that of the recorder. */
+  /**
+   * The recorder uses the same monotonic time, so its timestamps can be compared with this clock.
+   */
   readonly clock: Clock = systemClock;
-  /** Its requests do not count as the user's. */
+  /** The client for frontdesk's own requests, which the checks do not attribute to the user. */
   readonly client: LocalClient;
   readonly versions: VersionCheck;
   readonly origins: Origins;
@@ -65,25 +77,30 @@ export class Trial {
   readonly problems: TryProblem[] = [];
   /** Rejected manifests, and waits that timed out. */
   readonly errors: string[] = [];
-  /** The times at which the run had waited for the cluster, and went on with another step. */
+  /** The start time of each step. The run had waited for the cluster before each of them. */
   readonly waitTimesMs: number[] = [];
   /** Checks of a step's files or command, which run when the cluster has settled after it. */
   readonly inputChecks: ((history: History) => TryProblem[] | Promise<TryProblem[]>)[] = [];
-  /** The kinds for which the run has made up a CRD. */
+  /** The kinds for which the run has generated a stand-in CRD, because the project has none. */
   readonly standIns: UnknownKind[] = [];
   /** The manifests of the project's Secrets, which the server may never have stored. */
   readonly sentSecrets: KubeObject[] = [];
-  /** The lines of "Checked" that the phases have added. */
+  /** The lines of the report's "Checked" section that the phases have added. */
   readonly checked: string[] = [];
-  /** What a step has had to leave out. */
+  /** The lines of the report's "Not checked" section that the steps and phases have added. */
   readonly notChecked: string[] = [];
   phase: TryPhase = 'install';
-  /** The objects that are older than this only accompany the project. It is 0 until then. */
+  /**
+   * When the installation of the project began, or 0 before that. Older objects, such as those of
+   * `-f`, belong to the cluster and not to the project.
+   */
   projectStartMs = 0;
   /** The run that has installed the chart under another name or namespace. Its cluster has stopped. */
   secondInstallation: Trial | undefined;
   command: TryCommand | undefined;
-  /** The request log sees only HTTP, so manifests are then not applied in process. */
+  /**
+   * If true, manifests are applied over HTTP and not in process, so that the request log has them.
+   */
   logsRequests = false;
 
   constructor(cluster: CheckedCluster, settings: TrySettings, kubeconfigPath: string) {
@@ -160,6 +177,7 @@ export class Trial {
     this.sentSecrets.push(...objects.filter(({ kind }) => kind === 'Secret'));
   }
 
+  /** Turns the problems into findings and notes, and decides whether the run passes. */
   judge(problems: readonly TryProblem[] = this.problems): TryVerdict {
     const sourceOf = (problem: TryProblem) => this.origins.sourceOf(problem);
     return judge(problems, {
@@ -226,15 +244,17 @@ export class Trial {
     return (await this.advanceTime(stepMs)) ? stepMs : 0;
   }
 
-  /** Lets the cluster come to rest, and skips time while a workload is not ready. */
+  /**
+   * Waits for the cluster to settle, and then skips simulated time while a workload is not ready.
+   */
   async waitForWorkloads(until: 'settled' | 'idle' = 'settled'): Promise<Outcome> {
-    const isAtRest = await (until === 'settled' ? this.settle() : this.idle());
+    const hasSettled = await (until === 'settled' ? this.settle() : this.idle());
     const tracker = new ReadinessTracker();
     const history = await this.observe();
     tracker.update(history);
     let hasSkipped = false;
     let skippedSinceProgressMs = 0;
-    while (isAtRest && !tracker.isAllReady) {
+    while (hasSettled && !tracker.isAllReady) {
       const stepMs = await this.skipAhead(skippedSinceProgressMs);
       if (stepMs === 0) break;
       hasSkipped = true;

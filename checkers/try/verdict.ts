@@ -1,4 +1,7 @@
-// Turns the problems of a run into findings and notes. It is a pure function of its arguments.
+// Decides whether a run of `frontdesk try` passes. Each problem that a check has found becomes a
+// note if an assumption excuses it (assumptions.ts), and otherwise a finding. For example, a
+// missing Secret is a finding, unless an operator is expected to create it. Findings and notes that
+// --ignore or an annotation accepts stay in the report, but do not fail the run.
 import { append } from '../append.js';
 import { applyAssumptions } from '../assumptions.js';
 import { causesFailure, type FailOptions, type Source } from '../report.js';
@@ -44,8 +47,11 @@ export function judge(problems: readonly TryProblem[], options: VerdictOptions):
     const source = problem.source ?? options.sourceOf?.(problem);
     return { ...groupOf(problem), ...(source && { source }) };
   };
-  const { standing, excused } = applyAssumptions(unique, assumptions, { ...options, problems });
-  const findings = standing.map((problem): TryFinding => {
+  const { standing: unexcused, excused } = applyAssumptions(unique, assumptions, {
+    ...options,
+    problems,
+  });
+  const findings = unexcused.map((problem): TryFinding => {
     const { rule, severity = 'warning', object, target, advice = '' } = problem;
     const message = `${problem.message}${advice}`;
     const phase = options.hasPhases ? { phase: problem.phase } : {};
@@ -62,7 +68,8 @@ export function judge(problems: readonly TryProblem[], options: VerdictOptions):
     };
   });
   const notes = excused.map(({ finding: problem, assumption, explanation }): TryNote => {
-    // Any other assumption says that there is no mistake, so advice would contradict it.
+    // Only a note of `rule-needs-phases` keeps its advice. Every other assumption says that there
+    // is no mistake, so advice would contradict it.
     const advice = assumption === needsPhasesAssumption.name ? (problem.advice ?? '') : '';
     const message = `${problem.message}${advice}; ${explanation}`;
     const ignored = ignoredFieldsOf(problem, assumption);

@@ -1,4 +1,5 @@
-// Starts the temporary cluster of a run of `try`, and stops it again.
+// Starts the temporary cluster for a run of `frontdesk try`, passes it to a callback as a `Trial`
+// (the cluster, with the settings and problems of the run), and stops it again.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { KubeconfigFile } from '../../cluster/server/certs/kubeconfig-file.js';
 import { startCheckedCluster } from '../checked-cluster.js';
