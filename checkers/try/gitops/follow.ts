@@ -44,8 +44,8 @@ export function followGitOps(project: Project, repository: Repository, directory
         return result;
       }
       const collector = new Collector({ trial, repository, directory }, start);
-      const errors = await deliverAll(collector, trial);
-      recordOutcomes(collector.outcomes, { trial, repository, directory });
+      const { errors, applied } = await deliverAll(collector, trial);
+      recordOutcomes(collector.outcomes, applied, { trial, repository, directory });
       trial.inputChecks.push(() => collector.outcomes.flatMap(problemsOf));
       return resultOf(errors);
     };
@@ -70,12 +70,18 @@ const isUnchanged = (object: KubeObject, earlier: readonly KubeObject[]): boolea
   );
 
 /** A chart can deliver further GitOps objects, which are known only once it is installed. */
-async function deliverAll(collector: Collector, trial: Trial): Promise<StepError[]> {
+async function deliverAll(
+  collector: Collector,
+  trial: Trial,
+): Promise<{ errors: StepError[]; applied: Outcome[] }> {
+  const applied: Outcome[] = [];
   for (;;) {
     const outcomes = await collector.collect();
-    if (outcomes.length === 0) return [];
-    const errors = await deliver(outcomes, trial);
-    if (errors.length > 0) return errors;
+    const errors = outcomes.flatMap((it) => attributeErrors(it.errors, it, trial));
+    if (outcomes.length === 0 || errors.length > 0) return { errors, applied };
+    applied.push(...outcomes);
+    errors.push(...(await deliver(outcomes, trial)));
+    if (errors.length > 0) return { errors, applied };
   }
 }
 
@@ -85,8 +91,6 @@ async function deliverAll(collector: Collector, trial: Trial): Promise<StepError
  * that may depend on a chart.
  */
 async function deliver(outcomes: readonly Outcome[], trial: Trial): Promise<StepError[]> {
-  const errors = outcomes.flatMap((it) => attributeErrors(it.errors, it, trial));
-  if (errors.length > 0) return errors;
   const manifests = inApplyOrder(outcomes.flatMap((it) => it.manifests));
   const unknownKinds = findUnknownKinds(
     manifests.map(({ object }) => object),
@@ -95,14 +99,8 @@ async function deliver(outcomes: readonly Outcome[], trial: Trial): Promise<Step
   // Unlike a workload, a Pod is rejected for good if its ServiceAccount is missing.
   const isLate = ({ object }: SourceManifest): boolean =>
     object.kind === 'Pod' || unknownKinds.some((kind) => isKind(kind, groupKindOf(object)));
-  errors.push(
-    ...(
-      await applyManifests(
-        trial,
-        manifests.filter((it) => !isLate(it)),
-      )
-    ).errors,
-  );
+  const early = manifests.filter((it) => !isLate(it));
+  const { errors } = await applyManifests(trial, early);
   for (const outcome of outcomes)
     if (outcome.release !== undefined)
       errors.push(
@@ -143,9 +141,13 @@ async function deploy(release: Release, trial: Trial): Promise<StepResult> {
 const problemsOf = ({ object, omissions = [] }: Outcome) =>
   omissions.flatMap(({ problem }) => (problem === undefined ? [] : { ...problem, object }));
 
-function recordOutcomes(outcomes: readonly Outcome[], { trial, repository }: GitOpsContext): void {
+function recordOutcomes(
+  outcomes: readonly Outcome[],
+  applied: readonly Outcome[],
+  { trial, repository }: GitOpsContext,
+): void {
   const { gitOps } = trial;
-  gitOps.checked = outcomes.flatMap(({ object, locations }) =>
+  gitOps.checked = applied.flatMap(({ object, locations }) =>
     locations.map(({ path, assumedUrl }) => {
       const assumption =
         assumedUrl === undefined ? '' : `, assuming that ${assumedUrl} is this repository`;

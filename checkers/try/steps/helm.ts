@@ -7,22 +7,24 @@
 // run here.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
+  ManifestError,
   readManifests,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { openClient } from '../../../cluster/client/http-transport.js';
 import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
 import { quoteArgument } from '../../../cluster/terminal-shell.js';
-import { fallBackOnError } from '../../command.js';
 import { capabilitiesOf, isCustomApi } from '../api-versions.js';
 import type { TrySettings } from '../options.js';
 import { toSource } from '../origins.js';
 import type { TryProblem } from '../problem.js';
 import { shorten } from '../redact.js';
+import { portablePath } from '../repository-root.js';
 import type { Trial } from '../trial.js';
 import type { AskedApis } from './asked-apis.js';
 import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
 import { commandEnvironment, drive } from './drive.js';
+import { isArchive } from './sources.js';
 import { provideDeclaredApis, provideStandIns } from './stand-ins.js';
 import type { StepError, StepResult } from './step.js';
 import { TemplateFiles } from './template-files.js';
@@ -160,12 +162,12 @@ export class HelmRelease {
     trial: Trial,
     operation: HelmOperation,
   ): Promise<{ manifests: SourceManifest[]; errors: StepError[] }> {
-    const { manifests, exitCode, stderr } = await this.#render(
+    const { manifests, readErrors, exitCode, stderr } = await this.#render(
       trial,
       operation,
       listCapabilities(trial),
     );
-    if (exitCode === 0) return { manifests, errors: [] };
+    if (exitCode === 0) return { manifests, errors: readErrors };
     return {
       manifests: [],
       errors: [this.#describeError(trial, 'helm template failed', stderr, operation.values)],
@@ -225,6 +227,7 @@ export class HelmRelease {
     let renderedCount: number;
     do {
       renderedCount = capabilities.size;
+      // Helm itself reports an invalid manifest when it deploys the chart.
       const { manifests, earlyCrds } = await this.#render(trial, operation, capabilities);
       for (const { object, position } of manifests)
         trial.origins.add(object, position, this.#namespace ?? trial.settings.namespace);
@@ -255,17 +258,24 @@ export class HelmRelease {
     ]);
     const manifests: SourceManifest[] = [];
     const earlyCrds: KubeObject[] = [];
+    const readErrors: StepError[] = [];
     for (const file of stdout.split(startOfFile)) {
-      // Helm itself reports an invalid manifest when it deploys the chart.
-      const read = fallBackOnError([], () => readManifests(Buffer.from(file), this.#source));
-      const found = read.map(({ object }) => object);
-      const source = /^# Source: (.*)/.exec(file)?.[1] ?? this.#source;
-      const position = this.#templates.locate(source);
-      manifests.push(...found.map((object) => ({ object, source, position })));
-      if (operation.verb === 'install' && sourceInCrdsDirectory.test(file))
-        earlyCrds.push(...found.filter(isCrd));
+      const template = /^# Source: (.*)/.exec(file)?.[1] ?? this.#source;
+      const position = this.#templates.locate(template);
+      const hasOwnFile = position !== undefined && !isArchive(position.file);
+      const source = hasOwnFile ? portablePath('.', position.file) : template;
+      try {
+        const read = readManifests(Buffer.from(file), `the output of ${source}`);
+        const found = read.map(({ object }) => object);
+        manifests.push(...found.map((object) => ({ object, source, position })));
+        if (operation.verb === 'install' && sourceInCrdsDirectory.test(file))
+          earlyCrds.push(...found.filter(isCrd));
+      } catch (error) {
+        if (!(error instanceof ManifestError)) throw error;
+        readErrors.push({ type: 'unspecific', message: error.message, source: toSource(position) });
+      }
     }
-    return { manifests, earlyCrds, stderr, exitCode };
+    return { manifests, earlyCrds, readErrors, stderr, exitCode };
   }
 
   async #helm(trial: Trial, args: readonly string[]) {

@@ -326,4 +326,46 @@ describe('try with Argo CD', () => {
     },
     timeoutMs,
   );
+
+  it(
+    'fails for a rendered manifest without apiVersion, but not for an empty one',
+    async () => {
+      enterRepository({
+        ...chart,
+        'chart/templates/empty.yaml': '# Nothing is enabled.',
+        'chart/templates/web.yaml': { kind: 'ConfigMap', metadata: { name: 'web' } },
+        'plain/a.yaml': configMap('a'),
+        'app.yaml': [application('shop', { path: 'chart' }), application('a', { path: 'plain' })],
+      });
+      const report = await install('app.yaml');
+      expect(report).toMatchObject({
+        code: 1,
+        errors: [
+          expect.stringMatching(
+            /^Application default\/shop: the output of chart\/templates\/web\.yaml, .*apiVersion/,
+          ),
+        ],
+        errorSources: [{ file: 'chart/templates/web.yaml' }],
+      });
+      // Neither source was applied.
+      expect(report.coverage.checked).toEqual(['install: the installation, up to the failure']);
+    },
+    timeoutMs,
+  );
+
+  it(
+    'names a rejected template by its path in the repository',
+    async () => {
+      enterRepository({
+        ...remote,
+        'charts/web/Chart.yaml': chartFile('web'),
+        'charts/web/templates/map.yaml': configMap('Not_Valid'),
+        'app.yaml': application('web', { path: 'charts/web' }),
+      });
+      const { errors, coverage } = await install('app.yaml');
+      expect(errors).toEqual([expect.stringMatching(/^charts\/web\/templates\/map\.yaml: /)]);
+      expect(coverage.checked).toContain('Application default/web, with charts/web');
+    },
+    timeoutMs,
+  );
 });
