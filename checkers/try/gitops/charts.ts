@@ -2,7 +2,7 @@
 // user's repository. For example, the object's inline values are written to a temporary file, which
 // Helm gets after the values files. If the chart cannot be used here, `NotRendered` says why.
 import { existsSync, statSync } from 'node:fs';
-import { mkdtemp, writeFile } from 'node:fs/promises';
+import { copyFile, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { quoteArgument } from '../../../cluster/terminal-shell.js';
 import { findProgram } from '../../../runtime/programs.js';
@@ -55,10 +55,15 @@ export async function prepareRelease(
 
   // Maps the name of each values file, as messages show it, to the path that Helm reads.
   const valuesCopies = new Map<string, string>();
-  for (const file of request.files.map((it) => repository.confine(it)))
-    if (existsSync(file) || !request.skipsMissingFiles)
-      valuesCopies.set(portablePath('.', file), file);
   const directory = await mkdtemp(join(context.directory, 'values-'));
+  for (const [index, file] of request.files.map((it) => repository.confine(it)).entries()) {
+    // Helm splits a name at each comma, and would read the parts without any confinement.
+    const copy = join(directory, `${index}.yaml`);
+    const exists = existsSync(file) && statSync(file).isFile();
+    if (exists) await copyFile(file, copy);
+    // Helm reports a copy that is missing.
+    if (exists || !request.skipsMissingFiles) valuesCopies.set(portablePath('.', file), copy);
+  }
   for (const [index, text] of request.texts.entries()) {
     const file = `INLINE-VALUES-${index + 1}.yaml`;
     await writeFile(join(directory, file), text);

@@ -91,7 +91,10 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   if (isSet(object, 'spec', 'postRenderers')) throw new NotRendered('it has postRenderers');
   const install = getObject(object, 'spec', 'install');
   const namespace = targetNamespaceOf(object);
+  const { texts, set } = readValues(object, context);
   const flags = [
+    // Advice quotes the values, but not the flags, and these values may be those of a Secret.
+    ...set.map((it) => `--set=${it}`),
     !getBool(install, 'disableTakeOwnership') && '--take-ownership',
     getBool(install, 'disableHooks') && '--no-hooks',
     getBool(install, 'disableSchemaValidation') && '--skip-schema-validation',
@@ -105,7 +108,8 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
       join(context.repository.root, location.prefix, file),
     ),
     skipsMissingFiles: getBool(spec, 'ignoreMissingValuesFiles'),
-    ...readValues(object, context),
+    texts,
+    set: [],
     setString: [],
     flags: flags.filter((flag) => flag !== false),
   };

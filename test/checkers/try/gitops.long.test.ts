@@ -232,6 +232,28 @@ describe('try with Flux', () => {
     },
     timeoutMs,
   );
+
+  it(
+    'gives Helm the value of a Secret with targetPath, but leaves it out of the advice',
+    async () => {
+      const password = "Hun,ter2'Hunter2";
+      enterRepository({
+        ...chart,
+        'chart/templates/map.yaml': '{{ fail (print "length " (len .Values.a)) }}',
+        'cluster.yaml': [
+          source,
+          object('v1', 'Secret')('db', { stringData: { password } }),
+          helmRelease('shop', 'chart', {
+            valuesFrom: [{ kind: 'Secret', name: 'db', valuesKey: 'password', targetPath: 'a' }],
+          }),
+        ],
+      });
+      const [error] = (await install('cluster.yaml')).errors;
+      expect(error).toContain(`length ${password.length}`);
+      expect(error).toMatch(/run: helm template shop chart --namespace default --debug$/);
+    },
+    timeoutMs,
+  );
 });
 
 describe('try with Argo CD', () => {
@@ -365,6 +387,29 @@ describe('try with Argo CD', () => {
       const { errors, coverage } = await install('app.yaml');
       expect(errors).toEqual([expect.stringMatching(/^charts\/web\/templates\/map\.yaml: /)]);
       expect(coverage.checked).toContain('Application default/web, with charts/web');
+    },
+    timeoutMs,
+  );
+
+  it(
+    'takes a values file with a comma as one name, which cannot leave the repository',
+    async () => {
+      const outside = writeFiles({ 'values.yaml': [{ a: 'outside' }] });
+      const withFile = (name: string, file: string) =>
+        application(name, { path: 'chart', helm: { valueFiles: [file] } });
+      enterRepository({
+        ...chart,
+        'chart/templates/map.yaml': '{{ fail .Values.a }}',
+        'chart/a,b.yaml': { a: 'inside' },
+        'app.yaml': [
+          withFile('a', `values.yaml,${outside}/values.yaml`),
+          withFile('b', 'a,b.yaml'),
+        ],
+      });
+      expect((await install('app.yaml')).errors).toEqual([
+        expect.stringMatching(/^Application default\/a: .*open chart\/values\.yaml,.*no such file/),
+        expect.stringMatching(/^Application default\/b: .*: inside\n/),
+      ]);
     },
     timeoutMs,
   );
