@@ -67,8 +67,9 @@ export async function selectCases(request: RepositoryRequest, nameOf: Namer): Pr
     configFile,
     parallel: parallel ?? Math.min(maxDefaultParallel, availableParallelism()),
   };
+  const patterns = listOf(paths).length > 0 ? paths : request.kustomize;
   const entries = namesProject(request)
-    ? await findEntries(listOf(paths ?? request.kustomize), config)
+    ? await findEntries(listOf(patterns), config)
     : (config?.projects ?? []);
   if (entries.length === 0) {
     const cases = [planWithoutProject(request, { ...defaults, ...given }, nameOf)];

@@ -64,6 +64,17 @@ Failed: 1 of 3 cases. Skipped 1 project. No container ran: the Pods were simulat
     });
   });
 
+  it('checks the kustomization of -k, and not the projects of the file', async () => {
+    enterRepository({
+      'prod/kustomization.yaml': { resources: ['app.yaml'], namePrefix: 'prod-' },
+      'prod/app.yaml': configMap('app'),
+      '.frontdesk.yaml': { projects: [{ path: 'missing' }] },
+    });
+    const { code, stdout } = await runCli(['try', '-k', 'prod', '--phases=install', '-o', 'json']);
+    expect(code).toBe(0);
+    expect(JSON.parse(stdout).objects).toMatchObject([{ name: 'prod-app' }]);
+  });
+
   it('names no temporary file as the source of an object that the upgrade has deleted', async () => {
     enterRepository({ ...chart('web'), 'web/templates/claim.yaml': claim('data') });
     rmSync('web/templates/claim.yaml');
@@ -100,17 +111,22 @@ Failed: 1 of 3 cases. Skipped 1 project. No container ran: the Pods were simulat
   });
 });
 
-/** Returns the environment of a run whose `helm` writes its own and its parent's ID, and then acts. */
+/** Returns the environment of a run whose `helm` writes its ID and its chart, and then acts. */
 function withFakeHelm(action: string): NodeJS.ProcessEnv {
-  writeFiles({ '../bin/helm': `#!/bin/sh\necho $$ $PPID >> ${resolve('../pids')}\n${action}` });
+  writeFiles({ '../bin/helm': `#!/bin/sh\necho $$ "$3" >> ${resolve('../calls')}\n${action}` });
   chmodSync('../bin/helm', 0o755);
   mkdirSync('../tmp');
   const PATH = `${resolve('../bin')}${delimiter}${process.env['PATH']}`;
   return { ...process.env, PATH, TMPDIR: resolve('../tmp') };
 }
 
-const readPids = (): string[] =>
-  existsSync('../pids') ? readFileSync('../pids', 'utf8').trim().split(/\s/) : [];
+function readHelmCalls(): { pid: number; chartPath: string }[] {
+  const lines = existsSync('../calls') ? readFileSync('../calls', 'utf8').split('\n') : [];
+  return lines.slice(0, -1).map((line) => {
+    const [pid, ...words] = line.split(' ');
+    return { pid: Number(pid), chartPath: words.join(' ') };
+  });
+}
 
 describe('an interruption of several cases', () => {
   const main = fileURLToPath(new URL('../../../../cli/main.js', import.meta.url));
@@ -123,12 +139,15 @@ describe('an interruption of several cases', () => {
     const env = withFakeHelm('exec sleep 100');
     const args = [main, 'try', 'a', 'b', '--parallel=1'];
     const child = spawn(process.execPath, args, { env, detached: true, stdio: 'ignore' });
-    await until(() => readPids().length === 2, 60_000);
+    await until(() => readHelmCalls().length > 0, 60_000);
     interrupt(child.pid!);
     expect((await once(child, 'exit'))[0]).toBe(exitCode);
     await until(() => readdirSync('../tmp').length === 0, 60_000);
-    expect(readPids()).toHaveLength(2);
-    expect(() => process.kill(Number(readPids()[0]), 0)).toThrow('ESRCH');
+    // The second installation of the first case may have started its own Helm by then.
+    for (const { pid, chartPath } of readHelmCalls()) {
+      expect(chartPath).toBe(resolve('a'));
+      expect(() => process.kill(pid, 0)).toThrow('ESRCH');
+    }
   });
 });
 
@@ -161,7 +180,10 @@ describe('tryRepository', () => {
     enterRepository({ ...chart('a'), 'b.yaml': configMap('b') });
     const { PATH, TMPDIR } = process.env;
     Object.assign(process.env, withFakeHelm('kill -9 $PPID'));
-    const { cases } = await tryRepository({ paths: ['a', 'b.yaml'], phases: [], parallel: 1 });
+    // The Helm of a second installation could start as an orphan, with another $PPID.
+    const oneInstallation = { releaseName: 'a', namespace: 'default' };
+    const options = { paths: ['a', 'b.yaml'], phases: [], parallel: 1, ...oneInstallation };
+    const { cases } = await tryRepository(options);
     Object.assign(process.env, { PATH, TMPDIR: TMPDIR ?? '' });
     expect(cases.map(({ report }) => report.errors)).toEqual([
       ['the process of this case was ended by SIGKILL'],
