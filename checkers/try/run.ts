@@ -87,7 +87,11 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
   });
   const errorSources = errors.map((message) => trial.origins.ofErrors.get(message) ?? null);
   const source = mainFileOf(settings.path ?? settings.kustomize) ?? plan.project.firstFile;
-  const notRendered = trial.gitOps.notRendered.map(({ object, reason }) => ({ object, reason }));
+  const notRendered = trial.gitOps.notRendered.map(({ object, reason, keepsOldVersion }) => ({
+    object,
+    reason,
+    ...(keepsOldVersion && { keepsOldVersion }),
+  }));
   return {
     ok: ok && phases.results.every(({ result }) => result !== 'failed'),
     note,

@@ -132,6 +132,8 @@ export interface TryChanges {
 export interface UnrenderedSource {
   readonly object: ObjectName;
   readonly reason: string;
+  /** Set if the cluster still has what the old version delivered, so the report lists that. */
+  readonly keepsOldVersion?: boolean;
 }
 
 export interface TryReport extends CheckerReport {

@@ -206,15 +206,15 @@ const maxNamedSources = 2;
 
 /** Returns a sentence for the last line, with a space before it. */
 export function describeNotRendered(reports: readonly TryReport[]): string {
-  const objects = reports.flatMap(({ notRendered = [] }) =>
-    notRendered.map(({ object }) => object),
-  );
-  const labels = [...new Set(objects.map(describeObject))];
+  const sources = reports.flatMap(({ notRendered = [] }) => notRendered);
+  const labels = [...new Set(sources.map(({ object }) => describeObject(object)))];
   if (labels.length === 0) return '';
   const verb = labels.length === 1 ? 'was' : 'were';
   const omitted = labels.splice(maxNamedSources).length;
   const more = omitted > 0 ? ` and ${omitted} more` : '';
-  return printable(` ${labels.join(', ')}${more} ${verb} not rendered.`);
+  const isStale = sources.some(({ keepsOldVersion }) => keepsOldVersion);
+  const effect = isStale ? ', so the result includes objects of the old version' : '';
+  return printable(` ${labels.join(', ')}${more} ${verb} not rendered${effect}.`);
 }
 
 function formatVerdict(report: TryReport, options: FailOptions): string[] {

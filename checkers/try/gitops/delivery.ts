@@ -3,6 +3,7 @@
 // For example, a Flux Kustomization with `path: ./apps` delivers the manifests of that directory.
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { TryProblem } from '../problem.js';
 import type { HelmOperation, HelmRelease } from '../steps/helm.js';
 import type { StepError } from '../steps/step.js';
 import type { Trial } from '../trial.js';
@@ -35,6 +36,8 @@ export interface Delivery extends Rendering {
   readonly release?: Release;
   /** Why some of the object's sources are missing from the delivery. */
   readonly omissions?: readonly NotRendered[];
+  /** The likely mistakes in what was rendered. */
+  readonly problems?: readonly TryProblem[];
 }
 
 /** Reads one kind of Flux or Argo CD object. Such an object always has its namespace. */

@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import {
   getBool,
   getObject,
-  getObjects,
   getString,
   getStringMap,
   isSet,
@@ -17,10 +16,8 @@ import {
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
   ManifestError,
-  readManifests,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import type { ManifestSet } from '../../../cluster/client/manifests.js';
 import { inApplyOrder } from '../../../cluster/server/initial-objects/apply-order.js';
 import { findKustomization } from '../../kustomize.js';
@@ -34,7 +31,8 @@ import {
 } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
 import { listEntries, renderOverlay, type RenderContext } from './directories.js';
-import { locateInSource, readData, requirePlainText } from './flux-sources.js';
+import { locateInSource } from './flux-sources.js';
+import { readVariables, substitute } from './flux-variables.js';
 
 /** Without a kustomization, Flux takes the YAML files and the kustomizations at every depth. */
 async function renderDirectory(
@@ -99,10 +97,13 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   });
   if (errors.length > 0 && existsSync(join(context.repository.root, '.sourceignore')))
     throw new NotRendered('it has a file that cannot be read, and .sourceignore is not evaluated');
-  const finished = manifests
-    .map((manifest) => substitute(manifest, variables))
-    .map((manifest) => withCommonMetadata(manifest, spec));
-  return { locations: [location], manifests: finished, errors };
+  const results = manifests.map((manifest) => substitute(manifest, variables));
+  return {
+    locations: [location],
+    manifests: results.flatMap((it) => it.manifests).map((it) => withCommonMetadata(it, spec)),
+    errors: [...errors, ...results.flatMap((it) => it.errors)],
+    problems: results.flatMap((it) => it.problems),
+  };
 }
 
 /** The placeholder for an encrypted value. It is JSON, because an image pull Secret needs that. */
@@ -134,44 +135,6 @@ function withCommonMetadata(manifest: SourceManifest, spec: JsonObject): SourceM
     // object if an immutable field changes.
     ...(getBool(spec, 'force') && { 'kustomize.toolkit.fluxcd.io/force': 'enabled' }),
   });
-}
-
-function readVariables(object: KubeObject, context: GitOpsContext): Map<string, string> {
-  const postBuild = getObject(object, 'spec', 'postBuild');
-  const sets = getObjects(postBuild, 'substituteFrom').map((it) => readData(it, object, context));
-  return new Map(
-    [...sets, getStringMap(postBuild, 'substitute')].flatMap((it) => Object.entries(it)),
-  );
-}
-
-/** Flux replaces variables in an object's text, so `replicas: ${count}` becomes a number. */
-function substitute(
-  manifest: SourceManifest,
-  variables: ReadonlyMap<string, string>,
-): SourceManifest {
-  const { labels, annotations } = manifest.object.metadata;
-  const isDisabled =
-    { ...labels, ...annotations }['kustomize.toolkit.fluxcd.io/substitute'] === 'disabled';
-  if (variables.size === 0 || isDisabled) return manifest;
-  const text = stringifyYaml(manifest.object).replace(
-    /\$\$|\$\{([^}]*)\}/g,
-    (match, expression?: string) => {
-      if (expression === undefined) return '$';
-      const [, name, fallback = ''] = /^(\w+)(?::?[=-]([^$]*))?$/.exec(expression) ?? [];
-      if (name === undefined)
-        throw new NotRendered(`${match} in ${manifest.source} is not evaluated`);
-      return requirePlainText(variables.get(name) ?? '') || fallback;
-    },
-  );
-  try {
-    return {
-      ...manifest,
-      object: readManifests(Buffer.from(text), manifest.source)[0]?.object ?? manifest.object,
-    };
-  } catch (error) {
-    if (!(error instanceof ManifestError)) throw error;
-    throw new NotRendered(`${manifest.source} is not valid YAML with its variables`);
-  }
 }
 
 export const fluxKustomization: GitOpsKind = {

@@ -12,6 +12,8 @@ import {
   isSet,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { correctTypo } from '../checks/suggest.js';
+import type { Target } from '../problem.js';
 import type { GitOpsContext } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
 import { withoutCredentials, type GitSource, type Location } from './repository.js';
@@ -95,17 +97,34 @@ export function locateInSource(
   return { ...context.repository.locate(git, posix.join(prefix, path)), prefix };
 }
 
+/** Explains a ConfigMap or a Secret that the project lacks. A near miss is also a problem. */
+export function describeMissingData(target: Target, { trial }: GitOpsContext): NotRendered {
+  const { kind, namespace, name } = target;
+  const reason = `it needs ${kind} "${name}", which is not in the project`;
+  const names = trial.origins
+    .listManifests()
+    .filter((it) => it.kind === kind && it.metadata.namespace === namespace)
+    .map((it) => getString(it, 'metadata', 'name'));
+  const intended = correctTypo(name, names);
+  if (intended === undefined) return new NotRendered(`${reason}; pass it with -f`);
+  return new NotRendered(reason, {
+    rule: kind === 'Secret' ? 'missing-secret' : 'missing-configmap',
+    target,
+    message: `${kind.toLowerCase()} "${name}" not found`,
+    advice: `; did you mean "${intended}"?`,
+  });
+}
+
 /** Returns the text of each key of a ConfigMap or a Secret. @throws NotRendered */
 export function readData(
   reference: JsonObject,
   from: KubeObject,
-  { trial }: GitOpsContext,
+  context: GitOpsContext,
 ): Record<string, string> {
   const target = targetOf(reference, from);
-  const label = `${target.kind} "${target.name}"`;
-  const object = trial.origins.findManifest(target);
+  const object = context.trial.origins.findManifest(target);
   if (object === undefined && !getBool(reference, 'optional'))
-    throw new NotRendered(`it needs ${label}, which is not in the project; pass it with -f`);
+    throw describeMissingData(target, context);
   const data = { ...getStringMap(object, 'data') };
   if (target.kind === 'Secret')
     for (const [key, value] of Object.entries(data))

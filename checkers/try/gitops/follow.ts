@@ -9,6 +9,7 @@ import { inApplyOrder } from '../../../cluster/server/initial-objects/apply-orde
 import { groupKindOf, isKind } from '../../recorder.js';
 import { describeObject } from '../../report.js';
 import { findUnknownKinds } from '../../unknown-kinds.js';
+import type { TryProblem } from '../problem.js';
 import { applyManifests, deleteObjects, resultOf } from '../steps/manifests.js';
 import { provideStandIns } from '../steps/stand-ins.js';
 import type { Project, ProjectStep, StepError, StepResult } from '../steps/step.js';
@@ -46,7 +47,10 @@ export function followGitOps(project: Project, repository: Repository, directory
       const collector = new Collector({ trial, repository, directory }, start);
       const { errors, applied } = await deliverAll(collector, trial);
       recordOutcomes(collector.outcomes, applied, { trial, repository, directory });
-      trial.inputChecks.push(() => collector.outcomes.flatMap(problemsOf));
+      const problems = collector.outcomes.flatMap(problemsOf);
+      // No check runs after a failure, which one of these problems may explain.
+      if (errors.length > 0) trial.report(problems);
+      else trial.inputChecks.push(() => problems);
       return resultOf(errors);
     };
   const { installAs, uninstall } = project;
@@ -138,8 +142,11 @@ async function deploy(release: Release, trial: Trial): Promise<StepResult> {
   return result;
 }
 
-const problemsOf = ({ object, omissions = [] }: Outcome) =>
-  omissions.flatMap(({ problem }) => (problem === undefined ? [] : { ...problem, object }));
+const problemsOf = ({ object, problems = [], omissions = [] }: Outcome): TryProblem[] =>
+  [...problems, ...omissions.flatMap(({ problem }) => problem ?? [])].map((it) => ({
+    ...it,
+    object,
+  }));
 
 function recordOutcomes(
   outcomes: readonly Outcome[],
@@ -154,9 +161,21 @@ function recordOutcomes(
       return `${describeObject(object)}, with ${repository.describe(path)}${assumption}`;
     }),
   );
-  gitOps.notRendered = outcomes.flatMap(({ object, targetNamespace, omissions = [] }) =>
-    omissions.map(({ message }) => ({ object, reason: message, targetNamespace })),
+  gitOps.notRendered = outcomes.flatMap(
+    ({ object, locations, targetNamespace, omissions = [] }) => {
+      const keepsOldVersion =
+        locations.length < (gitOps.appliedCounts.get(describeObject(object)) ?? 0);
+      return omissions.map(({ message }) => ({
+        object,
+        reason: message,
+        ...(keepsOldVersion && { keepsOldVersion }),
+        targetNamespace,
+      }));
+    },
   );
+  for (const { object, locations } of applied)
+    if (!gitOps.appliedCounts.has(describeObject(object)))
+      gitOps.appliedCounts.set(describeObject(object), locations.length);
   const fields = outcomes.flatMap(({ object, unusedFields }) =>
     unusedFields.map((field) => `${object.kind}.${field}`),
   );

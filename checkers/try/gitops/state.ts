@@ -17,6 +17,8 @@ export class GitOpsState {
   /** A line of "Checked" for each source that was followed. */
   checked: readonly string[] = [];
   notRendered: readonly Omission[] = [];
+  /** The number of sources that were applied for the first version of each object, by its label. */
+  readonly appliedCounts = new Map<string, number>();
   /** The fields of the followed objects that have no effect here, such as `Kustomization.prune`. */
   unusedFields: readonly string[] = [];
 

@@ -254,6 +254,68 @@ describe('try with Flux', () => {
     },
     timeoutMs,
   );
+
+  const withVariables = (name: string, ...substituteFrom: object[]) =>
+    kustomization(name, { path: name, postBuild: { substituteFrom } });
+  const vars = { kind: 'ConfigMap', name: 'vars' };
+  const varsMap = configMap('vars', { data: { TAG: '1', EMPTY: '' } });
+
+  it('warns about an undefined variable or a misspelled source, but not an unknown source', async () => {
+    const optional = { kind: 'Secret', name: 'site', optional: true };
+    enterRepository({
+      'cluster.yaml': [
+        source,
+        varsMap,
+        withVariables('typo', vars),
+        withVariables('correct', vars, optional),
+        withVariables('near', { ...vars, name: 'varz' }),
+        withVariables('unknown', vars, optional),
+      ],
+      'typo/a.yaml': configMap('typo${TGA}', { data: { script: 'cd ${HOME}' } }),
+      'correct/a.yaml': configMap('a${TAG}${EMPTY}${B:=b}${C:=}', { data: { a: 'cd $${HOME}' } }),
+      'near/a.yaml': configMap('near'),
+      'unknown/a.yaml': configMap('${SITE}'),
+    });
+    const report = await install('cluster.yaml');
+    expect(report.lines.sort()).toEqual([
+      'missing-configmap Kustomization/near: configmap "varz" not found; did you mean "vars"?',
+      expect.stringMatching(/Kustomization\/typo: .* "HOME", .* write \$\$\{HOME\}$/),
+      expect.stringMatching(/^variable-not-expanded .* "TGA", .*did you mean "TAG"\?$/),
+    ]);
+    expect(namesOf(report, 'ConfigMap')).toEqual(['default/a1b', 'default/typo', 'default/vars']);
+    expect(reasonsOf(report)).toEqual({
+      near: 'it needs ConfigMap "varz", which is not in the project',
+      unknown: 'it needs Secret "site", which is not in the project; pass it with -f',
+    });
+  });
+
+  it('fails if an undefined variable leaves invalid YAML, and names the variable', async () => {
+    enterRepository({
+      'cluster.yaml': [source, varsMap, withVariables('apps', vars)],
+      'apps/web.yaml': app('web', { image: 'web:${TGA}' }),
+    });
+    expect(await install('cluster.yaml')).toMatchObject({
+      code: 1,
+      errors: [expect.stringMatching(/apps\/web\.yaml.* is not valid YAML with its variables/)],
+      findings: [{ message: expect.stringContaining('"TGA"'), source: { file: 'apps/web.yaml' } }],
+    });
+  });
+
+  it(
+    'says in the last line that an unrendered source has kept its old version',
+    async () => {
+      enterRepository({
+        'old.yaml': [source, varsMap, withVariables('apps', vars)],
+        'new.yaml': [source, withVariables('apps', { kind: 'Secret', name: 'site' })],
+        'apps/web.yaml': app('web'),
+      });
+      const args = ['try', 'new.yaml', '--upgrade-from=old.yaml', '--phases=upgrade'];
+      expect((await runCli(args)).stdout).toContain(
+        '1 workload ready. Kustomization default/apps was not rendered, so the result includes objects of the old version.',
+      );
+    },
+    timeoutMs,
+  );
 });
 
 describe('try with Argo CD', () => {

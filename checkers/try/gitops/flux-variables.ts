@@ -1,0 +1,94 @@
+// Replaces the `postBuild` variables of a Flux Kustomization in its manifests. For example, with
+// `substitute: {count: "2"}`, the field `replicas: ${count}` becomes the number 2.
+// https://fluxcd.io/flux/components/kustomize/kustomizations/#post-build-variable-substitution
+import {
+  getObject,
+  getObjects,
+  getStringMap,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  ManifestError,
+  readManifests,
+  type SourceManifest,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
+import { suggest } from '../checks/suggest.js';
+import { toSource } from '../origins.js';
+import type { TryProblem } from '../problem.js';
+import type { Delivery, GitOpsContext } from './delivery.js';
+import { describeMissingData, readData, requirePlainText, targetOf } from './flux-sources.js';
+import { NotRendered } from './not-rendered.js';
+
+export interface Variables {
+  readonly values: ReadonlyMap<string, string>;
+  /** Set if the project lacks an optional source, which may define more in the user's cluster. */
+  readonly unknownSource: NotRendered | undefined;
+}
+
+/** @throws NotRendered if the project lacks a source that is not optional. */
+export function readVariables(object: KubeObject, context: GitOpsContext): Variables {
+  const postBuild = getObject(object, 'spec', 'postBuild');
+  const references = getObjects(postBuild, 'substituteFrom');
+  const sets = references.map((it) => readData(it, object, context));
+  const unknown = references
+    .map((it) => targetOf(it, object))
+    .find((target) => context.trial.origins.findManifest(target) === undefined);
+  return {
+    values: new Map(
+      [...sets, getStringMap(postBuild, 'substitute')].flatMap((it) => Object.entries(it)),
+    ),
+    unknownSource: unknown && describeMissingData(unknown, context),
+  };
+}
+
+/** `undefinedNames` are the variables that have neither a value nor a default. */
+function replaceInText(
+  { object, source }: SourceManifest,
+  { values, unknownSource }: Variables,
+): { text: string; undefinedNames: string[] } {
+  const undefinedNames = new Set<string>();
+  const text = stringifyYaml(object).replace(/\$\$|\$\{([^}]*)\}/g, (match, inner?: string) => {
+    if (inner === undefined) return '$';
+    const [, name, fallback] = /^(\w+)(?::?[=-]([^$]*))?$/.exec(inner) ?? [];
+    if (name === undefined) throw new NotRendered(`${match} in ${source} is not evaluated`);
+    if (!values.has(name) && fallback === undefined) {
+      if (unknownSource !== undefined) throw unknownSource;
+      undefinedNames.add(name);
+    }
+    return requirePlainText(values.get(name) ?? '') || (fallback ?? '');
+  });
+  return { text, undefinedNames: [...undefinedNames] };
+}
+
+/** As in Flux, an undefined variable becomes an empty string. @throws NotRendered */
+export function substitute(
+  manifest: SourceManifest,
+  variables: Variables,
+): Required<Pick<Delivery, 'manifests' | 'errors' | 'problems'>> {
+  const { kind, metadata } = manifest.object;
+  const marks = { ...metadata.labels, ...metadata.annotations };
+  const hasVariables = variables.values.size > 0 || variables.unknownSource !== undefined;
+  if (!hasVariables || marks['kustomize.toolkit.fluxcd.io/substitute'] === 'disabled')
+    return { manifests: [manifest], errors: [], problems: [] };
+
+  const { text, undefinedNames } = replaceInText(manifest, variables);
+  const source = toSource(manifest.position);
+  const problems = undefinedNames.map((name): TryProblem => ({
+    rule: 'variable-not-expanded',
+    message: `postBuild does not define "${name}", so it is empty in ${kind} ${metadata.name ?? ''}`,
+    advice:
+      suggest(name, [...variables.values.keys()]) || `; to keep it for a shell, write $\${${name}}`,
+    source,
+  }));
+  try {
+    const object = readManifests(Buffer.from(text), manifest.source)[0]?.object ?? manifest.object;
+    return { manifests: [{ ...manifest, object }], errors: [], problems };
+  } catch (error) {
+    if (!(error instanceof ManifestError)) throw error;
+    const message = `${manifest.source} is not valid YAML with its variables`;
+    // A defined value may break the text only here, where its quotes can differ from Flux's.
+    if (problems.length === 0) throw new NotRendered(message);
+    return { manifests: [], errors: [{ type: 'unspecific', message, source }], problems };
+  }
+}
