@@ -67,9 +67,23 @@ const classKinds: readonly ClassKind[] = [
   },
 ];
 
+const nameOf = ({ metadata }: KubeObject): string => getString(metadata, 'name');
+
+const isStandIn = ({ metadata }: KubeObject): boolean =>
+  metadata.annotations?.[standInAnnotation] !== undefined;
+
+const listOwnNames = (
+  type: Pick<ClassKind, 'apiVersion' | 'kind'>,
+  objects: readonly KubeObject[],
+): string[] => objects.filter((it) => isKind(groupKindOf(it), groupKindOf(type))).map(nameOf);
+
+/** The `group` of the problems about one missing class. */
+const groupOf = (kind: string, name: string): string => `${kind} ${name} is missing`;
+
 export async function provideClasses(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
   for (const classKind of classKinds) {
     const { apiVersion, kind, field, specsOf, content } = classKind;
+    await reviseStandIns(trial, classKind, objects);
     const uses = objects
       .flatMap((object) =>
         specsOf(object).map((spec) => ({ object, name: getString(spec, field) })),
@@ -93,10 +107,39 @@ export async function provideClasses(trial: Trial, objects: readonly KubeObject[
           object: trial.nameOfManifest(object),
           target: { kind, namespace: undefined, name },
           message: `${kind.toLowerCase()} "${name}" not found (${field})`,
-          group: `${kind} ${name} is missing`,
+          group: groupOf(kind, name),
           ...unknownValue(undefined),
         },
       ]);
+    }
+  }
+}
+
+/**
+ * Flux and Argo CD apply a project in parts, so a later part may define a class that an earlier one
+ * has used. Its stand-in must then go, because most fields of a class are immutable.
+ */
+async function reviseStandIns(
+  { client, problems, phase }: Trial,
+  { apiVersion, kind }: ClassKind,
+  objects: readonly KubeObject[],
+): Promise<void> {
+  const own = listOwnNames({ apiVersion, kind }, objects);
+  if (own.length === 0) return;
+  for (const standIn of (await client.list({ apiVersion, kind })).items.filter(isStandIn)) {
+    const name = nameOf(standIn);
+    // An old version that relies on the cluster's class has found a real one.
+    const reported = problems.filter(
+      (it) => it.phase === phase && it.group === groupOf(kind, name),
+    );
+    if (reported.length === 0) continue;
+    const isDefined = own.includes(name);
+    if (isDefined) await client.delete(standIn);
+    const intended = correctTypo(name, own);
+    for (const problem of reported) {
+      const index = problems.indexOf(problem);
+      if (isDefined) problems.splice(index, 1);
+      else if (intended !== undefined) problems[index] = { ...problem, ...unknownValue(intended) };
     }
   }
 }
@@ -107,11 +150,9 @@ async function listClassNames(
   { apiVersion, kind }: ClassKind,
   objects: readonly KubeObject[],
 ): Promise<{ own: string[]; all: string[] }> {
-  const nameOf = ({ metadata }: KubeObject): string => getString(metadata, 'name');
-  const groupKind = groupKindOf({ apiVersion, kind });
-  const own = objects.filter((object) => isKind(groupKindOf(object), groupKind)).map(nameOf);
+  const own = listOwnNames({ apiVersion, kind }, objects);
   const stored = (await client.list({ apiVersion, kind })).items
-    .filter(({ metadata }) => metadata.annotations?.[standInAnnotation] === undefined)
+    .filter((it) => !isStandIn(it))
     .map(nameOf);
   if (kind !== 'StorageClass') return { own, all: [...own, ...stored] };
   // A claim binds to a static PersistentVolume with the same class name, even without a

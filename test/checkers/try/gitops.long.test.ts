@@ -316,6 +316,46 @@ describe('try with Flux', () => {
     },
     timeoutMs,
   );
+
+  it(
+    "lets a chart define the class of a Kustomization's workload, and warns about a near miss",
+    async () => {
+      const claim = object('v1', 'PersistentVolumeClaim')('data', {
+        spec: {
+          storageClassName: 'fast',
+          accessModes: ['ReadWriteOnce'],
+          resources: { requests: { storage: '1Gi' } },
+        },
+      });
+      enterRepository({
+        'cluster.yaml': [
+          source,
+          helmRelease('infra', 'chart'),
+          kustomization('apps', { path: 'apps' }),
+        ],
+        'chart/Chart.yaml': chartFile('infra'),
+        'chart/templates/classes.yaml': [
+          object('scheduling.k8s.io/v1', 'PriorityClass')('business', { value: 1000 }),
+          object('storage.k8s.io/v1', 'StorageClass')('fast', { provisioner: 'example.com/disk' }),
+        ],
+        'apps/all.yaml': [
+          claim,
+          ...['business', 'busines', 'batch'].map((name) =>
+            app(name, {}, { priorityClassName: name }),
+          ),
+        ],
+      });
+      const { code, errors, lines, notes } = await install('cluster.yaml');
+      expect({ code, errors }).toEqual({ code: 0, errors: [] });
+      expect(lines).toEqual([
+        expect.stringMatching(/^missing-class Deployment\/busines: .*did you mean "business"/),
+      ]);
+      expect(notes.filter(({ assumption }) => assumption === 'cluster-provides')).toMatchObject([
+        { object: { name: 'batch' } },
+      ]);
+    },
+    timeoutMs,
+  );
 });
 
 describe('try with Argo CD', () => {
