@@ -33,7 +33,7 @@ export interface CustomReference {
   readonly group?: string;
   /** Whether the target usually belongs to the cluster, and is shared by many installations. */
   readonly isShared?: boolean;
-  /** Whether the target is often defined elsewhere, so that only a near miss is a mistake. */
+  /** Whether the target is often defined elsewhere. Only a near miss or a namesake is a mistake. */
   readonly isOftenElsewhere?: boolean;
   /** Whether `spec.selector` selects the targets. The path then leads to their port names. */
   readonly usesSelector?: boolean;
@@ -120,6 +120,13 @@ const fluxSourceAt = (path: string): CustomReference => ({
   path,
   kind: 'GitRepository',
   group: 'source.toolkit.fluxcd.io',
+  isOftenElsewhere: true,
+});
+
+const fluxDependencies = (kind: string, group: string): CustomReference => ({
+  path: 'dependsOn',
+  kind,
+  group,
   isOftenElsewhere: true,
 });
 
@@ -224,8 +231,12 @@ export const knownProjects: readonly KnownProject[] = [
       'HelmRelease.helm.toolkit.fluxcd.io': [
         fluxSourceAt('chartRef'),
         fluxSourceAt('chart.spec.sourceRef'),
+        fluxDependencies('HelmRelease', 'helm.toolkit.fluxcd.io'),
       ],
-      'Kustomization.kustomize.toolkit.fluxcd.io': [fluxSourceAt('sourceRef')],
+      'Kustomization.kustomize.toolkit.fluxcd.io': [
+        fluxSourceAt('sourceRef'),
+        fluxDependencies('Kustomization', 'kustomize.toolkit.fluxcd.io'),
+      ],
     },
     replacesObject: (annotations) =>
       annotations['kustomize.toolkit.fluxcd.io/force']?.toLowerCase() === 'enabled',

@@ -88,6 +88,28 @@ function* checkNamedTarget(
   }
 }
 
+/** The user's cluster may have the target, unless the project has the object that was meant. */
+function diagnoseNearMiss(
+  subject: Subject,
+  type: string,
+  target: Target,
+): Pick<TryProblem, 'advice' | 'cause'> {
+  const others = subject
+    .list(type)
+    .map(({ metadata }) => metadata)
+    .filter(({ uid }) => uid !== subject.object.metadata.uid);
+  const names = others.filter((it) => it.namespace === target.namespace).map(({ name }) => name);
+  const intended = correctTypo(target.name, names);
+  // A manifest without a namespace is in `default` here, but an overlay may put it in the stated one.
+  const mayBeMoved = (namespace: string | undefined): boolean =>
+    namespace === 'default' && target.namespace !== subject.namespace;
+  const namesake = others.find((it) => it.name === target.name && !mayBeMoved(it.namespace));
+  if (intended !== undefined || namesake === undefined) return unknownValue(intended);
+  return {
+    advice: `; it is in namespace ${namesake.namespace ?? ''}, not ${target.namespace ?? ''}`,
+  };
+}
+
 function diagnoseAbsence(
   subject: Subject,
   field: CustomReference,
@@ -99,8 +121,8 @@ function diagnoseAbsence(
   const typeOfOtherScope = isClusterScoped ? type.replace('Cluster', '') : `Cluster${type}`;
   const namesake = subject.find(typeOfOtherScope, undefined, target.name);
   if (namesake !== undefined) return { advice: `; there is ${labelOf(namesake)}` };
+  if (field.isOftenElsewhere === true) return diagnoseNearMiss(subject, type, target);
   const names = subject.names(type, target.namespace);
-  if (field.isOftenElsewhere === true) return unknownValue(correctTypo(target.name, names));
   // A shared object such as an Issuer may come with the user's cluster. But if the project has
   // objects of that kind in the namespace, it means one of those.
   const belongsToCluster = isClusterScoped || (field.isShared === true && names.length === 0);

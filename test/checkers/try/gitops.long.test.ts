@@ -356,6 +356,35 @@ describe('try with Flux', () => {
     },
     timeoutMs,
   );
+
+  it('warns about a misspelled dependency and a source of another namespace, but not an unknown one', async () => {
+    const inNamespace = (manifest, namespace: string) => ({
+      ...manifest,
+      metadata: { ...manifest.metadata, namespace },
+    });
+    const suspended = (name: string, spec: object) =>
+      kustomization(name, { suspend: true, ...spec });
+    enterRepository({
+      'cluster.yaml': [
+        source,
+        inNamespace(gitRepository('charts', { url }), 'kube-public'),
+        suspended('infra', {}),
+        suspended('apps', { dependsOn: ['infra', 'infar', 'app', 'db'].map((name) => ({ name })) }),
+        suspended('forgot', { sourceRef: { ...sourceRef, name: 'charts' } }),
+        suspended('stated', {
+          sourceRef: { ...sourceRef, name: 'charts', namespace: 'kube-public' },
+        }),
+        suspended('moved', { sourceRef: { ...sourceRef, namespace: 'flux-system' } }),
+        helmRelease('cache', 'cache', { suspend: true }),
+        helmRelease('shop', 'shop', { suspend: true, dependsOn: [{ name: 'cahce' }] }),
+      ],
+    });
+    expect((await install('cluster.yaml')).lines.sort()).toEqual([
+      'custom-reference HelmRelease/shop: HelmRelease "cahce" not found (dependsOn); did you mean "cache"?',
+      'custom-reference Kustomization/apps: Kustomization "infar" not found (dependsOn); did you mean "infra"?',
+      'custom-reference Kustomization/forgot: GitRepository "charts" not found (sourceRef); it is in namespace kube-public, not default',
+    ]);
+  });
 });
 
 describe('try with Argo CD', () => {
