@@ -78,6 +78,10 @@ export function requiredTopologyKeysOf(object: KubeObject): string[] {
   return [...constraints, ...terms].map((it) => getString(it, 'topologyKey'));
 }
 
+/** Whether a Pod of the object cannot share a Node or a zone with certain other Pods. */
+export const excludesPods = (object: KubeObject): boolean =>
+  getObjects(podSpecOfManifest(object), 'affinity', 'podAntiAffinity', required).length > 0;
+
 const isMet = (requirement: Requirement, labels: Labels): boolean =>
   meetsRequirement(requirement, ownValue(labels, requirement.key));
 

@@ -4,12 +4,14 @@
 // Nodes.
 //
 // A `Term` is a list of label requirements that one Node must all meet, as in `nodeSelectorTerms`.
+import { valueAt } from '../../../apiserver/apimachinery/field-accessors.js';
 import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { buildNode } from '../../../simulation/nodes.js';
 import { standInAnnotation } from '../../unknown-kinds.js';
 import type { Labels } from '../checks/labels.js';
 import {
+  excludesPods,
   fitsTerm,
   hostnameLabel,
   isPlatformLabel,
@@ -20,6 +22,8 @@ import {
 } from '../checks/node-requirements.js';
 import { correctLabelKey, missingTopologyKey } from '../checks/typos.js';
 import type { Trial } from '../trial.js';
+
+const maxNodesForReplicas = 100;
 
 const nodeKind = { apiVersion: 'v1', kind: 'Node' };
 
@@ -67,7 +71,7 @@ async function providePool(
   const hasNode = (term: Term): boolean => existing.some((labels) => fitsTerm(term, labels));
   if (terms.some(hasNode)) return;
   for (const term of terms) {
-    if (!(await addNodes(trial, term, existing))) continue;
+    if (!(await addNodes(trial, term, poolSizeFor(trial, object), existing))) continue;
     const unmet = term.filter((requirement) => !hasNode([requirement]));
     const isOtherPlatform = unmet.length > 0 && unmet.every(({ key }) => isPlatformLabel(key));
     trial.report([
@@ -83,15 +87,33 @@ async function providePool(
   }
 }
 
-/** Resolves to false if no Node can fit the term. The checks then report its object. */
-async function addNodes(trial: Trial, term: Term, existing: readonly Labels[]): Promise<boolean> {
+/** The size of the user's pool is unknown, so replicas that exclude each other each get a Node. */
+function poolSizeFor({ settings }: Trial, object: KubeObject): number {
+  const replicas = valueAt(object, ['spec', 'replicas']);
+  const needed = typeof replicas === 'number' && excludesPods(object) ? replicas : 0;
+  return Math.max(settings.simulatedNodes, Math.min(needed, maxNodesForReplicas));
+}
+
+/**
+ * Gives the term's pool at least `size` Nodes. Resolves to false if no Node can fit the term. The
+ * checks then report its object.
+ */
+async function addNodes(
+  trial: Trial,
+  term: Term,
+  size: number,
+  existing: readonly Labels[],
+): Promise<boolean> {
   const pool = JSON.stringify(term);
   const nodes = await listNodes(trial);
-  if (nodes.some((node) => poolOf(node) === pool)) return true;
+  const members = nodes.filter((node) => poolOf(node) === pool).length;
   const hostnames = term.find(({ key, operator }) => key === hostnameLabel && operator === 'In');
-  const count = hostnames?.values.length ?? trial.settings.simulatedNodes;
-  for (let position = 0; position < count; position++) {
-    const node = buildNode(nodes.length + position + 1, new Date().toISOString());
+  const count = hostnames?.values.length ?? size;
+  for (let position = members; position < count; position++) {
+    const node = buildNode(
+      nodes.length - members + position + 1,
+      new Date(trial.clock.now()).toISOString(),
+    );
     const labels = labelsThatFit(term, { labels: labelsOf(node), position }, existing);
     if (labels === undefined) return false;
     // This replaces the index annotation, with which the simulation would remove a surplus Node.

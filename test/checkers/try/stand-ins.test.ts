@@ -88,6 +88,25 @@ describe('try PATH', () => {
     ]);
   });
 
+  it('gives a pool a Node for each replica that needs its own', async () => {
+    const apart = (name: string, fields: object) => {
+      const labelSelector = { matchLabels: { app: name } };
+      const term = { labelSelector, topologyKey: 'kubernetes.io/hostname' };
+      const affinity = { podAntiAffinity: { [required]: [term] } };
+      return deployment(name, {
+        replicas: 4,
+        template: template(name, {}, { affinity, ...fields }),
+      });
+    };
+    const inPool = [
+      selecting('first', { pool: 'a' }),
+      apart('web', { nodeSelector: { pool: 'a' } }),
+    ];
+    expect(await runTry(write(...inPool), install)).toMatchObject({ code: 0, lines: [] });
+    // The user chooses the size of the cluster itself.
+    expect(await runTry(write(apart('web', {})), install)).toMatchObject({ code: 1 });
+  });
+
   it('provides nothing for a name that looks like a mistake', async () => {
     const contradiction = nodeAffinity([{ key: 'pool', operator: 'In', values: ['b'] }]);
     const file = write(
