@@ -38,7 +38,7 @@ export function describeCoverage(
 
 /** Lists the phases that did not run, and the variants of a phase that the run did not take. */
 function describeOtherScenarios(
-  { settings: { upgradeFrom }, secondInstallation }: Trial,
+  { settings: { upgradeFrom }, hasCheckedFreshInstallation }: Trial,
   { project, installOld }: Plan,
   results: readonly TryPhaseResult[],
 ): string[] {
@@ -47,7 +47,7 @@ function describeOtherScenarios(
   const isChart = project.releaseName !== undefined;
   const lines = omitted.length > 0 ? [omitted.join(', ')] : [];
   const hasOldVersion = installOld !== undefined;
-  if (hasOldVersion && secondInstallation === undefined)
+  if (hasOldVersion && !hasCheckedFreshInstallation)
     lines.push('a fresh installation of the new version');
   if (!hasOldVersion && ran.includes('upgrade')) lines.push('an upgrade from an earlier release');
   const absentApis = project.listAbsentApis?.() ?? [];

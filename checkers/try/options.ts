@@ -47,6 +47,8 @@ export interface TrySettings extends TryOptions {
   readonly onTerminalLine?: ((line: string) => void) | undefined;
   /** The values files of `upgradeFrom`, if they are not those of `values`. */
   readonly oldValues?: readonly string[];
+  /** Whether the new version is also installed without `upgradeFrom`, in another cluster. */
+  readonly checksFreshInstallation?: boolean;
   /** The parsed values of `ignore`. */
   readonly patterns: readonly IgnorePattern[];
   /** The parsed values of `apiVersions`. */

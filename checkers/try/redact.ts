@@ -36,7 +36,7 @@ function portsOf(object: KubeObject): string[] {
 }
 
 function createRedactor(trial: Trial): Redactor {
-  const trials = [trial, trial.secondInstallation ?? []].flat();
+  const trials = [trial, ...trial.sideTrials];
   const records = trials.flatMap(({ cluster }) => cluster.recorder.records);
   const stored = trials
     .flatMap(({ cluster }) => cluster.recorder.list({ group: '', kind: 'Secret' }))

@@ -56,6 +56,7 @@ export const ruleNames = [
   'no-old-version',
   'hook-failed',
   'second-installation-fails',
+  'fresh-installation-fails',
   'immutable-field',
   'field-conflict',
   'object-rejected',

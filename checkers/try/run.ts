@@ -15,6 +15,10 @@ import { allPhases, resolveOptions, type TrySettings } from './options.js';
 import { mainFileOf } from './origins.js';
 import { Phases } from './phases.js';
 import { redactReport } from './redact.js';
+import {
+  addFreshInstallation,
+  startFreshInstallation,
+} from './second-installation/fresh-installation.js';
 import { SecondInstallation } from './second-installation/second-installation.js';
 import { loadPlan, type Plan } from './steps/plan.js';
 import type { Trial } from './trial.js';
@@ -55,12 +59,16 @@ function runPlan(plan: Plan, settings: TrySettings, hooks: TryHooks): Promise<Tr
   const run = async (trial: Trial): Promise<TryReport> => {
     const phases = new Phases(trial, plan);
     const second = SecondInstallation.start(plan, settings);
+    const fresh = startFreshInstallation(plan, settings);
     try {
       await phases.run(hooks.keepsFailure ?? false);
       // There is nothing to compare with if the project could not be installed here.
-      if (phases.checkedProject !== undefined) await second?.addTo(trial, phases.checkedProject);
+      if (phases.checkedProject !== undefined) {
+        const isInstallable = fresh === undefined || (await addFreshInstallation(trial, fresh));
+        if (isInstallable) await second?.addTo(trial, phases.checkedProject);
+      }
     } finally {
-      await second?.stop();
+      await Promise.all([second?.stop(), fresh?.stop()]);
     }
     const report = redactReport(buildReport(trial, plan, phases), trial);
     await hooks.onReport?.(report, trial);

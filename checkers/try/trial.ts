@@ -14,9 +14,8 @@ import type { WaitOptions } from '../../cluster/test-controls/settle.js';
 import { systemClock, type Clock } from '../../runtime/clock.js';
 import type { BehaviorSources } from '../../simulation/behaviors/plan.js';
 import type { CheckedCluster } from '../checked-cluster.js';
-import type { Source } from '../report.js';
 import { groupKindOf, isKind, type GroupKind } from '../recorder.js';
-import type { ObjectName } from '../report.js';
+import type { ObjectName, Source } from '../report.js';
 import type { UnknownKind } from '../unknown-kinds.js';
 import type { CheckContext } from './checks/check-objects.js';
 import { History, toEntry } from './history.js';
@@ -95,8 +94,10 @@ export class Trial {
    * `-f`, belong to the cluster and not to the project.
    */
   projectStartMs = 0;
-  /** The run that has installed the chart under another name or namespace. Its cluster has stopped. */
-  secondInstallation: Trial | undefined;
+  /** The runs that have installed the project in other clusters, which have stopped. */
+  readonly sideTrials: Trial[] = [];
+  /** Whether one of them has installed the new version under this run's name, without the old one. */
+  hasCheckedFreshInstallation = false;
   command: TryCommand | undefined;
   /**
    * If true, manifests are applied over HTTP and not in process, so that the request log has them.
@@ -198,8 +199,8 @@ export class Trial {
   }
 
   readonly #isIgnoredByAnnotation = (candidate: Candidate): boolean =>
-    [this, this.secondInstallation]
-      .flatMap((trial) => trial?.origins.patternsOf(candidate) ?? [])
+    [this, ...this.sideTrials]
+      .flatMap((trial) => trial.origins.patternsOf(candidate))
       .some((it) => it.matches(candidate, this.aliasesOf));
 
   /** Reads the current objects, and returns a snapshot. `workloads` reads only what readiness needs. */

@@ -51,7 +51,7 @@ async function runUpgrade(
   let failure: string;
   try {
     const report = await runTry(
-      { ...settings, upgradeFrom: old.path, oldValues: old.values },
+      { ...settings, upgradeFrom: old.path, oldValues: old.values, checksFreshInstallation: true },
       {
         ...hooks,
         onStart: async (trial) => {

@@ -17,6 +17,9 @@ const wordPattern = (names: readonly string[]): RegExp =>
   new RegExp(`(?<![a-z\\d])(${names.join('|')})(?![a-z\\d])`, 'g');
 
 export class Renaming {
+  /** For two installations with the same name and namespace. */
+  static readonly none = new Renaming('', { releaseName: '', namespace: '' });
+
   readonly first: ReleaseLocation;
   readonly second: ReleaseLocation;
   readonly changesName: boolean;

@@ -7,33 +7,20 @@
 //
 // Each installation has its own `Trial` (a cluster, and the problems found in it). A `History` is a
 // snapshot of a cluster's objects.
-import { errorMessage } from '../../../runtime/error-message.js';
 import { describeObject } from '../../report.js';
 import type { History } from '../history.js';
 import type { TrySettings } from '../options.js';
-import { Phases } from '../phases.js';
 import type { TryProblem } from '../problem.js';
 import type { RuleName } from '../rules.js';
 import { deliberateFailure } from '../steps/helm.js';
 import type { Plan } from '../steps/plan.js';
 import type { ProjectStep, StepError } from '../steps/step.js';
 import type { Trial } from '../trial.js';
-import { withTrial } from '../with-trial.js';
 import { checkAddresses } from './addresses.js';
 import { findNewProblems } from './new-problems.js';
 import { Renaming } from './renaming.js';
+import { SideInstallation, type Installed } from './side-installation.js';
 import { UserNames } from './user-names.js';
-
-/** The results of the second installation, which stay readable after its cluster has stopped. */
-interface Installed {
-  readonly type: 'installed';
-  readonly trial: Trial;
-  readonly history: History;
-  /** The errors of Helm that no finding explains. */
-  readonly helmErrors: readonly StepError[];
-}
-
-type Result = Installed | { readonly type: 'inconclusive'; readonly reason: string };
 
 /** The findings of these rules usually follow from another one, such as a missing ServiceAccount. */
 const symptomRules: readonly RuleName[] = [
@@ -44,14 +31,16 @@ const symptomRules: readonly RuleName[] = [
   'second-installation-fails',
 ];
 
-/** Matches the server's limits on names, and a name that a template has cut off at 63 characters. */
-const longName = /no more than \d+ (characters|bytes)|[a-z\d-]{62}/;
+/**
+ * Matches the server's limits on names, and a name that a template has cut off at 63 characters. An
+ * image's digest is as long, but has no hyphen.
+ */
+const longName = /no more than \d+ (characters|bytes)|(?=[a-z\d]*-)[a-z\d-]{62}/;
 
 export class SecondInstallation {
   readonly #renaming: Renaming;
   readonly #hasOldVersion: boolean;
-  readonly #controller = new AbortController();
-  readonly #result: Promise<Result>;
+  readonly #side: SideInstallation;
 
   /** Starts the installation beside the main run, if the project and the options call for one. */
   static start(plan: Plan, settings: TrySettings): SecondInstallation | undefined {
@@ -67,28 +56,18 @@ export class SecondInstallation {
   private constructor(plan: Plan, settings: TrySettings, renaming: Renaming, step: ProjectStep) {
     this.#renaming = renaming;
     this.#hasOldVersion = plan.installOld !== undefined;
-    const signals = [this.#controller.signal, settings.signal ?? []].flat();
-    const secondSettings: TrySettings = {
-      ...settings,
-      namespace: renaming.second.namespace,
-      phases: ['install'],
-      signal: AbortSignal.any(signals),
-      log: () => undefined,
-    };
-    this.#result = withTrial(secondSettings, (trial) => install(trial, plan, step)).catch(
-      (error: unknown) => ({ type: 'inconclusive', reason: errorMessage(error) }),
-    );
+    const { namespace } = renaming.second;
+    this.#side = new SideInstallation(plan, { ...settings, namespace }, step);
   }
 
   /** Resolves when the second cluster has stopped. */
-  async stop(): Promise<void> {
-    this.#controller.abort();
-    await this.#result;
+  stop(): Promise<void> {
+    return this.#side.stop();
   }
 
   /** Adds the result to the main run. `history` is its cluster with the project installed. */
   async addTo(main: Trial, history: History): Promise<void> {
-    const result = await this.#result;
+    const result = await this.#side.result;
     main.settings.signal?.throwIfAborted();
     const { name, namespace } = this.#renaming.second;
     const where = `as "${name}" in namespace "${namespace}"`;
@@ -96,17 +75,22 @@ export class SecondInstallation {
       main.notChecked.push(`a second installation ${where}: ${result.reason}`);
       return;
     }
-    main.secondInstallation = result.trial;
+    main.sideTrials.push(result.trial);
     const { reported, leftOut } = this.#compare(main, history, result);
+    // If the main run has only upgraded, the fault may be one of every new installation.
+    const isOnlyUpgraded = this.#hasOldVersion && !main.hasCheckedFreshInstallation;
+    const verb = isOnlyUpgraded ? 'installed without the old version,' : 'installed';
     const warnings = reported.map((problem) => ({
       ...problem,
       severity: 'warning' as const,
-      message: `installed ${where}: ${problem.message}`,
+      message: `${verb} ${where}: ${problem.message}`,
       group: problem.group && `${problem.group} ${where}`,
       source: problem.source ?? result.trial.origins.sourceOf(problem),
     }));
     main.report(warnings, 'install');
-    main.checked.push(`install: a second installation, ${where}`);
+    // If Helm has failed, no object was checked, and a warning or a reason has the cause.
+    if (result.stepErrors.length === 0)
+      main.checked.push(`install: a second installation, ${where}`);
     for (const reason of new Set(leftOut))
       main.notChecked.push(`what breaks ${where} because ${reason}`);
   }
@@ -131,7 +115,7 @@ export class SecondInstallation {
     const findings = [
       ...standing,
       ...checkAddresses(history, second.history, renaming),
-      ...second.helmErrors.map(toProblem),
+      ...second.stepErrors.map(toProblem),
     ];
     const problems = [...findings, ...promoted, ...otherNotes];
     const reported: TryProblem[] = [];
@@ -173,22 +157,4 @@ function findExcuse(problem: TryProblem, userNames: UserNames): string | undefin
   if (message.includes(deliberateFailure)) return 'a template rejects that on purpose';
   const isUsers = isSymptom(problem) ? userNames.isAnyFixed : userNames.explains(problem);
   return isUsers ? 'your values or -f have the first name or namespace' : undefined;
-}
-
-async function install(trial: Trial, plan: Plan, step: ProjectStep): Promise<Result> {
-  const stepErrors: StepError[] = [];
-  const recordErrors: ProjectStep = async () => {
-    const result = await step(trial);
-    if (!result.ok) stepErrors.push(...result.errors);
-    return result;
-  };
-  const project = { ...plan.project, install: recordErrors };
-  const phases = new Phases(trial, { prepare: plan.prepare, installOld: undefined, project });
-  await phases.run(false);
-  const helmErrors = stepErrors.filter(({ message }) => trial.errors.includes(message));
-  // A manifest of -f may be rejected in another namespace, and a busy cluster may not settle in time.
-  if (trial.errors.length > helmErrors.length)
-    return { type: 'inconclusive', reason: 'the manifests of -f failed, or it did not settle' };
-  const history = phases.installed?.history ?? (await trial.observe());
-  return { type: 'installed', trial, history, helmErrors };
 }

@@ -1,0 +1,48 @@
+// With --upgrade-from-ref, the main run reaches the new version only by an upgrade, which can hide
+// what a new user would meet. For example, an upgrade runs no pre-install hook, and a Secret that the
+// new manifests lack is still there. So the new version is also installed in an empty cluster, and
+// the problems that occur only there are added to the main run, which is a `Trial`.
+import type { TrySettings } from '../options.js';
+import type { TryProblem } from '../problem.js';
+import type { Plan } from '../steps/plan.js';
+import type { Trial } from '../trial.js';
+import { findNewProblems } from './new-problems.js';
+import { Renaming } from './renaming.js';
+import { SideInstallation } from './side-installation.js';
+
+/** Starts the installation beside the main run, if the options call for one. */
+export function startFreshInstallation(
+  plan: Plan,
+  settings: TrySettings,
+): SideInstallation | undefined {
+  if (settings.checksFreshInstallation !== true) return undefined;
+  const { releaseName, installAs, install } = plan.project;
+  // For a chart, only `installAs` has the values of the upgrade.
+  const step = releaseName === undefined ? install : (installAs?.(releaseName) ?? install);
+  return new SideInstallation(plan, settings, step);
+}
+
+/** Adds the result to the main run, and resolves to false if the installation has failed. */
+export async function addFreshInstallation(main: Trial, fresh: SideInstallation): Promise<boolean> {
+  const result = await fresh.result;
+  main.settings.signal?.throwIfAborted();
+  if (result.type === 'inconclusive') return true;
+  const { trial, stepErrors } = result;
+  main.sideTrials.push(trial);
+  const { standing } = findNewProblems(main.problems, trial.problems, Renaming.none);
+  const failures = stepErrors.map(({ message, source }): TryProblem => ({
+    rule: 'fresh-installation-fails',
+    severity: 'error',
+    message,
+    source,
+  }));
+  const problems = [...standing, ...failures].map((problem) => ({
+    ...problem,
+    message: `in a fresh installation: ${problem.message}`,
+    source: problem.source ?? trial.origins.sourceOf(problem),
+  }));
+  main.report(problems, 'install');
+  main.checked.push('install: a fresh installation of the new version');
+  main.hasCheckedFreshInstallation = true;
+  return problems.every(({ severity }) => severity !== 'error');
+}

@@ -1,0 +1,66 @@
+// Installs the project in a cluster of its own, beside the main run, and checks only that
+// installation. second-installation.ts and fresh-installation.ts compare its problems with those of
+// the main run. A `Trial` is a cluster with the problems found in it, and a `History` is a snapshot
+// of its objects.
+import { errorMessage } from '../../../runtime/error-message.js';
+import type { History } from '../history.js';
+import type { TrySettings } from '../options.js';
+import { Phases } from '../phases.js';
+import type { Plan } from '../steps/plan.js';
+import type { ProjectStep, StepError } from '../steps/step.js';
+import type { Trial } from '../trial.js';
+import { withTrial } from '../with-trial.js';
+
+/** The results of the installation, which stay readable after its cluster has stopped. */
+export interface Installed {
+  readonly type: 'installed';
+  readonly trial: Trial;
+  readonly history: History;
+  /** The errors of Helm, or the rejected manifests, that no finding explains. */
+  readonly stepErrors: readonly StepError[];
+}
+
+type Result = Installed | { readonly type: 'inconclusive'; readonly reason: string };
+
+export class SideInstallation {
+  /** Resolves when the cluster has stopped. It never rejects. */
+  readonly result: Promise<Result>;
+  readonly #controller = new AbortController();
+
+  /** Applies the plan's manifests of `-f`, and then runs `step` in place of the plan's installation. */
+  constructor(plan: Plan, settings: TrySettings, step: ProjectStep) {
+    const signals = [this.#controller.signal, settings.signal ?? []].flat();
+    const sideSettings: TrySettings = {
+      ...settings,
+      phases: ['install'],
+      signal: AbortSignal.any(signals),
+      log: () => undefined,
+    };
+    this.result = withTrial(sideSettings, (trial) => install(trial, plan, step)).catch(
+      (error: unknown) => ({ type: 'inconclusive', reason: errorMessage(error) }),
+    );
+  }
+
+  async stop(): Promise<void> {
+    this.#controller.abort();
+    await this.result;
+  }
+}
+
+async function install(trial: Trial, plan: Plan, step: ProjectStep): Promise<Result> {
+  const allErrors: StepError[] = [];
+  const recordErrors: ProjectStep = async () => {
+    const result = await step(trial);
+    if (!result.ok) allErrors.push(...result.errors);
+    return result;
+  };
+  const project = { ...plan.project, install: recordErrors };
+  const phases = new Phases(trial, { prepare: plan.prepare, installOld: undefined, project });
+  await phases.run(false);
+  const stepErrors = allErrors.filter(({ message }) => trial.errors.includes(message));
+  // A manifest of -f may be rejected in another namespace, and a busy cluster may not settle in time.
+  if (trial.errors.length > stepErrors.length)
+    return { type: 'inconclusive', reason: 'the manifests of -f failed, or it did not settle' };
+  const history = phases.installed?.history ?? (await trial.observe());
+  return { type: 'installed', trial, history, stepErrors };
+}
