@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { systemClock } from '../../runtime/clock.js';
 import { fieldsOf, InputError, isRecord, isString, string } from '../../runtime/fields.js';
-import { killProgram, toInvocation } from '../../runtime/programs.js';
+import { isWindows, killProgram, toInvocation } from '../../runtime/programs.js';
 import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 import { ClusterError } from '../cluster-error.js';
 import { toMs } from './durations.js';
@@ -42,7 +42,10 @@ export function runCommand(
   const env = isolatedEnvironment(kubeconfigPath, { ...process.env, ...options.env });
   const invocation = toInvocation([program, ...args], { env, cwd });
   const { file, windowsVerbatimArguments } = invocation;
-  const limits = { maxBuffer: maxOutputBytes, killSignal: 'SIGKILL' } as const;
+  // The timeout of execFile also works under a test's fake timers. But on Windows, it would kill only
+  // the cmd.exe of a batch file, so a timer of our own takes its place there.
+  const timeout = isWindows ? 0 : timeoutMs;
+  const limits = { timeout, maxBuffer: maxOutputBytes, killSignal: 'SIGKILL' } as const;
   const execOptions = { env, cwd, windowsVerbatimArguments, ...limits };
   return new Promise((resolve, reject) => {
     const child = execFile(file, invocation.args, execOptions, (error, stdout, stderr) => {
@@ -68,8 +71,8 @@ export function runCommand(
       child.stdout?.destroy();
       child.stderr?.destroy();
     };
-    // The timeout of execFile would kill only the cmd.exe of a batch file.
-    const cancelTimeout = timeoutMs > 0 ? systemClock.after(timeoutMs, kill) : undefined;
+    const cancelTimeout =
+      isWindows && timeoutMs > 0 ? systemClock.after(timeoutMs, kill) : undefined;
     stopped.addEventListener('abort', kill);
     // A program may exit without reading its input.
     child.stdin?.on('error', () => undefined).end(input);

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
-import { beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Exec, KubeConfig } from '@kubernetes/client-node';
 import { start } from '../../support/cluster-in-process.js';
 import { controlledCluster } from '../../support/controlled-cluster.js';
@@ -118,6 +118,16 @@ describe('cluster.exec()', () => {
       timeoutMs: 20,
     });
     await expect(endless).rejects.toThrow('was killed after 0.02 s');
+  });
+
+  it('kills a program at its timeout under fake timers', async () => {
+    jest.useFakeTimers();
+    try {
+      const endless = t.cluster.exec('sleep', ['60'], { timeoutMs: 20 });
+      await expect(endless).rejects.toThrow('was killed after 0.02 s');
+    } finally {
+      jest.useRealTimers();
+    }
   });
 
   it('rejects at stop() even if a child of the program holds its output open', async () => {
