@@ -7,6 +7,10 @@ import { fromRoot, root } from './project.mjs';
 /** This file has the ID of the process that is installing or building. */
 const lockFile = fromRoot('dist/.preparing');
 
+// Ctrl-C also reaches the command of a step, and npm then needs a moment to undo its changes. A
+// listener runs only after that command has exited, so the lock is held until then.
+process.once('SIGINT', () => process.exit(130));
+
 /**
  * Runs a command, and reports its title and duration on stderr. Exits if the command fails.
  *
@@ -74,7 +78,7 @@ function tryCreateLock() {
   }
 }
 
-/** A process that a signal stops, for example after Ctrl-C, leaves its lock behind. */
+/** A process that is killed leaves its lock behind. */
 function isLockAbandoned() {
   try {
     const holder = Number(readFileSync(lockFile, 'utf8'));

@@ -122,6 +122,15 @@ describe('prepare.mjs', () => {
     expect(outputs.join('').match(/bundling/g)).toHaveLength(1);
   });
 
+  it('holds the lock after Ctrl-C until the step has ended', async () => {
+    const step = `import { writeFileSync } from 'node:fs';
+  process.kill(process.ppid, 'SIGINT');
+  setTimeout(() => writeFileSync('events', 'ended '), 300);`;
+    await write('scripts/bundle.mjs', step);
+    await prepare().catch(() => undefined);
+    expect(await readFile(join(clone, 'events'), 'utf8')).toBe('ended ');
+  });
+
   it('takes over the lock of a build that was killed', async () => {
     await write('scripts/bundle.mjs', `process.kill(process.ppid, 'SIGKILL');`);
     await expect(prepare()).rejects.toMatchObject({ signal: 'SIGKILL' });
