@@ -1,5 +1,5 @@
-// Chooses the shell for which an instruction is printed. Output that a file or a program receives is
-// always for a POSIX shell, because scripts parse and evaluate it.
+// Chooses the shell for which an instruction is printed. If the stream is a file or a pipe, that is
+// always a POSIX shell, because scripts parse and evaluate such output.
 import { shells, type Shell, type ShellName } from '../apiserver/apimachinery/shells.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -27,5 +27,5 @@ const isUserModuleDirectory = (path: string): boolean =>
 export const terminalShell = (stream: { readonly isTTY?: boolean } = process.stdout): Shell =>
   shells[stream.isTTY === true ? detectShell(process.env, process.platform) : 'posix'];
 
-/** Quotes an argument in a command that a report suggests. */
+/** Quotes an argument in a command that a report suggests, for the user at this process's stdout. */
 export const quoteArgument = (text: string): string => terminalShell().quote(text);

@@ -90,6 +90,10 @@ const isBatchFile = (path: string): boolean => /\.(?:bat|cmd)$/i.test(path);
 
 /** cmd.exe removes the outer quotes, and does not understand how Node.js would escape the inner ones. */
 function invokeCmd(line: string, args: readonly string[]): Invocation {
+  const multiline = args.find((arg) => /[\r\n]/.test(arg));
+  // cmd.exe would end the command there, and drop the rest without an error.
+  if (multiline !== undefined)
+    throw new Error(`cmd.exe cannot pass on the line break in ${JSON.stringify(multiline)}`);
   const text = [line, ...args.map(quoteForCmd)].join(' ');
   return {
     file: systemProgram('cmd.exe'),
