@@ -4,21 +4,13 @@ import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { errorMessage } from '../../runtime/error-message.js';
 import { expandGlob, findManifestFiles } from '../server/initial-objects/glob.js';
-import {
-  readManifestSet,
-  type ManifestInputs,
-  type ManifestLocations,
-  type ManifestSet,
-} from './manifests.js';
+import type { ManifestInputs } from './manifests.js';
 
 export const localInputs: ManifestInputs = {
   exists: existsSync,
   read: readInputs,
   onWarning: (text) => process.stderr.write(`Warning: ${text}\n`),
 };
-
-export const loadManifests = (locations: ManifestLocations): Promise<ManifestSet> =>
-  readManifestSet(locations, localInputs);
 
 async function* readInputs(
   argument: string,
