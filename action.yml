@@ -35,7 +35,7 @@ runs:
   steps:
     - name: Build frontdesk
       shell: bash
-      run: node "$GITHUB_ACTION_PATH/scripts/prepare.mjs"
+      run: node "$GITHUB_ACTION_PATH/scripts/prepare.mjs" --no-types
 
     - name: Run frontdesk try
       shell: bash

@@ -18,7 +18,7 @@ runs:
         bwrap --unshare-user --unshare-net --dev-bind / / true
     - name: Remove the runner's clients, so that the tests use the versions in the lockfile
       shell: bash
-      run: type -aP kubectl helm kustomize | xargs sudo rm -f
+      run: (type -aP kubectl helm kustomize || true) | xargs sudo rm -f
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none
