@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { daemonSet, podTemplate } from '../../../support/workloads.js';
 import { create, failPod, patch, remove, withPod } from '../steps.js';
 
@@ -30,6 +31,8 @@ export const scenarios = [
     name: 'a DaemonSet keeps its old Pods during a surge',
     steps: [
       create(daemonSet('agent', surging)),
+      // The status counts the oldest Pod of each Node. Within one second, the random name decides.
+      () => delay(1000),
       change(withImage('agent:2', 'never-ready')),
       change(withImage('agent:3')),
     ],
