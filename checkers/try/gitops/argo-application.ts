@@ -124,7 +124,7 @@ async function renderChart(
   const inline =
     valuesObject === undefined ? getString(helm, 'values') : stringifyJson(valuesObject);
   const flags = [
-    getBool(helm, 'skipCrds') && '--include-crds=false',
+    getBool(helm, 'skipCrds') && '--skip-crds',
     getBool(helm, 'skipSchemaValidation') && '--skip-schema-validation',
   ];
   const request = {

@@ -70,6 +70,7 @@ const isUnchanged = (object: KubeObject, earlier: readonly KubeObject[]): boolea
     (it) =>
       it.kind === object.kind &&
       it.metadata.name === object.metadata.name &&
+      it.metadata.namespace === object.metadata.namespace &&
       equalJson(it['spec'], object['spec']),
   );
 

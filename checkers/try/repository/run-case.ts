@@ -5,6 +5,7 @@ import { sep } from 'node:path';
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { isRecord, isString } from '../../../runtime/fields.js';
 import type { TrySettings } from '../options.js';
+import { mainFileOf } from '../origins.js';
 import { isInside } from '../repository-root.js';
 import { runTry, type TryHooks } from '../run.js';
 import type { Trial } from '../trial.js';
@@ -59,11 +60,12 @@ async function runUpgrade(
           await hooks.onStart?.(trial);
         },
         onReport: async (result, trial) => {
-          if (hasReachedUpgrade(result)) await hooks.onReport?.(withGitPaths(result, old), trial);
+          if (hasReachedUpgrade(result))
+            await hooks.onReport?.(withGitPaths(result, old, settings), trial);
         },
       },
     );
-    if (hasReachedUpgrade(report)) return withGitPaths(report, old);
+    if (hasReachedUpgrade(report)) return withGitPaths(report, old, settings);
     const finding = report.findings.find(({ severity }) => severity === 'error');
     failure = report.errors[0] ?? finding?.message ?? 'its installation failed';
   } catch (error) {
@@ -84,13 +86,15 @@ const toGitPaths = (text: string, { root, ref }: FoundVersion): string =>
   text.split(`${root}${sep}`).join(`${ref}:`).split(root).join(ref);
 
 /** Removes the paths of the old version's temporary files, which are gone when a user reads them. */
-function withGitPaths(report: TryReport, old: FoundVersion): TryReport {
+function withGitPaths(report: TryReport, old: FoundVersion, settings: TrySettings): TryReport {
+  // A directory of manifests has no main file, and any one of its files would mislead.
+  const mainFile = mainFileOf(settings.path ?? settings.kustomize);
   const convert = (_: string, value: unknown): unknown => {
     if (isString(value)) return toGitPaths(value, old);
     const isOldSource =
       isRecord(value) && isString(value['file']) && isInside(old.root, value['file']);
     // An object that only the old version has belongs to the project as a whole.
-    return isOldSource ? report.source : value;
+    return isOldSource ? mainFile : value;
   };
   // Safe because each value is replaced with one of its own type.
   return JSON.parse(JSON.stringify(report, convert)) as TryReport;

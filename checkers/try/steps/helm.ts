@@ -250,7 +250,7 @@ export class HelmRelease {
     const { stdout, stderr, exitCode } = await this.#helm(trial, [
       'template',
       ...this.#argumentsOf(operation),
-      '--include-crds',
+      `--include-crds=${operation.flags?.includes('--skip-crds') !== true}`,
       '--skip-tests',
       `--kube-version=${await readGitVersion(trial)}`,
       `--is-upgrade=${operation.verb === 'upgrade'}`,

@@ -544,4 +544,24 @@ describe('try with Argo CD', () => {
     },
     timeoutMs,
   );
+
+  it(
+    'applies the crds directory of a chart, unless skipCrds is set',
+    async () => {
+      enterRepository({
+        'app.yaml': ['a', 'b'].map((path) =>
+          application(path, { path, helm: { skipCrds: path === 'b' } }),
+        ),
+        'a/Chart.yaml': chartFile('a'),
+        'a/crds/crd.yaml': crd('example.com', 'Widget'),
+        'b/Chart.yaml': chartFile('b'),
+        'b/crds/crd.yaml': crd('example.com', 'Gadget'),
+      });
+      const { objects } = await install('app.yaml');
+      expect(objects.filter(({ kind }) => kind === 'CustomResourceDefinition')).toMatchObject([
+        { name: 'widgets.example.com' },
+      ]);
+    },
+    timeoutMs,
+  );
 });

@@ -86,6 +86,16 @@ Failed: 1 of 3 cases. Skipped 1 project. No container ran: the Pods were simulat
     expect(coverage.checked).toContain('install: that main:web installs and becomes ready');
   });
 
+  it('names no unrelated manifest as the source of an object that only the old version has', async () => {
+    const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'a' } };
+    enterRepository({ 'app/a.yaml': configMap('a'), 'app/widget.yaml': widget });
+    rmSync('app/widget.yaml');
+    const args = ['app', '--upgrade-from-ref=main', '--phases=upgrade', '-o', 'json'];
+    const { notes } = JSON.parse((await runCli(['try', ...args])).stdout);
+    expect(notes).toMatchObject([{ assumption: 'crd-is-installed' }]);
+    expect(notes[0]).not.toHaveProperty('source');
+  });
+
   it('says in its last line that nothing was checked', async () => {
     enterRepository({ 'a.yaml': configMap('a'), 'b.yaml': configMap('b') });
     const line = 'Nothing was checked: each project is unchanged since main.';
