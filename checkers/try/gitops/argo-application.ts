@@ -32,7 +32,7 @@ import {
 } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
 import { listEntries, readFiles, renderOverlay } from './directories.js';
-import { withoutCredentials, type GitSource, type Location } from './repository.js';
+import { withoutCredentials, type GitSource, type Location } from './source-resolver.js';
 
 const group = 'argoproj.io';
 

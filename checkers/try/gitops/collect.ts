@@ -21,7 +21,7 @@ export const gitOpsKindOf = (object: KubeObject): GitOpsKind | undefined =>
   kinds.find((kind) => isKind(kind, groupKindOf(object)));
 
 /** The result of following one Flux or Argo CD object. */
-export interface Outcome extends Delivery {
+export interface FollowedObject extends Delivery {
   readonly object: ObjectName;
   readonly targetNamespace: string;
   /** The fields of its `spec` that have no effect here. */
@@ -30,7 +30,7 @@ export interface Outcome extends Delivery {
 
 export class Collector {
   /** By the object's kind, namespace and name. A retry replaces the earlier outcome. */
-  readonly #outcomes = new Map<string, Outcome>();
+  readonly #outcomes = new Map<string, FollowedObject>();
   /** The objects that are loaded or being loaded. Skipping them breaks dependency cycles. */
   readonly #visited = new Set<string>();
   readonly #context: GitOpsContext;
@@ -42,13 +42,13 @@ export class Collector {
     this.#start = start;
   }
 
-  get outcomes(): Outcome[] {
+  get outcomes(): FollowedObject[] {
     return [...this.#outcomes.values()];
   }
 
   /** Resolves to the deliveries that are new since the last call, each after its dependencies. */
-  async collect(): Promise<Outcome[]> {
-    const found: Outcome[] = [];
+  async collect(): Promise<FollowedObject[]> {
+    const found: FollowedObject[] = [];
     let count: number;
     // An object may need a source or values that a later one delivers, so it is tried again.
     do {
@@ -60,12 +60,12 @@ export class Collector {
     return found;
   }
 
-  async #visitAll(start: number, found: Outcome[], failed: Set<string>): Promise<void> {
+  async #visitAll(start: number, found: FollowedObject[], failed: Set<string>): Promise<void> {
     for (const object of this.#context.trial.origins.listManifests(start))
       await this.#visit(object, found, failed);
   }
 
-  async #visit(object: KubeObject, found: Outcome[], failed: Set<string>): Promise<void> {
+  async #visit(object: KubeObject, found: FollowedObject[], failed: Set<string>): Promise<void> {
     const reader = gitOpsKindOf(object);
     if (reader === undefined) return;
     const { trial } = this.#context;

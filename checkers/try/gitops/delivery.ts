@@ -8,12 +8,12 @@ import type { HelmOperation, HelmRelease } from '../steps/helm.js';
 import type { StepError } from '../steps/step.js';
 import type { Trial } from '../trial.js';
 import type { NotRendered } from './not-rendered.js';
-import type { Location, Repository } from './repository.js';
+import type { Location, SourceResolver } from './source-resolver.js';
 
 export interface GitOpsContext {
   /** The current run of `frontdesk try`, with its cluster. */
   readonly trial: Trial;
-  readonly repository: Repository;
+  readonly repository: SourceResolver;
   /** For temporary files. */
   readonly directory: string;
 }

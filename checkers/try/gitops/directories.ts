@@ -25,7 +25,7 @@ import { renderWithPositions } from '../steps/kustomization.js';
 import type { StepError } from '../steps/step.js';
 import type { GitOpsContext, Rendering } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
-import { withoutCredentials, type Repository } from './repository.js';
+import { withoutCredentials, type SourceResolver } from './source-resolver.js';
 
 /** Rendering needs no cluster. */
 export type RenderContext = Omit<GitOpsContext, 'trial'> & {
@@ -53,7 +53,7 @@ const hasManifests = (file: string): boolean =>
 /** Reads those of the files that have manifests. */
 export async function readFiles(
   files: readonly string[],
-  repository: Repository,
+  repository: SourceResolver,
 ): Promise<Rendering> {
   const wanted = files.map((file) => repository.confine(file)).filter(hasManifests);
   // The reader's warnings are about encodings that the tools accept.
@@ -99,7 +99,7 @@ function listFileReferences(value: Json | undefined, field = ''): string[] {
 /** @throws NotRendered if a kustomization, or one of its bases, needs anything from elsewhere. */
 function requireLocalBases(
   file: string,
-  repository: Repository,
+  repository: SourceResolver,
   visited = new Set<string>(),
 ): void {
   if (visited.has(file)) return;

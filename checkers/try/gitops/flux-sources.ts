@@ -16,7 +16,7 @@ import { correctTypo } from '../checks/suggest.js';
 import type { Target } from '../problem.js';
 import type { GitOpsContext } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
-import { withoutCredentials, type GitSource, type Location } from './repository.js';
+import { withoutCredentials, type GitSource, type Location } from './source-resolver.js';
 
 /** A reference to another object. Its namespace defaults to that of the referring object. */
 export function targetOf(reference: JsonObject | undefined, from: KubeObject) {

@@ -14,9 +14,9 @@ import { applyManifests, deleteObjects, resultOf } from '../steps/manifests.js';
 import { provideStandIns } from '../steps/stand-ins.js';
 import type { Project, ProjectStep, StepError, StepResult } from '../steps/step.js';
 import type { Trial } from '../trial.js';
-import { Collector, gitOpsKindOf, type Outcome } from './collect.js';
+import { Collector, gitOpsKindOf, type FollowedObject } from './collect.js';
 import type { GitOpsContext, Release } from './delivery.js';
-import type { Repository } from './repository.js';
+import type { SourceResolver } from './source-resolver.js';
 
 /** The Helm releases of Flux in each run, by namespace and name, in the order of their installation. */
 const releasesByTrial = new WeakMap<Trial, Map<string, Release>>();
@@ -30,7 +30,11 @@ function releasesOf(trial: Trial): Map<string, Release> {
 const errorsOf = (result: StepResult): readonly StepError[] => (result.ok ? [] : result.errors);
 
 /** Wraps each step of the project, so that it also applies what its GitOps objects deliver. */
-export function followGitOps(project: Project, repository: Repository, directory: string): Project {
+export function followGitOps(
+  project: Project,
+  repository: SourceResolver,
+  directory: string,
+): Project {
   const withDeliveries =
     (step: ProjectStep, isSameVersion = false): ProjectStep =>
     async (trial) => {
@@ -78,8 +82,8 @@ const isUnchanged = (object: KubeObject, earlier: readonly KubeObject[]): boolea
 async function deliverAll(
   collector: Collector,
   trial: Trial,
-): Promise<{ errors: StepError[]; applied: Outcome[] }> {
-  const applied: Outcome[] = [];
+): Promise<{ errors: StepError[]; applied: FollowedObject[] }> {
+  const applied: FollowedObject[] = [];
   for (;;) {
     const outcomes = await collector.collect();
     const errors = outcomes.flatMap((it) => attributeErrors(it.errors, it, trial));
@@ -95,7 +99,7 @@ async function deliverAll(
  * applies in an order that works: Namespaces and CRDs, other objects, charts, and last the objects
  * that may depend on a chart.
  */
-async function deliver(outcomes: readonly Outcome[], trial: Trial): Promise<StepError[]> {
+async function deliver(outcomes: readonly FollowedObject[], trial: Trial): Promise<StepError[]> {
   const manifests = inApplyOrder(outcomes.flatMap((it) => it.manifests));
   const unknownKinds = findUnknownKinds(
     manifests.map(({ object }) => object),
@@ -118,7 +122,7 @@ async function deliver(outcomes: readonly Outcome[], trial: Trial): Promise<Step
 /** Names the GitOps object in the errors of its source. */
 const attributeErrors = (
   errors: readonly StepError[],
-  { object }: Outcome,
+  { object }: FollowedObject,
   trial: Trial,
 ): StepError[] =>
   errors.map((error) => ({
@@ -143,15 +147,15 @@ async function deploy(release: Release, trial: Trial): Promise<StepResult> {
   return result;
 }
 
-const problemsOf = ({ object, problems = [], omissions = [] }: Outcome): TryProblem[] =>
+const problemsOf = ({ object, problems = [], omissions = [] }: FollowedObject): TryProblem[] =>
   [...problems, ...omissions.flatMap(({ problem }) => problem ?? [])].map((it) => ({
     ...it,
     object,
   }));
 
 function recordOutcomes(
-  outcomes: readonly Outcome[],
-  applied: readonly Outcome[],
+  outcomes: readonly FollowedObject[],
+  applied: readonly FollowedObject[],
   { trial, repository }: GitOpsContext,
 ): void {
   const { gitOps } = trial;

@@ -7,7 +7,7 @@ import { readManifestSet, type ManifestSet } from '../../../cluster/client/manif
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { readClusterDirectory } from '../gitops/flux-kustomization.js';
 import { followGitOps } from '../gitops/follow.js';
-import { Repository } from '../gitops/repository.js';
+import { SourceResolver } from '../gitops/source-resolver.js';
 import type { TrySettings } from '../options.js';
 import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
@@ -72,7 +72,7 @@ async function loadProject(
   settings: TrySettings,
   workspace: Workspace,
 ): Promise<Project> {
-  const repository = new Repository(path, settings.path ?? settings.kustomize);
+  const repository = new SourceResolver(path, settings.path ?? settings.kustomize);
   const { directory } = workspace;
   const context = { repository, directory, signal: settings.signal };
   const isPlain = path !== settings.kustomize && formatOf(path) === 'manifests';

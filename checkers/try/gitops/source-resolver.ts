@@ -57,7 +57,7 @@ function findRoot(project: string): string {
   return realpathSync.native(root);
 }
 
-export class Repository {
+export class SourceResolver {
   readonly root: string;
   readonly #remotes: readonly string[];
 
