@@ -18,7 +18,7 @@ export type * from './try/types.js';
 
 /**
  * Installs a project in a temporary cluster with simulated nodes, and reports what would break in a
- * real one, as `frontdesk try` does. Findings do not reject the call.
+ * real one, as `frontdesk try` does. The promise resolves even if there are findings.
  * @throws ClusterError if an option is invalid, or an Error if a file or a program is missing.
  * @example
  *   const { findings, errors } = await tryInstall({ filename: 'deploy/', namespace: 'shop' });
@@ -30,8 +30,9 @@ export async function tryInstall(options: TryOptions): Promise<TryReport> {
 
 /**
  * Checks several projects and values files as {@link tryInstall} checks one, in parallel child
- * processes. Without `paths`, it reads `.frontdesk.yaml`. A failed case does not reject the call.
- * @throws ClusterError if an option or the configuration file is invalid, or git lacks a commit.
+ * processes. Without `paths`, it reads `.frontdesk.yaml`. It resolves even if a case fails.
+ * @throws ClusterError if an option or the configuration file is invalid, or git lacks the
+ *   commit of `upgradeFromRef` or `changedSince`.
  * @example
  *   const { cases } = await tryRepository({ paths: 'charts/*', eachValues: 'ci/*-values.yaml' });
  *   expect(cases.filter(({ report }) => !report.ok)).toEqual([]);
@@ -44,7 +45,7 @@ export async function tryRepository(
 
 /**
  * Runs a controller through a scenario, first without faults and then with one fault at a time, as
- * `frontdesk test-controller` does. Findings do not reject the call.
+ * `frontdesk test-controller` does. The promise resolves even if there are findings.
  * @throws ClusterError if an option, a manifest or the scenario is invalid.
  * @example
  *   const report = await testController({

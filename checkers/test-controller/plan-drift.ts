@@ -30,7 +30,7 @@ export function planDrift(context: StepContext): PlannedRun[] {
 }
 
 function planDriftOf(point: WritePoint, context: StepContext): PlannedRun[] {
-  const { baseline, index, writes, plan } = context;
+  const { baseline, index, writes, createRun } = context;
   const { key, history } = point;
   const clean = baseline.states(index).map((state) => groupOf(state, key));
   const isNewChild = history?.isNew === true && history.isCreatedByController;
@@ -39,7 +39,7 @@ function planDriftOf(point: WritePoint, context: StepContext): PlannedRun[] {
   // A run's ID ends in the write's path, with the verb replaced: `create/secrets/default/db`
   // becomes `delete/secrets/default/db` or `edit/secrets/default/db`.
   const planChange = (verb: 'delete' | 'edit', change: { patch?: JsonObject }): PlannedRun =>
-    plan('drift', point.path.replace(/^\w+/, verb), {
+    createRun('drift', point.path.replace(/^\w+/, verb), {
       description: `another client ${verb}s ${key} when the step is finished`,
       drift: { key, ...change },
       isSampledOut: writes.sampledOut.has(point),

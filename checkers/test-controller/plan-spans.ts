@@ -43,13 +43,13 @@ const replacementDetail =
   'an informer then reports each new object as an update of the old one, often with the same generation';
 
 export function planSpans(context: StepContext): PlannedRun[] {
-  const { baseline, steps, step, index, writes, plan } = context;
+  const { baseline, steps, step, index, writes, createRun } = context;
   const next = steps[index + 1];
   const span = describeSpan(baseline, index);
   if (next === undefined || span === undefined) return [];
   const runs: PlannedRun[] = [];
   const add = (type: RunType, path: string, fields: PlannedFields): void => {
-    runs.push(plan(type, path, { endIndex: index + 1, span, ...fields }));
+    runs.push(createRun(type, path, { endIndex: index + 1, span, ...fields }));
   };
   const createsAgain = step.action.type === 'delete' && next.action.type === 'apply';
   // A creation that the controller does not see is the same as a fresh creation of the next step.
@@ -80,8 +80,8 @@ export function planSpans(context: StepContext): PlannedRun[] {
  * If the step is an update, plans a run in which the controller sees an object for the first time in
  * its updated form. That run spans all steps from step 1, because step 0 only starts the controller.
  */
-export function planFreshCreation({ baseline, index, plan }: StepContext): PlannedRun[] {
+export function planFreshCreation({ baseline, index, createRun }: StepContext): PlannedRun[] {
   if (index <= 1 || !baseline.changedByStep(index).some(isUpdatedByStep)) return [];
   const description = 'the controller sees only the result of all steps so far';
-  return [plan('fresh-creation', '', { index: 1, description })];
+  return [createRun('fresh-creation', '', { index: 1, description })];
 }

@@ -17,8 +17,14 @@ const neverStale = 'the controller never lists with resourceVersion=0';
 const allResources: readonly RequestMatch[] = [{}];
 
 /** Plans the fault `stale-list`, in which all lists show the moment after the previous action. */
-export function planStaleList({ baseline, steps, step, index, plan }: StepContext): PlannedRun {
-  return plan('stale-list', '', {
+export function planStaleList({
+  baseline,
+  steps,
+  step,
+  index,
+  createRun,
+}: StepContext): PlannedRun {
+  return createRun('stale-list', '', {
     description: 'restart onto a stale list when the step is finished',
     staleView: { matches: allResources, step: steps[index - 1] ?? step, edge: 'after' },
     notApplicable: baseline.requests.some(acceptsStaleData) ? undefined : neverStale,
@@ -29,7 +35,13 @@ export function planStaleList({ baseline, steps, step, index, plan }: StepContex
  * Plans the fault `stale-view`, in which only the kinds that the steps write are stale. With
  * everything stale, an early conflict often keeps a controller from doing harm.
  */
-export function planStaleViews({ baseline, steps, step, index, plan }: StepContext): PlannedRun[] {
+export function planStaleViews({
+  baseline,
+  steps,
+  step,
+  index,
+  createRun,
+}: StepContext): PlannedRun[] {
   const streamedResources = baseline.runs
     .flat()
     .flatMap((checkpoint) => checkpoint.streamedResources);
@@ -49,20 +61,20 @@ export function planStaleViews({ baseline, steps, step, index, plan }: StepConte
   const previous = steps[index - 1] ?? step;
   const prefix = "restart onto a view of the scenario's objects from";
   const runs = [
-    plan('stale-view', 'previous', {
+    createRun('stale-view', 'previous', {
       description: `${prefix} the start of the previous step`,
       staleView: { matches, step: previous, edge: 'after' },
       hidesUpdate: isUpdate,
       notApplicable,
     }),
     // Here the objects have their finalizers and status, so no conflicting write stops the controller.
-    plan('stale-view', 'settled', {
+    createRun('stale-view', 'settled', {
       description: `${prefix} the settled state before this step`,
       staleView: { matches, step, edge: 'before' },
       hidesUpdate: isUpdate,
       notApplicable,
     }),
-    plan('stale-view', 'current', {
+    createRun('stale-view', 'current', {
       description: `${prefix} the start of this step`,
       staleView: { matches, step, edge: 'after' },
       notApplicable,
@@ -70,7 +82,7 @@ export function planStaleViews({ baseline, steps, step, index, plan }: StepConte
   ];
   // `stale-list` covers all kinds for a client that does not stream its lists.
   if (streamedResources.length === 0) return runs;
-  const allKinds = plan('stale-view', 'all', {
+  const allKinds = createRun('stale-view', 'all', {
     description: 'restart onto a view of all objects from the start of the previous step',
     staleView: { matches: allResources, step: previous, edge: 'after' },
     hidesUpdate: isUpdate,

@@ -16,8 +16,9 @@ import { findChangesOf, findTargets, findWrites, sample, type WritePoint } from 
 /** The time for which the faults that delay watch events hold them back. */
 export const watchLagMs = 500;
 /**
- * If a step repeats a write more often than this, only the first, middle and last repeat are
- * tested.
+ * A controller often writes one object several times in a step, such as its status. Each write
+ * after the first is a "later write". Up to this many are all tested; of more, only the first, the
+ * middle and the last one are.
  */
 const maxLaterWrites = 4;
 
@@ -37,55 +38,76 @@ const descriptions = {
 /** Returns the runs of all faults, in the order of the steps. */
 export function planRuns(baseline: Baseline, steps: readonly Step[]): PlannedRun[] {
   return steps.flatMap((step, index) => {
-    const plan: StepContext['plan'] = (type, path, fields) => {
+    // Unless `fields` says otherwise, the fault begins and ends within this step.
+    const createRun: StepContext['createRun'] = (type, path, fields) => {
       const id = [step.number, type, path].filter((part) => part !== '').join('/');
       return { id, type, step, index, endIndex: index, ...fields };
     };
-    const context = { baseline, steps, step, index, writes: findWrites(baseline, index), plan };
-    // Step 0 starts the controller, so it has no events, and no earlier state.
-    if (index === 0) return planWriteFaults(context);
-    // This step was appended to create the deleted objects again. That repeats earlier steps, so
-    // only a restart onto old data tests something new: the controller then sees the deleted
-    // objects.
-    if (step.isRecreation === true) return [planStaleList(context), ...planStaleViews(context)];
-    // The old version performs every step from the start.
-    const upgrade = { index: 0, description: 'upgrade when the old version has finished the step' };
-    return [
-      ...planWriteFaults(context),
-      ...planStepFaults(context),
-      ...planKindLag(context),
-      ...planStaleViews(context),
-      ...planSpans(context),
-      ...planFreshCreation(context),
-      ...planDrift(context),
-      ...(step.action.type === 'delete' ? [] : [plan('upgrade', '', upgrade)]),
-    ];
+    const writes = findWrites(baseline, index);
+    return planStep({ baseline, steps, step, index, writes, createRun });
   });
 }
 
+function planStep(context: StepContext): PlannedRun[] {
+  // Step 0 starts the controller, so it has no events, and no earlier state.
+  if (context.index === 0) return planWriteFaults(context);
+  // A recreation step creates the deleted objects again, so most faults would repeat the runs of
+  // earlier steps. What is new is a controller that restarts, reads outdated lists, and finds the
+  // deleted objects in them.
+  if (context.step.isRecreation === true)
+    return [planStaleList(context), ...planStaleViews(context)];
+  return [
+    ...planWriteFaults(context),
+    ...planStepFaults(context),
+    ...planKindLag(context),
+    ...planStaleViews(context),
+    ...planSpans(context),
+    ...planFreshCreation(context),
+    ...planDrift(context),
+    ...planUpgrade(context),
+  ];
+}
+
 /**
- * Whether --faults selects a run. A "later write" is the second or a further one of its kind to the
- * same object in a step.
+ * Plans the run in which an old version of the controller performs the scenario from step 0 to this
+ * step, and the current version then takes over.
+ */
+function planUpgrade({ step, createRun }: StepContext): PlannedRun[] {
+  // A deletion leaves the current version nothing to take over.
+  if (step.action.type === 'delete') return [];
+  const description = 'upgrade when the old version has finished the step';
+  return [createRun('upgrade', '', { index: 0, description })];
+}
+
+/**
+ * Whether --faults selects a run. Runs at later writes (see `maxLaterWrites`) need the value
+ * `later-writes`. Alone, it selects every fault at those writes, whereas `later-writes,crash`
+ * selects only the crashes.
  */
 export function isSelected(planned: PlannedRun, faults: readonly FaultType[]): boolean {
   const isLaterWrite = (planned.target?.earlierWrites ?? 0) > 0;
   if (!isLaterWrite) return faults.includes(planned.type);
-  // Alone, `later-writes` selects all faults at writes. With some of them, it selects only those.
-  const namesWriteFault = writeFaultTypes.some((type) => faults.includes(type));
-  return faults.includes('later-writes') && (!namesWriteFault || faults.includes(planned.type));
+  const isLimitedToSomeFaults = writeFaultTypes.some((type) => faults.includes(type));
+  return (
+    faults.includes('later-writes') && (!isLimitedToSomeFaults || faults.includes(planned.type))
+  );
 }
 
-/** Puts one run of each type first, so that a time budget covers all types. */
-export function interleave(plan: readonly PlannedRun[]): PlannedRun[] {
+/**
+ * Orders the runs in rounds, each with one run of every type, so that a sweep whose time budget ends
+ * early has still tried all types.
+ */
+export function interleave(runs: readonly PlannedRun[]): PlannedRun[] {
   const counts = new Map<string, number>();
-  const ranked = plan.map((planned) => {
-    const rank = counts.get(planned.type) ?? 0;
-    counts.set(planned.type, rank + 1);
-    // These are the most likely to wait for a whole timeout, which the other runs can overlap.
+  const scheduled = runs.map((planned) => {
+    const round = counts.get(planned.type) ?? 0;
+    counts.set(planned.type, round + 1);
+    // These types often wait for a whole timeout. All their runs start by the second round, so that
+    // the other runs can proceed in the meantime.
     const isSlow = planned.type === 'drift' || planned.type === 'fresh-creation';
-    return { planned, rank: isSlow ? Math.min(rank, 1) : rank };
+    return { planned, round: isSlow ? Math.min(round, 1) : round };
   });
-  return ranked.sort((a, b) => a.rank - b.rank).map(({ planned }) => planned);
+  return scheduled.sort((a, b) => a.round - b.round).map(({ planned }) => planned);
 }
 
 function planWriteFaults(context: StepContext): PlannedRun[] {
@@ -96,20 +118,22 @@ function planWriteFaults(context: StepContext): PlannedRun[] {
 
 /** Plans one run for each time that the controller makes the write in this step. */
 function planFaultAtWrite(
-  { baseline, index, writes, plan }: StepContext,
+  { baseline, index, writes, createRun }: StepContext,
   point: WritePoint,
   type: (typeof writeFaultTypes)[number],
 ): PlannedRun[] {
   // Only a write with a resourceVersion or another precondition can conflict.
   const match = { ...point.match, ...(type === 'conflict' && { hasPrecondition: true }) };
   const isAfterCommit = type === 'crash' || type === 'lost-response';
+  // Each clean run has one checkpoint, which holds its requests during this step.
   const checkpoints = baseline.checkpoints(index);
   const [first, ...later] = findTargets(checkpoints, match, isAfterCommit);
   const isSampledOut = writes.sampledOut.has(point);
-  const firstRun = plan(type, point.path, {
+  const firstRun = createRun(type, point.path, {
     description: `${descriptions[type]} ${point.label}`,
     write: point.label,
     target: first,
+    // Every clean run has made the write, so only the condition for a conflict can leave no target.
     notApplicable: first ? undefined : 'the write has no resourceVersion or precondition',
     isSampledOut,
   });
@@ -118,7 +142,7 @@ function planFaultAtWrite(
     const number = target.earlierWrites + 1;
     const write = `${point.label} (write ${number})`;
     const changes = findChangesOf(target, checkpoints[0]);
-    return plan(type, `${point.path}:${number}`, {
+    return createRun(type, `${point.path}:${number}`, {
       description: `${descriptions[type]} ${write}`,
       details: changes.length === 0 ? [] : [`write ${number} changes ${changes.join(', ')}`],
       write,
@@ -134,7 +158,7 @@ function planStepFaults(context: StepContext): PlannedRun[] {
   return stepFaultTypes.map((type) => {
     if (type === 'stale-list') return planStaleList(context);
     const lacksWatch = type.startsWith('watch-') && !isWatching;
-    return context.plan(type, '', {
+    return context.createRun(type, '', {
       description: descriptions[type],
       notApplicable: lacksWatch ? 'the controller does not watch' : undefined,
     });
@@ -146,13 +170,17 @@ function planStepFaults(context: StepContext): PlannedRun[] {
  * lags. `watch-lag` delays all equally, which keeps an order between kinds that a controller must
  * not rely on.
  */
-function planKindLag({ baseline, index, plan }: StepContext): PlannedRun[] {
-  const earlier = baseline.runs[0]?.slice(0, index + 1).flatMap(({ requests }) => requests) ?? [];
-  const watched = resourcesOf(earlier.filter(isWatch));
+function planKindLag({ baseline, index, createRun }: StepContext): PlannedRun[] {
+  // A watch that is open during this step may have started in an earlier one.
+  const checkpointsSoFar = baseline.runs[0]?.slice(0, index + 1) ?? [];
+  const watched = resourcesOf(checkpointsSoFar.flatMap(({ requests }) => requests).filter(isWatch));
   const requests = baseline.checkpoints(index).flatMap((checkpoint) => checkpoint.requests);
   return [...resourcesOf(requests.filter(({ changed }) => changed === true))]
     .filter(([name]) => watched.has(name))
     .map(([name, match]) =>
-      plan('kind-lag', name, { description: `only the watch of ${name} lags`, laggingKind: match }),
+      createRun('kind-lag', name, {
+        description: `only the watch of ${name} lags`,
+        laggingKind: match,
+      }),
     );
 }

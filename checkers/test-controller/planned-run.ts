@@ -61,7 +61,7 @@ export interface StepContext {
   /** The controller's writes during this step in those runs. */
   readonly writes: StepWrites;
   /** Creates a run at this step. `path` is the end of its ID. */
-  readonly plan: (type: RunType, path: string, fields: PlannedFields) => PlannedRun;
+  readonly createRun: (type: RunType, path: string, fields: PlannedFields) => PlannedRun;
 }
 
 export type PlannedFields = Partial<PlannedRun> & Pick<PlannedRun, 'description'>;

@@ -1,7 +1,7 @@
 // Replaces the values of Secrets with digests, before two runs of a controller are compared. Each
 // value is decoded and normalized first, so `expires=2026-01-02T10:00:00Z` is hashed as
-// `expires=<time>`, and a time inside a Secret is treated like any other. The digests also keep the
-// values out of the cache on disk.
+// `expires=<time>`, and a time inside a Secret is ignored as in any other field. The digests also
+// keep the values out of the cache on disk.
 import { createHash } from 'node:crypto';
 import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';

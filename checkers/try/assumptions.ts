@@ -83,7 +83,7 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
   },
   'cluster-provides': {
     'missing-object': ({ subject, target: { kind, namespace } }) => {
-      // An installation that brings an ingress controller means that controller's class.
+      // Only a project without an IngressClass of its own expects the class from the cluster.
       const isClustersClass = kind === 'IngressClass' && subject.list(kind).length === 0;
       // An ExternalName Service may be the alias of a Service that another project installs.
       const isAlias = subject.entry.type === 'Service' && namespace !== subject.namespace;
@@ -99,14 +99,15 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
     'no-matching-node': ({ subject }) =>
       matchesOtherPlatform(subject) && 'it is meant for Nodes of another platform',
   },
+  // The Pod of a CronJob would be rejected now, for example by a quota.
   'rejection-is-temporary': {
     'pod-rejected': ({ isTemporary }) => isTemporary && 'this has passed at the scheduled time',
   },
   'metrics-available': {
     'no-metrics': ({ subject, event }) => {
       const isAboutResources = getString(event, 'reason').endsWith('ResourceMetric');
-      const failsAnywhere = isAboutResources && measuresWithoutRequests(subject);
-      return !failsAnywhere && 'your cluster can measure and scale the target';
+      const failsInEveryCluster = isAboutResources && measuresWithoutRequests(subject);
+      return !failsInEveryCluster && 'your cluster can measure and scale the target';
     },
   },
   'same-without-field': {
@@ -121,6 +122,7 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
     webhook: ({ possibleWait }) => possibleWait && `${possibleWait} waits for the webhook`,
   },
   'webhook-admits': { 'webhook-url': () => 'it admits every request unchanged' },
+  // A stand-in is a CRD that `try` has made up for custom resources of an unknown kind.
   'crd-is-installed': { 'stand-in': () => 'your cluster has it, and accepts them' },
   'deprecated-but-harmless': {
     'retired-api': ({ isDeprecation }) => isDeprecation && 'nothing depends on it',
@@ -192,6 +194,7 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
     finalizer: ({ isOperatorRemoved }) => !isOperatorRemoved && 'your cluster runs that controller',
   },
   'operator-adds-no-finalizer': { 'possible-finalizer': () => 'the operator adds none' },
+  // The flag is `helm upgrade --reuse-values`.
   'values-are-not-reused': { 'reused-values': () => 'you do not upgrade with that flag' },
 };
 
@@ -209,8 +212,7 @@ function toAssumption(name: string, explainers: Explainers): TryAssumption {
 }
 
 /**
- * Reduces the newer rules to notes in a run with only `-f` or a command, so that a CI job that was
- * written before those rules keeps passing.
+ * Reduces the `rulesThatNeedPhases` to notes in a run with only `-f` or a command.
  */
 export const needsPhasesAssumption: TryAssumption = {
   name: 'rule-needs-phases',

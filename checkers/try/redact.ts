@@ -1,7 +1,6 @@
 // Removes the values of Secrets from the report of `frontdesk try`. A message may quote any field
 // of any object, and a chart may repeat a password in a command or a probe. The values come from
-// the `Trial`, which is the run: its cluster's Secrets, and those that were sent but perhaps
-// rejected.
+// the Secrets that were stored during the run, and from those that were sent but rejected.
 import {
   getObject,
   getObjects,
@@ -13,7 +12,7 @@ import { isReleaseRecord } from './history.js';
 import type { Trial } from './trial.js';
 import type { TryReport } from './types.js';
 
-/** Shortens a text. The ellipsis lets the redactor recognize a value that was cut off. */
+/** Messages must be shortened with this, so that the redactor recognizes a value that was cut off. */
 export const shorten = (text: string, maxLength: number): string =>
   text.length > maxLength ? `${text.slice(0, maxLength)}…` : text;
 
@@ -36,6 +35,7 @@ function portsOf(object: KubeObject): string[] {
 }
 
 function createRedactor(trial: Trial): Redactor {
+  // A side trial is another installation of the project, such as the one with another name.
   const trials = [trial, ...trial.sideTrials];
   const records = trials.flatMap(({ cluster }) => cluster.recorder.records);
   const stored = trials
@@ -56,6 +56,7 @@ function createRedactor(trial: Trial): Redactor {
   return new Redactor(secrets, publicWords);
 }
 
+/** Each field of the report that has free text must be handled here. */
 export function redactReport(report: TryReport, trial: Trial): TryReport {
   const redactor = createRedactor(trial);
   const redact = (text: string): string => redactor.text(text);

@@ -4,6 +4,8 @@
 /**
  * These rules give only notes when `try` just installs manifests (-f) or runs a command. They give
  * warnings in a run with phases (install, upgrade and so on), as for a chart or with --phases.
+ * Releases have reported them in this way, and CI jobs with --fail-on-warning rely on it. A new rule
+ * does not belong here.
  */
 export const rulesThatNeedPhases = [
   'custom-reference',

@@ -27,7 +27,8 @@ export async function findPod(
   throw new OptionError('asPod', `Deployment ${namespace}/${deployment} has no Pod: ${reason}`);
 }
 
-export const dataReader =
+/** The reader resolves to the keys of a ConfigMap or Secret, or to undefined if it does not exist. */
+export const createDataReader =
   (client: LocalClient, namespace: string): DataReader =>
   async (kind, name) => {
     try {
@@ -51,7 +52,7 @@ export const dataReader =
  * Returns a function that issues one token for each audience. The tokens last for decades, because
  * a test may advance the clock, and are not bound to the Pod, which a test may delete.
  */
-export function tokenIssuer(
+export function createTokenIssuer(
   client: LocalClient,
   { namespace, serviceAccount: name }: PodPlan,
 ): (audience: string | undefined) => Promise<string> {
@@ -77,7 +78,7 @@ export function tokenIssuer(
 }
 
 /**
- * Returns the variables of the API server and, if `withLinks` is set, those of the namespace's
+ * Returns the `KUBERNETES_*` variables and, if `withLinks` is set, those for the namespace's
  * Services (https://kubernetes.io/docs/concepts/services-networking/service/#environment-variables).
  */
 export async function readServiceVariables(

@@ -10,7 +10,12 @@ import { join, resolve } from 'node:path';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { bundlePath } from '../../../apiserver/paths.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
-import { dataReader, findPod, readServiceVariables, tokenIssuer } from './cluster-reads.js';
+import {
+  createDataReader,
+  findPod,
+  readServiceVariables,
+  createTokenIssuer,
+} from './cluster-reads.js';
 import { containerArguments, resolveVariables, withoutFlags } from './container.js';
 import type { PodPlan } from './plan.js';
 import type { Container } from './pod-spec.js';
@@ -85,14 +90,14 @@ export class StandIn {
     // Outside a sandbox, the simulated address of a Service could belong to a real host.
     const withLinks = isSandboxed && pod.spec.enableServiceLinks !== false;
     const services = await readServiceVariables(client, this.#plan, { apiPort, withLinks });
-    const context = { pod, container, readData: dataReader(client, this.#plan.namespace) };
+    const context = { pod, container, readData: createDataReader(client, this.#plan.namespace) };
     const { env, expand } = await resolveVariables(context, services);
     const volumes = new Volumes({
       ...context,
       directory: this.#directory,
       initialContents: this.#plan.volumeContents,
       expand,
-      tokenFor: tokenIssuer(client, this.#plan),
+      tokenFor: createTokenIssuer(client, this.#plan),
     });
     await volumes.create();
     this.#keepInSync(volumes, cluster);

@@ -30,6 +30,7 @@ function filesOfSource(subject: Subject, source: JsonObject): string[] | undefin
   if (reference === undefined) return undefined;
   const items = getObjects(reference, 'items');
   if (items.length > 0) return items.map((item) => getString(item, 'path'));
+  // An optional ConfigMap or Secret may lack the file on purpose.
   if (getBool(reference, 'optional')) return undefined;
 
   const { namespace } = subject;
@@ -38,7 +39,7 @@ function filesOfSource(subject: Subject, source: JsonObject): string[] | undefin
   const config = subject.find(kind, namespace, name);
   // A controller that does not run here may add keys, as cert-manager adds `tls.crt`.
   const predictedKeys = predictKeys(subject, { kind, namespace, name });
-  // The checks of references report the missing object.
+  // Another check reports the missing object, so it is not reported again here.
   if (config === undefined && predictedKeys.length === 0) return undefined;
   return [...dataKeysOf(config), ...predictedKeys];
 }

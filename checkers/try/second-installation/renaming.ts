@@ -8,43 +8,53 @@ export interface ReleaseLocation {
   readonly namespace: string;
 }
 
-/** The name is short, because charts add their own to it, and many names are limited in length. */
+/**
+ * The candidates for the second release name. They are short, because charts append to the release
+ * name, and many names of objects are limited to 63 characters.
+ */
 const otherNames = ['alt', 'new'];
 const otherNamespace = 'elsewhere';
 
-/** Matches a name where it is a whole word, or a part of a longer name such as `shop-db`. */
+/**
+ * Matches each name where it is a whole word, or a part of a longer name such as `shop-db`. The
+ * names are valid release names or namespaces, so they need no escaping. Without names, it matches
+ * only the empty string.
+ */
 const wordPattern = (names: readonly string[]): RegExp =>
   new RegExp(`(?<![a-z\\d])(${names.join('|')})(?![a-z\\d])`, 'g');
 
+/**
+ * The first release is named after the chart. In a chart from `helm create`, an object's name has the
+ * chart's name only if the release name lacks it. So the second name must not contain the first, or
+ * the objects would be named in the same way again.
+ */
+const chooseOtherName = (firstName: string): string =>
+  otherNames.find((candidate) => !candidate.includes(firstName)) ?? firstName;
+
 export class Renaming {
-  /** For two installations with the same name and namespace. */
+  /** Changes nothing, because it is built as if the user had given both the name and the namespace. */
   static readonly none = new Renaming('', { releaseName: '', namespace: '' });
 
   readonly first: ReleaseLocation;
   readonly second: ReleaseLocation;
   readonly changesName: boolean;
   readonly changesNamespace: boolean;
-  readonly #firstName: RegExp;
+  readonly #firstReleaseName: RegExp;
   readonly #changedWords: RegExp;
 
-  /**
-   * A name or namespace that the user has given stays the same. The patterns therefore never
-   * contain the user's text, and need no escaping.
-   */
-  constructor(name: string, settings: Pick<TrySettings, 'releaseName' | 'namespace'>) {
-    this.changesName = settings.releaseName === undefined;
-    this.changesNamespace = settings.namespace === undefined;
-    // The helper of `helm create` leaves out the chart's name if the release's name contains it.
-    const otherName = otherNames.find((it) => !it.includes(name)) ?? name;
-    this.first = { name, namespace: settings.namespace ?? 'default' };
+  /** A release name or namespace that the user has `given` is the same in both installations. */
+  constructor(firstReleaseName: string, given: Pick<TrySettings, 'releaseName' | 'namespace'>) {
+    this.changesName = given.releaseName === undefined;
+    this.changesNamespace = given.namespace === undefined;
+    this.first = { name: firstReleaseName, namespace: given.namespace ?? 'default' };
     this.second = {
-      name: settings.releaseName ?? otherName,
-      namespace: settings.namespace ?? otherNamespace,
+      name: given.releaseName ?? chooseOtherName(firstReleaseName),
+      namespace: given.namespace ?? otherNamespace,
     };
-    this.#firstName = wordPattern(this.changesName ? [name] : []);
+    this.#firstReleaseName = wordPattern(this.changesName ? [this.first.name] : []);
     this.#changedWords = wordPattern([
-      ...(this.changesName ? [name, otherName] : []),
-      ...(this.changesNamespace ? [this.first.namespace, otherNamespace] : []),
+      ...(this.changesName ? [this.first.name, this.second.name] : []),
+      ...(this.changesNamespace ? [this.first.namespace, this.second.namespace] : []),
     ]);
   }
 
@@ -57,7 +67,7 @@ export class Renaming {
   }
 
   /** Whether the text has the first installation's release name, which the second one changes. */
-  hasFirstName(text: string): boolean {
-    return this.changesName && text.search(this.#firstName) >= 0;
+  containsFirstReleaseName(text: string): boolean {
+    return this.changesName && text.search(this.#firstReleaseName) >= 0;
   }
 }

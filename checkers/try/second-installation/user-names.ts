@@ -50,7 +50,8 @@ export class UserNames {
     this.#accompanying = accompanying;
     this.#fixedObjects = accompanying.filter(
       ({ object: { metadata } }) =>
-        renaming.hasFirstName(metadata.name) || this.#isFirstNamespace(metadata.namespace),
+        renaming.containsFirstReleaseName(metadata.name) ||
+        this.#isFirstNamespace(metadata.namespace),
     );
     const settings = listSettings(readUserValues(first, renaming.first.name));
     this.#namesInValues = settings
@@ -60,7 +61,7 @@ export class UserNames {
         const longerNames = wordsOf(value).filter((word) => word !== renaming.first.name);
         return [value, ...longerNames, ...findHosts(setting).map(({ name }) => name)];
       })
-      .filter((name) => renaming.hasFirstName(name));
+      .filter((name) => renaming.containsFirstReleaseName(name));
     this.#isNamespaceInValues =
       renaming.changesNamespace && settings.some((it) => namesDefaultNamespace.test(it));
   }
@@ -107,7 +108,7 @@ export class UserNames {
     const isSelectableFixed = selectable.some(
       ({ metadata: { namespace, labels = {} } }) =>
         this.#isFirstNamespace(namespace) ||
-        Object.values(labels).some((value) => this.#renaming.hasFirstName(value)),
+        Object.values(labels).some((value) => this.#renaming.containsFirstReleaseName(value)),
     );
     const quotesValue = wordsOf(message).some((word) => this.#namesInValues.includes(word));
     return isSelectableFixed || quotesValue || this.#isNamespaceInValues;

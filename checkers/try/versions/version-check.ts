@@ -19,7 +19,7 @@ import type { TryProblem } from '../problem.js';
 import type { LowestRelease } from '../types.js';
 import { findDifferences, findLowestRelease, isNewerThanDefault, type Write } from './compare.js';
 import { findUses } from './find-uses.js';
-import { readWrite } from './read-write.js';
+import { describeWrite } from './describe-write.js';
 
 /**
  * Returns the release that /version and discovery show, from which Helm takes `.Capabilities`. An
@@ -44,7 +44,7 @@ const isAboutContent = (error: unknown): boolean =>
 /** Returns undefined if the body cannot be decoded. */
 function readRejectedWrite(request: RestRequest): Write | undefined {
   try {
-    return readWrite(request);
+    return describeWrite(request);
   } catch (error) {
     if (error instanceof ApiError) return undefined;
     throw error;
@@ -72,7 +72,7 @@ export class VersionCheck {
       if (!isUserRequest({ user: request.user.name })) return;
       reply.then(
         () => {
-          this.#add(readWrite(request));
+          this.#add(describeWrite(request));
         },
         // The client reports a rejection itself, but cannot know that a newer release differs.
         (error: unknown) => {

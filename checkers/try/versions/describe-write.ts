@@ -9,21 +9,23 @@ import { readSentFields } from '../../request-body.js';
 import type { Write } from './compare.js';
 import { findUses } from './find-uses.js';
 
-/** Returns undefined unless the request uses a feature. */
-export function readWrite(request: RestRequest): Write | undefined {
+/** Describes a write request. It returns undefined unless the request uses a feature. */
+export function describeWrite(request: RestRequest): Write | undefined {
   const { verb, resource, subresource, contentType, query } = request;
   if (resource.isCustom === true || subresource !== undefined || verb.startsWith('delete'))
     return undefined;
   const type = { apiVersion: apiVersionOf(resource.group, resource.version), kind: resource.kind };
+  // A JSON patch has one part for each value that it sets. Any other body is a single part.
   const parts = readSentFields(request);
   const uses = parts.flatMap((part) => findUses(type, part));
   if (uses.length === 0) return undefined;
   const namespace = resource.scope === 'Namespaced' ? request.namespace : undefined;
   const nameIn = (key: string): string => getString(parts[0], 'metadata', key);
   const name = request.name ?? (nameIn('name') || nameIn('generateName'));
-  // A strict request fails on an unknown field. In Protobuf, a server does not report such fields.
-  const isValidated =
+  // A strict request fails on an unknown field. Server-side apply is always strict, and a server
+  // never reports such fields in Protobuf.
+  const asksForStrict =
     query.get('fieldValidation') === 'Strict' && !contentType.endsWith('protobuf');
-  const isStrict = isValidated || contentType.startsWith('application/apply-patch');
+  const isStrict = asksForStrict || contentType.startsWith('application/apply-patch');
   return { object: { ...type, namespace, name }, uses, isStrict };
 }
