@@ -1,8 +1,10 @@
 // Decides which projects `--changed-since` skips. For example, a change in `base/` selects every
 // overlay that is built from it. In doubt, a project counts as changed.
 import { realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { expandFilename } from '../steps/sources.js';
 import { valuesFilesOf } from '../steps/values-files.js';
+import type { Config } from './config-file.js';
 import type { GitRepository } from './git.js';
 import { listInputs, locationOf, overlaps } from './project-inputs.js';
 import { isGlob, type PlannedCase } from './projects.js';
@@ -22,11 +24,20 @@ async function pathsOf({ options }: PlannedCase): Promise<string[]> {
   return [...files, ...manifests.map(searchedPathOf), ...matches.flat()];
 }
 
+/** Returns the configuration file, and the directories in which it searches for a project's values. */
+function configuredPathsOf(config: Config | undefined, project: string): string[] {
+  if (config === undefined) return [];
+  const globs = config.projects
+    .filter(({ paths }) => paths.some((path) => resolve(path) === resolve(project)))
+    .flatMap(({ valuesGlobs }) => valuesGlobs ?? []);
+  return [config.file, ...globs.map(searchedPathOf)];
+}
+
 /** Resolves to the projects whose inputs are all unchanged since the merge base with `ref`. */
 export async function findUnchanged(
   git: GitRepository,
   ref: string,
-  { cases, configFile }: Selection,
+  { cases, config }: Selection,
 ): Promise<string[]> {
   const base = await git.findMergeBase(await git.resolveCommit(ref));
   const changes = await git.listChanges(base);
@@ -38,7 +49,8 @@ export async function findUnchanged(
     // git knows nothing about the changes of a project that it ignores, or that lies elsewhere.
     if (!tracked.some(({ path }) => overlaps(path, realLocation))) continue;
     const others = await Promise.all(cases.filter(({ path }) => path === project).map(pathsOf));
-    const inputs = await listInputs([location, configFile ?? location, ...others.flat()], git.root);
+    const paths = [location, ...others.flat(), ...configuredPathsOf(config, project)];
+    const inputs = await listInputs(paths, git.root);
     const hasChanged = inputs.some((input) => changes.some((path) => overlaps(input, path)));
     if (!hasChanged) unchanged.push(project);
   }

@@ -25,9 +25,10 @@ import { parseApi } from '../api-versions.js';
 import { parseIgnorePattern } from '../ignore.js';
 import { findRepositoryRoot, isInside } from '../repository-root.js';
 import { isStandardInput, isUrl, listOf } from '../steps/values-files.js';
-import { listInputs, locationOf } from './project-inputs.js';
+import { hasFileUrlBase, listInputs, locationOf } from './project-inputs.js';
 import {
   findValuesFiles,
+  isGlob,
   onlyGiven,
   requireEffect,
   type ProjectEntry,
@@ -101,8 +102,10 @@ class ConfigReader {
     await this.#map(['timeout'], others.timeout, durationIn(0, 3600_000));
     await this.#map(['ignore'], ignore, parseIgnorePattern);
     const filenames = await this.#map(['cluster', 'manifests'], manifests, async (pattern) => {
-      await this.#expand(pattern);
-      return this.#toPath(pattern);
+      const paths = await this.#expand(pattern);
+      // A glob is kept, so that --changed-since notices a deleted match. But -f would split a glob
+      // such as `{a,b}.yaml` at its comma.
+      return pattern.includes(',') ? paths : this.#toPath(pattern);
     });
     const behaviorFiles = await this.#expandAll(['cluster', 'podBehaviorFile'], podBehaviorFile);
     if (behaviorFiles.length > 1)
@@ -114,7 +117,7 @@ class ConfigReader {
       ...others,
       ...clusterOptions,
       ignore: listOf(ignore),
-      filename: filenames,
+      filename: filenames.flat(),
       podBehaviorFile: behaviorFiles[0],
     };
     return { file: this.#file, options, projects: entries };
@@ -149,7 +152,8 @@ class ConfigReader {
       if (!(error instanceof UsageError)) throw error;
       throw this.#errorAt([...field, error.unknown ?? 'path'], error.message);
     });
-    return { paths, options: given };
+    const valuesGlobs = listOf(values).map((pattern) => this.#toPath(pattern));
+    return { paths, options: given, valuesGlobs: valuesGlobs.filter(isGlob) };
   }
 
   /** Converts each string of a field, and adds its line to an error. */
@@ -201,6 +205,9 @@ class ConfigReader {
         .find((input) => !isInside(this.#root, realpathSync.native(input)));
       if (outside !== undefined)
         throw new Error(`${relative('.', outside)} leads out of the repository`);
+      const cloning = inputs.find(hasFileUrlBase);
+      if (cloning !== undefined)
+        throw new Error(`${relative('.', cloning) || '.'} has a file:// URL as its base`);
     }
   }
 

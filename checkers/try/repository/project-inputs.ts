@@ -14,7 +14,7 @@ import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.j
 import { fallBackOnError } from '../../command.js';
 import { findKustomization, findKustomizationFile } from '../../kustomize.js';
 import { isInside } from '../repository-root.js';
-import { chartPathOf } from '../steps/sources.js';
+import { chartPathOf, formatOf } from '../steps/sources.js';
 
 export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);
 
@@ -63,19 +63,28 @@ function basesOf(directory: string): string[] {
   const file = findKustomizationFile(directory);
   if (file === undefined) return [];
   const kustomization = readYamlOrEmpty(file);
-  return baseFields
-    .flatMap((field) => getStrings(kustomization, field))
-    .map((path) => resolve(directory, path));
+  return baseFields.flatMap((field) => getStrings(kustomization, field));
 }
 
+/** Kustomize clones such a base with git, from any repository of this machine. */
+export const hasFileUrlBase = (directory: string): boolean =>
+  basesOf(directory).some((base) => /^(git::)?file:\/\//i.test(base));
+
 /** Returns the files and the symbolic links below a directory. */
-function listFiles(directory: string): { path: string; isLink: boolean }[] {
+function listFiles(
+  directory: string,
+  skipped: readonly string[],
+): { path: string; isLink: boolean }[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
     if (!entry.isDirectory()) return { path, isLink: entry.isSymbolicLink() };
-    return ['.git', 'node_modules'].includes(entry.name) ? [] : listFiles(path);
+    return skipped.includes(entry.name) ? [] : listFiles(path, skipped);
   });
 }
+
+/** Walking node_modules takes seconds. But Helm reads it, and follows the links in it. */
+const skippedDirectoriesOf = (path: string): string[] =>
+  formatOf(path) === 'chart' ? ['.git'] : ['.git', 'node_modules'];
 
 const fluxSource = /\b(kustomize|helm)\.toolkit\.fluxcd\.io\/v/;
 const argoApplication = /\bkind"?:\s*["']?Application\b/;
@@ -104,10 +113,12 @@ export async function listInputs(
     const realPath = realpathSync.native(path);
     inputs.add(realPath);
     if (realPath !== path || !isInside(root, path)) continue;
-    const files = statSync(path).isDirectory() ? listFiles(path) : [{ path, isLink: false }];
+    const files = statSync(path).isDirectory()
+      ? listFiles(path, skippedDirectoriesOf(path))
+      : [{ path, isLink: false }];
     for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
     for (const { directory } of dependenciesOf(path)) inputs.add(directory ?? path);
-    for (const base of basesOf(path)) inputs.add(base);
+    for (const base of basesOf(path)) inputs.add(resolve(path, base));
     // Flux and Argo CD objects can point to any path, which is known only after rendering.
     dependsOnRoot ||= files.some((file) => !file.isLink && hasGitOpsObject(file.path));
   }

@@ -21,6 +21,8 @@ export type Namer = (option: string) => string;
 export interface ProjectEntry {
   readonly paths: readonly string[];
   readonly options: ProjectOptions;
+  /** The globs that `options.values` was expanded from, relative to the working directory. */
+  readonly valuesGlobs?: readonly string[];
 }
 
 export interface PlannedCase {

@@ -35,7 +35,11 @@ function reportMissingVersion(trial: Trial, old: Exclude<OldVersion, FoundVersio
     trial.notChecked.push(`the upgrade from ${old.ref}, because ${old.reason}`);
     return;
   }
-  const message = `${old.ref} has no ${old.missing}, so there is no old version to upgrade from`;
+  const reason = `${old.ref} has no ${old.missing}`;
+  // The summary of several cases only counts notes, and a project that was moved must not look as
+  // if its upgrade had been checked.
+  trial.notChecked.push(`the upgrade from ${old.ref}, because ${reason}`);
+  const message = `${reason}, so there is no old version to upgrade from`;
   trial.report([{ rule: 'no-old-version', message, cause: { type: 'no-old-version' } }]);
 }
 

@@ -20,6 +20,7 @@ import {
   type OptionType,
 } from '../../../runtime/option-validation.js';
 import { pluralize } from '../../report.js';
+import { findRepositoryRoot } from '../repository-root.js';
 import { findUnchanged } from './changes.js';
 import { GitRepository } from './git.js';
 import { OldTree, type OldVersion } from './old-version.js';
@@ -75,15 +76,22 @@ export async function tryRepository(options: TryRepositoryOptions): Promise<TryR
   }
 }
 
+/** If only some projects lie in submodules, the refs belong to the repository of the others. */
+function openOutermostRepository(projects: readonly string[]): Promise<GitRepository> {
+  const lengthOfRoot = (path: string): number => findRepositoryRoot(path)?.length ?? Infinity;
+  const project = projects.reduce((a, b) => (lengthOfRoot(b) < lengthOfRoot(a) ? b : a));
+  return GitRepository.open(statSync(project).isDirectory() ? project : dirname(project));
+}
+
 /** Asks git what to skip and what to upgrade from. The old versions exist until `run` has ended. */
 export async function withSchedule<T>(
   selection: Selection,
   run: (schedule: Schedule) => Promise<T>,
 ): Promise<T> {
   const { upgradeFromRef, changedSince, parallel } = selection;
-  const first = selection.cases[0]?.path;
-  if (first === undefined || (upgradeFromRef ?? changedSince) === undefined) return run(selection);
-  const git = await GitRepository.open(statSync(first).isDirectory() ? first : dirname(first));
+  const paths = selection.cases.flatMap(({ path }) => path ?? []);
+  if (paths.length === 0 || (upgradeFromRef ?? changedSince) === undefined) return run(selection);
+  const git = await openOutermostRepository(paths);
   const unchanged =
     changedSince === undefined ? [] : await findUnchanged(git, changedSince, selection);
   const reason = `unchanged since ${changedSince ?? ''}`;

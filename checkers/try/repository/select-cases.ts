@@ -3,10 +3,11 @@
 // charts/web/ci. All cases are validated before any cluster starts.
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { normalize, resolve } from 'node:path';
+import { join, normalize, relative, resolve } from 'node:path';
 import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { resolveOptions } from '../options.js';
+import { findRepositoryRoot } from '../repository-root.js';
 import { isStandardInput, listOf, valuesFilesOf } from '../steps/values-files.js';
 import type { TryOptions } from '../types.js';
 import { defaultConfigFile, loadConfig, type Config } from './config-file.js';
@@ -31,7 +32,7 @@ export interface Selection {
   readonly isSingle: boolean;
   readonly cases: readonly PlannedCase[];
   readonly skipped: readonly SkippedProject[];
-  readonly configFile: string | undefined;
+  readonly config: Config | undefined;
   readonly upgradeFromRef: string | undefined;
   readonly changedSince: string | undefined;
   readonly parallel: number;
@@ -64,7 +65,7 @@ export async function selectCases(request: RepositoryRequest, nameOf: Namer): Pr
   const config = configFile === undefined ? undefined : await loadConfig(configFile);
   const { upgradeFromRef: fileRef, changedSince: fileBase, ...defaults } = config?.options ?? {};
   const common = {
-    configFile,
+    config,
     parallel: parallel ?? Math.min(maxDefaultParallel, availableParallelism()),
   };
   const patterns = listOf(paths).length > 0 ? paths : request.kustomize;
@@ -121,6 +122,15 @@ async function findEntries(
   });
 }
 
+/** Returns a message suffix if a configuration file has a similar name, or is in the repository's root. */
+function mentionUnreadConfig(nameOf: Namer): string {
+  const names = [defaultConfigFile, '.frontdesk.yml', 'frontdesk.yaml', 'frontdesk.yml'];
+  const file = ['.', relative('.', findRepositoryRoot('.') ?? '.')]
+    .flatMap((directory) => names.map((name) => join(directory, name)))
+    .find((path) => existsSync(path));
+  return file === undefined ? '' : `; to read ${file}, give it as ${nameOf('config')}`;
+}
+
 /** Plans the run of a command, or of only the manifests of `-f`. */
 function planWithoutProject(
   request: RepositoryRequest,
@@ -133,7 +143,7 @@ function planWithoutProject(
     throw new UsageError(`nothing to try: ${file} has no projects`);
   if (!hasInput)
     throw new UsageError(
-      `nothing to try: give ${nameOf('path')}, ${nameOf('filename')} or ${nameOf('command')}, or list projects in ${defaultConfigFile}`,
+      `nothing to try: give ${nameOf('path')}, ${nameOf('filename')} or ${nameOf('command')}, or list projects in ${defaultConfigFile}${mentionUnreadConfig(nameOf)}`,
     );
   for (const option of ['eachValues', 'upgradeFromRef', 'changedSince'] as const)
     if (option in onlyGiven(request))

@@ -76,6 +76,27 @@ describe('changedSince', () => {
     expect(await changed()).toEqual(all);
   });
 
+  it('selects a project if a values file that its glob had matched is deleted', async () => {
+    const projects = [{ path: 'charts/db', values: 'values/*.yaml' }, { path: 'overlay' }];
+    const values = { 'values/a.yaml': {}, 'values/b.yaml': {} };
+    enterRepository({ ...files, ...values, '.frontdesk.yaml': { projects } });
+    expect(await changed()).toEqual([]);
+    rmSync('values/b.yaml');
+    expect(await changed()).toEqual(['charts/db']);
+  });
+
+  it('compares the outer repository if the first project lies in a submodule', async () => {
+    enterRepository(chart('web'));
+    writeFiles(chart('vendor/db'));
+    git('-C', 'vendor', 'init', '--quiet', '--initial-branch=other');
+    git('-C', 'vendor', 'add', '--all');
+    git('-C', 'vendor', 'commit', '--quiet', '--message=add');
+    commit();
+    expect(await selectedOf({ paths: ['vendor/db', 'web'], changedSince: 'main' })).toEqual([
+      'vendor/db',
+    ]);
+  });
+
   it('leaves out what has changed only on the other branch', async () => {
     enterRepository(files);
     git('switch', 'main');

@@ -39,6 +39,7 @@ describe('frontdesk try with several cases', () => {
     expect(stdout).toMatch(
       /the upgrade from main, because that version cannot be installed: .*"Invalid".*\[apps\/repaired\]/,
     );
+    expect(stdout).toContain('the upgrade from main, because main has no apps/new [apps/new]');
     expect(stdout).not.toContain('frontdesk-try-');
     expect(stdout.slice(stdout.indexOf('Cases:'))).toBe(`Cases:
   skip  apps/same      Skipped: unchanged since main.

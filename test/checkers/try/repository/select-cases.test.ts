@@ -98,7 +98,7 @@ changedSince: main
     const named = { config: '.frontdesk.yaml' };
     expect(await select({ paths: 'charts/web' })).toMatchObject({
       isSingle: true,
-      configFile: undefined,
+      config: undefined,
     });
     expect(await namesOf({ ...named, paths: 'charts/web' })).toHaveLength(2);
     expect(await select({ ...named, command: ['true'] })).toMatchObject({
@@ -114,6 +114,23 @@ changedSince: main
       { name: 'charts/db' },
       { name: 'charts/db #2', options: { values: ['prod.yaml'] } },
     ]);
+  });
+
+  it('can name the manifests of the cluster with a glob that has a comma', async () => {
+    const cluster = { manifests: 'cluster/{crds,nodes}.yaml' };
+    const content = { cluster, projects: [{ path: 'charts/db' }] };
+    enterRepository({ ...files, 'cluster/nodes.yaml': {}, '.frontdesk.yaml': content });
+    const [{ options }] = (await select()).cases;
+    expect(options.filename).toEqual(['cluster/crds.yaml', 'cluster/nodes.yaml']);
+  });
+
+  it.each([
+    ['.frontdesk.yml', '.', '.frontdesk.yml'],
+    ['.frontdesk.yaml', 'charts', '../.frontdesk.yaml'],
+  ])('is mentioned if it is %s, and so is not read in %s', async (file, directory, shown) => {
+    enterRepository({ ...files, [file]: config });
+    process.chdir(directory);
+    expect(await errorOf()).toContain(`; to read ${shown}, give it as config`);
   });
 
   it('is valid in each example of the guide', async () => {
@@ -166,6 +183,7 @@ changedSince: main
   it.each([
     ['a link as the project', 'linked', 'linked'],
     ['a link within the project', 'charts/web', 'charts/web/templates/linked'],
+    ['a link in the node_modules of a chart', 'charts/db', 'charts/db/node_modules/linked'],
     ['a local dependency', 'charts/parent', '../outside'],
     ['a base', 'overlays/far', '../outside'],
   ])('is rejected if %s leaves the repository', async (_, path, culprit) => {
@@ -176,11 +194,20 @@ changedSince: main
       'overlays/far/kustomization.yaml': { resources: ['../../../outside'] },
       '.frontdesk.yaml': `projects:\n  - path: ${path}`,
     });
-    mkdirSync('../outside');
-    for (const link of ['linked', 'charts/web/templates/linked'])
+    for (const directory of ['../outside', 'charts/db/node_modules']) mkdirSync(directory);
+    for (const link of ['linked', 'charts/web/templates/linked', 'charts/db/node_modules/linked'])
       symlinkSync(`${process.cwd()}/../outside`, link);
     expect(await errorOf()).toBe(
       `.frontdesk.yaml, line 2: invalid path "${path}": ${culprit} leads out of the repository`,
     );
+  });
+
+  it('is rejected if a base of a base is another git repository of this machine', async () => {
+    enterRepository({
+      'prod/kustomization.yaml': { resources: ['../base'] },
+      'base/kustomization.yaml': { resources: ['file:///srv/other//app?ref=main'] },
+      '.frontdesk.yaml': 'projects:\n  - path: prod',
+    });
+    expect(await errorOf()).toContain('invalid path "prod": base has a file:// URL as its base');
   });
 });
