@@ -1,5 +1,6 @@
-// Runs the programs of a check: the user's command, Helm, or a controller.
-import { spawn, type ChildProcess } from 'node:child_process';
+// Runs the programs of a check as child processes: the user's command, Helm, or a controller. A
+// `Command` routes the program's output, reports how it ended, and can kill it with its children.
+import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
@@ -8,13 +9,14 @@ import { stripVTControlCharacters } from 'node:util';
 import { isWindows, killProgram, shellExample, toInvocation } from '../runtime/programs.js';
 
 export type CommandOutput =
-  /** The command shares this process's terminal. `stdout` is the descriptor for its output. */
+  /** The command shares this process's terminal. */
   | {
       readonly type: 'terminal';
+      /** Where the command's stdout goes: to this process's stdout (1) or to its stderr (2). */
       readonly stdout: 1 | 2;
-      /** If set, stderr passes through this process, and the function also gets its lines. */
+      /** Receives each line of stderr, which is then piped through this process to the terminal. */
       readonly onErrorLine?: (line: string) => void;
-      /** If true, stdout is treated in the same way. */
+      /** If true, stdout is piped too, and `onErrorLine` also receives its lines. */
       readonly readsStdout?: boolean;
     }
   /** Receives each line of stdout and stderr, without colors, and cut off after 500 characters. */
@@ -43,7 +45,7 @@ export type CommandEnd =
     }
   | { readonly type: 'not-started'; readonly isMissing: boolean; readonly description: string };
 
-/** The reason of an AbortSignal that a signal to this process has caused. */
+/** The `reason` of an AbortSignal that was aborted because this process got SIGINT, for example. */
 export class Interruption extends Error {
   readonly signal: NodeJS.Signals;
 
@@ -60,12 +62,27 @@ export const exitCodeFor = (signal: NodeJS.Signals): number => 128 + constants.s
 export const canSeeBusyProcesses = process.platform === 'linux';
 
 const maxLineLength = 500;
-/** A process that has left the group can keep the output pipes open. */
+/**
+ * How long to wait for the rest of the output after a program has exited. A daemon that it has
+ * started can keep the pipes open forever.
+ */
 const maxDrainMs = 1000;
-const runningGroups = new Set<Command>();
 
-function killGroups(): void {
-  for (const command of runningGroups) void command.kill();
+/** The running commands that do not share the terminal. They are killed if this process exits. */
+const backgroundCommands = new Set<Command>();
+
+function killBackgroundCommands(): void {
+  for (const command of backgroundCommands) void command.kill();
+}
+
+function addBackgroundCommand(command: Command): void {
+  if (backgroundCommands.size === 0) process.on('exit', killBackgroundCommands);
+  backgroundCommands.add(command);
+}
+
+function removeBackgroundCommand(command: Command): void {
+  backgroundCommands.delete(command);
+  if (backgroundCommands.size === 0) process.off('exit', killBackgroundCommands);
 }
 
 /**
@@ -87,14 +104,9 @@ export class Command {
       env,
       cwd,
       detached: !inTerminal && !isWindows,
-      stdio: inTerminal
-        ? [0, output.readsStdout ? 'pipe' : output.stdout, output.onErrorLine ? 'pipe' : 2]
-        : ['ignore', 'pipe', 'pipe'],
+      stdio: stdioFor(output),
     });
-    if (!inTerminal) {
-      if (runningGroups.size === 0) process.on('exit', killGroups);
-      runningGroups.add(this);
-    }
+    if (!inTerminal) addBackgroundCommand(this);
     const onAbort = (): void => {
       const reason: unknown = signal?.reason;
       // Windows cannot send a signal to another process.
@@ -111,44 +123,74 @@ export class Command {
 
   async #waitForEnd(program: string, output: CommandOutput): Promise<CommandEnd> {
     const child = this.#child;
-    const echo = output.type === 'terminal' && output.stdout === 1 ? process.stdout : undefined;
-    const readers = [readOutput(child.stdout, output, echo), readOutput(child.stderr, output)];
-    const closed = new Promise((resolve) => child.once('close', resolve));
-    const end = await new Promise<NodeJS.ErrnoException | NodeJS.Signals | number>((resolve) => {
-      child.on('error', resolve);
-      child.once('exit', (code, signal) => {
-        resolve(code ?? signal ?? 'SIGKILL');
-      });
-    });
+    const echoesToStdout = output.type === 'terminal' && output.stdout === 1;
+    const finishStdout = readOutput(child.stdout, output, echoesToStdout ? 'stdout' : 'stderr');
+    const finishStderr = readOutput(child.stderr, output, 'stderr');
+    const pipesClosed = new Promise((resolve) => child.once('close', resolve));
+    const exit = await waitForExit(child);
     // The program has exited, but its children may still be running.
     void this.kill();
-    if (runningGroups.delete(this) && runningGroups.size === 0) process.off('exit', killGroups);
-    await Promise.race([closed, delay(maxDrainMs, undefined, { ref: false })]);
-    const [stdout = '', stderr = ''] = readers.map((finish) => finish());
-    if (typeof end === 'object') return describeStartFailure(program, end);
-    const exitCode = typeof end === 'number' ? end : exitCodeFor(end);
-    const description = typeof end === 'number' ? `exited with code ${end}` : `was ended by ${end}`;
-    return { type: 'exited', exitCode, description, stdout, stderr };
+    removeBackgroundCommand(this);
+    await Promise.race([pipesClosed, delay(maxDrainMs, undefined, { ref: false })]);
+    const stdout = finishStdout();
+    const stderr = finishStderr();
+    if (exit.type === 'error') return describeStartFailure(program, exit.error);
+    return { ...exit, stdout, stderr };
   }
 
+  /** Kills the program if it is still running, and returns `ended`. */
   kill(): Promise<CommandEnd> {
     const { pid } = this.#child;
+    if (pid === undefined) return this.ended;
+    const hasOwnGroup = backgroundCommands.has(this) && !isWindows;
     try {
-      if (pid === undefined) return this.ended;
-      if (runningGroups.has(this) && !isWindows) process.kill(-pid, 'SIGKILL');
+      // A negative PID addresses the whole process group.
+      if (hasOwnGroup) process.kill(-pid, 'SIGKILL');
       else killProgram(this.#child);
     } catch {
-      // The group is empty.
+      // The group has no processes left.
       this.#child.kill('SIGKILL');
     }
     return this.ended;
   }
 
-  /** Whether a thread is running, or waiting for a core or the disk. */
+  /** Whether the program or a descendant is busy: running, or waiting for a core or the disk. */
   get isRunnable(): boolean {
     const { pid } = this.#child;
     return pid !== undefined && canSeeBusyProcesses && isTreeRunnable(String(pid));
   }
+}
+
+/** In the result, a number is a file descriptor that the program inherits from this process. */
+function stdioFor(output: CommandOutput): StdioOptions {
+  if (output.type !== 'terminal') return ['ignore', 'pipe', 'pipe'];
+  const stdin = 0;
+  const stdout = output.readsStdout ? 'pipe' : output.stdout;
+  const stderr = output.onErrorLine ? 'pipe' : 2;
+  return [stdin, stdout, stderr];
+}
+
+type ProcessExit =
+  | { readonly type: 'exited'; readonly exitCode: number; readonly description: string }
+  | { readonly type: 'error'; readonly error: NodeJS.ErrnoException };
+
+function waitForExit(child: ChildProcess): Promise<ProcessExit> {
+  return new Promise((resolve) => {
+    child.on('error', (error) => {
+      resolve({ type: 'error', error });
+    });
+    child.once('exit', (code, signal) => {
+      resolve(code === null ? endedBySignal(signal ?? 'SIGKILL') : exitedWithCode(code));
+    });
+  });
+}
+
+function exitedWithCode(exitCode: number): ProcessExit {
+  return { type: 'exited', exitCode, description: `exited with code ${exitCode}` };
+}
+
+function endedBySignal(signal: NodeJS.Signals): ProcessExit {
+  return { type: 'exited', exitCode: exitCodeFor(signal), description: `was ended by ${signal}` };
 }
 
 function describeStartFailure(program: string, error: NodeJS.ErrnoException): CommandEnd {
@@ -158,40 +200,61 @@ function describeStartFailure(program: string, error: NodeJS.ErrnoException): Co
   return { type: 'not-started', isMissing, description: `could not be started: ${reason}` };
 }
 
-function lineListenerOf(output: CommandOutput): ((line: string) => void) | undefined {
-  if (output.type === 'capture') return undefined;
-  return output.type === 'lines' ? output.onLine : output.onErrorLine;
-}
+/** Stops reading a stream. It returns the text if that was captured, and otherwise `''`. */
+type FinishReading = () => string;
 
-/** Starts to read a stream. The returned function stops that, and returns the captured text. */
+/**
+ * Starts to read the program's stdout or stderr, which is null unless it is piped.
+ * @param echoTo The stream of this process that shows the text, for a command in the terminal.
+ */
 function readOutput(
   stream: Readable | null,
   output: CommandOutput,
-  echo?: NodeJS.WriteStream,
-): () => string {
-  let pending = '';
-  const onLine = lineListenerOf(output);
+  echoTo: 'stdout' | 'stderr',
+): FinishReading {
+  if (stream === null) return () => '';
+  stream.setEncoding('utf8');
+  switch (output.type) {
+    case 'capture':
+      return captureText(stream);
+    case 'lines':
+      return readLines(stream, output.onLine);
+    case 'terminal':
+      stream.on('data', (chunk: string) => process[echoTo].write(chunk));
+      return readLines(stream, output.onErrorLine);
+  }
+}
+
+function captureText(stream: Readable): FinishReading {
+  let text = '';
+  stream.on('data', (chunk: string) => {
+    text += chunk;
+  });
+  return () => {
+    stream.destroy();
+    return text;
+  };
+}
+
+function readLines(stream: Readable, onLine?: (line: string) => void): FinishReading {
+  let unfinishedLine = '';
   const emit = (line: string): void => {
     onLine?.(stripVTControlCharacters(line.slice(0, maxLineLength)).replace(/\r$/, ''));
   };
-  stream?.setEncoding('utf8').on('data', (chunk: string) => {
-    pending += chunk;
-    if (output.type === 'capture') return;
-    if (output.type === 'terminal') (echo ?? process.stderr).write(chunk);
-    const lines = pending.split('\n');
+  stream.on('data', (chunk: string) => {
+    const lines = (unfinishedLine + chunk).split('\n');
     // Only the start of an unfinished line is kept, so that a line of any length fits in memory.
-    pending = (lines.pop() ?? '').slice(0, maxLineLength);
+    unfinishedLine = (lines.pop() ?? '').slice(0, maxLineLength);
     lines.forEach(emit);
   });
   return () => {
-    stream?.destroy();
-    if (output.type === 'capture') return pending;
-    if (pending !== '') emit(pending);
+    stream.destroy();
+    if (unfinishedLine !== '') emit(unfinishedLine);
     return '';
   };
 }
 
-/** Whether a thread of the process or of one of its descendants is in the state R or D. */
+/** Whether a thread of the process or of a descendant is in the state R (running) or D (disk wait). */
 function isTreeRunnable(pid: string): boolean {
   return fallBackOnError([], () => readdirSync(`/proc/${pid}/task`)).some((thread) => {
     const read = (file: string): string =>

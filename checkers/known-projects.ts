@@ -33,7 +33,10 @@ export interface CustomReference {
   readonly group?: string;
   /** Whether the target usually belongs to the cluster, and is shared by many installations. */
   readonly isShared?: boolean;
-  /** Whether the target is often defined elsewhere. Only a near miss or a namesake is a mistake. */
+  /**
+   * Whether the target is often defined outside the checked files, as a Flux GitRepository is. Its
+   * absence is then a mistake only if they have a similar name, or that name in another namespace.
+   */
   readonly isOftenElsewhere?: boolean;
   /** Whether `spec.selector` selects the targets. The path then leads to their port names. */
   readonly usesSelector?: boolean;
@@ -150,13 +153,26 @@ function reloaderRestarts(annotations: Annotations, { kind, metadata }: KubeObje
   );
 }
 
-/** The operator creates `NAME-SUFFIX` for the part of the spec at `path`, unless that names an account. */
-const openTelemetryAccount =
-  (suffix: string, ...path: string[]) =>
-  (input: KubeObject): string[] =>
-    getString(input, 'spec', ...path, 'serviceAccount') === ''
-      ? ownName(input).map((name) => `${name}-${suffix}`)
-      : [];
+/**
+ * Returns the ServiceAccount that the OpenTelemetry Operator creates for a component, such as
+ * `otel-collector` for the resource `otel`. It creates none if the component's settings, which are
+ * at `path` below `spec`, name a `serviceAccount`.
+ */
+function openTelemetryAccounts(
+  input: KubeObject,
+  component: string,
+  path: readonly string[] = [],
+): string[] {
+  if (getString(input, 'spec', ...path, 'serviceAccount') !== '') return [];
+  return [`${getString(input, 'metadata', 'name')}-${component}`];
+}
+
+function collectorAccountsOf(input: KubeObject): string[] {
+  const accounts = openTelemetryAccounts(input, 'collector');
+  if (getBool(input, 'spec', 'targetAllocator', 'enabled'))
+    accounts.push(...openTelemetryAccounts(input, 'targetallocator', ['targetAllocator']));
+  return accounts;
+}
 
 export const knownProjects: readonly KnownProject[] = [
   {
@@ -293,17 +309,12 @@ export const knownProjects: readonly KnownProject[] = [
       {
         kind: 'ServiceAccount',
         inputType: 'OpenTelemetryCollector.opentelemetry.io',
-        namesOf: (input) => [
-          ...openTelemetryAccount('collector')(input),
-          ...(getBool(input, 'spec', 'targetAllocator', 'enabled')
-            ? openTelemetryAccount('targetallocator', 'targetAllocator')(input)
-            : []),
-        ],
+        namesOf: collectorAccountsOf,
       },
       {
         kind: 'ServiceAccount',
         inputType: 'OpAMPBridge.opentelemetry.io',
-        namesOf: openTelemetryAccount('opamp-bridge'),
+        namesOf: (input) => openTelemetryAccounts(input, 'opamp-bridge'),
       },
     ],
   },

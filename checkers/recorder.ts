@@ -80,7 +80,7 @@ interface MutableRecord extends ObjectRecord {
 
 type WriteListener = (record: ObjectRecord, write: ObjectWrite) => void;
 
-/** A group, a kind and a namespace cannot contain a slash. These keys are never parsed. */
+/** Returns a key such as `apps/Deployment/shop/web`. The namespace and the name are optional. */
 const keyOf = ({ group, kind }: GroupKind, ...rest: string[]): string =>
   [group, kind, ...rest].join('/');
 
@@ -103,14 +103,14 @@ export class ClusterRecorder {
 
   constructor(server: Pick<RunningServer, 'observeReads' | 'observeWrites'>) {
     server.observeReads((request, pending) => {
-      this.#follow(request, pending);
+      this.#recordRequest(request, pending);
     });
     server.observeWrites((request, pending) => {
       const { resource, query } = request;
       const isEvent = resource.kind === 'Event' && resource.isCustom !== true;
       // Events, dry runs and kinds without storage get a recorded request, but no object record.
       const isRecorded = !resource.virtual && !isEvent && !query.has('dryRun');
-      this.#follow(request, pending, isRecorded ? this.#recordReply : undefined);
+      this.#recordRequest(request, pending, isRecorded ? this.#recordReply : undefined);
     });
   }
 
@@ -160,13 +160,15 @@ export class ClusterRecorder {
         if (!(error instanceof ApiError) || error.code !== 404) continue;
       }
       for (const record of known) record.isGone = true;
-      for (const item of items)
-        this.#update(groupKind, { ...item, apiVersion, kind }).isGone = false;
+      for (const item of items) {
+        const record = this.#upsertRecord(groupKind, { ...item, apiVersion, kind });
+        record.isGone = false;
+      }
     }
   }
 
   /** Records the request once it is answered. `onReply` runs only if it was accepted. */
-  #follow(
+  #recordRequest(
     request: RestRequest,
     pending: Promise<RestReply>,
     onReply?: (request: RecordedRequest, reply: RestReply) => void,
@@ -205,39 +207,39 @@ export class ClusterRecorder {
 
   /** Adds a write to the record of each object that an accepted request has affected. */
   readonly #recordReply = (request: RecordedRequest, reply: RestReply): void => {
-    const { resource, subresource, namespace, name, verb } = request;
-    // Listing the storage version works while a conversion webhook is down.
+    const { resource } = request;
+    // `refresh` lists the storage version, which works even while a conversion webhook is down.
     const { group, version } = resource.converter?.stored ?? resource;
     const { kind } = resource;
     this.#writtenKinds.set(keyOf(resource), { apiVersion: apiVersionOf(group, version), kind });
-    const isDeletion = verb === 'delete' || verb === 'deletecollection';
     const objects = objectsOf(reply).filter((object) => object.kind === kind);
+    if (objects.length === 0) this.#recordWriteByName(request);
     for (const object of objects) {
       const previous = this.#byUid.get(object.metadata.uid)?.latest;
-      let effect: ObjectWrite['effect'] = isNewer(object, previous) ? 'changed' : 'unchanged';
-      if (isDeletion) effect = 'deleted';
-      if (reply.type === 'object' && reply.code === 201) effect = 'created';
-      this.#add(this.#update(resource, object), { request, effect, object });
+      const effect = effectOf(request, reply, isNewer(object, previous));
+      const record = this.#upsertRecord(resource, object);
+      this.#addWrite(record, { request, effect, object });
     }
-    if (objects.length > 0 || name === undefined) return;
-    // The response does not show the object, so its record is found by name.
-    if (!isDeletion && !indirectWrites.includes(subresource ?? '')) return;
-    const record = this.#index.get(keyOf(resource, namespace ?? '', name))?.at(-1);
-    if (record === undefined) return;
-    this.#add(record, {
-      request,
-      effect: isDeletion ? 'deleted' : 'indirect',
-      object: record.latest,
-    });
   };
 
-  #add(record: MutableRecord, write: ObjectWrite): void {
+  /** Records a write whose response does not show the object, such as a Status for a deletion. */
+  #recordWriteByName(request: RecordedRequest): void {
+    const { resource, subresource = '', namespace = '', name } = request;
+    const affectsObject = isDeletion(request) || indirectSubresources.includes(subresource);
+    if (name === undefined || !affectsObject) return;
+    const record = this.#index.get(keyOf(resource, namespace, name))?.at(-1);
+    if (record === undefined) return;
+    const effect = isDeletion(request) ? 'deleted' : 'indirect';
+    this.#addWrite(record, { request, effect, object: record.latest });
+  }
+
+  #addWrite(record: MutableRecord, write: ObjectWrite): void {
     record.writes.push(write);
     for (const listener of this.#listeners) listener(record, write);
   }
 
   /** Returns the object's record, which it creates or brings up to date. */
-  #update({ group, kind }: GroupKind, object: RecordedObject): MutableRecord {
+  #upsertRecord({ group, kind }: GroupKind, object: RecordedObject): MutableRecord {
     const { uid, namespace = '', name } = object.metadata;
     const known = this.#byUid.get(uid);
     if (known !== undefined) {
@@ -247,14 +249,27 @@ export class ClusterRecorder {
     }
     const record: MutableRecord = { group, kind, uid, writes: [], latest: object, isGone: false };
     this.#byUid.set(uid, record);
-    // The record is indexed by its kind, by its namespace and by its name.
-    for (const scope of [[], [namespace], [namespace, name]])
-      append(this.#index, keyOf(record, ...scope), record);
+    append(this.#index, keyOf(record), record);
+    append(this.#index, keyOf(record, namespace), record);
+    append(this.#index, keyOf(record, namespace, name), record);
     return record;
   }
 }
 
-const indirectWrites = ['binding', 'eviction', 'scale'];
+const indirectSubresources = ['binding', 'eviction', 'scale'];
+
+const isDeletion = ({ verb }: RecordedRequest): boolean =>
+  verb === 'delete' || verb === 'deletecollection';
+
+function effectOf(
+  request: RecordedRequest,
+  reply: RestReply,
+  hasNewVersion: boolean,
+): ObjectWrite['effect'] {
+  if (reply.type === 'object' && reply.code === 201) return 'created';
+  if (isDeletion(request)) return 'deleted';
+  return hasNewVersion ? 'changed' : 'unchanged';
+}
 
 const isNewer = (object: RecordedObject, other: RecordedObject | undefined): boolean =>
   Number(object.metadata.resourceVersion) > Number(other?.metadata.resourceVersion ?? 0);

@@ -17,6 +17,7 @@ import { describeObject, type ObjectName } from '../../report.js';
 import type { LowestRelease } from '../types.js';
 import type { Use } from './find-uses.js';
 
+/** A create, update or patch of one object. */
 export interface Write {
   readonly object: ObjectName;
   readonly uses: readonly Use[];
@@ -24,6 +25,7 @@ export interface Write {
   readonly isStrict: boolean;
 }
 
+/** A part of a write that a release would not store as it was sent. */
 export interface Difference {
   readonly object: ObjectName;
   readonly effect: 'rejects' | 'drops';
@@ -46,29 +48,40 @@ const newestRelease = new Release({ minor: newestMinor });
 const isWithin = (path: string, parent: string): boolean =>
   path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
 
-/**
- * Returns what the release does with one use. `release.effectOf` judges the feature alone, and
- * gives `unknown` for a field that the release's schema lacks. The result also depends on the
- * request's validation, and on the fields around the use: one that is removed takes its contents
- * with it.
- */
-function effectOf(use: Use, { uses, isStrict }: Write, release: Release): Effect {
-  const effect = release.effectOf(use.feature);
-  if (effect === 'keeps') return 'keeps';
-  const enclosingEffects = uses
-    .filter((other) => other !== use && other.feature.value === undefined)
-    .filter(({ path }) => path === use.path || isWithin(use.path, path))
-    .map(({ feature }) => release.effectOf(feature));
-  const isInUnknown = enclosingEffects.includes('unknown');
-  // Strict validation rejects an unknown field even if it is empty.
-  if (effect === 'unknown' && isStrict && !isInUnknown) return 'rejects';
-  if (use.content === 'empty') return 'keeps';
-  if (isInUnknown || enclosingEffects.includes('drops')) return 'drops';
-  // An object that loses a needed field is invalid.
-  return effect === 'rejects' || use.feature.isNeeded === true ? 'rejects' : 'drops';
+/** Returns the uses of the fields that contain this use, as `spec.a` contains `spec.a.b`. */
+function enclosingFieldsOf(use: Use, write: Write): Use[] {
+  return write.uses.filter((other) => {
+    const isAboutValue = other.feature.value !== undefined;
+    const containsUse = other.path === use.path || isWithin(use.path, other.path);
+    return other !== use && !isAboutValue && containsUse;
+  });
 }
 
-/** Returns the release from which on the feature is kept, unless even the newest needs a gate. */
+/**
+ * Returns what the release does with one use as a part of its write. In contrast,
+ * `release.effectOf` judges a feature alone, and gives `unknown` for a field that its schema lacks.
+ */
+function effectInWrite(use: Use, write: Write, release: Release): Effect {
+  const ownEffect = release.effectOf(use.feature);
+  if (ownEffect === 'keeps') return 'keeps';
+  const enclosingEffects = enclosingFieldsOf(use, write).map(({ feature }) =>
+    release.effectOf(feature),
+  );
+  const isInUnknownField = enclosingEffects.includes('unknown');
+  // Strict validation rejects the outermost unknown field, even if it is empty.
+  if (ownEffect === 'unknown' && write.isStrict && !isInUnknownField) return 'rejects';
+  // Otherwise, nothing is lost with an empty value.
+  if (use.content === 'empty') return 'keeps';
+  // A field that is removed takes its contents with it, so they are never validated.
+  if (isInUnknownField || enclosingEffects.includes('drops')) return 'drops';
+  const isInvalidWithoutField = use.feature.isNeeded === true;
+  return ownEffect === 'rejects' || isInvalidWithoutField ? 'rejects' : 'drops';
+}
+
+/**
+ * Returns the oldest release that keeps the feature, as all later ones do. It is undefined if even
+ * the newest one needs a feature gate.
+ */
 function firstKeepingRelease(feature: Feature): string | undefined {
   const lastAffected = releases.findLastIndex((release) => release.effectOf(feature) !== 'keeps');
   return releases[lastAffected + 1]?.name;
@@ -82,13 +95,13 @@ interface AffectedUse extends Use {
 
 function findAffectedUses(write: Write, release: Release): AffectedUse[] {
   const affected = write.uses.flatMap((use): AffectedUse[] => {
-    const effect = effectOf(use, write, release);
+    const effect = effectInWrite(use, write, release);
     if (effect === 'keeps') return [];
     return [{ ...use, effect, neededRelease: firstKeepingRelease(use.feature) }];
   });
   // The fields of an object whose kind is not served are of no interest.
-  const ofKind = affected.filter(({ feature }) => feature.kind !== undefined);
-  return ofKind.length > 0 ? ofKind : affected;
+  const unservedKinds = affected.filter(({ feature }) => feature.kind !== undefined);
+  return unservedKinds.length > 0 ? unservedKinds : affected;
 }
 
 /** Whether `parent` is an enclosing field with the same fate, so that reporting it is enough. */
@@ -97,28 +110,34 @@ const isCoveredBy = (use: AffectedUse, parent: AffectedUse): boolean =>
   use.neededRelease === parent.neededRelease &&
   isWithin(use.path, parent.path);
 
+/** Returns the words that follow "it needs", such as `1.33` or `a feature gate`. */
+function describeRequirement({ neededRelease, feature }: AffectedUse, release: Release): string {
+  if (neededRelease !== undefined) return neededRelease;
+  const firstMinor = feature.since ?? 0;
+  const needsNewerRelease = firstMinor > Math.max(release.minor, defaultMinor);
+  return needsNewerRelease ? `1.${firstMinor} and a feature gate` : 'a feature gate';
+}
+
 function describeUse(use: AffectedUse, otherCount: number, release: Release): string {
-  const { effect, subject, neededRelease, feature } = use;
+  const { effect, subject, feature } = use;
   const isUnknown = effect === 'rejects' && release.effectOf(feature) === 'unknown';
   const what = isUnknown ? `the unknown field ${subject}` : subject;
   const others = otherCount > 0 ? ` and ${otherCount} more like it` : '';
-  const { since = 0 } = feature;
-  const isTooNew = since > Math.max(release.minor, defaultMinor);
-  const gate = isTooNew ? `1.${since} and a feature gate` : 'a feature gate';
-  return `${release.name} ${effect} ${what}${others}; it needs ${neededRelease ?? gate}`;
+  return `${release.name} ${effect} ${what}${others}; it needs ${describeRequirement(use, release)}`;
 }
 
-/** Whether a release after the default one treats the feature differently. */
+/** Whether a release after the one that frontdesk serves by default treats the feature differently. */
 export const isNewerThanDefault = ({ feature }: Use): boolean =>
   newestRelease.effectOf(feature) !== defaultRelease.effectOf(feature);
 
 /** Returns one difference for each feature of the write that the release does not keep. */
-export function findDifferences(write: Write, name: string): Difference[] {
-  const release = new Release({ minor: minorOf(name) });
+export function findDifferences(write: Write, releaseName: string): Difference[] {
+  const release = new Release({ minor: minorOf(releaseName) });
   const affected = findAffectedUses(write, release);
   const usesByFeature = new Map<Feature, AffectedUse[]>();
   for (const use of affected) append(usesByFeature, use.feature, use);
   return [...usesByFeature.values()].flatMap((uses) => {
+    // The message names one use of the feature, preferably one whose value changes behavior.
     const use = uses.find(({ content }) => content === 'effective') ?? uses[0];
     if (use === undefined || affected.some((parent) => isCoveredBy(use, parent))) return [];
     return {
@@ -130,19 +149,30 @@ export function findDifferences(write: Write, name: string): Difference[] {
   });
 }
 
-/** Returns the oldest release from which on each one treats the writes as the newest one does. */
+/** Returns the first harmful difference between the release and the newest one, if there is any. */
+function findIncompatibility(writes: readonly Write[], release: Release): Difference | undefined {
+  for (const write of writes) {
+    const differingUses = write.uses.filter(
+      (use) => effectInWrite(use, write, release) !== effectInWrite(use, write, newestRelease),
+    );
+    const differences = findDifferences({ ...write, uses: differingUses }, release.name);
+    const harmful = differences.find(({ isHarmless }) => !isHarmless);
+    if (harmful !== undefined) return harmful;
+  }
+  return undefined;
+}
+
+/**
+ * Goes back from the newest release, and returns the last one that still treats the writes in the
+ * same way. The `reason` says what the release before it would reject or drop.
+ */
 export function findLowestRelease(writes: readonly Write[]): LowestRelease {
-  const older = releases.filter(({ minor }) => minor < newestMinor).reverse();
+  const olderReleases = releases.filter(({ minor }) => minor < newestMinor).reverse();
   let lowest = newestRelease.name;
-  for (const release of older) {
-    for (const write of writes) {
-      const uses = write.uses.filter(
-        (use) => effectOf(use, write, release) !== effectOf(use, write, newestRelease),
-      );
-      const cause = findDifferences({ ...write, uses }, release.name).find((it) => !it.isHarmless);
-      if (cause !== undefined)
-        return { release: lowest, reason: `${describeObject(cause.object)}: ${cause.message}` };
-    }
+  for (const release of olderReleases) {
+    const cause = findIncompatibility(writes, release);
+    if (cause !== undefined)
+      return { release: lowest, reason: `${describeObject(cause.object)}: ${cause.message}` };
     lowest = release.name;
   }
   return { release: lowest, reason: undefined };

@@ -1,5 +1,6 @@
 // The rule `kubernetes-version` of `frontdesk try`. It watches the user's writes, and reports what
 // the release of --kubernetes-version would reject or drop, as in `1.32 drops spec.hostUsers`.
+// A `Write` lists a request's uses of "features": kinds, fields and values that some releases lack.
 //
 // For a release older than frontdesk's default one, the server only reports that version and serves
 // its kinds. It still accepts and stores what the default release would, so that one run finds all
@@ -41,7 +42,7 @@ function writeOf(manifest: KubeObject): Write {
 const isAboutContent = (error: unknown): boolean =>
   error instanceof ApiError && [400, 422, 500].includes(error.code);
 
-/** Returns undefined if the body cannot be decoded. */
+/** Returns undefined if the body cannot be decoded, or uses no feature. */
 function readRejectedWrite(request: RestRequest): Write | undefined {
   try {
     return describeWrite(request);
@@ -52,8 +53,9 @@ function readRejectedWrite(request: RestRequest): Write | undefined {
 }
 
 /** Keeps only the uses of features that a release after the default one treats differently. */
-const onlyNewer = (write: Write | undefined): Write | undefined =>
-  write && { ...write, uses: write.uses.filter(isNewerThanDefault) };
+function withOnlyNewerFeatures(write: Write): Write {
+  return { ...write, uses: write.uses.filter(isNewerThanDefault) };
+}
 
 export class VersionCheck {
   readonly #release: string | undefined;
@@ -72,43 +74,50 @@ export class VersionCheck {
       if (!isUserRequest({ user: request.user.name })) return;
       reply.then(
         () => {
-          this.#add(describeWrite(request));
+          const write = describeWrite(request);
+          if (write !== undefined) this.#checkWrite(write);
         },
-        // The client reports a rejection itself, but cannot know that a newer release differs.
         (error: unknown) => {
-          if (isAboutContent(error)) this.#add(onlyNewer(readRejectedWrite(request)));
+          // kubectl or Helm prints the rejection, but cannot tell the user that a newer release
+          // has the field or value. Only that is left to report.
+          if (!isAboutContent(error)) return;
+          const write = readRejectedWrite(request);
+          if (write !== undefined) this.#checkWrite(withOnlyNewerFeatures(write));
         },
       );
     });
   }
 
-  /** The release that the server behaves as. */
+  /** The minor version that the server behaves as, such as 36 for Kubernetes 1.36. */
   get newestMinor(): number {
     return Math.max(reportedRelease(this.#release).minor, defaultMinor);
   }
 
+  /** The oldest release with which all writes so far would work. */
   get lowestRelease(): LowestRelease {
     return findLowestRelease(this.#writes);
   }
 
-  /** Returns false, and reports the manifest, if discovery hides its kind. */
+  /** Returns whether the release serves the manifest's kind, and reports a problem if not. */
   checkKind(manifest: KubeObject): boolean {
     if (reportedRelease(this.#release).serves(manifest.apiVersion, manifest.kind)) return true;
-    this.#add(writeOf(manifest));
+    this.#checkWrite(writeOf(manifest));
     return false;
   }
 
   /** Reports a kind that kubectl or Helm did not find, if a newer release serves it. */
   checkUnknownKind(manifest: KubeObject): void {
-    this.#add(onlyNewer(writeOf(manifest)));
+    this.#checkWrite(withOnlyNewerFeatures(writeOf(manifest)));
   }
 
-  #add(write: Write | undefined): void {
-    if (write === undefined) return;
+  /** Reports what the release would reject or drop, and keeps the write for `lowestRelease`. */
+  #checkWrite(write: Write): void {
     this.#writes.push(write);
-    const checked = this.#release === undefined ? onlyNewer(write) : write;
-    const differences = checked && findDifferences(checked, this.#release ?? defaultRelease.name);
-    for (const { object, effect, isHarmless, message } of differences ?? [])
+    const differences =
+      this.#release === undefined
+        ? findDifferences(withOnlyNewerFeatures(write), defaultRelease.name)
+        : findDifferences(write, this.#release);
+    for (const { object, effect, isHarmless, message } of differences)
       this.#onProblem({
         rule: 'kubernetes-version',
         severity: effect === 'rejects' ? 'error' : 'warning',
