@@ -39,23 +39,28 @@ const unionOfKeys = (...objects: JsonObject[]): string[] => [
 ];
 
 /**
- * Returns the paths at which a patch differs from the stored value. In a patch, an absent field stays
- * as it is. A list is replaced as a whole, so within one, `isComplete` is true.
+ * Returns the paths at which the sent value differs from the stored one.
+ * @param mode With `merge`, as in a patch, a field that was not sent stays as it is. With `replace`,
+ * it counts as removed. That applies inside a list, which a patch replaces as a whole.
  */
 function differences(
   path: string,
   sent: Json | undefined,
   stored: Json | undefined,
-  isComplete: boolean,
+  mode: 'merge' | 'replace',
 ): string[] {
   if (Array.isArray(sent) && Array.isArray(stored) && sent.length === stored.length)
-    return sent.flatMap((item, at) => differences(`${path}[${at}]`, item, stored[at], true));
+    return sent.flatMap((item, index) =>
+      differences(`${path}[${index}]`, item, stored[index], 'replace'),
+    );
   if (!isJsonObject(sent) || !isJsonObject(stored))
     return quantitiesEqual(sent, stored) ? [] : [path];
-  const keys = isComplete ? unionOfKeys(sent, stored) : Object.keys(sent);
+  const keys = mode === 'replace' ? unionOfKeys(sent, stored) : Object.keys(sent);
+  const isLeftToDefault = (key: string): boolean =>
+    defaultedFields.includes(key) && !isSet(sent, key);
   return keys
-    .filter((key) => isSet(sent, key) || !defaultedFields.includes(key))
-    .flatMap((key) => differences(`${path}.${key}`, sent[key], stored[key], isComplete));
+    .filter((key) => !isLeftToDefault(key))
+    .flatMap((key) => differences(`${path}.${key}`, sent[key], stored[key], mode));
 }
 
 /** A server-side apply removes the fields of `spec` that its manager has set before, and now omits. */
@@ -64,14 +69,15 @@ function removedByApply(request: RecordedRequest, sentSpec: JsonObject, stored: 
   const owned = getObjects(stored.metadata, 'managedFields').find(
     (it) => it['manager'] === manager && it['operation'] === 'Apply',
   );
+  // `fieldsV1` has the form `{ "f:spec": { "f:replicas": {} } }`.
   return Object.keys(getObject(owned, 'fieldsV1', 'f:spec') ?? {})
     .map((key) => key.slice('f:'.length))
     .filter((key) => !(key in sentSpec));
 }
 
 /**
- * Returns no paths if the kind's error names its fields, or if the request does not show them. The
- * second argument holds the stored object, and its kind as `type`.
+ * Returns the paths of the immutable fields in which the request differs from the stored `object`.
+ * There are none if its kind (`type`) is not in `mutableFields`, or if the body was not recorded.
  */
 export function findChangedFields(request: RecordedRequest, { type, object }: Entry): string[] {
   const mutable = mutableFields[type];
@@ -83,7 +89,7 @@ export function findChangedFields(request: RecordedRequest, { type, object }: En
     const sentKeys = Object.keys(sentSpec).filter((key) => !key.startsWith('$'));
     return [...sentKeys, ...removedByApply(request, sentSpec, object)]
       .filter((key) => !mutable.includes(key))
-      .flatMap((key) => differences(`spec.${key}`, sentSpec[key], storedSpec[key], false));
+      .flatMap((key) => differences(`spec.${key}`, sentSpec[key], storedSpec[key], 'merge'));
   });
   // A bound claim can grow.
   const isBound = getString(object, 'status', 'phase') === 'Bound';

@@ -26,21 +26,22 @@ export function describeChanges(before: History, after: History): TryChanges {
 const typesWithData = ['PersistentVolumeClaim', 'CustomResourceDefinition'];
 
 /**
- * Finds the objects that an upgrade to the same templates and values deletes without a successor.
- * Helm deletes whatever a template no longer renders, as behind `.Release.IsInstall` or `lookup`.
+ * Finds the objects that an upgrade deletes although the templates and values are the same. For
+ * example, Helm deletes a Secret that the chart renders only `if .Release.IsInstall`.
  */
 export function* checkDeletedObjects(before: History, after: History): Iterable<TryProblem> {
-  const created = after.installed.filter(
+  const possibleSuccessors = after.installed.filter(
     ({ object, isHook }) =>
       !isHook && !isReleaseRecord(object) && before.get(object.metadata.uid) === undefined,
   );
   for (const entry of listDeleted(before, after)) {
     // A Job that has done its work is not needed any more.
     if (typesWithData.includes(entry.type) || hasSucceeded(entry)) continue;
-    // An object whose name has a version, a revision or a hash is replaced by one with a new name.
-    const successor = created.findIndex(({ type }) => type === entry.type);
-    if (successor >= 0) {
-      created.splice(successor, 1);
+    // A new object of the same type may be this one under a new name, as `config-v2` is for
+    // `config-v1`. Each new object accounts for only one deletion.
+    const successorIndex = possibleSuccessors.findIndex(({ type }) => type === entry.type);
+    if (successorIndex >= 0) {
+      possibleSuccessors.splice(successorIndex, 1);
       continue;
     }
     yield {
@@ -52,16 +53,21 @@ export function* checkDeletedObjects(before: History, after: History): Iterable<
   }
 }
 
-/** Lists what the project has left after its uninstallation, apart from what will be removed soon. */
+/** Whether a controller will delete the object, together with its owner or after a Job's TTL. */
+function isCleanedUpLater({ type, object }: Entry): boolean {
+  const hasOwner = (object.metadata.ownerReferences ?? []).length > 0;
+  return hasOwner || (type === 'Job' && isSet(object, 'spec', 'ttlSecondsAfterFinished'));
+}
+
+/**
+ * Lists the project's objects that remain after its uninstallation.
+ * @param projectStartMs When its installation began. Older objects belong to the cluster.
+ */
 export function listLeftovers(history: History, projectStartMs: number): ObjectName[] {
-  const isTemporary = ({ type, object }: Entry): boolean =>
-    (object.metadata.ownerReferences ?? []).length > 0 ||
-    (type === 'Job' && isSet(object, 'spec', 'ttlSecondsAfterFinished'));
-  return (
-    history.entries
-      // The StatefulSet controller creates claims that outlive their StatefulSet.
-      .filter(({ isUserCreated, type }) => isUserCreated || type === 'PersistentVolumeClaim')
-      .filter((entry) => !entry.isGone && entry.createdAtMs > projectStartMs && !isTemporary(entry))
-      .map(nameOf)
-  );
+  // Claims count too, because the StatefulSet controller creates some that outlive their workload.
+  const belongsToProject = ({ isUserCreated, type, createdAtMs }: Entry): boolean =>
+    createdAtMs > projectStartMs && (isUserCreated || type === 'PersistentVolumeClaim');
+  return history.entries
+    .filter((entry) => belongsToProject(entry) && !entry.isGone && !isCleanedUpLater(entry))
+    .map(nameOf);
 }

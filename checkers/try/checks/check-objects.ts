@@ -4,10 +4,10 @@
 // others, and yields problems such as `secret "db" not found (volume config)`.
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
-import { nameOf, type History } from '../history.js';
+import { defaultMinor } from '../../../apiserver/releases/release.js';
+import { nameOf, type Entry, type History } from '../history.js';
 import type { Check, TryProblem } from '../problem.js';
 import { checkScaleTarget } from './autoscalers.js';
-import { defaultMinor } from '../../../apiserver/releases/release.js';
 import { checkContainers, checkHandlers, checkSysctls } from './containers.js';
 import { checkCronJobPod } from './cron-jobs.js';
 import { checkCustomReferences } from './custom-references.js';
@@ -78,25 +78,34 @@ export interface CheckContext {
 }
 
 export async function checkObjects(history: History, context: CheckContext): Promise<TryProblem[]> {
-  const { client, resources, waitTimesMs, sinceMs, onlyHooks = false } = context;
   const problems: TryProblem[] = [];
   for (const entry of history.entries) {
-    const isNew = entry.createdAtMs > sinceMs;
-    const isIncluded = onlyHooks ? entry.isHook && isNew : isNew || !entry.isGone;
-    if (!entry.isUserCreated || !isIncluded) continue;
-    const subject = new Subject(history, entry);
-    const found = [
-      ...checks.flatMap((check) => [...check(subject)]),
-      ...checkSysctls(subject, context.newestMinor ?? defaultMinor),
-      ...checkWebhooks(subject, waitTimesMs),
-      ...checkRoleRules(subject, resources),
-      ...checkServerWarnings(subject, sinceMs),
-      ...(context.skipsWebhooks ? checkWebhookUrls(subject) : []),
-    ];
-    // If such an object is missing, a dry run of a CronJob's Pod would only report that again.
-    const failsAdmission = found.some(({ target }) => admissionKinds.includes(target?.kind ?? ''));
-    if (!failsAdmission) found.push(...(await checkCronJobPod(subject, client)));
+    if (!shouldCheck(entry, context)) continue;
+    const found = await checkSubject(new Subject(history, entry), context);
+    // A problem is reported under the checked object, unless it names another one.
     problems.push(...found.map((problem) => ({ object: nameOf(entry), ...problem })));
   }
-  return onlyHooks ? problems : [...problems, ...checkEvents(history)];
+  return context.onlyHooks === true ? problems : [...problems, ...checkEvents(history)];
+}
+
+function shouldCheck(entry: Entry, { sinceMs, onlyHooks = false }: CheckContext): boolean {
+  if (!entry.isUserCreated) return false;
+  const isNew = entry.createdAtMs > sinceMs;
+  if (onlyHooks) return entry.isHook && isNew;
+  return isNew || !entry.isGone;
+}
+
+async function checkSubject(subject: Subject, context: CheckContext): Promise<TryProblem[]> {
+  const problems = [
+    ...checks.flatMap((check) => [...check(subject)]),
+    ...checkSysctls(subject, context.newestMinor ?? defaultMinor),
+    ...checkWebhooks(subject, context.waitTimesMs),
+    ...checkRoleRules(subject, context.resources),
+    ...checkServerWarnings(subject, context.sinceMs),
+    ...(context.skipsWebhooks ? checkWebhookUrls(subject) : []),
+  ];
+  // If a CronJob's ServiceAccount is missing, for example, a dry run of its Pod would repeat that.
+  const failsAdmission = problems.some(({ target }) => admissionKinds.includes(target?.kind ?? ''));
+  if (!failsAdmission) problems.push(...(await checkCronJobPod(subject, context.client)));
+  return problems;
 }

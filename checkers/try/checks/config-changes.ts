@@ -68,6 +68,7 @@ function findChange(
   return { config, changedKeys, replacedKeys, isRandom };
 }
 
+/** @param isStale Whether a Pod still runs with the old value. If not, its volume may hold it. */
 function secretReplaced(change: ConfigChange, workload: Entry, isStale: boolean): TryProblem {
   const { config, replacedKeys, isRandom } = change;
   const isReissuable = replacedKeys.every((key) =>
@@ -116,7 +117,7 @@ export function* checkConfigChanges(
       const isStale = isOldPod && !isRollingOut && use.isReadOnce;
       if (change.replacedKeys.length > 0 && (isStale || hasVolume))
         yield secretReplaced(change, workload, isStale);
-      // A checksum is the wrong cure for a value that should not have changed.
+      // `stale-config` advises a restart, but the fix for a random value is to stop regenerating it.
       if (isStale && !change.isRandom) yield staleConfig(change, workload);
     }
   }

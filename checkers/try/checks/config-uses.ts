@@ -1,4 +1,5 @@
 // Lists the keys of ConfigMaps and Secrets that a Pod's containers read, and how they read them.
+// config-changes.ts uses this to find the Pods that keep an old value after an upgrade.
 import { posix } from 'node:path';
 import {
   getObjects,
@@ -24,16 +25,30 @@ export interface ConfigUse {
   readonly isReadOnce: boolean;
 }
 
+/** The fields that can refer to a ConfigMap or Secret, each with the kind that it refers to. */
+const kindByField = {
+  configMap: 'ConfigMap',
+  configMapRef: 'ConfigMap',
+  configMapKeyRef: 'ConfigMap',
+  secret: 'Secret',
+  secretRef: 'Secret',
+  secretKeyRef: 'Secret',
+} as const;
+
+interface ConfigTarget extends Pick<ConfigUse, 'kind' | 'name'> {
+  /** The value of the field, such as `{ name: 'db', key: 'password' }`. */
+  readonly reference: JsonObject;
+}
+
 /** Returns the ConfigMap or Secret of a variable, an `envFrom` item, a volume or a projection. */
-function targetOf(source: JsonObject | undefined) {
-  const configMap =
-    source?.['configMap'] ?? source?.['configMapRef'] ?? source?.['configMapKeyRef'];
-  const reference =
-    configMap ?? source?.['secret'] ?? source?.['secretRef'] ?? source?.['secretKeyRef'];
-  if (!isJsonObject(reference)) return undefined;
-  const kind = configMap === undefined ? 'Secret' : 'ConfigMap';
-  const name = getString(reference, 'name') || getString(reference, 'secretName');
-  return { kind, name, reference } as const;
+function targetOf(source: JsonObject | undefined): ConfigTarget | undefined {
+  for (const [field, kind] of Object.entries(kindByField)) {
+    const reference = source?.[field];
+    if (!isJsonObject(reference)) continue;
+    const name = getString(reference, 'name') || getString(reference, 'secretName');
+    return { kind, name, reference };
+  }
+  return undefined;
 }
 
 function* variableUsesOf({ env = [], envFrom = [] }: Container): Iterable<ConfigUse> {

@@ -20,6 +20,7 @@ import type { Subject } from './subject.js';
 
 /** One of the user's workloads that may create a Secret or ConfigMap. */
 interface CreatingWorkload {
+  /** For example, `Job create-certs`. */
   readonly label: string;
   /** The names that it may create: words in its containers' settings, and names in its RBAC rules. */
   readonly names: readonly string[];
@@ -29,29 +30,40 @@ interface CreatingWorkload {
 export function findCreatingWorkloads(subject: Subject, target: Target): CreatingWorkload[] {
   if (target.kind !== 'Secret' && target.kind !== 'ConfigMap') return [];
   const { history, namespace = '' } = subject;
-  const plural = `${target.kind.toLowerCase()}s`;
-  // A post-install hook can create what the release's workloads wait for, but not the reverse.
-  const isInTime = ({ createdAtMs }: Entry): boolean =>
+  // Helm waits for a hook, so a workload that is installed after it cannot create what it needs.
+  const startsInTime = ({ createdAtMs }: Entry): boolean =>
     !subject.entry.isHook || createdAtMs <= subject.entry.createdAtMs;
   return ['Job', 'Deployment', 'StatefulSet', 'DaemonSet', 'Pod']
     .flatMap((type) => history.list(type, namespace))
-    .filter((entry) => entry.isUserCreated && isInTime(entry))
-    .flatMap((entry) => {
-      const pod = podOf(entry);
-      if (pod === undefined) return [];
-      const rules = rulesOf(pod, namespace, history);
-      const containers = containersStartingWithout(pod, target);
-      if (!allowsVerb(rules, 'create', plural) || containers.length === 0) return [];
-      const words = containers.flatMap(textsOf).flatMap((text) => text.split(/[^\w.-]+/));
-      // RBAC cannot limit `create` to a name, so a role names the object in its rule for another verb.
-      const resourceNames = rules
-        .filter(({ resources }) => resources.includes(plural))
-        .flatMap((rule) => rule.resourceNames);
-      return { label: labelOf(entry.object), names: [...words, ...resourceNames] };
-    });
+    .filter((workload) => workload.isUserCreated && startsInTime(workload))
+    .flatMap((workload) => asCreatingWorkload(workload, subject, target) ?? []);
 }
 
-/** A container that waits for an object cannot create it. A missing volume blocks the whole Pod. */
+/** Returns undefined if the workload may not create such objects, or cannot start without this one. */
+function asCreatingWorkload(
+  workload: Entry,
+  { history, namespace = '' }: Subject,
+  target: Target,
+): CreatingWorkload | undefined {
+  const pod = podOf(workload);
+  if (pod === undefined) return undefined;
+  const plural = `${target.kind.toLowerCase()}s`;
+  const rules = rulesOf(pod, namespace, history);
+  const containers = containersStartingWithout(pod, target);
+  if (!allowsVerb(rules, 'create', plural) || containers.length === 0) return undefined;
+  // The argument `--secret-name=web-tls`, for example, has the word `web-tls`.
+  const words = containers.flatMap(textsOf).flatMap((text) => text.split(/[^\w.-]+/));
+  // RBAC cannot limit `create` to a name, so a role names the object in its rule for another verb.
+  const resourceNames = rules
+    .filter(({ resources }) => resources.includes(plural))
+    .flatMap((rule) => rule.resourceNames);
+  return { label: labelOf(workload.object), names: [...words, ...resourceNames] };
+}
+
+/**
+ * Returns the containers that can start while the target is missing, and so could create it. A
+ * variable from the target blocks its container, and a volume blocks the whole Pod.
+ */
 function containersStartingWithout(pod: Pod, target: Target): Container[] {
   const uses = requiredReferences(pod).filter(
     ({ kind, name }) => kind === target.kind && name === target.name,
@@ -62,7 +74,7 @@ function containersStartingWithout(pod: Pod, target: Target): Container[] {
 
 const createdObjects = knownProjects.flatMap(({ creates = [] }) => creates);
 
-/** An object that a well-known controller would create from `input`. */
+/** An object that a well-known controller would create for `input`, such as a Certificate. */
 interface PredictedObject {
   readonly name: string;
   readonly input: AnyObject;
@@ -72,16 +84,15 @@ interface PredictedObject {
 
 /** Returns what well-known controllers would create of the target's kind, in its namespace. */
 export function predictObjects(subject: Subject, { kind, namespace }: Target): PredictedObject[] {
-  return createdObjects
-    .filter((created) => created.kind === kind)
-    .flatMap(({ inputType, namesOf, keysOf }) =>
-      subject
-        .list(inputType)
-        .filter((input) => isVisibleIn(namespace, input))
-        .flatMap((input) =>
-          namesOf(input).map((name) => ({ name, input, keys: keysOf?.(input) ?? [] })),
-        ),
-    );
+  const predicted: PredictedObject[] = [];
+  for (const created of createdObjects.filter((it) => it.kind === kind)) {
+    const inputs = subject.list(created.inputType).filter((input) => isVisibleIn(namespace, input));
+    for (const input of inputs) {
+      const keys = created.keysOf?.(input) ?? [];
+      for (const name of created.namesOf(input)) predicted.push({ name, input, keys });
+    }
+  }
+  return predicted;
 }
 
 /** Returns the keys that a well-known controller may write to the target, if they are known. */
@@ -100,6 +111,7 @@ const serverFields = ['image', 'instances', 'replicas', 'storage'];
 /** The operator of a kind such as KafkaUser writes credentials. A PushSecret only reads them. */
 const credentialKind = /(Bucket|BucketClaim|Credentials?|Password|(?<!Push)Secret|User)$/;
 
+/** Whether a custom resource asks its operator to run servers, as a RedisCluster does. */
 function describesServers(resource: AnyObject): boolean {
   if (serverKindEndings.some((ending) => resource.kind.toLowerCase().endsWith(ending))) return true;
   const spec = getObject(resource, 'spec') ?? {};
@@ -112,7 +124,7 @@ function mayCreateKind({ type, object }: Entry, kind: string): boolean {
   if (createdObjects.some((it) => it.kind === kind && it.inputType === type)) return false;
   if (kind === 'Secret' || kind === 'ConfigMap')
     return describesServers(object) || credentialKind.test(object.kind);
-  // A Gateway can get a proxy, but nothing that the user's Pods would read.
+  // The controller of a Gateway may also run a server for it, namely a proxy.
   const isPartOfServer = ['Deployment', 'Pod', 'Service', 'StatefulSet'].includes(kind);
   return isPartOfServer && (describesServers(object) || object.kind === 'Gateway');
 }

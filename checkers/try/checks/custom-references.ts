@@ -12,7 +12,7 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseApiVersion, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { knownProjects, objectsInSpec, type CustomReference } from '../../known-projects.js';
-import { labelOf } from '../history.js';
+import { labelOf, type AnyObject } from '../history.js';
 import type { Target, TryProblem } from '../problem.js';
 import { checkMonitor } from './monitors.js';
 import { checkReference } from './references.js';
@@ -21,6 +21,9 @@ import { correctTypo, findNameToSuggest, suggest } from './suggest.js';
 import { unknownValue } from './typos.js';
 
 type Mistake = Omit<TryProblem, 'rule'>;
+
+/** Explains a missing target. Without a `cause`, it is taken for a certain mistake. */
+type Diagnosis = Pick<TryProblem, 'advice' | 'cause'>;
 
 /**
  * Returns the reference fields of a type such as `Certificate.cert-manager.io`, if it is well
@@ -55,6 +58,7 @@ function targetTypeOf(kind: string, field: CustomReference, value: JsonObject): 
   return isCustom ? `${kind}.${group}` : kind;
 }
 
+/** Checks one reference, such as the `value` `{ name: 'ca' }` of the `field` `issuerRef`. */
 function* checkNamedTarget(
   subject: Subject,
   field: CustomReference,
@@ -78,36 +82,22 @@ function* checkNamedTarget(
   if (found === undefined) {
     const message = `${kind} "${name}" not found (${field.path})`;
     yield { target, message, ...diagnoseAbsence(subject, field, type, target) };
-    return;
-  }
-  const section = getString(value, 'sectionName');
-  const listeners = getObjects(found, 'spec', 'listeners').map((it) => getString(it, 'name'));
-  if (kind === 'Gateway' && section !== '' && !listeners.includes(section)) {
-    const message = `Gateway "${name}" has no listener "${section}" (${field.path})`;
-    yield { target, message, advice: suggest(section, listeners, 'it has') };
+  } else if (kind === 'Gateway') {
+    for (const mistake of checkListener(found, field, value)) yield { target, ...mistake };
   }
 }
 
-/** The user's cluster may have the target, unless the project has the object that was meant. */
-function diagnoseNearMiss(
-  subject: Subject,
-  type: string,
-  target: Target,
-): Pick<TryProblem, 'advice' | 'cause'> {
-  const others = subject
-    .list(type)
-    .map(({ metadata }) => metadata)
-    .filter(({ uid }) => uid !== subject.object.metadata.uid);
-  const names = others.filter((it) => it.namespace === target.namespace).map(({ name }) => name);
-  const intended = correctTypo(target.name, names);
-  // A manifest without a namespace is in `default` here, but an overlay may put it in the stated one.
-  const mayBeMoved = (namespace: string | undefined): boolean =>
-    namespace === 'default' && target.namespace !== subject.namespace;
-  const namesake = others.find((it) => it.name === target.name && !mayBeMoved(it.namespace));
-  if (intended !== undefined || namesake === undefined) return unknownValue(intended);
-  return {
-    advice: `; it is in namespace ${namesake.namespace ?? ''}, not ${target.namespace ?? ''}`,
-  };
+/** A route's reference to a Gateway may name one of its listeners in `sectionName`. */
+function* checkListener(
+  gateway: AnyObject,
+  field: CustomReference,
+  value: JsonObject,
+): Iterable<Mistake> {
+  const section = getString(value, 'sectionName');
+  const listeners = getObjects(gateway, 'spec', 'listeners').map((it) => getString(it, 'name'));
+  if (section === '' || listeners.includes(section)) return;
+  const message = `Gateway "${gateway.metadata.name}" has no listener "${section}" (${field.path})`;
+  yield { message, advice: suggest(section, listeners, 'it has') };
 }
 
 function diagnoseAbsence(
@@ -115,20 +105,45 @@ function diagnoseAbsence(
   field: CustomReference,
   type: string,
   target: Target,
-): Pick<TryProblem, 'advice' | 'cause'> {
+): Diagnosis {
   const isClusterScoped = hasClusterPrefix(target.kind);
   // Issuer and ClusterIssuer, for example, are easily confused.
   const typeOfOtherScope = isClusterScoped ? type.replace('Cluster', '') : `Cluster${type}`;
-  const namesake = subject.find(typeOfOtherScope, undefined, target.name);
-  if (namesake !== undefined) return { advice: `; there is ${labelOf(namesake)}` };
-  if (field.isOftenElsewhere === true) return diagnoseNearMiss(subject, type, target);
+  const inOtherScope = subject.find(typeOfOtherScope, undefined, target.name);
+  if (inOtherScope !== undefined) return { advice: `; there is ${labelOf(inOtherScope)}` };
+  if (field.isOftenElsewhere === true) return diagnoseExternalTarget(subject, type, target);
   const names = subject.names(type, target.namespace);
   // A shared object such as an Issuer may come with the user's cluster. But if the project has
   // objects of that kind in the namespace, it means one of those.
   const belongsToCluster = isClusterScoped || (field.isShared === true && names.length === 0);
+  // `unknownValue` gives a warning if there is a name to suggest, and otherwise only a note.
   if (belongsToCluster) return unknownValue(findNameToSuggest(target.name, names));
   return {
     advice: suggest(target.name, names, 'there are'),
     cause: { type: 'missing-object', subject, target },
+  };
+}
+
+/**
+ * Diagnoses a target that is often defined outside the project, such as a Flux GitRepository. It is
+ * a mistake only if the project has an object with almost that name, or in another namespace.
+ */
+function diagnoseExternalTarget(subject: Subject, type: string, target: Target): Diagnosis {
+  const others = subject
+    .list(type)
+    .map(({ metadata }) => metadata)
+    .filter(({ uid }) => uid !== subject.object.metadata.uid);
+  const names = others.filter((it) => it.namespace === target.namespace).map(({ name }) => name);
+  const intended = correctTypo(target.name, names);
+  if (intended !== undefined) return unknownValue(intended);
+
+  // A manifest without a namespace lands in `default` here. In the user's cluster, a kustomize
+  // overlay may move it to the namespace that the reference states.
+  const mayBeMoved = (namespace: string | undefined): boolean =>
+    namespace === 'default' && target.namespace !== subject.namespace;
+  const misplaced = others.find((it) => it.name === target.name && !mayBeMoved(it.namespace));
+  if (misplaced === undefined) return unknownValue(undefined);
+  return {
+    advice: `; it is in namespace ${misplaced.namespace ?? ''}, not ${target.namespace ?? ''}`,
   };
 }

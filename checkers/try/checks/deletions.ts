@@ -91,7 +91,7 @@ const removedLongRunningPods = (history: History): Pod[] =>
     .flatMap((entry) => podOf(entry) ?? [])
     .filter(({ spec }) => (spec.restartPolicy ?? 'Always') === 'Always');
 
-/** A CRD that only accompanies the project, as with -f, belongs to an operator of the cluster. */
+/** Whether the project itself has installed a CRD of the API group. Older CRDs are the cluster's. */
 const projectHasCrdOf = (group: string, history: History, projectStartMs: number): boolean =>
   history
     .list('CustomResourceDefinition')
@@ -108,9 +108,49 @@ function removesOperatorOf(group: string, history: History, projectStartMs: numb
   return removedLongRunningPods(history).some((pod) => projectHasCrd || mayUpdateGroup(pod));
 }
 
+/** Returns the RBAC rules that let the Pod use one of the verbs on the object of `entry`. */
+function rulesAllowing(
+  pod: Pod,
+  verbs: readonly string[],
+  entry: Entry,
+  history: History,
+): PolicyRule[] {
+  if (entry.resource === undefined) return [];
+  const { group, version, plural } = entry.resource;
+  const { name, namespace = '' } = entry.object.metadata;
+  const resource = { group, version, plural, subresource: '', namespace, name };
+  return rulesOf(pod, namespace, history).filter((rule) =>
+    verbs.some((verb) => ruleAllows(rule, { verb, resource, path: '' })),
+  );
+}
+
+/** Returns the first of the Pods whose permissions suggest that it manages the custom resource. */
+function findOperatorOf(
+  entry: Entry,
+  pods: readonly Pod[],
+  history: History,
+  projectStartMs: number,
+): Pod | undefined {
+  if (entry.resource === undefined) return undefined;
+  const { group } = entry.resource;
+  const projectHasCrd = projectHasCrdOf(group, history, projectStartMs);
+  return pods.find((pod) => {
+    const updateRules = rulesAllowing(pod, ['update', 'patch'], entry, history);
+    if (projectHasCrd) return updateRules.length > 0;
+    // The rule must name the group. Argo CD may update `*`, but is not the operator of every kind.
+    return updateRules.some(({ apiGroups }) => apiGroups.includes(group));
+  });
+}
+
+function isPreDeleteHook({ isHook, object }: Entry): boolean {
+  const hookEvents = object.metadata.annotations?.['helm.sh/hook'] ?? '';
+  return isHook && hookEvents.includes('pre-delete');
+}
+
 /**
- * Finds the custom resources that are deleted together with their operator. No operator runs here, so
- * they lack the finalizer that it may add. `sinceMs` is the start of the uninstallation.
+ * Finds the custom resources that are deleted together with their operator. Their deletion succeeds
+ * here, where no operator runs, but would hang if the real operator added a finalizer.
+ * @param sinceMs The start of the uninstallation.
  */
 export function* checkOperatorsResources(
   history: History,
@@ -118,34 +158,21 @@ export function* checkOperatorsResources(
   sinceMs: number,
 ): Iterable<TryProblem> {
   const preDeleteHooks = history.entries
-    .filter(
-      ({ isHook, object }) =>
-        isHook && object.metadata.annotations?.['helm.sh/hook']?.includes('pre-delete'),
-    )
+    .filter(isPreDeleteHook)
     .flatMap((entry) => podOf(entry) ?? []);
   const removedPods = removedLongRunningPods(history);
   for (const entry of history.customResources) {
-    const { resource, object, deletedAtMs = 0 } = entry;
-    const hasFinalizer = (object.metadata.finalizers ?? []).length > 0;
-    if (resource === undefined || deletedAtMs < sinceMs || hasFinalizer) continue;
-    const { group, version, plural } = resource;
-    const { name, namespace = '' } = object.metadata;
-    const attributes = { group, version, plural, subresource: '', namespace, name };
-    const rulesAllowing = (pod: Pod, verbs: readonly string[]): PolicyRule[] =>
-      rulesOf(pod, namespace, history).filter((rule) =>
-        verbs.some((verb) => ruleAllows(rule, { verb, resource: attributes, path: '' })),
-      );
-    // A workload that may update everything, such as Argo CD, is not therefore an operator.
-    const ownsGroup = projectHasCrdOf(group, history, projectStartMs);
-    const operator = removedPods.find((pod) =>
-      rulesAllowing(pod, ['update', 'patch']).some(
-        (it) => ownsGroup || it.apiGroups.includes(group),
-      ),
+    const isUninstalled = (entry.deletedAtMs ?? 0) >= sinceMs;
+    // `checkDeletions` covers an object that already has a finalizer.
+    const hasFinalizer = (entry.object.metadata.finalizers ?? []).length > 0;
+    if (!isUninstalled || hasFinalizer) continue;
+    const operator = findOperatorOf(entry, removedPods, history, projectStartMs);
+    if (operator === undefined) continue;
+    // A pre-delete hook can delete the object while the operator is still running.
+    const mayBeDeletedByHook = preDeleteHooks.some(
+      (pod) => rulesAllowing(pod, ['delete', 'deletecollection'], entry, history).length > 0,
     );
-    const isDeletedByHook = preDeleteHooks.some(
-      (pod) => rulesAllowing(pod, ['delete', 'deletecollection']).length > 0,
-    );
-    if (operator === undefined || isDeletedByHook) continue;
+    if (mayBeDeletedByHook) continue;
     yield {
       rule: 'deletion-hangs',
       object: nameOf(entry),

@@ -43,19 +43,24 @@ const appliesByType: Readonly<Record<string, (object: AnyObject, event: AnyObjec
   StatefulSet: coveredByReadiness,
 };
 
+const isWarning = (event: AnyObject): boolean => event['type'] === 'Warning';
+
+/** For a kind that `appliesByType` lacks, a later Normal Event is the only sign of recovery. */
+function warningsAfterLastNormal(oldestFirst: readonly AnyObject[]): AnyObject[] {
+  const lastNormalIndex = oldestFirst.findLastIndex((event) => !isWarning(event));
+  return oldestFirst.slice(lastNormalIndex + 1);
+}
+
 /** Returns the latest Warning Event of each reason that still applies to the object. */
 function currentWarnings({ type, object }: Entry, events: readonly AnyObject[]): AnyObject[] {
-  const isWarning = (event: AnyObject): boolean => event['type'] === 'Warning';
-  const ordered = events.toSorted(
+  const oldestFirst = events.toSorted(
     (a, b) => Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion),
   );
   const applies = appliesByType[type];
-  // Without a rule for the kind, a later Normal Event is the only sign of recovery.
-  const afterLastNormal = ordered.slice(ordered.findLastIndex((event) => !isWarning(event)) + 1);
   const current =
     applies === undefined
-      ? afterLastNormal
-      : ordered.filter((event) => isWarning(event) && applies(object, event));
+      ? warningsAfterLastNormal(oldestFirst)
+      : oldestFirst.filter((event) => isWarning(event) && applies(object, event));
   const latestByReason = new Map(current.map((event) => [event['reason'], event]));
   return [...latestByReason.values()];
 }

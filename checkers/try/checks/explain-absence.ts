@@ -9,7 +9,7 @@ import { findCreatingWorkloads, predictObjects } from './creators.js';
 import type { Subject } from './subject.js';
 import { findNameToSuggest, findSimilarName, suggest } from './suggest.js';
 
-/** Tries a wrong time, a wrong kind, a wrong namespace and a wrong name. The result may be empty. */
+/** Returns the first reason that fits, or an empty string if none does. */
 export function explainAbsence(subject: Subject, target: Target): string {
   const names = [
     ...candidateNames(subject, target),
@@ -41,8 +41,10 @@ export function candidateNames(subject: Subject, { kind, namespace }: Target): s
 function explainWrongTime({ history, entry }: Subject, target: Target): string | undefined {
   const unusable = history.latest(target.kind, target.namespace, target.name);
   if (unusable === undefined) return undefined;
-  const isOlder = unusable.createdAtMs < entry.createdAtMs;
-  if (isOlder || (unusable.isGone && !entry.isGone)) return '; it was deleted';
+  // An older target can be unusable only because it was deleted.
+  const isOlderThanSubject = unusable.createdAtMs < entry.createdAtMs;
+  const isOutlivedBySubject = unusable.isGone && !entry.isGone;
+  if (isOlderThanSubject || isOutlivedBySubject) return '; it was deleted';
   return entry.isHook
     ? '; it is created only after this hook, for which Helm waits'
     : `; it was created only after this ${entry.object.kind} was deleted`;
@@ -68,13 +70,13 @@ function explainWrongNamespace(
   { kind, namespace, name }: Target,
   names: readonly string[],
 ): string | undefined {
-  const namesake =
+  const inOtherNamespace =
     subject.find(kind, subject.namespace, name) ?? subject.find(kind, undefined, name);
   // A similar name in the right namespace is a better hint than the same name in another one.
   const hasSimilarName = findSimilarName(name, names) !== undefined;
   // The name `default` is no hint at all, because every namespace has such a ServiceAccount.
-  if (namesake !== undefined && !hasSimilarName && name !== 'default')
-    return `; it is in namespace ${namesake.metadata.namespace ?? ''}`;
+  if (inOtherNamespace !== undefined && !hasSimilarName && name !== 'default')
+    return `; it is in namespace ${inOtherNamespace.metadata.namespace ?? ''}`;
   if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
     return '; that namespace does not exist';
   return undefined;
@@ -82,15 +84,20 @@ function explainWrongNamespace(
 
 function explainWrongName(subject: Subject, target: Target, names: readonly string[]): string {
   const { kind, name } = target;
+  // A cluster has few StorageClasses, IngressClasses and the like, so all of them are listed.
   if (kind.endsWith('Class') && names.length > 0) {
     const suggestion = findSimilarName(name, names) === undefined ? '' : suggest(name, names);
     return `; the classes are ${names.join(', ')}${suggestion}`;
   }
   if (findNameToSuggest(name, names) !== undefined) return suggest(name, names);
+  return explainByCreators(subject, target);
+}
 
+/** Points to a workload, such as a Job, that may create the target or an object of a similar name. */
+function explainByCreators(subject: Subject, target: Target): string {
   const creators = findCreatingWorkloads(subject, target);
   const createdNames = creators.flatMap((creator) => creator.names);
-  const intended = closestTo(name, createdNames);
+  const intended = closestTo(target.name, createdNames);
   if (intended !== undefined) return `; did you mean "${intended}"?`;
   const [creator] = creators;
   return creator === undefined ? '' : `; ${creator.label} may create it at run time`;

@@ -3,9 +3,12 @@
 // a Service that selects `cnpg.io/cluster=db` will get its Pods from an operator. ../assumptions.ts
 // then reduces the finding to a note, so these functions must not accept a mere typing mistake.
 //
-// In their arguments, `subject` is the object with the reference or selector, `target` is the
-// missing object, `wanted` are the selector's labels, and `isTypo` says that a Pod has almost those
-// labels.
+// Each exported function tests one possible origin. Its argument has these facts about the finding:
+//
+//   subject  The object with the reference or the selector, and lookups of the other objects.
+//   target   The kind, namespace and name of the missing object.
+//   wanted   The labels that the selector asks for.
+//   isTypo   Whether a Pod has almost those labels, such as `app=shpo` for `app=shop`.
 import { getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import { knownProjects } from '../../known-projects.js';
@@ -26,6 +29,7 @@ const systemRolePrefixes = knownProjects.flatMap((project) => project.clusterRol
 /** Whether a real cluster comes with the target, as with the Service kube-system/kube-dns. */
 export function isSystemObject({ subject, target }: MissingObject): boolean {
   const { kind, namespace, name } = target;
+  // A component such as CoreDNS has objects of several kinds under its name, but no Secret.
   if (namespace === 'kube-system' && systemObjects.includes(name)) return kind !== 'Secret';
   if (kind === 'ClusterRole') return systemRolePrefixes.some((prefix) => name.startsWith(prefix));
   // The built-in bindings name the accounts of a real cluster's controllers.
@@ -49,6 +53,7 @@ export function selectsSystemPods({ subject, wanted, isTypo }: MissingPods): boo
 /** Returns the custom resource whose operator probably creates the missing object. */
 export function findOperatorInputForObject({ subject, target }: MissingObject) {
   const { kind, namespace, name } = target;
+  // The history also has an object that the project has deleted, or has created too late.
   const isProjectsOwn = subject.history.named(kind, namespace, name).length > 0;
   const isTypo = findSimilarName(name, candidateNames(subject, target)) !== undefined;
   return isProjectsOwn || isTypo ? undefined : findOperatorInput(subject, target);
@@ -60,40 +65,57 @@ export function findOperatorInputForPods({ subject, wanted, isTypo }: MissingPod
   const { namespace } = subject;
   const pods = subject.pods(namespace);
   for (const [key, value] of Object.entries(wanted)) {
-    // Only a label that no Pod has can be one that an operator adds. A release name is on every Pod.
-    if (pods.some(({ metadata }) => metadata.name === value || metadata.labels?.[key] === value))
-      continue;
+    // A value that an existing Pod has, such as the name of the Helm release, points to no operator.
+    const describesExistingPod = pods.some(
+      ({ metadata }) => metadata.name === value || metadata.labels?.[key] === value,
+    );
+    if (describesExistingPod) continue;
     const input = findOperatorInput(subject, { kind: 'Pod', namespace, name: value });
     if (input !== undefined) return input;
   }
   return undefined;
 }
 
-/**
- * Matches the labels that controllers add to the Pods of a template, such as
- * `statefulset.kubernetes.io/pod-name`, `job-name` and `pod-template-hash`.
- */
-const generatedLabel =
-  /^(statefulset\.kubernetes\.io\/|apps\.kubernetes\.io\/|batch\.kubernetes\.io\/|job-name$)|-hash$/;
+const generatedLabelPrefixes = [
+  'statefulset.kubernetes.io/',
+  'apps.kubernetes.io/',
+  'batch.kubernetes.io/',
+];
 
-/** Returns the wanted keys that the Pod lacks, or none if it also has a label that contradicts one. */
+/** Whether a workload's controller adds the label to its Pods, as it does `pod-template-hash`. */
+const isGeneratedLabel = (key: string): boolean =>
+  key === 'job-name' ||
+  key.endsWith('-hash') ||
+  generatedLabelPrefixes.some((prefix) => key.startsWith(prefix));
+
+/**
+ * Returns the keys of the labels that would make the Pod match if they were added. For
+ * `app=db,role=primary`, that is `role` if the Pod has `app=db`. There are none if it has `app=web`,
+ * because additions would not be enough.
+ */
 function keysToAdd(wanted: Labels, { metadata }: Pod): readonly string[] {
-  const { actual, absent } = compareLabels(wanted, metadata.labels);
-  return Object.keys(actual).length === 0 ? absent : [];
+  const { actual: conflicting, absent } = compareLabels(wanted, metadata.labels);
+  return Object.keys(conflicting).length === 0 ? absent : [];
 }
 
-/** Returns a template without Pods that lacks only the labels that its controller would add. */
+/**
+ * Returns the Pod template of a workload that has no Pods yet, but whose Pods could match. For
+ * example, the Pods of a CronJob will get the label `job-name`, which its template lacks.
+ */
 export function findTemplateOfFuturePods({ subject, wanted, isTypo }: MissingPods) {
   if (isTypo) return undefined;
   return subject.pods(subject.namespace).find((pod) => {
     const keys = keysToAdd(wanted, pod);
-    const lacksOnlyGenerated = keys.length > 0 && keys.every((key) => generatedLabel.test(key));
+    const lacksOnlyGenerated = keys.length > 0 && keys.every(isGeneratedLabel);
     const isTemplate = pod.status.phase === undefined;
     return lacksOnlyGenerated && isTemplate && !subject.hasPods(pod.metadata.uid);
   });
 }
 
-/** Returns a workload whose Pods have some of the wanted labels, and may add the others. */
+/**
+ * Returns a workload whose Pods have some of the wanted labels, and the permission to add the
+ * others. For example, the elected leader of a database labels itself `role=primary`.
+ */
 export function findSelfLabelingWorkload({ subject, wanted, isTypo }: MissingPods) {
   if (isTypo) return undefined;
   return findWorkloadThatManagesPods(subject, ['patch', 'update'], (pod) => {

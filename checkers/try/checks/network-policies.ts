@@ -30,6 +30,7 @@ type PolicyPort = NetworkingV1.NetworkPolicyPort;
 const numberOf = (pod: Pod, port: Port): number | undefined =>
   typeof port.port === 'number' ? port.port : findDeclaredPort(pod, port)?.containerPort;
 
+/** Whether a policy's port, or its range of ports, includes the Pod's port `target`. */
 function allows({ port, endPort, protocol = 'TCP' }: PolicyPort, pod: Pod, target: Port): boolean {
   if (protocol !== target.protocol) return false;
   if (port === undefined) return true;
@@ -63,12 +64,39 @@ export function* checkNetworkPolicies(subject: Subject): Iterable<TryProblem> {
   const service = subject.as('Service');
   if (service === undefined) return;
   const backends = backendsOf(subject, service);
-  // `service-selects-too-much` reports the other workloads, if some declare the Service's ports.
+  // If some workloads declare a target port, the Service is meant for those. The others are left
+  // to the rule `service-selects-too-much`.
   const intended = backends.filter(({ declaresTarget }) => declaresTarget);
   for (const { pod } of intended.length > 0 ? intended : backends)
     yield* checkPortsOfPod(subject, service.spec.ports ?? [], pod);
 }
 
+/** Whether none of the allowed ports admits the traffic that the Service's port sends to the Pod. */
+function isBlocked(
+  servicePort: CoreV1.ServicePort,
+  allowed: readonly PolicyPort[],
+  pod: Pod,
+): boolean {
+  const target = targetOf(servicePort);
+  // The rule `missing-port` reports a name that the Pod does not declare.
+  if (numberOf(pod, target) === undefined) return false;
+  return !allowed.some((port) => allows(port, pod, target));
+}
+
+/**
+ * Returns the allowed ports that the Pod does not declare and the Service does not target, such as
+ * 80 for a Pod that listens on 8080. They suggest that the policy has the wrong port.
+ */
+function findUnservedPorts(
+  allowed: readonly PolicyPort[],
+  servicePorts: readonly CoreV1.ServicePort[],
+  pod: Pod,
+): PolicyPort[] {
+  const servedPorts = [...numberedPortsOf(pod), ...servicePorts.map(targetOf)];
+  return allowed.filter((port) => !servedPorts.some((served) => allows(port, pod, served)));
+}
+
+/** Yields up to two problems: one for the blocked ports that seem to be used, and one for the rest. */
 function* checkPortsOfPod(
   subject: Subject,
   servicePorts: readonly CoreV1.ServicePort[],
@@ -77,35 +105,36 @@ function* checkPortsOfPod(
   const policies = ingressPoliciesOf(subject, pod);
   const allowed = allowedPortsOf(policies);
   if (policies.length === 0 || allowed === 'all') return;
-  const isAllowed = (target: Port): boolean => allowed.some((port) => allows(port, pod, target));
-  // `missing-port` reports a name that the Pod does not declare.
-  const blocked = servicePorts.filter(
-    (port) => numberOf(pod, targetOf(port)) !== undefined && !isAllowed(targetOf(port)),
-  );
-  // An allowed port that the Pod does not serve was probably meant to be one that it does.
-  const podPorts = [...numberedPortsOf(pod), ...servicePorts.map(targetOf)];
-  const unserved = allowed.filter((port) => !podPorts.some((it) => allows(port, pod, it)));
+  const blocked = servicePorts.filter((port) => isBlocked(port, allowed, pod));
+  const unserved = findUnservedPorts(allowed, servicePorts, pod);
   const allowsOnlyUnserved = allowed.length > 0 && unserved.length === allowed.length;
   // A blocked port is a warning only with a sign that it should get traffic. Otherwise it may be
   // closed on purpose, and ../assumptions.ts reduces the problem to a note.
   const shouldGetTraffic = (port: CoreV1.ServicePort): boolean =>
     allowsOnlyUnserved || unserved.some((it) => isMeantFor(it, port)) || isPortUsed(subject, port);
 
+  const policyNames = policies.map(labelOf).join(' and ');
   const effect =
     allowed.length === 0 ? 'allows no ingress' : `allows only ${formatAllowed(allowed)}`;
-  const problemOf = (ports: readonly CoreV1.ServicePort[], isUsed: boolean): TryProblem => ({
-    rule: 'policy-blocks-service',
-    message: `it targets ${formatPorts(ports.map(targetOf))}, but ${policies.map(labelOf).join(' and ')} ${effect}`,
-    advice:
-      unserved.length > 0
-        ? "; a policy must name the Pod's port and protocol, and not the Service's"
-        : '; add an ingress rule for that port',
-    cause: { type: 'blocked-port', subject, isUsed },
-  });
+  const advice =
+    unserved.length > 0
+      ? "; a policy must name the Pod's port and protocol, and not the Service's"
+      : '; add an ingress rule for that port';
   const used = blocked.filter(shouldGetTraffic);
   const unused = blocked.filter((port) => !used.includes(port));
-  if (used.length > 0) yield problemOf(used, true);
-  if (unused.length > 0) yield problemOf(unused, false);
+  const groups = [
+    { ports: used, isUsed: true },
+    { ports: unused, isUsed: false },
+  ];
+  for (const { ports, isUsed } of groups) {
+    if (ports.length === 0) continue;
+    yield {
+      rule: 'policy-blocks-service',
+      message: `it targets ${formatPorts(ports.map(targetOf))}, but ${policyNames} ${effect}`,
+      advice,
+      cause: { type: 'blocked-port', subject, isUsed },
+    };
+  }
 }
 
 /**

@@ -30,7 +30,7 @@ interface Requirement {
 /** A Node fits a term if it meets all its requirements. */
 export type Term = readonly Requirement[];
 
-const required = 'requiredDuringSchedulingIgnoredDuringExecution';
+const requiredField = 'requiredDuringSchedulingIgnoredDuringExecution';
 export const hostnameLabel = 'kubernetes.io/hostname';
 
 const fromLabels = (labels: Labels): Term =>
@@ -64,7 +64,7 @@ export function nodeTermsOf(object: KubeObject): Term[] {
   const spec = podSpecOfManifest(object);
   if (spec === undefined) return [];
   const selector = fromLabels(getStringMap(spec, 'nodeSelector'));
-  const terms = fromNodeSelector(getObject(spec, 'affinity', 'nodeAffinity', required));
+  const terms = fromNodeSelector(getObject(spec, 'affinity', 'nodeAffinity', requiredField));
   return terms.length === 0 ? [selector] : terms.map((term) => [...selector, ...term]);
 }
 
@@ -74,13 +74,13 @@ export function requiredTopologyKeysOf(object: KubeObject): string[] {
   const constraints = getObjects(spec, 'topologySpreadConstraints').filter(
     ({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule',
   );
-  const terms = getObjects(spec, 'affinity', 'podAffinity', required);
+  const terms = getObjects(spec, 'affinity', 'podAffinity', requiredField);
   return [...constraints, ...terms].map((it) => getString(it, 'topologyKey'));
 }
 
 /** Whether a Pod of the object cannot share a Node or a zone with certain other Pods. */
 export const excludesPods = (object: KubeObject): boolean =>
-  getObjects(podSpecOfManifest(object), 'affinity', 'podAntiAffinity', required).length > 0;
+  getObjects(podSpecOfManifest(object), 'affinity', 'podAntiAffinity', requiredField).length > 0;
 
 const isMet = (requirement: Requirement, labels: Labels): boolean =>
   meetsRequirement(requirement, ownValue(labels, requirement.key));
@@ -91,19 +91,28 @@ export const fitsTerm = (term: Term, labels: Labels): boolean =>
 const valuesOf = (key: string, labelSets: readonly Labels[]): string[] =>
   labelSets.flatMap((labels) => ownValue(labels, key) ?? []);
 
+/** Whether the label states a Node's operating system or architecture. */
 export const isPlatformLabel = (key: string): boolean => valuesOf(key, otherPlatforms).length > 0;
 
-/** Whether a real Node could have the label. `existing` has the labels of each Node. */
-function isPlausible(key: string, value: string, existing: readonly Labels[]): boolean {
-  const existingValues = valuesOf(key, existing);
+/** Whether a real Node could have the label. It is false for what looks like a typo. */
+function isPlausible(key: string, value: string, existingNodes: readonly Labels[]): boolean {
+  const existingValues = valuesOf(key, existingNodes);
   if (existingValues.includes(value)) return true;
   // The kubelet sets these labels, so `Linux` and `x86_64` exist in no cluster.
   if (isPlatformLabel(key)) return valuesOf(key, otherPlatforms).includes(value);
-  if (existingValues.length > 0) return correctTypo(value, existingValues) === undefined;
-  const labels = existing.flatMap((it) => Object.entries(it));
-  const keys = labels.map(([other]) => other);
-  const keysWithValue = keys.filter((other) => valuesOf(other, existing).includes(value));
-  return (correctLabelKey(key, keys) ?? closestTo(key, keysWithValue)) === undefined;
+  const isNewKey = existingValues.length === 0;
+  if (isNewKey) return !isMisspelledKey(key, value, existingNodes);
+  const isMisspelledValue = correctTypo(value, existingValues) !== undefined;
+  return !isMisspelledValue;
+}
+
+/** Whether a key that no Node has resembles an existing one, as `kubernetes.io/zone` does. */
+function isMisspelledKey(key: string, value: string, existingNodes: readonly Labels[]): boolean {
+  const keys = existingNodes.flatMap((labels) => Object.keys(labels));
+  if (correctLabelKey(key, keys) !== undefined) return true;
+  // A looser resemblance is enough if the existing label also has the wanted value.
+  const keysWithValue = keys.filter((other) => valuesOf(other, existingNodes).includes(value));
+  return closestTo(key, keysWithValue) !== undefined;
 }
 
 /** Returns values that meet the requirement. There are none if the label must be absent. */
@@ -130,7 +139,7 @@ function valuesThatMeet({ operator, values }: Requirement): string[] {
 export function labelsThatFit(
   term: Term,
   node: { readonly labels: Labels; readonly position: number },
-  existing: readonly Labels[],
+  existingNodes: readonly Labels[],
 ): Labels | undefined {
   const labels = new Map(Object.entries(node.labels));
   for (const requirement of term) {
@@ -139,8 +148,9 @@ export function labelsThatFit(
     const sameKey = term.filter((other) => other.key === key);
     const values = valuesThatMeet(requirement)
       .filter((value) => sameKey.every((other) => meetsRequirement(other, value)))
-      .filter((value) => isPlausible(key, value, existing));
+      .filter((value) => isPlausible(key, value, existingNodes));
     const value = values[node.position % values.length];
+    // Removing the label meets `NotIn` and `DoesNotExist`. Other operators then fail `fitsTerm`.
     if (value === undefined) labels.delete(key);
     else labels.set(key, value);
   }

@@ -67,23 +67,32 @@ export function* checkRoleRules(
   for (const rule of getObjects(subject.object, 'rules')) {
     const groups = getStrings(rule, 'apiGroups');
     if (groups.some((group) => mayHaveUnknownResources(group, served))) continue;
-    for (const name of resourcesOf(rule)) {
-      if (served.some(({ group, plural }) => groups.includes(group) && plural === name)) continue;
-      const intended = findIntended(name, groups, served);
-      const [suggestion] = intended;
-      // Some resources exist only for authorization, such as `users` and `signers`.
-      if (suggestion === undefined) continue;
-      // A chart that supports several releases lists a resource in its old and in its new group.
-      if (intended.some((resource) => isGranted(resource, subject))) continue;
-      const quotedGroups = groups.map((group) => `"${group}"`).join(' or ');
-      // A rule for a retired group is only left over, so ../assumptions.ts reduces it to a note.
-      const isDeprecation = groups.includes('extensions') && formerExtensions.includes(name);
-      yield {
-        rule: 'rule-grants-nothing',
-        message: `the group ${quotedGroups} has no resource ${name}, and no other rule grants it`,
-        advice: `; did you mean ${suggestion.plural} in the group "${suggestion.group}"?`,
-        cause: { type: 'retired-api', isDeprecation },
-      };
-    }
+    for (const name of resourcesOf(rule)) yield* checkResource(subject, name, groups, served);
   }
+}
+
+/** Checks one name in the `resources` of an RBAC rule whose `apiGroups` are `groups`. */
+function* checkResource(
+  subject: Subject,
+  name: string,
+  groups: readonly string[],
+  served: readonly Resource[],
+): Iterable<TryProblem> {
+  const isServed = served.some(({ group, plural }) => groups.includes(group) && plural === name);
+  if (isServed) return;
+  const intended = findIntended(name, groups, served);
+  const [suggestion] = intended;
+  // A name that resembles no resource may exist only for authorization, as `users` and `signers` do.
+  if (suggestion === undefined) return;
+  // A chart that supports several releases lists a resource in its old and in its new group.
+  if (intended.some((resource) => isGranted(resource, subject))) return;
+  const quotedGroups = groups.map((group) => `"${group}"`).join(' or ');
+  // A rule that was right in an old release is a leftover, which ../assumptions.ts reduces to a note.
+  const isDeprecation = groups.includes('extensions') && formerExtensions.includes(name);
+  yield {
+    rule: 'rule-grants-nothing',
+    message: `the group ${quotedGroups} has no resource ${name}, and no other rule grants it`,
+    advice: `; did you mean ${suggestion.plural} in the group "${suggestion.group}"?`,
+    cause: { type: 'retired-api', isDeprecation },
+  };
 }

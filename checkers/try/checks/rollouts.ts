@@ -67,21 +67,29 @@ export function isBlockedByOldPods(workload: Entry, before: History, after: Hist
 }
 
 /** Whether the spec puts all of a workload's Pods on one Node. */
-export function isPinnedToOneNode({ spec: { nodeName, nodeSelector, affinity } }: Pod): boolean {
+export function isPinnedToOneNode({ spec }: Pod): boolean {
+  const { nodeName, nodeSelector, affinity } = spec;
   if (nodeName !== undefined || nodeSelector?.[hostnameLabel] !== undefined) return true;
+
   const podTerms = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  if (podTerms.some(({ topologyKey }) => topologyKey === hostnameLabel)) return true;
-  const nodeTerms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  return (nodeTerms?.nodeSelectorTerms ?? [])
-    .flatMap(({ matchExpressions = [], matchFields = [] }) => [...matchExpressions, ...matchFields])
-    .filter(({ key }) => key === hostnameLabel || key === 'metadata.name')
-    .some(({ operator, values }) => operator === 'In' && values?.length === 1);
+  const mustShareNode = podTerms.some(({ topologyKey }) => topologyKey === hostnameLabel);
+  if (mustShareNode) return true;
+
+  const nodeAffinity = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const requirements = (nodeAffinity?.nodeSelectorTerms ?? []).flatMap(
+    ({ matchExpressions = [], matchFields = [] }) => [...matchExpressions, ...matchFields],
+  );
+  return requirements.some(({ key, operator, values = [] }) => {
+    const selectsByName = key === hostnameLabel || key === 'metadata.name';
+    return selectsByName && operator === 'In' && values.length === 1;
+  });
 }
 
 /** Whether the strategy starts a new Pod, and keeps an old one until the new one is ready. */
 function overlapsPods({ spec: { replicas = 1, strategy } }: Objects['Deployment']): boolean {
   const { maxSurge = 0, maxUnavailable = 0 } = strategy?.rollingUpdate ?? {};
-  // A percentage is rounded up for maxSurge, and down for maxUnavailable.
+  // Each is a count or a text such as `25%`. Kubernetes rounds a percentage up for maxSurge, so any
+  // positive one adds a Pod, and down for maxUnavailable.
   const surges = parseInt(String(maxSurge)) > 0;
   const unavailableCount =
     typeof maxUnavailable === 'number'
@@ -107,7 +115,11 @@ function findHeldClaim(workload: Entry, history: History): string | undefined {
   });
 }
 
-/** `stuck` are those of the rolled-out workloads that have not finished. */
+/**
+ * Reports the rollouts that hang in this run, and those that could hang on a volume in another.
+ * @param rolledOut The workloads whose Pod template has changed.
+ * @param stuck Those of them whose rollout has not finished.
+ */
 export function* checkRollouts(
   rolledOut: readonly Entry[],
   stuck: readonly Entry[],

@@ -21,7 +21,7 @@ import { findSimilarName } from './suggest.js';
 
 const escapeRegExp = (text: string): string => text.replace(/\W/g, '\\$&');
 
-/** Returns the texts that may hold an address: arguments, variables, ConfigMaps and Secrets. */
+/** A "setting" is a text that may hold an address: an argument, a variable, or a config value. */
 function settingsOf({ history }: Subject): string[] {
   return history.installed.flatMap((entry) => {
     const values = Object.values(getStringMap(entry.object, 'data'));
@@ -63,13 +63,19 @@ function isScraped({ history, object }: Subject, servicePort: CoreV1.ServicePort
   });
 }
 
+const schemeByDefaultPort: Readonly<Record<number, string>> = { 80: 'http', 443: 'https' };
+
 /** Whether a setting has an address such as `web:8080`, `web.shop.svc:8080` or `http://web/`. */
 function isInAddress(subject: Subject, { port }: CoreV1.ServicePort): boolean {
-  const host = `${escapeRegExp(subject.object.metadata.name)}(\\.[\\w.-]+)?`;
-  if (hasSetting(subject, new RegExp(`(?<![\\w-])${host}:${port}(?!\\d)`))) return true;
-  // A URL may leave out the default port of its scheme.
-  const scheme = { 80: 'http', 443: 'https' }[port];
-  return scheme !== undefined && hasSetting(subject, new RegExp(`${scheme}://${host}(?![\\w.:-])`));
+  const optionalDomain = String.raw`(\.[\w.-]+)?`;
+  const host = escapeRegExp(subject.object.metadata.name) + optionalDomain;
+  // For `web:80`, the lookarounds rule out `my-web:80` and `web:8080`.
+  const hostAndPort = new RegExp(String.raw`(?<![\w-])${host}:${port}(?!\d)`);
+  if (hasSetting(subject, hostAndPort)) return true;
+  const scheme = schemeByDefaultPort[port];
+  if (scheme === undefined) return false;
+  const urlWithoutPort = new RegExp(String.raw`${scheme}://${host}(?![\w.:-])`);
+  return hasSetting(subject, urlWithoutPort);
 }
 
 /** Whether the project shows that a port of the subject, which is a Service, gets traffic. */
@@ -91,34 +97,48 @@ export function isPortUsed(subject: Subject, port: CoreV1.ServicePort): boolean 
  * https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#stable-network-id
  */
 export function isGoverningServiceUsed(subject: Subject, name: string): boolean {
-  const { history, namespace, pod } = subject;
+  const { history, namespace = '', pod } = subject;
   const existsElsewhere = history.named('Service', undefined, name).length > 0;
+  // A name such as `db-headless` is chosen for a Service that is meant to exist.
+  const isNamedForDns = /(^|-)(headless|hl|discovery|peers?)$/.test(name);
+  if (existsElsewhere || isNamedForDns || meansOtherService(subject, name)) return true;
+
+  const ownSettings = allContainersOf(pod).flatMap(textsOf);
+  const usesOwnFqdn = ownSettings.some((text) => /\bhostname (-f|--fqdn)\b/.test(text));
+  return usesOwnFqdn || hasSetting(subject, dnsNamePattern(name, namespace));
+}
+
+/** Whether the StatefulSet's `serviceName` is probably a wrong name for a Service that exists. */
+function meansOtherService(subject: Subject, name: string): boolean {
+  const { namespace, pod } = subject;
   const isHeadless = (service: AnyObject): boolean =>
     getString(service, 'spec', 'clusterIP') === 'None';
   const selectsPods = (service: AnyObject): boolean =>
     labelSelectorFrom(selectorOf(service)).matches(pod?.metadata.labels);
   const hasSimilarName = ({ metadata }: AnyObject): boolean =>
     findSimilarName(name, [metadata.name]) !== undefined;
-  // If another Service has two of these three traits, the StatefulSet probably means that one. One
-  // trait alone also fits an unrelated Service, such as one for metrics.
-  const meansOtherService = subject.list('Service', namespace).some((service) => {
+  // One trait alone also fits an unrelated Service, such as one for metrics.
+  return subject.list('Service', namespace).some((service) => {
     const traits = [isHeadless, selectsPods, hasSimilarName].filter((test) => test(service));
     return traits.length >= 2;
   });
-  // A name such as `db-headless` is chosen for a Service that is meant to exist.
-  const isNamedForDns = /(^|-)(headless|hl|discovery|peers?)$/.test(name);
-  if (existsElsewhere || meansOtherService || isNamedForDns) return true;
+}
 
-  const service = `${escapeRegExp(name)}(?![\\w-])`;
-  const addresses = [
-    // A Pod's record, as in `db-0.db`, `$(POD).db` or `$POD.db`.
-    `(-\\d+|[)}]|\\$\\w+|%[ds])\\.${service}`,
-    // The Service's own record, as in `db.shop`, `db.$(NAMESPACE)` or `db:5432`.
-    `(?<![\\w/-])${service}(\\.(${namespace ?? ''}\\b|\\$)|:\\d{2,5}\\b(?!\\.))`,
-    // Its bare name where a host is expected, as in `tcp://db`, `DB_HOST=db` or `serviceName: db`.
-    `(://|(service|host|domain)\\w*(=|: *))${service}`,
+/** Matches a DNS name that needs the Service. The examples are for `db` in the namespace `shop`. */
+function dnsNamePattern(name: string, namespace: string): RegExp {
+  // The lookarounds rule out `db-metrics`, `my-db` and `library/db`.
+  const service = String.raw`${escapeRegExp(name)}(?![\w-])`;
+  const host = String.raw`(?<![\w/-])${service}`;
+  const forms = [
+    String.raw`-\d+\.${service}`, // db-0.db
+    String.raw`[)}]\.${service}`, // $(POD).db or ${POD}.db
+    String.raw`\$\w+\.${service}`, // $POD.db
+    String.raw`%[ds]\.${service}`, // db-%d.db
+    String.raw`${host}\.${namespace}\b`, // db.shop
+    String.raw`${host}\.\$`, // db.$(NAMESPACE)
+    String.raw`${host}:\d{2,5}\b(?!\.)`, // db:5432, but not the image db:16.2
+    String.raw`://${service}`, // tcp://db
+    String.raw`(service|host|domain)\w*(=|: *)${service}`, // DB_HOST=db or serviceName: db
   ];
-  const ownTexts = allContainersOf(pod).flatMap(textsOf);
-  const usesOwnFqdn = ownTexts.some((text) => /\bhostname (-f|--fqdn)\b/.test(text));
-  return usesOwnFqdn || hasSetting(subject, new RegExp(addresses.join('|'), 'i'));
+  return new RegExp(forms.join('|'), 'i');
 }

@@ -57,6 +57,11 @@ export class Subject {
     this.#lifetime = lifetimeOf(entry, this.pod);
   }
 
+  /** Whether the subject needs objects that exist now, as a Deployment does and a Job does not. */
+  get #keepsRunning(): boolean {
+    return this.#lifetime.fromMs === now;
+  }
+
   /** Returns the object if it has this kind. */
   as<K extends Kind>(kind: K): Objects[K] | undefined {
     // Safe because the type was checked.
@@ -68,8 +73,9 @@ export class Subject {
     const { fromMs, untilMs } = this.#lifetime;
     if (createdAtMs > untilMs) return false;
     if (!isGone) return true;
-    // The time of a controller's deletion is not recorded, so it is taken to be just before now.
-    return deletedAtMs === undefined ? fromMs !== now : deletedAtMs >= fromMs;
+    if (deletedAtMs !== undefined) return deletedAtMs >= fromMs;
+    // A controller has deleted the object, at an unknown time. That is taken to be just before now.
+    return !this.#keepsRunning;
   }
 
   /** Returns the objects that the subject can use, in one namespace or in all of them. */
@@ -87,18 +93,23 @@ export class Subject {
   }
 
   #usable(entries: readonly Entry[]): AnyObject[] {
-    return entries.filter((entry) => this.canUse(entry)).map((entry) => this.#stateSeen(entry));
+    return entries
+      .filter((entry) => this.canUse(entry))
+      .map((entry) => this.#stateInLifetime(entry));
   }
 
-  /** Returns the object without the changes that the user made after the subject's lifetime. */
-  #stateSeen({ object, writes }: Entry): AnyObject {
+  /**
+   * Returns the object without the changes that the user made after the subject's lifetime. For
+   * example, a pre-upgrade hook sees a ConfigMap without the keys that the upgrade then adds.
+   */
+  #stateInLifetime({ object, writes }: Entry): AnyObject {
     const { untilMs } = this.#lifetime;
     if (untilMs === now) return object;
-    const firstLater = writes.findIndex(
+    const laterWriteIndex = writes.findIndex(
       ({ request }) => request.endedAtMs > untilMs && isUserRequest(request),
     );
-    // If there is no later change, the index is negative, and the latest state applies.
-    return writes[firstLater - 1]?.object ?? object;
+    if (laterWriteIndex === -1) return object;
+    return writes[laterWriteIndex - 1]?.object ?? object;
   }
 
   /** Whether the controller of the workload with this UID has ever created a Pod. */
@@ -121,7 +132,7 @@ export class Subject {
    * workload with no replicas has none yet. A custom resource such as a Rollout also counts.
    */
   pods(namespace: string | undefined): Pod[] {
-    if (this.#lifetime.fromMs !== now) return this.#listPods(namespace);
+    if (!this.#keepsRunning) return this.#listPods(namespace);
     const podsByNamespace = currentPods.get(this.history) ?? new Map<string | undefined, Pod[]>();
     const pods = podsByNamespace.get(namespace) ?? this.#listPods(namespace);
     podsByNamespace.set(namespace, pods);

@@ -23,7 +23,10 @@ import { correctTypo, findNameToSuggest } from './suggest.js';
 const labelKeysOf = (objects: readonly AnyObject[]): string[] =>
   objects.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {}));
 
-/** `intended` is the existing value that the unknown one probably misspells. */
+/**
+ * Returns the advice and the cause for a value that matches nothing.
+ * @param intended The existing value that it probably misspells. Without one, it is only a note.
+ */
 export const unknownValue = (
   intended: string | undefined,
 ): Pick<TryProblem, 'advice' | 'cause'> => ({
@@ -34,7 +37,7 @@ export const unknownValue = (
 /** Returns the key of a Node's label that `key` misspells. */
 export const correctLabelKey = (key: string, keys: readonly string[]): string | undefined =>
   correctTypo(key, keys) ??
-  // The two prefixes are easily confused, as in `kubernetes.io/zone`.
+  // `topology.` may be missing, as in `kubernetes.io/zone`, or be added to a key that lacks it.
   keys.find((other) => other === `topology.${key}` || key === `topology.${other}`);
 
 export const missingTopologyKey = (key: string, intended: string | undefined): TryProblem => ({

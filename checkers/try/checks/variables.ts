@@ -42,7 +42,10 @@ function* variableUsesOf({ env = [], command = [], args = [] }: Container): Iter
 }
 
 /** Returns the variables that `envFrom` defines, and whether one of its sources does not exist. */
-function readEnvFrom(subject: Subject, { envFrom = [] }: Container) {
+function readEnvFrom(
+  subject: Subject,
+  { envFrom = [] }: Container,
+): { importedNames: string[]; hasUnknownSource: boolean } {
   const importedNames: string[] = [];
   let hasUnknownSource = false;
   for (const { prefix = '', configMapRef, secretRef } of envFrom) {
@@ -62,30 +65,46 @@ function isServiceVariable(name: string, subject: Subject): boolean {
   });
 }
 
+/**
+ * Whether the use may be a shell's command substitution, such as `$(date)` in a script.
+ * @param similarName A defined variable that the name may misspell.
+ */
+function mayBeShellCommand(
+  { name, isArgument }: VariableUse,
+  similarName: string | undefined,
+): boolean {
+  if (!isArgument || upperCaseName.test(name)) return false;
+  // A command is unlikely to resemble a variable of several words, such as `db_host`, by chance.
+  const resemblesLongName = similarName?.includes('_') === true;
+  return !resemblesLongName;
+}
+
+function adviseOn(name: string, isDefinedLater: boolean, similarName: string | undefined): string {
+  if (isDefinedLater) return `; ${name} must be defined before it is used`;
+  return similarName === undefined ? '' : `; did you mean $(${similarName})?`;
+}
+
 export function* checkVariables(subject: Subject): Iterable<TryProblem> {
-  for (const container of allContainersOf(subject.pod)) {
-    const { importedNames, hasUnknownSource } = readEnvFrom(subject, container);
-    for (const { name, place, isArgument, earlierNames } of variableUsesOf(container)) {
-      const defined = [...importedNames, ...earlierNames];
-      if (defined.includes(name) || isServiceVariable(name, subject)) continue;
-      const isDefinedLater = (container.env ?? []).some((variable) => variable.name === name);
-      const intended = correctTypo(name, defined);
-      // An argument may be a script with a command substitution, such as `$(date)`. A command is in
-      // lower case, and is unlikely to resemble a variable of several words by chance.
-      const mayBeCommand = isArgument && !upperCaseName.test(name) && !intended?.includes('_');
-      if (mayBeCommand && !isDefinedLater) continue;
-      let advice = '';
-      if (isDefinedLater) advice = `; ${name} must be defined before it is used`;
-      else if (intended !== undefined) advice = `; did you mean $(${intended})?`;
-      // Without a sign of a mistake, ../assumptions.ts reduces the problem to a note, because a
-      // webhook may define the variable.
-      const isMistake = isDefinedLater || intended !== undefined;
-      yield {
-        rule: 'variable-not-expanded',
-        message: `$(${name}) stays as typed in ${place} of container ${container.name}`,
-        advice,
-        cause: { type: 'unset-variable', isMistake, hasUnknownSource },
-      };
-    }
+  for (const container of allContainersOf(subject.pod)) yield* checkContainer(subject, container);
+}
+
+function* checkContainer(subject: Subject, container: Container): Iterable<TryProblem> {
+  const { importedNames, hasUnknownSource } = readEnvFrom(subject, container);
+  for (const use of variableUsesOf(container)) {
+    const { name, place, earlierNames } = use;
+    const definedNames = [...importedNames, ...earlierNames];
+    if (definedNames.includes(name) || isServiceVariable(name, subject)) continue;
+    const isDefinedLater = (container.env ?? []).some((variable) => variable.name === name);
+    const similarName = correctTypo(name, definedNames);
+    if (!isDefinedLater && mayBeShellCommand(use, similarName)) continue;
+    // Without a sign of a mistake, ../assumptions.ts reduces the problem to a note, because a
+    // webhook may define the variable.
+    const isMistake = isDefinedLater || similarName !== undefined;
+    yield {
+      rule: 'variable-not-expanded',
+      message: `$(${name}) stays as typed in ${place} of container ${container.name}`,
+      advice: adviseOn(name, isDefinedLater, similarName),
+      cause: { type: 'unset-variable', isMistake, hasUnknownSource },
+    };
   }
 }

@@ -1,8 +1,8 @@
-// Finds requests that a real cluster would reject because a webhook's Pods (its "servers") are not
-// running yet. For example, a chart installs a webhook and, right after it, an object that the
-// webhook must admit. `frontdesk try` runs no containers and cannot call such a webhook, so it
-// decides from the order of the recorded requests. Their timing does not count, so a sleep is not a
-// wait.
+// Finds requests that a real cluster would reject because a webhook's Pods are not running yet. For
+// example, a chart installs a webhook and, right after it, an object that the webhook must admit.
+// `frontdesk try` runs no containers and cannot call such a webhook, so it decides from the order
+// of the recorded requests: between the two, the installer must have waited for the Pods, as
+// `kubectl rollout status` does. Elapsed time does not count, because a sleep guarantees nothing.
 //
 // The `subject` is the webhook configuration under test. The `history` holds the user's requests,
 // and an `Entry` for each object that the cluster has had.
@@ -36,19 +36,18 @@ function intercepts(subject: Subject, webhook: JsonObject, { resource, object }:
   const criteria = parseMatchCriteria(webhook, 'rules');
   const { name, namespace, labels } = object.metadata;
   const request = { resource, operation: 'CREATE', subresource: undefined, name } as const;
+  const noEquivalentVersions = () => [];
+  if (matchedResource(criteria, request, noEquivalentVersions) === undefined) return false;
+  if (!criteria.objectSelector.matches(labels)) return false;
   // A namespaceSelector applies to a Namespace itself, and to no other cluster-scoped object.
   const namespaceObject =
     object.kind === 'Namespace' ? object : subject.find('Namespace', undefined, namespace ?? '');
-  return (
-    matchedResource(criteria, request, () => []) !== undefined &&
-    criteria.objectSelector.matches(labels) &&
-    (namespaceObject === undefined ||
-      criteria.namespaceSelector.matches(namespaceObject.metadata.labels))
-  );
+  if (namespaceObject === undefined) return true;
+  return criteria.namespaceSelector.matches(namespaceObject.metadata.labels);
 }
 
 /** Returns the Pods that the webhook's Service has ever selected. */
-function serversOf(subject: Subject, webhook: JsonObject): Entry[] {
+function podsOfWebhook(subject: Subject, webhook: JsonObject): Entry[] {
   const reference = getObject(webhook, 'clientConfig', 'service');
   const namespace = getString(reference, 'namespace');
   const service = subject.find('Service', namespace, getString(reference, 'name'));
@@ -64,12 +63,12 @@ function requestedName({ name, query }: RecordedRequest): string | undefined {
 }
 
 /** Whether a client can learn from the request whether the webhook's Pod is ready. */
-function readsServer(request: RecordedRequest, server: Entry, history: History): boolean {
+function revealsReadiness(request: RecordedRequest, pod: Entry, history: History): boolean {
   const { resource, namespace, query } = request;
   if (!isRead(request) || resource.isCustom === true) return false;
-  if (namespace !== undefined && namespace !== server.object.metadata.namespace) return false;
+  if (namespace !== undefined && namespace !== pod.object.metadata.namespace) return false;
   if (resource.kind === 'Endpoints' || resource.kind === 'EndpointSlice') return true;
-  const podOrWorkload = [server, history.rootOf(server)].find((it) => it?.type === resource.kind);
+  const podOrWorkload = [pod, history.rootOf(pod)].find((it) => it?.type === resource.kind);
   if (podOrWorkload === undefined) return false;
   const { metadata } = podOrWorkload.object;
   const name = requestedName(request);
@@ -77,36 +76,44 @@ function readsServer(request: RecordedRequest, server: Entry, history: History):
   return parseLabelSelector(query.get('labelSelector') ?? '').matches(metadata.labels);
 }
 
-/** The ways in which the installer has waited for a webhook's Pods. */
+/** The signs that the installer has waited for a webhook's Pods after creating their workload. */
 interface Waits {
   /** The time from which they are certainly ready, or Infinity if nothing has waited for them. */
   readonly readyAtMs: number;
-  /** Describes what may have been a wait before the given time. */
-  readonly findPossibleWait: (beforeMs: number) => string | undefined;
+  /** The requests that showed their status. A get or a list may be part of a polling loop. */
+  readonly statusReads: readonly RecordedRequest[];
+  /** The next Job that is a Helm hook. Helm waits for it, and it may wait for the webhook. */
+  readonly hookJob: Entry | undefined;
 }
 
 function findWaits(
-  servers: readonly Entry[],
+  pods: readonly Entry[],
   history: History,
   waitTimesMs: readonly number[],
 ): Waits {
-  const [firstServer] = servers;
-  const startMs = (history.rootOf(firstServer) ?? firstServer)?.createdAtMs ?? 0;
-  const reads = history.requests
-    .filter(({ startedAtMs, error }) => startedAtMs > startMs && error === undefined)
-    .filter((request) => servers.some((server) => readsServer(request, server, history)));
-  const hook = history.list('Job').find((job) => job.isHook && job.createdAtMs > startMs);
-  // A watch is a wait. A get or a list may be one, and so may a hook's Job, for which Helm waits.
-  return {
-    readyAtMs: Math.min(
-      reads.find(({ verb }) => verb === 'watch')?.endedAtMs ?? Infinity,
-      waitTimesMs.find((atMs) => atMs > startMs) ?? Infinity,
-    ),
-    findPossibleWait: (beforeMs) => {
-      if (reads.some((it) => it.endedAtMs < beforeMs)) return 'the earlier read of its status';
-      return hook && hook.createdAtMs < beforeMs ? `the hook ${labelOf(hook.object)}` : undefined;
-    },
-  };
+  const [firstPod] = pods;
+  const workload = history.rootOf(firstPod) ?? firstPod;
+  const deployedAtMs = workload?.createdAtMs ?? 0;
+  const statusReads = history.requests
+    .filter(({ startedAtMs, error }) => startedAtMs > deployedAtMs && error === undefined)
+    .filter((request) => pods.some((pod) => revealsReadiness(request, pod, history)));
+  const hookJob = history.list('Job').find((job) => job.isHook && job.createdAtMs > deployedAtMs);
+  // Two waits are certain: a watch, as by `kubectl wait`, and a wait of `try` itself.
+  const watchedAtMs = statusReads.find(({ verb }) => verb === 'watch')?.endedAtMs ?? Infinity;
+  const settledAtMs = waitTimesMs.find((atMs) => atMs > deployedAtMs) ?? Infinity;
+  return { readyAtMs: Math.min(watchedAtMs, settledAtMs), statusReads, hookJob };
+}
+
+/** Names an action before `beforeMs` that may have been a wait, if there is one. */
+function describePossibleWait(
+  { statusReads, hookJob }: Waits,
+  beforeMs: number,
+): string | undefined {
+  if (statusReads.some(({ endedAtMs }) => endedAtMs < beforeMs))
+    return 'the earlier read of its status';
+  if (hookJob !== undefined && hookJob.createdAtMs < beforeMs)
+    return `the hook ${labelOf(hookJob.object)}`;
+  return undefined;
 }
 
 /** @param waitTimesMs The times at which `try` itself had waited for the cluster to settle. */
@@ -114,36 +121,36 @@ export function* checkWebhooks(
   subject: Subject,
   waitTimesMs: readonly number[],
 ): Iterable<TryProblem> {
-  const { entry, history } = subject;
-  if (!isWebhookConfiguration(entry)) return;
+  const { entry: configuration, history } = subject;
+  if (!isWebhookConfiguration(configuration)) return;
   for (const webhook of getObjects(subject.object, 'webhooks')) {
-    const servers = serversOf(subject, webhook);
+    const pods = podsOfWebhook(subject, webhook);
     // Other rules report a Service that is missing or selects no Pod.
-    if (servers.length === 0 || webhook['failurePolicy'] === 'Ignore') continue;
+    if (pods.length === 0 || webhook['failurePolicy'] === 'Ignore') continue;
     const name = getString(webhook, 'name');
     const hasMatchConditions = getObjects(webhook, 'matchConditions').length > 0;
     // With `matchConditions` or after a possible wait, ../assumptions.ts reduces a problem to a
     // note.
     const cause = { type: 'webhook', hasMatchConditions } as const;
-    if (servers.every((pod) => intercepts(subject, webhook, pod))) {
+    if (pods.every((pod) => intercepts(subject, webhook, pod))) {
       const message = `webhook ${name} must admit its own Pods, so none can start while none is ready`;
       const advice = '; exclude them with a namespaceSelector or an objectSelector';
       yield { rule: 'webhook-blocks-own-pods', message, advice, cause };
     }
 
-    const { readyAtMs, findPossibleWait } = findWaits(servers, history, waitTimesMs);
+    const waits = findWaits(pods, history, waitTimesMs);
     for (const other of history.entries) {
       const { isUserCreated, createdAtMs } = other;
-      const isEarly = createdAtMs > entry.createdAtMs && createdAtMs < readyAtMs;
+      const isEarly = createdAtMs > configuration.createdAtMs && createdAtMs < waits.readyAtMs;
       if (!isUserCreated || !isEarly || !intercepts(subject, webhook, other)) continue;
       yield {
         rule: 'webhook-not-ready',
         object: nameOf(other),
-        target: nameOf(entry),
+        target: nameOf(configuration),
         message: `it was created before webhook ${name} had a ready Pod`,
         advice:
           ', so a real cluster rejects it; wait for the webhook first, or create it in a later step',
-        cause: { ...cause, possibleWait: findPossibleWait(createdAtMs) },
+        cause: { ...cause, possibleWait: describePossibleWait(waits, createdAtMs) },
       };
     }
   }
