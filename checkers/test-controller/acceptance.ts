@@ -1,7 +1,6 @@
 // Lists the types of test-controller's warnings and notes, and parses --accept. With
 // --fail-on-warning or --fail-on-note, they fail the test unless a rule accepts them. For example,
-// `--accept 'drift=ConfigMap *'` accepts each `drift` warning whose message starts with "ConfigMap
-// ".
+// `--accept 'drift=ConfigMap *'` accepts each `drift` warning about a ConfigMap.
 import { didYouMean } from '../../runtime/suggest.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
 

@@ -1,7 +1,6 @@
 // Performs one step of the user's test scenario: it applies, patches or deletes manifests, runs a
-// command, or advances the cluster's clock. It also checks the step's wait conditions, each of
-// which is a partial manifest that the live object must match, such as one with `status: {phase:
-// Ready}`.
+// command, or advances the cluster's clock. It also checks the step's wait conditions. Each is a
+// partial manifest that the live object must match, such as one with `status: {phase: Ready}`.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { joinPath } from '../../apiserver/apimachinery/json/diff.js';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
@@ -17,7 +16,7 @@ import { describeFailure } from '../../cluster/describe-failure.js';
 import type { Environment } from './environment.js';
 import { Command } from '../command.js';
 import type { Difference } from './difference.js';
-import { keyOfItem } from './flatten.js';
+import { keyOfItem, unnamedItem } from './flatten.js';
 import type { Action, WaitCondition, Step } from './scenario.js';
 import { InconclusiveError, type Settings } from './settings.js';
 import { inNamespace } from './setup.js';
@@ -28,8 +27,8 @@ interface RunContext {
 }
 
 export interface ActionContext extends RunContext {
-  /** Waits before a retry. It rejects when the run ends. */
-  readonly pause: () => Promise<void>;
+  /** Rejects when the run ends. */
+  readonly waitBeforeRetry: () => Promise<void>;
   readonly signal: AbortSignal;
 }
 
@@ -53,13 +52,14 @@ export async function performAction(
 
 async function writeManifests(
   { type, manifests }: Extract<Action, { manifests: unknown }>,
-  { environment, settings, pause }: ActionContext,
+  { environment, settings, waitBeforeRetry }: ActionContext,
 ): Promise<void> {
   const hasCrd = manifests.some(({ object }) => isCrd(object));
   const isTransient = (error: unknown): boolean =>
     hasCode(error, 500) || (hasCrd && hasCode(error, 404));
   // Objects are deleted before the objects that they may depend on.
-  for (const { object, source } of type === 'delete' ? manifests.toReversed() : manifests) {
+  const ordered = type === 'delete' ? manifests.toReversed() : manifests;
+  for (const { object, source } of ordered) {
     for (let retries = 0; ; retries++) {
       try {
         await sendWrite(environment.client, type, inNamespace(object, settings.namespace));
@@ -67,7 +67,7 @@ async function writeManifests(
       } catch (error) {
         if (!isTransient(error) || retries === maxRetries)
           throw new InconclusiveError(`${source}: ${describeFailure(error).line}`);
-        await pause();
+        await waitBeforeRetry();
       }
     }
   }
@@ -87,7 +87,8 @@ async function runCommand(
 ): Promise<void> {
   const output: string[] = [];
   const onLine = (line: string): void => {
-    if (output.push(line) > maxOutputLines) output.shift();
+    output.push(line);
+    if (output.length > maxOutputLines) output.shift();
   };
   const options = { env: isolatedEnvironment(environment.kubeconfigPath), cwd: directory, signal };
   const end = await new Command(command, { ...options, output: { type: 'lines', onLine } }).ended;
@@ -158,13 +159,13 @@ export function findMismatches(path: string, actual: Json | undefined, expected?
   const items = actual ?? [];
   if (!Array.isArray(items) || (expected.length === 0 && items.length > 0)) return [mismatch];
   return expected.flatMap((wanted) => {
-    if (items.some((item) => findMismatches(path, item, wanted).length === 0)) return [];
-    // An item with the wanted name or type gives a more precise message than the whole list. The
-    // key is `*` if the item has neither.
+    const isPresent = items.some((item) => findMismatches(path, item, wanted).length === 0);
+    if (isPresent) return [];
+    // An item with the wanted name or type gives a more precise message than the whole list.
     const key = keyOfItem(wanted);
-    const closest = key === '*' ? undefined : items.find((item) => keyOfItem(item) === key);
-    return closest === undefined
-      ? `${path} is ${show(actual)}, expected an item ${show(wanted)}`
-      : findMismatches(`${path}[${key}]`, closest, wanted);
+    const sameKeyItem = items.find((item) => keyOfItem(item) === key);
+    if (key === unnamedItem || sameKeyItem === undefined)
+      return [`${path} is ${show(actual)}, expected an item ${show(wanted)}`];
+    return findMismatches(`${path}[${key}]`, sameKeyItem, wanted);
   });
 }

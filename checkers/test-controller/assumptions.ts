@@ -6,13 +6,19 @@
 //   warningRules  It follows from a design that some controllers choose. For example, they do
 //                 not restore a ConfigMap that another client has deleted (the fault `drift`).
 //
-// difference.ts explains the types of differences, and fault-types.ts the faults.
+// The rules mostly look at a difference's `type`, which difference.ts defines:
+//
+//   field     A field has another value.        count     Another number of objects exists.
+//   surplus   More objects were created.        changes   A random value was generated again.
+//   write     A write followed a restart.       command   An additional command ran in a Pod.
+//
+// docs/reference/controller-faults.md describes the faults.
 import { applyAssumptions, type Assumption } from '../assumptions.js';
 import type { NoteType, WarningType } from './acceptance.js';
 import { isEmptyAgainstUnset, isPermanent, type Difference, type Subject } from './difference.js';
 import type { RunType } from './fault-types.js';
 import { isStatusPath, valueAt } from './flatten.js';
-import { groupOf, isGeneratedKey, isPod, type State } from './state.js';
+import { countExisting, groupOf, isGeneratedKey, isPod, type State } from './state.js';
 
 /**
  * Describes two steps of the scenario, such as two applies, where the fault starts the second
@@ -34,6 +40,7 @@ export interface Span {
 export interface Circumstances {
   /** Undefined before the fault is applied. */
   readonly fault: RunType | undefined;
+  /** The cluster's objects, in which the difference was found. */
   readonly state: State;
   /** For a fault that follows its step, such as a restart, the state before the fault. */
   readonly before?: State | undefined;
@@ -114,6 +121,7 @@ const noteRules: readonly NoteRule[] = [
   {
     name: 'deleted-before-seen',
     reason: 'nothing needs it after the deletion',
+    // The deletion came so soon that the controller never created an object that would outlive it.
     applies: ({ type, side }, { span }) =>
       span?.endsWithDeletion === true && type === 'count' && side === 'missing',
   },
@@ -148,11 +156,7 @@ const warningRules: readonly WarningRule[] = [
   },
   {
     name: 'upgrade-leftover',
-    applies: (difference, { fault, before, state }) =>
-      fault === 'upgrade' &&
-      difference.side === 'extra' &&
-      groupOf(before, difference.object).uids.length > 0 &&
-      hasSameValue(difference, before, state),
+    applies: isLeftByOldVersion,
     describe: ({ message }) => `${message}; the old version left it`,
   },
   {
@@ -186,12 +190,27 @@ function differsOnlyInLongNumber({ values }: Difference): boolean {
   return withoutLongNumbers(actual) === withoutLongNumbers(expected);
 }
 
-/** An empty map in a spec can have a meaning, as a selector does, and so can an empty list item. */
+/**
+ * An empty list means the same as none, and so does an empty map in a status, labels or annotations.
+ * Elsewhere, `{}` can matter: `selector: {}` selects everything, and `ingress: [{}]` allows all
+ * traffic.
+ */
 function isMeaninglessEmptyValue(difference: Difference): boolean {
   const { field = '', values } = difference;
-  if (!isEmptyAgainstUnset(difference) || field.endsWith('[*]')) return false;
+  const isListItem = field.endsWith('[*]');
+  if (!isEmptyAgainstUnset(difference) || isListItem) return false;
   const isList = values?.actual === '[]' || values?.expected === '[]';
   return isList || isStatusPath(field) || isLabelOrAnnotation(field);
+}
+
+/** Whether an object or a field that the clean runs lack was already there before the upgrade. */
+function isLeftByOldVersion(
+  difference: Difference,
+  { fault, before, state }: Circumstances,
+): boolean {
+  if (fault !== 'upgrade' || difference.side !== 'extra') return false;
+  const existedBefore = countExisting(groupOf(before, difference.object)) > 0;
+  return existedBefore && hasSameValue(difference, before, state);
 }
 
 /** After a stale read, the controller has redone old work and undone it, and has lost nothing. */
@@ -203,30 +222,44 @@ function isHarmlessRepetition(
   if (fault !== 'stale-list' && fault !== 'stale-view') return false;
   if (type === 'changes') return hasSameValue(difference, before, state);
   if (type !== 'surplus') return false;
+  // The harmful case is an object with a fixed name, such as a PersistentVolumeClaim, that was
+  // deleted and created again.
   const { uids } = groupOf(state, object);
   const haveAllSurvived = groupOf(before, object).uids.every((uid) => uids.includes(uid));
   return isGeneratedKey(object) || uids.length === 0 || haveAllSurvived;
 }
 
-/** Whether a correct controller can end differently, because it saw fewer intermediate states. */
+/**
+ * Whether a correct controller can end differently, because it saw fewer intermediate states. If two
+ * steps set 3 and then 5 replicas in quick succession, for example, it may never see the 3.
+ */
 function dependsOnHistory(difference: Difference, { span }: Circumstances): boolean {
   if (span === undefined) return false;
-  const { type, object, field = '', side } = difference;
+  const { type, field = '', side } = difference;
+  // This is about how often something was created or changed, and not about the final state.
   if (isPermanent(difference)) return true;
   // A status or an annotation often counts generations, or records the last transition.
   if (isStatusPath(field) || /metadata\.annotations\b/.test(field)) return true;
   // An object that outlives a deletion may hold a value from before the missed step.
   if (span.endsWithDeletion) return type === 'field' && side !== 'extra';
-  if (span.startsWithCreation) {
-    // The clean runs kept what they built in the first step, and this run had a fresh creation.
-    const { intermediate, final } = span;
-    if (type === 'field') return hasSameValue(difference, intermediate, final);
-    const wasKept =
-      groupOf(intermediate, object).uids.length === groupOf(final, object).uids.length;
-    return type === 'count' && side === 'missing' && wasKept && span.isOverwritten;
-  }
-  // Only the value that the controller never saw has asked for what is missing.
+  if (span.startsWithCreation) return isKeptFromFirstStep(difference, span);
+  // Something is missing that perhaps only the overwritten value had asked for.
   return span.isOverwritten && side === 'missing';
+}
+
+/**
+ * Whether the clean runs got the field or object in the first step, and kept it in the second. A
+ * controller may set a volume's size only at its creation, for example. If it first sees the spec of
+ * the second step, it then ends with another size than in the clean runs.
+ */
+function isKeptFromFirstStep(difference: Difference, span: Span): boolean {
+  const { type, object, side } = difference;
+  const { intermediate, final, isOverwritten } = span;
+  if (type === 'field') return hasSameValue(difference, intermediate, final);
+  const isObjectMissing = type === 'count' && side === 'missing';
+  const wasKept =
+    countExisting(groupOf(intermediate, object)) === countExisting(groupOf(final, object));
+  return isObjectMissing && wasKept && isOverwritten;
 }
 
 /**

@@ -1,8 +1,9 @@
 // The baseline is the expected result of each step of the test scenario. It comes from three clean
-// runs, which perform the scenario without a fault and record a checkpoint (the objects and
-// requests) after each step. Runs with a fault are compared with its states, which are normalized:
-// UIDs, times and random names are replaced, so that `Pod default/web-x7k2p` becomes `Pod
-// default/web-*`.
+// runs, which perform the scenario without a fault and record a `Checkpoint` (the objects and
+// requests) after each step. Runs with a fault are compared with its states.
+//
+// A `State` holds a checkpoint's objects in normalized form: UIDs, times and random names are
+// replaced, so that `Pod default/web-x7k2p` becomes `Pod default/web-*`.
 //
 // A "long run" is a further clean run that keeps waiting after a step. It is added later, to show
 // what the controller does by itself if it has more time.
@@ -17,13 +18,15 @@ import { learnRandomSuffixes } from './random-suffixes.js';
 import { isWatch, resourceNameOf } from './request-records.js';
 import type { Scenario } from './scenario.js';
 import { groupOf, type State } from './state.js';
-import { findConstants } from './varying-text.js';
+import { findConstants, type Constants } from './varying-text.js';
+
+type Cost = Pick<Checkpoint, 'idleMs' | 'writeCount'>;
 
 /** Steps are identified by their index in `Scenario.steps`. */
 export class Baseline {
   /** The checkpoints of the first clean runs, by run and step. */
   readonly runs: readonly (readonly Checkpoint[])[];
-  /** The resources that the controller watches once it has started, by `resourceNameOf`. */
+  /** The resources that the controller watches once it has started, such as `deployments.apps`. */
   readonly watchedResources: readonly string[];
   /** The objects and fields that the controller writes from time to time, without a cause. */
   readonly periodicWrites: Subject[] = [];
@@ -37,32 +40,42 @@ export class Baseline {
   ) {
     this.runs = runs;
     const constants = findConstants(steps);
-    const keysOf = ({ histories, timeMs }: Snapshot): string[] =>
-      histories.map((history) => keyOf(history, { nowMs: timeMs, constants }));
-    const reduceKey = learnRandomSuffixes(
-      runs.map((run) => [...new Set(run.flatMap(({ snapshot }) => keysOf(snapshot)))]),
-    );
+    // A name that differs among the runs, such as `db-7f3a` and `db-c019`, is reduced to `db-*`.
+    const reduceKey = learnRandomSuffixes(runs.map((run) => listObjectKeys(run, constants)));
     this.#options = { ignore, reduceKey, constants };
-    for (const run of runs) this.#add(run);
-    // Step 0 starts the controller. Only a resource that it watches in every run counts.
-    this.watchedResources = this.checkpoints(0)
-      .map(({ requests }) => requests.filter(isWatch).map(resourceNameOf))
-      .reduce((common, ofRun) => common.filter((resource) => ofRun.includes(resource)));
+    for (const run of runs) this.#addStates(run);
+    // Step 0 starts the controller.
+    this.watchedResources = findWatchedInAll(this.checkpoints(0));
   }
 
   /** Returns the checkpoint of each of the first clean runs after a step. */
-  checkpoints(index: number): Checkpoint[] {
-    return this.runs.flatMap((run) => run[index] ?? []);
+  checkpoints(stepIndex: number): Checkpoint[] {
+    return this.runs.flatMap((run) => run[stepIndex] ?? []);
   }
 
   /** Returns the state of each clean run after a step, including the long runs. */
-  states(index: number): readonly State[] {
-    return this.#states[index] ?? [];
+  states(stepIndex: number): readonly State[] {
+    return this.#states[stepIndex] ?? [];
+  }
+
+  /** The state of the first clean run after each step. */
+  get statesOfFirstRun(): State[] {
+    return this.#states.flatMap((statesOfStep) => statesOfStep.slice(0, 1));
+  }
+
+  /** Returns the most time and the most writes that a run took for a step, or a range of steps. */
+  maxCost(firstIndex: number, lastIndex = firstIndex): Cost {
+    const ranges = this.runs.map((run) => run.slice(firstIndex, lastIndex + 1));
+    const maxTotalOf = (measure: keyof Cost): number => {
+      const totals = ranges.map((range) => range.reduce((sum, step) => sum + step[measure], 0));
+      return Math.max(...totals);
+    };
+    return { idleMs: maxTotalOf('idleMs'), writeCount: maxTotalOf('writeCount') };
   }
 
   /** Returns the objects that a step's own action has created, changed or deleted. */
-  changedByStep(index: number): ObjectHistory[] {
-    const histories = this.checkpoints(index)[0]?.snapshot.histories ?? [];
+  changedByStep(stepIndex: number): ObjectHistory[] {
+    const histories = this.checkpoints(stepIndex)[0]?.snapshot.histories ?? [];
     return histories.filter(({ stepChanges }) => stepChanges.length > 0);
   }
 
@@ -97,25 +110,45 @@ export class Baseline {
     );
   }
 
-  #add(run: readonly Checkpoint[]): void {
-    for (const [index, { snapshot }] of run.entries())
-      (this.#states[index] ??= []).push(this.normalize(snapshot));
+  #addStates(run: readonly Checkpoint[]): void {
+    for (const [stepIndex, { snapshot }] of run.entries())
+      (this.#states[stepIndex] ??= []).push(this.normalize(snapshot));
   }
 
   /**
    * Adds a clean run that went on waiting after its last step. Returns how the state changed
    * during that wait. Any such difference means that the clean runs were cut short.
    */
-  addLongRun(run: readonly Checkpoint[], state: State): Difference[] {
-    this.#add(run);
-    const states = this.#states[run.length - 1] ?? [];
-    // Two differences are not unfinished work: a random value that was generated again (`changes`),
-    // and objects that were created after the deletion of their owner (`surplus` without `excess`).
-    const isUnfinishedWork = ({ type, excess = 0 }: Difference): boolean =>
-      type === 'surplus' ? excess > 0 : type !== 'changes';
-    const differences = compare(states, state).filter(isUnfinishedWork);
-    this.periodicWrites.push(...writesBetween(states.at(-1) ?? state, state));
-    states.push(state);
-    return differences;
+  addLongRun(run: readonly Checkpoint[], afterWait: State): Difference[] {
+    this.#addStates(run);
+    const statesOfLastStep = this.#states[run.length - 1] ?? [];
+    const beforeWait = statesOfLastStep.at(-1) ?? afterWait;
+    const lateChanges = compare(statesOfLastStep, afterWait).filter(isUnfinishedWork);
+    this.periodicWrites.push(...writesBetween(beforeWait, afterWait));
+    statesOfLastStep.push(afterWait);
+    return lateChanges;
   }
+}
+
+/** Returns the key of each object that has existed in a run, such as `Secret default/db-7f3a`. */
+function listObjectKeys(run: readonly Checkpoint[], constants: Constants): string[] {
+  const keys = run.flatMap(({ snapshot: { histories, timeMs } }) =>
+    histories.map((history) => keyOf(history, { nowMs: timeMs, constants })),
+  );
+  return [...new Set(keys)];
+}
+
+/** Returns the resources for which every one of the checkpoints has a watch request. */
+function findWatchedInAll(checkpoints: readonly Checkpoint[]): string[] {
+  return checkpoints
+    .map(({ requests }) => requests.filter(isWatch).map(resourceNameOf))
+    .reduce((common, watched) => common.filter((resource) => watched.includes(resource)));
+}
+
+function isUnfinishedWork({ type, excess = 0 }: Difference): boolean {
+  // A random value, such as a token, has only been generated again.
+  if (type === 'changes') return false;
+  // More objects were created. `excess` leaves out those whose owner had already been deleted.
+  if (type === 'surplus') return excess > 0;
+  return true;
 }

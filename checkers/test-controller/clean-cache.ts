@@ -26,29 +26,35 @@ const volatileVariables = ['_', 'OLDPWD', 'SHLVL'];
  * command names. It does not cover what those files import.
  */
 function keyOf(settings: Inputs): string {
-  const { command, podBehaviorFile = '' } = settings;
-  // Any part of an argument may name a file, as in `--config=app.yaml` or `sh -c "node main.js"`.
-  const words = command.flatMap((word) => [word, ...word.split(/[\s=]+/)]);
-  // commit.txt is written by each build of frontdesk, so another build has other keys.
-  const paths = [findProgram(command[0] ?? '') ?? '', podBehaviorFile, bundlePath('commit.txt')];
-  const volumeFiles = Object.values(settings.pod?.volumeContents ?? {}).flatMap((directory) =>
-    fs
-      .readdirSync(directory, { recursive: true, encoding: 'utf8' })
-      .map((it) => join(directory, it)),
-  );
-  // A file counts as changed if its size or its modification time has changed.
-  const files = [...paths, ...volumeFiles, ...words].map((path) =>
-    fallBackOnError([], () => {
-      const stats = fs.statSync(path);
-      return stats.isFile() ? [stats.size, stats.mtimeMs] : [];
-    }),
-  );
+  const files = listInputPaths(settings).map(fingerprintOf);
   const env = Object.entries(process.env).filter(([name]) => !volatileVariables.includes(name));
   const inputs = { ...settings, directory: process.cwd(), files, env: env.sort() };
   const text = JSON.stringify(inputs, (_, value: unknown) =>
     typeof value === 'bigint' ? String(value) : value,
   );
   return createHash('sha256').update(text).digest('hex');
+}
+
+/** Returns everything that may be the path of a file on which the runs depend. */
+function listInputPaths({ command, pod, podBehaviorFile = '' }: Inputs): string[] {
+  const program = findProgram(command[0] ?? '') ?? '';
+  // Each build of frontdesk writes this file, so another build has other keys.
+  const buildMarker = bundlePath('commit.txt');
+  const volumeFiles = Object.values(pod?.volumeContents ?? {}).flatMap((directory) => {
+    const names = fs.readdirSync(directory, { recursive: true, encoding: 'utf8' });
+    return names.map((name) => join(directory, name));
+  });
+  // Any part of an argument may name a file, as in `--config=app.yaml` or `sh -c "node main.js"`.
+  const words = command.flatMap((word) => [word, ...word.split(/[\s=]+/)]);
+  return [program, podBehaviorFile, buildMarker, ...volumeFiles, ...words];
+}
+
+/** Returns a file's size and modification time, or an empty list if the path is not a file. */
+function fingerprintOf(path: string): number[] {
+  return fallBackOnError([], () => {
+    const stats = fs.statSync(path);
+    return stats.isFile() ? [stats.size, stats.mtimeMs] : [];
+  });
 }
 
 /** A shorter value would occur in other text by chance. */
@@ -87,7 +93,7 @@ export class CleanRunCache {
 
   read(): Checkpoint[][] | undefined {
     return fallBackOnError(undefined, () => {
-      if (this.#clock.now() - fs.statSync(this.#path).mtimeMs > dayMs) return undefined;
+      if (this.#isExpired(this.#path)) return undefined;
       // Safe because the same build has written the entry.
       return deserialize(fs.readFileSync(this.#path)) as Checkpoint[][];
     });
@@ -102,12 +108,18 @@ export class CleanRunCache {
       const temporary = join(this.#directory, randomUUID());
       fs.writeFileSync(temporary, serialize(runs), { mode: 0o600 });
       fs.renameSync(temporary, this.#path);
-      const paths = fs.readdirSync(this.#directory).map((name) => join(this.#directory, name));
-      // The newest entries come first.
-      paths.sort((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs);
-      for (const [index, path] of paths.entries())
-        if (index >= maxEntries || this.#clock.now() - fs.statSync(path).mtimeMs > dayMs)
-          fs.rmSync(path);
+      this.#removeOldEntries();
     });
+  }
+
+  #removeOldEntries(): void {
+    const paths = fs.readdirSync(this.#directory).map((name) => join(this.#directory, name));
+    const newestFirst = paths.toSorted((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs);
+    for (const [index, path] of newestFirst.entries())
+      if (index >= maxEntries || this.#isExpired(path)) fs.rmSync(path);
+  }
+
+  #isExpired(path: string): boolean {
+    return this.#clock.now() - fs.statSync(path).mtimeMs > dayMs;
   }
 }

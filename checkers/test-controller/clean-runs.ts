@@ -45,6 +45,9 @@ interface LongRun {
   readonly evidence: Evidence;
 }
 
+/** The lines, requests and log that a report prints below an error's message. */
+type Explanation = Omit<SweepDiagnosis, 'message'>;
+
 const cleanRunCount = 3;
 /** The last clean run starts later, so that values with the current second differ among them. */
 const lateStartMs = 1100;
@@ -53,10 +56,11 @@ export class CleanRuns {
   readonly #deps: CleanRunsDeps;
   /** The long runs that have been started, by the index of their last step. */
   readonly #longRuns = new Map<number, Promise<LongRun>>();
+  /** Those that `addLongRun` has already added to the baseline. */
   readonly #addedLongRuns = new Set<LongRun>();
   #finishedCount = 0;
   /** The diagnosis of the first run that was interrupted in a step, as by the time budget. */
-  #unfinished: Omit<SweepDiagnosis, 'message'> | undefined;
+  #unfinished: Explanation | undefined;
 
   constructor(deps: CleanRunsDeps) {
     this.#deps = deps;
@@ -76,7 +80,8 @@ export class CleanRuns {
       await this.#perform(settings.scenario.steps, async (run, checkpoints) => {
         checkActivity(run);
         await inspect(run);
-        this.#finishedCount = runs.push(checkpoints);
+        runs.push(checkpoints);
+        this.#finishedCount = runs.length;
         onProgress(`[${runs.length}/${cleanRunCount}] clean run finished`);
       });
     };
@@ -87,7 +92,7 @@ export class CleanRuns {
   }
 
   /** Says why the first clean runs have used up the time budget, and what to do about it. */
-  explainSpentBudget(): Omit<SweepDiagnosis, 'message'> {
+  explainSpentBudget(): Explanation {
     const { settings, isParallel } = this.#deps;
     const { details = [], requests = [], log = [] } = this.#unfinished ?? {};
     // Step 0 only starts the controller, and has a shorter wait.
@@ -105,12 +110,12 @@ export class CleanRuns {
   }
 
   /**
-   * A fault can merely bring forward what the controller would do later, as after `RequeueAfter`.
-   * One clean run for each step that deviates therefore waits for the whole timeout.
+   * Starts the long run of a step, unless it has been started. It reveals work that the controller
+   * has only postponed, as with `RequeueAfter`, and that a restart would make it do at once.
    */
-  startLongRun(baseline: Baseline, index: number): Promise<LongRun> {
-    const started = this.#longRuns.get(index) ?? this.#performLongRun(baseline, index);
-    this.#longRuns.set(index, started);
+  startLongRun(baseline: Baseline, stepIndex: number): Promise<LongRun> {
+    const started = this.#longRuns.get(stepIndex) ?? this.#performLongRun(baseline, stepIndex);
+    this.#longRuns.set(stepIndex, started);
     return started;
   }
 
@@ -118,13 +123,14 @@ export class CleanRuns {
    * Adds the long run of a step to the baseline, once.
    * @throws DiagnosisError if it shows that the first clean runs ended the step too early.
    */
-  async addLongRun(baseline: Baseline, index: number): Promise<void> {
-    const longRun = await this.startLongRun(baseline, index);
+  async addLongRun(baseline: Baseline, stepIndex: number): Promise<void> {
+    const longRun = await this.startLongRun(baseline, stepIndex);
     if (this.#addedLongRuns.has(longRun)) return;
     this.#addedLongRuns.add(longRun);
     const { step, checkpoints, state, longestPauseMs, evidence } = longRun;
     const lateChanges = baseline.addLongRun(checkpoints, state);
     if (lateChanges.length === 0) return;
+    // A new Job of a CronJob, for example, is due to the time and is not late work of the step.
     const scheduled = lateChanges.find(({ object }) => groupOf(state, object).isScheduled);
     if (scheduled !== undefined) {
       this.#deps.onScheduledWork(scheduled.object);
@@ -140,14 +146,14 @@ export class CleanRuns {
     });
   }
 
-  #performLongRun(baseline: Baseline, index: number): Promise<LongRun> {
+  #performLongRun(baseline: Baseline, stepIndex: number): Promise<LongRun> {
     const { scenario, timeoutMs } = this.#deps.settings;
-    const step = scenario.steps[index];
+    const step = scenario.steps[stepIndex];
     assert(step);
-    return this.#perform(scenario.steps.slice(0, index + 1), async (run, checkpoints) => {
+    return this.#perform(scenario.steps.slice(0, stepIndex + 1), async (run, checkpoints) => {
       const { snapshot, longestPauseMs } = await waitForLateWrites(run, timeoutMs);
       const state = baseline.normalize(snapshot);
-      return { step, checkpoints, state, longestPauseMs, evidence: collectEvidence(run, 0) };
+      return { step, checkpoints, state, longestPauseMs, evidence: collectEvidence(run) };
     });
   }
 
@@ -171,12 +177,15 @@ export class CleanRuns {
         return await atEnd(run, checkpoints);
       } catch (error) {
         const failedStep = steps[checkpoints.length];
-        if (settings.signal.aborted && failedStep) await this.#noteUnfinished(run, failedStep);
-        if (!(error instanceof InconclusiveError) || settings.signal.aborted) throw error;
-        pool.keepFailed(run, undefined);
+        if (settings.signal.aborted) {
+          if (failedStep !== undefined) await this.#noteUnfinished(run, failedStep);
+          throw error;
+        }
+        if (!(error instanceof InconclusiveError)) throw error;
+        pool.keepFailed(run);
         const place = failedStep === undefined ? '' : `, in ${describeStep(failedStep)}`;
         const message = `without any fault${place}: ${error.message}`;
-        throw new DiagnosisError({ message, details: error.details, ...collectEvidence(run, 0) });
+        throw new DiagnosisError({ message, details: error.details, ...collectEvidence(run) });
       }
     });
   }

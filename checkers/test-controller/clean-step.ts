@@ -1,10 +1,9 @@
 // Performs one step of the test scenario, such as an apply, in a run without a fault, and records
 // its result. If the controller does not finish the step, the error says why.
 //
-// A step is finished once nothing has happened for the quiet period (--quiet-period). That period
-// and the timeout count idle time, in which the controller could act but does not; see
-// idle-time.ts. `run.quietMs` is the idle time since the last activity, and `settings.quietMs` is
-// the period.
+// A step is finished once nothing has happened for the quiet period (`settings.quietMs`), and its
+// wait conditions hold. That period and the timeout count idle time, in which the controller could
+// act but does not; see idle-time.ts.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { describeUnreadyPods } from '../../cluster/test-controls/diagnosis.js';
 import { writeVerbs } from '../../cluster/test-controls/match.js';
@@ -49,26 +48,33 @@ const shortQuietPeriodMs = (run: Run): number => run.settings.quietMs / 3;
 /** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
 export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint> {
   await run.perform(step);
-  const { quietMs: quietPeriodMs, timeoutMs } = run.settings;
   const stopwatch = new Stopwatch(run);
+  await waitUntilFinished(run, step, stopwatch);
+  return takeCheckpoint(run, stopwatch);
+}
+
+async function waitUntilFinished(run: Run, step: Step, stopwatch: Stopwatch): Promise<void> {
+  const { quietMs: quietPeriodMs, timeoutMs } = run.settings;
   for (;;) {
     await run.tick();
     checkProcess(run, stopwatch);
     const hasFinishedStarting = step.action.type === 'start' && run.tracker.watches().length > 0;
     const requiredQuietMs = hasFinishedStarting ? shortQuietPeriodMs(run) : quietPeriodMs;
-    const isQuiet = run.quietMs >= requiredQuietMs;
+    const isQuiet = run.quietForMs >= requiredQuietMs;
     // A controller in a write loop is never idle, so real time limits it instead.
     const isLooping =
       !isQuiet && stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > manyWrites;
     const isExpired = isLooping || stopwatch.idleMs >= timeoutMs + quietPeriodMs;
     if ((isQuiet || isExpired) && run.tracker.isConnected) {
       const unmet = await unmetConditions(run, step);
-      if (isQuiet && unmet.length === 0) break;
+      if (isQuiet && unmet.length === 0) return;
       if (isExpired) throw await diagnoseTimeout(run, unmet);
     }
     stopwatch.checkProgress(timeoutMs);
   }
-  const { idleMs, writeCount } = stopwatch;
+}
+
+async function takeCheckpoint(run: Run, { idleMs, writeCount }: Stopwatch): Promise<Checkpoint> {
   const snapshot = await run.snapshot();
   const requests = run.requests(run.stepStartId);
   const { recorder } = run.environment.cluster;
@@ -88,7 +94,7 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
 function checkProcess(run: Run, stopwatch: Stopwatch): void {
   const { exits, log } = run.controller;
   const exit = exits.at(-1);
-  const hasConnected = run.tracker.lastId > 0;
+  const hasConnected = run.tracker.hasEverConnected;
   const hints = (): string[] => findSetupHints(log, { pod: run.settings.pod, hasConnected });
   if (exit !== undefined && (!hasConnected || stopwatch.isCrashLooping)) {
     const when = hasConnected
@@ -150,10 +156,10 @@ async function diagnoseTimeout(run: Run, unmet: readonly Difference[]): Promise<
   ]);
 }
 
-/** Says what a step was still waiting for when the sweep ended. */
+/** Says what a step was still waiting for when the test was interrupted. */
 export async function describeUnfinishedStep(run: Run, step: Step): Promise<string[]> {
   const { pod } = run.settings;
-  if (run.tracker.lastId === 0) {
+  if (!run.tracker.hasEverConnected) {
     const hints = findSetupHints(run.controller.log, { pod, hasConnected: false });
     return ['The controller had not connected yet.', ...hints];
   }
@@ -168,7 +174,7 @@ export async function describeUnfinishedStep(run: Run, step: Step): Promise<stri
 /** @throws InconclusiveError if the run gives nothing to test. */
 export function checkActivity(run: Run): void {
   if (run.controllerChangeCount > 0) return;
-  const rejections = summarizeWrites(run, 0);
+  const rejections = summarizeWrites(run);
   throw new InconclusiveError('the controller changed nothing, so there is nothing to test', [
     ...rejections,
     rejections.length > 0
@@ -184,10 +190,10 @@ export async function waitForLateWrites(
 ): Promise<{ snapshot: Snapshot; longestPauseMs: number }> {
   const stopwatch = new Stopwatch(run);
   let longestPauseMs = 0;
-  while (stopwatch.idleMs < timeoutMs || run.quietMs < shortQuietPeriodMs(run)) {
-    const { quietMs, changeCount } = run;
+  while (stopwatch.idleMs < timeoutMs || run.quietForMs < shortQuietPeriodMs(run)) {
+    const { quietForMs: pauseMs, changeCount: earlierChanges } = run;
     await run.tick();
-    if (run.changeCount > changeCount) longestPauseMs = Math.max(longestPauseMs, quietMs);
+    if (run.changeCount > earlierChanges) longestPauseMs = Math.max(longestPauseMs, pauseMs);
     stopwatch.checkProgress(timeoutMs);
   }
   return { snapshot: await run.snapshot(), longestPauseMs };

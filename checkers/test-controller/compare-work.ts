@@ -3,8 +3,8 @@
 // configuration, and the run with a fault kept the old, identical Pod. Other cases are a write
 // after a restart, an object that an upgrade replaced, and a write that keeps being rejected.
 //
-// A `State` holds the objects after one step of the scenario, in groups with keys such as `Pod
-// default/web-*`. A group is "touched" if the controller or a step has written to it.
+// A `State` holds the objects after one step of the scenario, in groups. A group has a key such as
+// `Pod default/web-*`, and is "touched" if the controller or a step has written to it.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import { isMaskedIn } from './compare.js';
@@ -12,6 +12,7 @@ import type { Difference } from './difference.js';
 import { isStatusPath } from './flatten.js';
 import {
   countCreated,
+  countExisting,
   formatKey,
   groupOf,
   isPod,
@@ -37,32 +38,33 @@ export function compareWork(cleanStates: readonly State[], state: State): Differ
 const countSurvivors = ({ histories }: ObjectGroup): number =>
   histories.filter(({ exists, isNew }) => exists && !isNew).length;
 
+/** Whether an object was created during the current step, and not for an owner that was gone. */
 const hasNewObject = ({ histories }: ObjectGroup): boolean =>
   histories.some(({ isNew, hadDeletedOwner }) => isNew && !hadDeletedOwner);
 
 function describeSkippedWork(clean: readonly ObjectGroup[], actual: ObjectGroup): string[] {
-  const isCompared = clean.some(({ isTouched }) => isTouched);
-  const hasOtherCount = clean.some(({ uids }) => uids.length !== actual.uids.length);
+  const isTouched = clean.some((group) => group.isTouched);
+  const hasOtherCount = clean.some((group) => countExisting(group) !== countExisting(actual));
   // compare.ts already reports a wrong number of touched objects.
-  if (isCompared && hasOtherCount) return [];
-  if (clean.every((group) => countSurvivors(group) < countSurvivors(actual)))
-    return [clean.some(hasNewObject) ? 'was not replaced' : 'was not deleted'];
-  if (isCompared && clean.every(hasNewObject) && !hasNewObject(actual))
-    return ['was never created'];
+  if (isTouched && hasOtherCount) return [];
+  const hasKeptOldObject = clean.every((group) => countSurvivors(group) < countSurvivors(actual));
+  if (hasKeptOldObject) return [clean.some(hasNewObject) ? 'was not replaced' : 'was not deleted'];
+  // The counts are equal, so this is a temporary object, such as a Job that is deleted when done.
+  if (isTouched && clean.every(hasNewObject) && !hasNewObject(actual)) return ['was never created'];
   return [];
 }
 
 /** Compares the commands that the controller ran in Pods, as with `kubectl exec`. */
 function compareCommands(cleanStates: readonly State[], state: State): Difference[] {
-  const known = [...new Set(cleanStates.flatMap(({ commands }) => [...commands]))];
-  const expected = known.filter((it) => cleanStates.every(({ commands }) => commands.has(it)));
-  const missing = expected
+  const inAnyRun = [...new Set(cleanStates.flatMap(({ commands }) => [...commands]))];
+  const inAllRuns = inAnyRun.filter((it) => cleanStates.every(({ commands }) => commands.has(it)));
+  const missing = inAllRuns
     .filter((command) => !state.commands.has(command))
     .map((object): Difference => ({ type: 'skipped', object, message: `${object} was not run` }));
   // If the commands of the clean runs vary, those of this run can, too.
-  if (known.length > expected.length) return missing;
+  if (inAnyRun.length > inAllRuns.length) return missing;
   const additional = [...state.commands]
-    .filter((command) => !known.includes(command))
+    .filter((command) => !inAnyRun.includes(command))
     .map((object): Difference => {
       return { type: 'command', object, message: `${object} ran only in this run` };
     });
@@ -87,7 +89,7 @@ export function writesBetween(before: State, after: State): Difference[] {
       message: `${object}: ${text}`,
     });
     if (countCreated(later) > countCreated(earlier)) return [write('was created')];
-    if (later.uids.length < earlier.uids.length) return [write('was deleted')];
+    if (countExisting(later) < countExisting(earlier)) return [write('was deleted')];
     return fieldsChangedBetween(earlier, later).map((it) => write(`${it} was changed`, it));
   });
 }
@@ -101,8 +103,10 @@ export function findReplaced(
   return selectKeys([before], isTouchedOrPod).flatMap((object): Difference[] => {
     const earlier = groupOf(before, object);
     const later = groupOf(after, object);
-    if (earlier.uids.some((uid) => !later.uids.includes(uid))) {
+    const hasLostObject = earlier.uids.some((uid) => !later.uids.includes(uid));
+    if (hasLostObject) {
       const hasSuccessor = later.uids.some((uid) => !earlier.uids.includes(uid));
+      // A new version may delete what it no longer needs, but the loss of a Pod always counts.
       if (!hasSuccessor && !isPod(earlier)) return [];
       return [{ type: 'replaced', object, message: `${object}: was replaced` }];
     }
@@ -124,6 +128,7 @@ export function findRejected(
   requests: readonly RequestRecord[],
   cleanRequests: readonly RequestRecord[],
 ): Difference[] {
+  // A conflict or a 404 is part of normal work. The map keeps the last other write to each object.
   const lastWrites = new Map(
     requests
       .filter(({ verb, code }) => writeVerbs.includes(verb) && code !== 409 && code !== 404)

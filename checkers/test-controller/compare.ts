@@ -1,6 +1,9 @@
 // Compares the objects of a run with a fault with those of the clean runs, which have no fault,
-// after the same step of the scenario. A result is, for example, `Deployment default/web:
-// spec.replicas is 1, expected 3`.
+// after the same step of the scenario. It checks three things, with results such as these:
+//
+//   which objects exist      Secret default/db: is missing
+//   how many were created    Job default/init-*: 2 created and 1 deleted, expected 1 and 0
+//   their fields             Deployment default/web: spec.replicas is 1, expected 3
 //
 // Objects are compared in groups with a key such as `Pod default/web-*`, and only if the controller
 // or a step has written to them (`isTouched`). A field whose value differs among the clean runs,
@@ -8,9 +11,11 @@
 import { isEmptyAgainstUnset, type Difference } from './difference.js';
 import { isStatusPath, valueAt, wholeItemsSuffix } from './flatten.js';
 import { wholeObject } from './journal.js';
-import { commonPrefixLength, learnRandomSuffixes } from './random-suffixes.js';
+import { learnRandomSuffixes } from './random-suffixes.js';
+import { hideValues, shortenValues } from './shown-values.js';
 import {
   countCreated,
+  countExisting,
   groupOf,
   isGeneratedKey,
   isSecret,
@@ -28,7 +33,7 @@ interface Comparison {
 }
 
 /** Fewer clean runs than this would not show which fields vary. */
-const minPeers = 3;
+const minCleanRuns = 3;
 
 const isTouched = (group: ObjectGroup): boolean => group.isTouched;
 
@@ -36,20 +41,24 @@ export function compare(cleanStates: readonly State[], state: State): Difference
   const differences = selectKeys([...cleanStates, state], isTouched).flatMap((object) => {
     const clean = cleanStates.map((each) => groupOf(each, object));
     const actual = groupOf(state, object);
-    // Fields can be compared only with the "peers": the clean runs that have as many of the
-    // objects.
-    const peers = clean.filter(({ uids }) => uids.length === actual.uids.length);
-    const hasEnoughPeers = peers.length === clean.length || peers.length >= minPeers;
-    return [
-      ...compareExisting({ object, clean, actual }),
-      ...compareCreated({ object, clean, actual }),
-      ...(hasEnoughPeers ? compareFields({ object, clean: peers, actual }) : []),
-    ];
+    return compareGroup({ object, clean, actual });
   });
   // A report shows only the first differences, and a missing object says more than a field.
   return [
     ...differences.filter(({ field }) => field === undefined),
     ...differences.filter(({ field }) => field !== undefined),
+  ];
+}
+
+function compareGroup(comparison: Comparison): Difference[] {
+  const { clean, actual } = comparison;
+  // A group merges the fields of its objects, so two Pods cannot be compared with three.
+  const withSameCount = clean.filter((group) => countExisting(group) === countExisting(actual));
+  const canCompareFields = withSameCount.length >= Math.min(clean.length, minCleanRuns);
+  return [
+    ...compareExisting(comparison),
+    ...compareCreated(comparison),
+    ...(canCompareFields ? compareFields({ ...comparison, clean: withSameCount }) : []),
   ];
 }
 
@@ -59,8 +68,8 @@ const formatRange = (values: readonly number[]): string =>
 
 /** The number of existing objects must be within the range of the clean runs. */
 function compareExisting({ object, clean, actual }: Comparison): Difference[] {
-  const counts = clean.map(({ uids }) => uids.length);
-  const count = actual.uids.length;
+  const counts = clean.map(countExisting);
+  const count = countExisting(actual);
   if (count >= Math.min(...counts) && count <= Math.max(...counts)) return [];
   const side = count < Math.min(...counts) ? 'missing' : 'extra';
   const expected = formatRange(counts);
@@ -73,10 +82,10 @@ function compareExisting({ object, clean, actual }: Comparison): Difference[] {
 /** No more objects may have been created than in a clean run, even if they are gone again. */
 function compareCreated({ object, clean, actual }: Comparison): Difference[] {
   const totalOf = ({ histories }: ObjectGroup): number => histories.length;
-  const deletionsOf = (group: ObjectGroup): number => totalOf(group) - group.uids.length;
+  const deletionsOf = (group: ObjectGroup): number => totalOf(group) - countExisting(group);
   const totals = clean.map(totalOf);
-  // Unlike `totalOf`, this leaves out objects that were garbage-collected because their owner was
-  // already gone when they were created.
+  // Unlike `totalOf`, `countCreated` leaves out objects that were garbage-collected because their
+  // owner was already gone. If only those are additional, the difference later becomes a note.
   const excess = countCreated(actual) - Math.max(...clean.map(countCreated));
   if (excess <= 0 && totalOf(actual) <= Math.max(...totals)) return [];
   const message =
@@ -99,6 +108,7 @@ function compareFields(comparison: Comparison): Difference[] {
   return differences.filter((difference) => !isImplied(difference, differences, paths));
 }
 
+/** Values are JSON text, so `""` is the empty string. */
 const isBlank = (value: string | undefined): boolean => value === undefined || value === '""';
 
 /**
@@ -119,19 +129,27 @@ function compareField(comparison: Comparison, field: string): Difference[] {
   if (isMasked && !isLost) return compareChanges(comparison, field);
   if (value === cleanValue) return [];
   const isHidden = isMasked || (isSecret(comparison.actual) && mayHoldSecretValues(field));
-  const { actual, expected } = (isHidden ? hideValues : shortenValues)(value, cleanValue);
+  const { actual, expected } = isHidden
+    ? hideValues(value, cleanValue)
+    : shortenValues(value, cleanValue);
   const message = `${object}: ${field} is ${actual}, expected ${expected}`;
-  let side: Difference['side'];
-  if (value === undefined) side = 'missing';
-  if (cleanValue === undefined) side = 'extra';
+  const side = sideOf(value, cleanValue);
   const values = { actual: value, expected: cleanValue };
   return [{ type: 'field', object, field, message, side, actual, expected, values }];
 }
 
+/** Says whether the run lacks a field or has it in addition. Undefined if both sides have it. */
+function sideOf(value: string | undefined, cleanValue: string | undefined): Difference['side'] {
+  if (cleanValue === undefined) return 'extra';
+  return value === undefined ? 'missing' : undefined;
+}
+
 /**
- * Whether a difference in a map or a list only repeats what the paths inside it show. For example,
- * `spec.selector is {}, expected unset` adds nothing to `spec.selector.app is unset, expected
- * "web"`.
+ * Whether a difference in a map or a list only repeats what the paths inside it show. The first of
+ * these two adds nothing to the second:
+ *
+ *     spec.selector is {}, expected unset
+ *     spec.selector.app is unset, expected "web"
  */
 function isImplied(
   difference: Difference,
@@ -139,12 +157,14 @@ function isImplied(
   paths: readonly string[],
 ): boolean {
   const { field = '' } = difference;
+  // `spec.rules[*] as a whole` differs whenever a path such as `spec.rules[*].host` does.
   if (field.endsWith(wholeItemsSuffix)) {
     const list = field.slice(0, -wholeItemsSuffix.length);
     return all.some((other) => other !== difference && other.field?.startsWith(`${list}[`));
   }
   const isInside = (path: string) => path.startsWith(`${field}.`) || path.startsWith(`${field}[`);
-  return isEmptyAgainstUnset(difference) && !field.endsWith('[*]') && paths.some(isInside);
+  const isListItem = field.endsWith('[*]');
+  return isEmptyAgainstUnset(difference) && !isListItem && paths.some(isInside);
 }
 
 /** A masked value, such as a password, should not be generated more often than in the clean runs. */
@@ -163,40 +183,6 @@ function compareChanges({ object, clean, actual }: Comparison, field: string): D
 
 const formatTimes = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
-type ShownValues = Readonly<{ actual: string; expected: string }>;
-
-/** Shows only whether a secret or random value is set or empty. */
-function hideValues(actual: string | undefined, expected: string | undefined): ShownValues {
-  const hidden = 'a value (not shown)';
-  const show = (text: string | undefined, replacement: string): string => {
-    if (text === undefined) return 'unset';
-    return text === '""' || text === '{}' ? text : replacement;
-  };
-  return {
-    actual: show(actual, expected === undefined ? hidden : 'different'),
-    expected: show(expected, hidden),
-  };
-}
-
-const maxValueLength = 80;
-/** The number of equal characters that are shown before a difference. */
-const contextLength = 20;
-
-/** Shortens long values to the part where they start to differ. */
-export function shortenValues(
-  actual: string | undefined,
-  expected: string | undefined,
-): ShownValues {
-  const equalLength = commonPrefixLength(actual ?? '', expected ?? '');
-  const start = equalLength < maxValueLength - contextLength ? 0 : equalLength - contextLength;
-  const end = start + maxValueLength;
-  const show = (text: string | undefined): string => {
-    if (text === undefined) return 'unset';
-    return `${start > 0 ? '…' : ''}${text.slice(start, end)}${text.length > end ? '…' : ''}`;
-  };
-  return { actual: show(actual), expected: show(expected) };
-}
-
 /** Returns the fields of each object that `compare` masks. `wholeObject` stands for all of them. */
 export function findMasked(cleanStates: readonly State[]): Map<string, string[]> {
   const masked = new Map<string, string[]>();
@@ -208,10 +194,13 @@ export function findMasked(cleanStates: readonly State[]): Map<string, string[]>
 }
 
 function findMaskedFields(clean: readonly ObjectGroup[]): string[] {
-  if (new Set(clean.map(({ uids }) => uids.length)).size > 1) return [wholeObject];
+  const hasVaryingCount = new Set(clean.map(countExisting)).size > 1;
+  if (hasVaryingCount) return [wholeObject];
   const paths = clean.map(pathsOf);
   const masked = paths
     .flat()
     .filter((path) => isMaskedIn(clean, path) && !path.endsWith(wholeItemsSuffix));
-  return [...new Set(masked.map(learnRandomSuffixes(paths)))];
+  // Paths such as `data.key-7f3a` and `data.key-c019` are listed once, as `data.key-*`.
+  const reducePath = learnRandomSuffixes(paths);
+  return [...new Set(masked.map(reducePath))];
 }

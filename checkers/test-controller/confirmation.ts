@@ -9,14 +9,14 @@
 // A `Suspicion` is a difference that the controller still has time to correct. Both checks may
 // start as soon as there is one, to save time.
 import type { Exit } from './controller-process.js';
-import type { Deviation, Suspicion } from './fault-run.js';
+import type { Deviation, Suspicion } from './deviation.js';
 import { NeverFiredError, NotApplicableError } from './fault-context.js';
-import type { PlannedRun } from './planned-run.js';
+import { targetsLaterWrite, type PlannedRun } from './planned-run.js';
 import { InconclusiveError } from './settings.js';
 import { VariationError } from './variation-error.js';
 
 export type Attempt =
-  /** `exit` is the first exit of the controller, whose restart hides it from the comparison. */
+  /** `exit` is defined if the controller exited by itself, and recovered after its restart. */
   | { readonly type: 'passed'; readonly exit?: Exit | undefined }
   | { readonly type: 'deviated'; readonly deviation: Deviation }
   | { readonly type: 'inconclusive'; readonly error: InconclusiveError };
@@ -40,15 +40,17 @@ export interface AttemptOptions {
 }
 
 export interface ConfirmationDeps {
+  /** Performs the scenario once with the planned fault, on a new cluster. */
   readonly attempt: (planned: PlannedRun, options: AttemptOptions) => Promise<Attempt>;
-  /** Starts the longer clean run of a step, unless it has been started. */
-  readonly startLongRun: (index: number) => void;
-  /** Resolves when the baseline has the longer clean run of a step. */
-  readonly addLongRun: (index: number) => Promise<void>;
+  /** Starts the long run of a step, unless it has been started. */
+  readonly startLongRun: (stepIndex: number) => void;
+  /** Resolves when the long run of a step has ended, and counts among the clean runs. */
+  readonly addLongRun: (stepIndex: number) => Promise<void>;
+  /** Is called if an attempt is discarded because of an object such as the Job of a CronJob. */
   readonly onScheduledWork: (object: string) => void;
   readonly onExit: (planned: PlannedRun, exit: Exit, isRepeated: boolean) => void;
   readonly onProgress: (line: string) => void;
-  /** Whether other runs may start while a run is waiting for its timeout. */
+  /** Whether the long run and the repeat may start before it is certain that they are needed. */
   readonly startsEarly: boolean;
 }
 
@@ -69,12 +71,10 @@ type Decision = Judgement | { readonly result: 'undecided' };
 const undecided: Decision = { result: 'undecided' };
 
 const maxAttempts = 4;
-/**
- * The first two attempts aim at exactly the planned request, and are discarded if scheduled work
- * such as a CronJob may have caused the deviation. Later ones use `atFirstRequest`, and are not
- * discarded.
- */
+/** The first attempts aim at exactly the planned request. Later ones use `atFirstRequest`. */
 const exactAttempts = 2;
+/** Only the first attempts are discarded if a schedule, as of a CronJob, may explain the result. */
+const discardableAttempts = 2;
 /** A deviation that none of this many repeats shows again is inconclusive. */
 const maxRepeats = 3;
 /** The timeout for confirming a deviation that has already outlasted the full timeout. */
@@ -107,8 +107,7 @@ export class Confirmation {
     }
     // How often a controller writes the same object depends on timing. If the fault was planned for
     // a second or later write that never came, it does not apply.
-    const isLaterWrite = (planned.target?.earlierWrites ?? 0) > 0;
-    const wasNotSent = isLaterWrite && context.lastError instanceof NeverFiredError;
+    const wasNotSent = targetsLaterWrite(planned) && context.lastError instanceof NeverFiredError;
     return judgementOf(wasNotSent ? 'not-applicable' : 'inconclusive', context.lastError);
   }
 
@@ -135,7 +134,7 @@ export class Confirmation {
     return (suspicion) => {
       if (hasStarted) return;
       hasStarted = true;
-      if (needsLongRun(planned)) this.#deps.startLongRun(suspicion.index);
+      if (needsLongRun(planned)) this.#deps.startLongRun(suspicion.stepIndex);
       if (!suspicion.isWarning)
         void this.#sharedRepeat(planned, suspicion, Math.min(timeoutMs, repeatTimeoutMs));
     };
@@ -144,7 +143,8 @@ export class Confirmation {
   /** After the first exit of the controller, one more attempt shows whether the exit repeats. */
   #afterPass(context: AttemptContext, exit: Exit | undefined): Decision {
     if (context.firstExit !== undefined) {
-      this.#deps.onExit(context.planned, context.firstExit, exit !== undefined);
+      const hasExitedAgain = exit !== undefined;
+      this.#deps.onExit(context.planned, context.firstExit, hasExitedAgain);
       return { result: 'passed' };
     }
     if (exit === undefined) return { result: 'passed' };
@@ -165,7 +165,7 @@ export class Confirmation {
     const { addLongRun, onProgress, onScheduledWork, startsEarly } = this.#deps;
     const { planned, timeoutMs, earlierAttempts } = context;
     // A schedule that happened to be due during this attempt is unlikely to be due in the next.
-    if (deviation.scheduledObject !== undefined && earlierAttempts < exactAttempts) {
+    if (deviation.scheduledObject !== undefined && earlierAttempts < discardableAttempts) {
       onScheduledWork(deviation.scheduledObject);
       return undecided;
     }
@@ -173,12 +173,16 @@ export class Confirmation {
     const detail = firstDifference === undefined ? '' : ` (${firstDifference})`;
     onProgress(`Confirming ${planned.id}: ${deviation.summary}${detail}`);
     const limitMs = deviation.hasTimedOut ? Math.min(timeoutMs, repeatTimeoutMs) : timeoutMs;
+    // The repeat can proceed alongside the long run. `#confirm` picks up its result.
     if (startsEarly && !deviation.isWarning) void this.#sharedRepeat(planned, deviation, limitMs);
-    if (needsLongRun(planned)) await addLongRun(deviation.index);
-    const remaining = deviation.recheck();
-    if (remaining !== undefined) return this.#confirm(planned, remaining, limitMs);
-    context.lastError = new VariationError('the clean runs vary too much', deviation);
-    return undecided;
+
+    if (needsLongRun(planned)) await addLongRun(deviation.stepIndex);
+    const unexplained = deviation.recheck();
+    if (unexplained === undefined) {
+      context.lastError = new VariationError('the clean runs vary too much', deviation);
+      return undecided;
+    }
+    return this.#confirm(planned, unexplained, limitMs);
   }
 
   /** The run cannot pass any more. It is inconclusive unless it deviates again at the same step. */
@@ -197,25 +201,29 @@ export class Confirmation {
     const { signature } = suspicion;
     const repeat = this.#repeats.get(signature) ?? this.#repeat(planned, suspicion, timeoutMs);
     this.#repeats.set(signature, repeat);
-    // If the sweep ends, nothing may be waiting for the repeat.
+    // A repeat that was started early may never be awaited, so its rejection is handled here.
     repeat.catch(() => undefined);
     return repeat;
   }
 
   /** Resolves to true if the run deviates at the same step again. */
-  async #repeat(planned: PlannedRun, { index }: Suspicion, timeoutMs: number): Promise<boolean> {
-    const options = { timeoutMs, isRepeat: true, confirmsIndex: index };
+  async #repeat(
+    planned: PlannedRun,
+    { stepIndex }: Suspicion,
+    timeoutMs: number,
+  ): Promise<boolean> {
+    const options = { timeoutMs, isRepeat: true, confirmsIndex: stepIndex };
     const attempt = await this.#deps.attempt(planned, options);
-    return attempt.type === 'deviated' && attempt.deviation.index === index;
+    return attempt.type === 'deviated' && attempt.deviation.stepIndex === stepIndex;
   }
 }
 
-/** In `drift`, another client changes an object, which a longer clean run cannot explain. */
+/** In `drift`, another client changes an object, which a long run cannot explain. */
 const needsLongRun = ({ type }: PlannedRun): boolean => type !== 'drift';
 
 /**
- * The number of writes that change nothing varies, so a fault that skips them can pass over its
- * target. This variant of the run applies the fault to the first matching request instead.
+ * If the clean runs sent two updates without effect before the real one, the fault skips two. That
+ * number varies, so the fault can miss its write. The returned variant of the run skips none.
  */
 function atFirstRequest(planned: PlannedRun): PlannedRun {
   const { target } = planned;

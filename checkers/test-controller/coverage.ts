@@ -18,12 +18,14 @@ import { maskDescriptions, masks } from './masks.js';
 import type { PlannedRun } from './planned-run.js';
 import { formatIgnoreRule } from './rule-flags.js';
 import { describeStep, type Scenario, type Step } from './scenario.js';
+import type { ObjectGroup } from './state.js';
 import type { SweepRun } from './types.js';
 import { findWrites } from './write-points.js';
 
 export interface CoverageInput {
   readonly baseline: Baseline;
   readonly scenario: Scenario;
+  /** Each planned fault with its result. */
   readonly runs: ReadonlyMap<PlannedRun, SweepRun>;
   /** The selected faults, or undefined for a replay. */
   readonly faults: readonly FaultType[] | undefined;
@@ -107,43 +109,62 @@ function describeUntestedWrites(baseline: Baseline, steps: readonly Step[]): str
   });
 }
 
+/** A field whose value differs among the clean runs after a step. */
+interface MaskedField {
+  readonly step: Step;
+  readonly object: string;
+  /** A path, or `wholeObject` if the clean runs differ in how many such objects exist. */
+  readonly field: string;
+}
+
+function listMaskedFields(baseline: Baseline, steps: readonly Step[]): MaskedField[] {
+  return steps.flatMap((step, index) =>
+    [...findMasked(baseline.states(index))].flatMap(([object, fields]) =>
+      fields.map((field) => ({ step, object, field })),
+    ),
+  );
+}
+
 /**
- * Lists the fields in which the clean runs differ. Such a field can still be a difference: if it is
- * lost or generated again, or after a step in which the clean runs agree. Its line then says so.
+ * A masked field can still be reported as a difference, as when a password is lost or generated
+ * again. Calling it unchecked would contradict that report, so its line is more specific.
  */
 function describeMasked(
   baseline: Baseline,
   steps: readonly Step[],
   differing: readonly Subject[],
 ): string[] {
-  const fieldsByObject = new Map<string, string[]>();
-  // These fields are masked after some steps, and yet some run has reported a difference in them.
-  const stepsByPartlyChecked = new Map<string, string[]>();
-  for (const [index, step] of steps.entries()) {
-    for (const [object, fields] of findMasked(baseline.states(index))) {
-      for (const field of fields) {
-        const hasDiffered = differing.some(
-          (it) => it.object === object && (field === wholeObject || it.field === field),
-        );
-        const name = field === wholeObject ? 'its existence' : field;
-        const subject =
-          field === wholeObject
-            ? `whether ${object} exists`
-            : `the exact value of ${field} in ${object}`;
-        if (hasDiffered) append(stepsByPartlyChecked, subject, String(step.number));
-        else append(fieldsByObject, object, name);
-      }
-    }
-  }
+  const masked = listMaskedFields(baseline, steps);
+  const hasDiffered = ({ object, field }: MaskedField): boolean =>
+    differing.some((it) => it.object === object && (field === wholeObject || it.field === field));
   return [
-    ...[...fieldsByObject].map(
-      ([object, fields]) => `masked in ${object}, as the clean runs differ: ${joinUnique(fields)}`,
-    ),
-    ...[...stepsByPartlyChecked].map(
-      ([subject, numbers]) =>
-        `${subject} after step ${joinUnique(numbers)}, as the clean runs differ`,
-    ),
+    ...describeUnchecked(masked.filter((field) => !hasDiffered(field))),
+    ...describePartlyChecked(masked.filter(hasDiffered)),
   ];
+}
+
+function describeUnchecked(masked: readonly MaskedField[]): string[] {
+  const fieldsByObject = new Map<string, string[]>();
+  for (const { object, field } of masked)
+    append(fieldsByObject, object, field === wholeObject ? 'its existence' : field);
+  return [...fieldsByObject].map(
+    ([object, fields]) => `masked in ${object}, as the clean runs differ: ${joinUnique(fields)}`,
+  );
+}
+
+function describePartlyChecked(masked: readonly MaskedField[]): string[] {
+  const stepsBySubject = new Map<string, string[]>();
+  for (const { step, object, field } of masked) {
+    const subject =
+      field === wholeObject
+        ? `whether ${object} exists`
+        : `the exact value of ${field} in ${object}`;
+    append(stepsBySubject, subject, String(step.number));
+  }
+  return [...stepsBySubject].map(
+    ([subject, numbers]) =>
+      `${subject} after step ${joinUnique(numbers)}, as the clean runs differ`,
+  );
 }
 
 /** The API server sets these times in every object. */
@@ -151,23 +172,29 @@ const serverTimes = ['metadata.creationTimestamp', 'metadata.deletionTimestamp']
 
 /** Returns lines such as `the times in Secret default/stamp (data.at)`. */
 function describePlaceholders(baseline: Baseline, steps: readonly Step[]): string[] {
+  // Only the objects that the controller or a step has written are compared at all.
   const groups = steps
     .flatMap((_, index) => [...(baseline.states(index)[0]?.objects ?? [])])
     .filter(([, group]) => group.isTouched);
   return [...maskDescriptions].flatMap(([placeholder, description]) => {
     const fieldsByObject = new Map<string, string[]>();
-    for (const [object, group] of groups) {
-      for (const [field, values] of group.fields()) {
-        if (serverTimes.includes(field) || field.endsWith(wholeItemsSuffix)) continue;
-        if ([field, ...values].some((text) => text.includes(placeholder)))
-          append(fieldsByObject, object, field);
-      }
-      if (placeholder === masks.time && group.isScheduled)
-        append(fieldsByObject, object, 'its name');
-    }
+    for (const [object, group] of groups)
+      for (const field of findFieldsWith(placeholder, group)) append(fieldsByObject, object, field);
     const places = [...fieldsByObject].map(
       ([object, fields]) => `${object} (${joinUnique(fields)})`,
     );
     return lineFor(places, (it) => `${description} in ${it}`);
   });
+}
+
+function findFieldsWith(placeholder: string, group: ObjectGroup): string[] {
+  const fields: string[] = [];
+  for (const [field, values] of group.fields()) {
+    const repeatsOtherFields = field.endsWith(wholeItemsSuffix);
+    if (repeatsOtherFields || serverTimes.includes(field)) continue;
+    if ([field, ...values].some((text) => text.includes(placeholder))) fields.push(field);
+  }
+  // The name of a scheduled object, such as the Job of a CronJob, holds the time.
+  if (placeholder === masks.time && group.isScheduled) fields.push('its name');
+  return fields;
 }

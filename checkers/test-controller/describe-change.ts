@@ -4,9 +4,9 @@
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import type { ClusterRecorder, ObjectRecord } from '../recorder.js';
-import { shortenValues } from './compare.js';
 import { changedPaths, flatten, isStatusPath, valueAt } from './flatten.js';
 import { isSecretObject } from './secret-data.js';
+import { shortenValues } from './shown-values.js';
 import { formatKey } from './state.js';
 
 const maxFields = 3;

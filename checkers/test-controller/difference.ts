@@ -58,6 +58,9 @@ export interface Difference extends Subject {
   readonly excess?: number;
 }
 
+export const messagesOf = (differences: readonly Difference[]): string[] =>
+  differences.map(({ message }) => message);
+
 export const isCorrectable = ({ type }: Difference): boolean =>
   correctableTypes.some((correctable) => correctable === type);
 

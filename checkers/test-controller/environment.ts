@@ -7,33 +7,26 @@
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
-import { getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { mastersGroup } from '../../apiserver/apimachinery/user-info.js';
 import { systemTimeMs } from '../../runtime/clock.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { isolatedEnvironment } from '../../apiserver/kubeconfig/isolated-environment.js';
 import { openSelfSigned } from '../../apiserver/pki/self-signed.js';
-import { inApplyOrder, isNamespace } from '../../cluster/server/initial-objects/apply-order.js';
-import { applyManifests } from '../../cluster/server/initial-objects/initial-objects.js';
 import type { RequestLog } from '../../cluster/test-controls/request-log.js';
 import type { TestControls } from '../../cluster/test-controls/test-controls.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { startCheckedCluster, type CheckedCluster } from '../checked-cluster.js';
+import { installSetup } from './install-setup.js';
 import { randomInitialRevision } from './recorded-versions.js';
-import { OptionError } from './options.js';
 import { fillPaths, reservePorts, type Ports } from './placeholders.js';
-import { issueCertificates } from './pod/certificates.js';
-import type { PodPlan } from './pod/plan.js';
-import { StandIn, type Launch } from './pod/stand-in.js';
+import { StandIn } from './pod/stand-in.js';
 import { stepUser } from './scenario.js';
 import type { ServiceAccountRef, Settings } from './settings.js';
 import { inNamespace } from './setup.js';
-import { clientConfigsOf, isWebhookConfiguration, serviceOf } from './webhooks.js';
+import { clientConfigsOf, serviceOf } from './webhooks.js';
 
 export interface Environment {
   readonly cluster: CheckedCluster;
@@ -60,6 +53,8 @@ const certSubdirectory = 'k8s-webhook-server/serving-certs';
 export async function openEnvironment(settings: Settings): Promise<Environment> {
   const { scenario } = settings;
   const directory = await mkdtemp(join(settings.directory, 'run-'));
+  // The two commands are joined, so that a placeholder such as `{port:metrics}` gets the same port in
+  // the controller and in the old version of --upgrade-from.
   const ports = await reservePorts([...settings.command, ...(settings.upgradeFrom ?? [])]);
   const standIn = settings.pod && new StandIn(settings.pod, directory);
   let cluster: CheckedCluster | undefined;
@@ -73,40 +68,29 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     const objects = settings.setup.map(({ object }) =>
       inNamespace(cloneJson(object), settings.namespace),
     );
-    cluster = await startCluster(settings, await routeWebhooks(settings, objects, ports, standIn));
+    const webhookUrls = await routeWebhooks(settings, objects, ports, standIn);
+    cluster = await startCluster(settings, webhookUrls);
     const controls = cluster.testControls;
     assert(controls);
     for (const rule of scenario.exec) controls.scriptExec(rule);
     const launch = await installSetup(cluster, settings, objects, standIn);
-    const { user, groups } = identityOf(settings.serviceAccount);
-    const kubeconfig = join(directory, 'kubeconfig');
-    await saveKubeconfig(kubeconfig, await cluster.kubeconfigs.forUser(user, groups), settings);
-    const stepKubeconfig = join(directory, 'scenario.kubeconfig');
-    const stepCredential = await cluster.kubeconfigs.forUser(stepUser, [mastersGroup]);
-    await saveKubeconfig(stepKubeconfig, stepCredential, settings);
-    const certDir = join(directory, certSubdirectory);
-    if (scenario.webhooks) await saveServingCertificate(certDir);
-    // `ports.command` is the command followed by that of --upgrade-from. They were joined so that a
-    // placeholder such as `{port:metrics}` gets the same port in both.
-    const words = fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir });
+    const { user, kubeconfig, stepKubeconfig, certDir } = await saveCredentials(
+      cluster,
+      settings,
+      directory,
+    );
+    const bothCommands = fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir });
+    const command = bothCommands.slice(0, settings.command.length);
+    const previousCommand = bothCommands.slice(settings.command.length);
     return {
       cluster,
       controls,
       requestLog: await cluster.startRequestLog(),
       client: cluster.adminClient(stepUser),
       user,
-      command: launch.wrap(words.slice(0, settings.command.length)),
-      previousCommand: settings.upgradeFrom
-        ? launch.wrap(words.slice(settings.command.length))
-        : [],
-      controllerEnv: {
-        ...isolatedEnvironment(kubeconfig),
-        // A killed controller cannot remove its temporary files, such as the binary of `go run`.
-        TMPDIR: directory,
-        // Python would buffer its output, which a kill then loses.
-        PYTHONUNBUFFERED: '1',
-        ...launch.env,
-      },
+      command: launch.wrap(command),
+      previousCommand: settings.upgradeFrom ? launch.wrap(previousCommand) : [],
+      controllerEnv: { ...defaultVariables(kubeconfig, directory), ...launch.env },
       kubeconfigPath: stepKubeconfig,
       close,
     };
@@ -114,6 +98,32 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     await close();
     throw error;
   }
+}
+
+const defaultVariables = (kubeconfig: string, directory: string): NodeJS.ProcessEnv => ({
+  ...isolatedEnvironment(kubeconfig),
+  // A killed controller cannot remove its temporary files, such as the binary of `go run`.
+  TMPDIR: directory,
+  // Python would buffer its output, which a kill then loses.
+  PYTHONUNBUFFERED: '1',
+});
+
+/**
+ * Writes a kubeconfig for the controller, one for the scenario's steps and, if needed, a certificate
+ * for webhooks. Returns the controller's user name and the paths.
+ */
+async function saveCredentials(cluster: CheckedCluster, settings: Settings, directory: string) {
+  const { user, groups } = identityOf(settings.serviceAccount);
+  const kubeconfig = join(directory, 'kubeconfig');
+  await saveKubeconfig(kubeconfig, await cluster.kubeconfigs.forUser(user, groups), settings);
+
+  const stepKubeconfig = join(directory, 'scenario.kubeconfig');
+  const stepCredential = await cluster.kubeconfigs.forUser(stepUser, [mastersGroup]);
+  await saveKubeconfig(stepKubeconfig, stepCredential, settings);
+
+  const certDir = join(directory, certSubdirectory);
+  if (settings.scenario.webhooks) await saveServingCertificate(certDir);
+  return { user, kubeconfig, stepKubeconfig, certDir };
 }
 
 /** Without a ServiceAccount, the controller is an administrator. */
@@ -146,69 +156,6 @@ async function startCluster(
   });
 }
 
-/** Installs the set-up manifests, and returns how to start the command in that cluster. */
-async function installSetup(
-  cluster: CheckedCluster,
-  settings: Settings,
-  objects: readonly KubeObject[],
-  standIn: StandIn | undefined,
-): Promise<Launch> {
-  const { setup, namespace, serviceAccount, pod } = settings;
-  const client = cluster.adminClient('frontdesk-setup');
-  const manifests = objects.map((object, index) => ({
-    object,
-    source: setup[index]?.source ?? '',
-  }));
-  // `helm template` does not print the release's namespace.
-  const used = pod ? objects.map(({ metadata }) => metadata.namespace ?? namespace) : [];
-  for (const name of new Set([namespace, ...used]))
-    if (!objects.some((it) => isNamespace(it) && it.metadata.name === name))
-      manifests.push({
-        object: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } },
-        source: '--namespace',
-      });
-  if (pod === undefined || standIn === undefined) {
-    await install(client, manifests);
-    if (serviceAccount !== undefined) await checkServiceAccount(client, serviceAccount);
-    return { env: {}, wrap: (command) => [...command] };
-  }
-  manifests.push(
-    ...issueCertificates(objects).map((object) => ({
-      object,
-      source: 'cert-manager',
-    })),
-  );
-  // Each replica would need a process of its own.
-  for (const object of objects)
-    if (isDeploymentOf(pod, object)) getOrCreateObject(object, 'spec')['replicas'] = 1;
-  // The webhooks come last, because nothing serves them until the Pod exists.
-  const webhooks = manifests.filter(({ object }) => isWebhookConfiguration(object));
-  const others = manifests.filter((manifest) => !webhooks.includes(manifest));
-  await install(client, others);
-  const launch = await standIn.prepare(cluster, client);
-  await install(client, webhooks);
-  return launch;
-}
-
-const isDeploymentOf = (pod: PodPlan, { kind, metadata }: KubeObject): boolean =>
-  kind === 'Deployment' && metadata.namespace === pod.namespace && metadata.name === pod.deployment;
-
-async function install(client: LocalClient, manifests: readonly SourceManifest[]): Promise<void> {
-  await applyManifests(client, inApplyOrder(manifests)).catch((error: unknown) => {
-    throw new UsageError(describeFailure(error).line);
-  });
-}
-
-async function checkServiceAccount(client: LocalClient, account: ServiceAccountRef): Promise<void> {
-  await client
-    .get({ apiVersion: 'v1', kind: 'ServiceAccount', ...account })
-    .catch((error: unknown) => {
-      if (!(error instanceof ApiError)) throw error;
-      const name = `${account.namespace}/${account.name}`;
-      throw new OptionError('serviceAccount', `the manifests of -f have no ServiceAccount ${name}`);
-    });
-}
-
 /** Adds the default namespace to the context. */
 async function saveKubeconfig(path: string, text: string, { namespace }: Settings): Promise<void> {
   const context = `  context:\n    namespace: ${JSON.stringify(namespace)}\n`;
@@ -216,7 +163,10 @@ async function saveKubeconfig(path: string, text: string, { namespace }: Setting
   await writeFile(path, withNamespace, { mode: 0o600 });
 }
 
-/** Returns the values of --webhook-service-url that lead the webhooks to the controller. */
+/**
+ * Returns the values of --webhook-service-url that lead the webhooks to the controller, such as
+ * `system/webhook=https://127.0.0.1:9443`. Without --as-pod, it removes their CA bundles in `objects`.
+ */
 async function routeWebhooks(
   { pod, scenario: { webhooks } }: Settings,
   objects: readonly KubeObject[],
@@ -224,8 +174,10 @@ async function routeWebhooks(
   standIn: StandIn | undefined,
 ): Promise<string[]> {
   const chosenPort = ports.webhook ?? webhooks?.port;
-  const urlFor = async (service: string, port: number): Promise<string> =>
-    `${service}=https://127.0.0.1:${(await standIn?.expose(port)) ?? port}`;
+  const urlFor = async (service: string, port: number): Promise<string> => {
+    const hostPort = standIn === undefined ? port : await standIn.expose(port);
+    return `${service}=https://127.0.0.1:${hostPort}`;
+  };
   if (pod !== undefined)
     return Promise.all(
       Object.entries(pod.webhookPorts).map(([service, port]) =>

@@ -133,6 +133,8 @@ export function excerptLog(lines: readonly string[], count: number): string[] {
 /**
  * Returns the last effective writes and rejections. Of the earlier ones, it keeps the one that met the
  * fault, the first distinct errors, and the first deletions and writes of the objects that differ.
+ * @param crashRuleId The fault rule that held a response while the controller was killed.
+ * @param objects The keys of the objects that differ, such as `Pod default/web-*`.
  */
 export function excerptRequests(
   records: readonly RequestRecord[],
@@ -149,14 +151,14 @@ export function excerptRequests(
     (entry) => rejections.find(({ line }) => line === entry.line) === entry,
   );
   const effective = entries.filter(({ record }) => record.changed === true);
+  const deletions = effective.filter(({ record }) => record.verb.startsWith('delete'));
+  const writesToObjects = effective.filter(({ record }) => isOneOf(objects, record));
   const kept = [
     ...entries.slice(-maxRequests),
     ...entries.filter(({ record }) => record.fault !== undefined),
     ...distinctRejections.slice(0, maxEarlierErrors),
-    ...effective
-      .filter(({ record }) => record.verb.startsWith('delete'))
-      .slice(0, maxFocusedWrites),
-    ...effective.filter(({ record }) => isOneOf(objects, record)).slice(0, maxFocusedWrites),
+    ...deletions.slice(0, maxFocusedWrites),
+    ...writesToObjects.slice(0, maxFocusedWrites),
   ];
   const keptIndexes = new Set(kept.map(({ index }) => index));
   return excerpt(
@@ -192,15 +194,16 @@ export function excerptFaultLog(
 interface EvidenceFocus {
   /** The objects that differ. */
   readonly objects?: readonly string[];
+  /** The log of a run without a fault, after each step. */
   readonly cleanLogs?: readonly (readonly string[])[] | undefined;
   /** The number of log lines before the fault. */
   readonly earlierLines?: number;
 }
 
-/** Covers the requests after `afterId`, above all those to `objects`, and the log. */
+/** Returns excerpts of the controller's log, and of its requests with an ID above `afterId`. */
 export const collectEvidence = (
   run: Run,
-  afterId: number,
+  afterId = 0,
   { objects = [], cleanLogs = [], earlierLines = 0 }: EvidenceFocus = {},
 ): Evidence => ({
   requests: excerptRequests(run.requests(afterId), run.crashRuleId, objects),
@@ -214,7 +217,7 @@ export function findLastError(log: readonly string[]): string | undefined {
 }
 
 /** Returns lines such as `40 x update Website/status default/shop: 200`. */
-export const summarizeWrites = (run: Run, afterId: number): string[] =>
+export const summarizeWrites = (run: Run, afterId = 0): string[] =>
   summarizeByCount(
     run.requests(afterId).filter(isNotable),
     (record) => {

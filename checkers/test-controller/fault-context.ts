@@ -26,9 +26,12 @@ export interface FaultContext {
    * The idle time that the controller's start and the first of these steps take without a fault.
    */
   readonly cleanIdleMs: number;
-  /** Performs the step, and waits until it has had its normal result. */
+  /** Performs the planned step without a fault, and waits until it has its usual result. */
   readonly finishStep: () => Promise<void>;
-  /** Records and returns the state before a fault that follows its step. */
+  /**
+   * Records and returns the present state. A fault such as `restart` calls this just before it acts,
+   * so that the controller's reaction can be told from its earlier work.
+   */
   readonly recordState: () => Promise<State>;
   /** Whether the controller has opened its watches. */
   readonly isReady: () => boolean;
@@ -38,7 +41,7 @@ export interface ActiveFault {
   /** Whether the fault has affected the controller. */
   hasFired(): boolean;
   /** For how long the controller must be quiet before its state is compared. */
-  readonly quietMs: number;
+  readonly requiredQuietMs: number;
   /** Lines for a finding, which say what the controller was shown. */
   readonly details?: readonly string[];
 }
@@ -65,7 +68,7 @@ export function expectPromptReaction(
   { run }: FaultContext,
   hasFired = (): boolean => true,
 ): ActiveFault {
-  return { hasFired, quietMs: run.settings.quietMs / 3 };
+  return { hasFired, requiredQuietMs: run.settings.quietMs / 3 };
 }
 
 /** Builds the result of a fault after which a controller may pause, as before a retry. */
@@ -73,7 +76,7 @@ export function expectDelayedReaction(
   { run }: FaultContext,
   hasFired = (): boolean => true,
 ): ActiveFault {
-  return { hasFired, quietMs: run.settings.quietMs };
+  return { hasFired, requiredQuietMs: run.settings.quietMs };
 }
 
 /** Injects a rule that affects only the controller's requests. */

@@ -32,6 +32,7 @@ function isSameBug(a: Symptom, b: Symptom): boolean {
   const isAtSameWrite = a.write !== undefined && a.write === b.write;
   // If a controller keeps writing, the fields that differ are arbitrary, so only the type counts.
   if (a.type === 'never-at-rest' || b.type === 'never-at-rest') return a.type === b.type;
+  // One finding shows all the damage of the other.
   if (covers(a.subjects, b.subjects) || covers(b.subjects, a.subjects)) return true;
   const sharesObject = a.subjects.some(({ object }) =>
     b.subjects.some((it) => it.object === object),
@@ -41,10 +42,11 @@ function isSameBug(a: Symptom, b: Symptom): boolean {
   return sharesObject && a.type === b.type && a.fault === b.fault;
 }
 
-/** Whether `all` has each of `some`. An empty list is no evidence of a common cause. */
-const covers = (all: readonly Subject[], some: readonly Subject[]): boolean =>
-  some.length === 0
-    ? all.length === 0
-    : some.every(({ object, field }) =>
-        all.some((it) => it.object === object && it.field === field),
-      );
+/** Whether `all` has each of `some`. */
+function covers(all: readonly Subject[], some: readonly Subject[]): boolean {
+  // Otherwise, a finding without subjects would match every other finding.
+  if (some.length === 0) return all.length === 0;
+  return some.every(({ object, field }) =>
+    all.some((it) => it.object === object && it.field === field),
+  );
+}

@@ -26,7 +26,7 @@ export type Fields = ReadonlyMap<string, readonly string[]>;
 type Leaf = readonly [path: string, value: string];
 
 export interface FlattenOptions {
-  /** Is applied to each path and value. */
+  /** Is applied to each path and value, for example to replace a timestamp with `<time>`. */
   readonly rewrite?: (text: string) => string;
   /** Selects the paths to keep. Default: all. */
   readonly isCompared?: (path: string) => boolean;
@@ -55,6 +55,9 @@ const outdatedGeneration = '<outdated>';
  * `[{a: 1, b: 1}, {a: 2, b: 2}]` would equal `[{a: 1, b: 2}, {a: 2, b: 1}]`.
  */
 export const wholeItemsSuffix = '[*] as a whole';
+
+/** The key of a list item that has neither a name nor a type, as in `spec.tolerations[*]`. */
+export const unnamedItem = '*';
 
 export const isStatusPath = (path: string): boolean => /^status(?:$|[.[])/.test(path);
 
@@ -109,26 +112,30 @@ function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
     const leavesByItem = items.map((item) => visit(`${path}[${keyOfItem(item)}]`, item));
     const leaves = leavesByItem.flat();
     if (items.length === 1) return leaves;
+    // Init containers run one after another, so the sequence of their names is a value too.
     if (path.endsWith('.initContainers'))
       return [...leaves, ...leaf(`${path}[*] in order`, items.map(keyOfItem).join(', '))];
-    const areUnnamedMaps = items.every((item) => isJsonObject(item) && keyOfItem(item) === '*');
+    const areUnnamedMaps = items.every(
+      (item) => isJsonObject(item) && keyOfItem(item) === unnamedItem,
+    );
     if (!areUnnamedMaps) return leaves;
-    // The shared paths do not show which values belong to the same item, so each item is added whole.
-    const itemPrefix = rewrite(`${path}[*].`);
-    const wholeItems = leavesByItem.flatMap((itemLeaves) => {
-      const members = itemLeaves.map(([at, text]) => `${at.slice(itemPrefix.length)}: ${text}`);
-      return leaf(path + wholeItemsSuffix, `{${members.sort().join(', ')}}`);
-    });
-    return [...leaves, ...wholeItems];
+    return [...leaves, ...leavesByItem.flatMap((itemLeaves) => wholeItem(path, itemLeaves))];
+  }
+
+  /** Joins `list[*].a: 1` and `list[*].b: 2` into the value `{a: 1, b: 2}`. See `wholeItemsSuffix`. */
+  function wholeItem(listPath: string, itemLeaves: readonly Leaf[]): Leaf[] {
+    const prefixLength = rewrite(`${listPath}[*].`).length;
+    const members = itemLeaves.map(([path, value]) => `${path.slice(prefixLength)}: ${value}`);
+    return leaf(listPath + wholeItemsSuffix, `{${members.sort().join(', ')}}`);
   }
 
   return visit('', object);
 }
 
-/** Returns the name or the type of a list item, or `*` if it has neither. */
+/** Returns the name or the type of a list item, or `unnamedItem` if it has neither. */
 export function keyOfItem(item: Json): string {
   const key = isJsonObject(item) ? (item['name'] ?? item['type']) : undefined;
-  return typeof key === 'string' ? key : '*';
+  return typeof key === 'string' ? key : unnamedItem;
 }
 
 export const valueAt = (fields: Fields, path: string): string | undefined =>

@@ -9,9 +9,9 @@ export interface IdleTime {
   /** The idle time since the run began. */
   readonly idleMs: number;
   /** The idle time since the last activity, such as a change to an object. */
-  readonly quietMs: number;
+  readonly quietForMs: number;
   /** The idle time since the last activity or request. A controller that polls is quiet, not silent. */
-  readonly silentMs: number;
+  readonly silentForMs: number;
   /** The number of idle ticks since the last busy one. */
   readonly idleTicks: number;
 }
@@ -29,7 +29,7 @@ export interface Tick {
   readonly hadRequest: boolean;
 }
 
-export const noIdleTime: IdleTime = { idleMs: 0, quietMs: 0, silentMs: 0, idleTicks: 0 };
+export const noIdleTime: IdleTime = { idleMs: 0, quietForMs: 0, silentForMs: 0, idleTicks: 0 };
 
 /** The length of a tick while work may be on its way. A steady run has long ticks. */
 export const shortTickMs = 25;
@@ -42,8 +42,8 @@ const silenceUntilSteadyMs = 3000;
  * A run is steady if nothing suggests that work is on its way. After a long silence it stays steady,
  * even if background work such as a lease renewal makes single ticks busy.
  */
-const isSteady = ({ idleTicks, silentMs }: IdleTime): boolean =>
-  idleTicks > idleTicksUntilSteady || silentMs > silenceUntilSteadyMs;
+const isSteady = ({ idleTicks, silentForMs }: IdleTime): boolean =>
+  idleTicks > idleTicksUntilSteady || silentForMs > silenceUntilSteadyMs;
 
 /**
  * Ticks grow with the silence, because many waiting runs would otherwise keep this process busy.
@@ -51,7 +51,7 @@ const isSteady = ({ idleTicks, silentMs }: IdleTime): boolean =>
  */
 export function nextTickMs(time: IdleTime): number {
   if (!isSteady(time)) return shortTickMs;
-  return Math.min(Math.max(time.silentMs / 20, minLongTickMs), maxLongTickMs);
+  return Math.min(Math.max(time.silentForMs / 20, minLongTickMs), maxLongTickMs);
 }
 
 /**
@@ -72,8 +72,8 @@ export function addTick(time: IdleTime, tick: Tick): IdleTime {
   const addedTicks = addedMs > 0 ? 1 : 0;
   return {
     idleMs: time.idleMs + addedMs,
-    quietMs: hadActivity ? 0 : time.quietMs + addedMs,
-    silentMs: hadActivity || hadRequest ? 0 : time.silentMs + addedMs,
+    quietForMs: hadActivity ? 0 : time.quietForMs + addedMs,
+    silentForMs: hadActivity || hadRequest ? 0 : time.silentForMs + addedMs,
     idleTicks: isBusy || hadActivity ? 0 : time.idleTicks + addedTicks,
   };
 }

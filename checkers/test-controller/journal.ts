@@ -3,7 +3,6 @@
 // current step of the scenario, and has changed `data.password` twice". Snapshots of runs with and
 // without a fault are later normalized and compared. Objects that the user ignores and the locks of
 // leader election are left out.
-import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import {
@@ -13,13 +12,13 @@ import {
   type ObjectWrite,
   type ClusterRecorder,
 } from '../recorder.js';
+import { findAssignedValues } from './assigned-values.js';
 import { changedPaths, flatten } from './flatten.js';
 import { isLock } from './leader-lock.js';
-import { masks } from './masks.js';
 import { findRecordedVersions, type VersionTarget } from './recorded-versions.js';
 import { isIgnored, stepUser, type IgnoreRule } from './scenario.js';
 
-/** The history of one UID. */
+/** The history of one object. An object that is deleted and created again has two, one per UID. */
 export interface ObjectHistory extends GroupKind {
   /** The kind, with its group if it is a custom resource and another group has the same kind. */
   readonly kindName: string;
@@ -40,7 +39,7 @@ export interface ObjectHistory extends GroupKind {
   readonly stepChanges: readonly string[];
 }
 
-/** Plain data, so that the cache can hold it. */
+/** A snapshot is plain data, so that it can be cached on disk. */
 export interface Snapshot {
   readonly timeMs: number;
   readonly histories: readonly ObjectHistory[];
@@ -49,7 +48,7 @@ export interface Snapshot {
    * placeholder that replaces it in a comparison, such as `<address>`.
    */
   readonly assigned: ReadonlyMap<string, string>;
-  /** The resourceVersions that the compared objects mention. */
+  /** The resourceVersions that occur in the compared objects, each with the object that had it. */
   readonly versions: ReadonlyMap<string, VersionTarget>;
   /** The commands that the controller ran in this step, as in `Pod db-0: exec "pg_ctl reload"`. */
   readonly commands: readonly string[];
@@ -67,7 +66,6 @@ export interface JournalOptions {
 
 /** In a list of changed fields, this means that the object itself was created or deleted. */
 export const wholeObject = '*';
-const zoneLabel = 'topology.kubernetes.io/zone';
 
 /** Whether the current step has changed the object, and has neither created nor deleted it. */
 export const isUpdatedByStep = ({ isNew, stepChanges }: ObjectHistory): boolean =>
@@ -84,17 +82,17 @@ const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
 });
 
 /** A run takes many snapshots, and each would compare all versions of each object again. */
-const pathsByWrite = new WeakMap<ObjectWrite, string[]>();
+const changedFieldsCache = new WeakMap<ObjectWrite, string[]>();
 
-/** Returns the fields that a write has changed. */
-function pathsOf({ writes }: ObjectRecord, write: ObjectWrite): string[] {
-  let paths = pathsByWrite.get(write);
-  if (paths !== undefined) return paths;
+/** Returns paths such as `spec.replicas`. The first recorded write of an object has none. */
+function fieldsChangedBy({ writes }: ObjectRecord, write: ObjectWrite): string[] {
+  const cached = changedFieldsCache.get(write);
+  if (cached !== undefined) return cached;
   const before = writes[writes.lastIndexOf(write) - 1]?.object ?? write.object;
   const isNewer =
     Number(write.object.metadata.resourceVersion) > Number(before.metadata.resourceVersion);
-  paths = isNewer ? changedPaths(flatten([before]), flatten([write.object])) : [];
-  pathsByWrite.set(write, paths);
+  const paths = isNewer ? changedPaths(flatten([before]), flatten([write.object])) : [];
+  changedFieldsCache.set(write, paths);
   return paths;
 }
 
@@ -108,7 +106,7 @@ export function isChange(
   if (write.effect === 'unchanged' || write.request.subresource === 'scale') return false;
   if (isLock(record) || isIgnored(ignore, subject)) return false;
   if (ignore.length === 0 || write.effect !== 'changed') return true;
-  const paths = pathsOf(record, write);
+  const paths = fieldsChangedBy(record, write);
   // A write is left out only if the user ignores each field that it is known to have changed.
   return paths.length === 0 || paths.some((path) => !isIgnored(ignore, subject, path));
 }
@@ -145,7 +143,7 @@ export function takeSnapshot(recorder: ClusterRecorder, options: JournalOptions)
   return {
     timeMs: options.nowMs,
     histories,
-    assigned: new Map(findAssigned(recorder)),
+    assigned: findAssignedValues(recorder),
     versions: findRecordedVersions(
       compared.map(({ latest }) => latest),
       recorder.records,
@@ -163,64 +161,46 @@ function historyOf(
   const { group, kind, latest, writes, isGone } = record;
   const byController = writes.filter(({ request }) => request.user === controllerUser);
   const bySteps = writes.filter(({ request }) => request.user === stepUser);
-  const changes = new Map<string, number>();
-  for (const path of byController.flatMap((write) => pathsOf(record, write)))
-    if (!isIgnored(ignore, subjectOf(record), path))
-      changes.set(path, (changes.get(path) ?? 0) + 1);
-  const creation = writes.find(({ effect }) => effect === 'created');
+  const byCurrentStep = bySteps.filter(({ request }) => request.startedAtMs >= stepStartMs);
   // An object without a recorded creation is older than the run.
-  const createdAtMs = creation?.request.endedAtMs ?? -Infinity;
-  const precedesCreation = ({ effect, request }: ObjectWrite): boolean =>
-    effect === 'deleted' && request.startedAtMs <= createdAtMs;
+  const creation = writes.find(({ effect }) => effect === 'created');
   return {
     group,
     kind,
     kindName: kindNameOf(record, resources),
     latest,
     exists: !isGone,
-    isNew: createdAtMs >= stepStartMs,
+    isNew: creation !== undefined && creation.request.endedAtMs >= stepStartMs,
     isTouched: byController.length + bySteps.length > 0,
     isCreatedByController: creation?.request.user === controllerUser,
-    hadDeletedOwner: (creation?.object.metadata.ownerReferences ?? []).some(({ uid }) =>
-      recorder.get(uid)?.writes.some(precedesCreation),
-    ),
-    changes,
-    stepChanges: bySteps
-      .filter(({ request, effect }) => request.startedAtMs >= stepStartMs && effect !== 'unchanged')
-      .flatMap((write) => (write.effect === 'changed' ? pathsOf(record, write) : wholeObject)),
+    hadDeletedOwner: creation !== undefined && followsOwnerDeletion(creation, recorder),
+    changes: countChanges(record, byController, ignore),
+    stepChanges: byCurrentStep
+      .filter(({ effect }) => effect !== 'unchanged')
+      .flatMap((write) =>
+        write.effect === 'changed' ? fieldsChangedBy(record, write) : wholeObject,
+      ),
   };
 }
 
-/** Returns what the simulation has assigned by chance. The recorder must have listed the Nodes. */
-function findAssigned(recorder: ClusterRecorder): [value: string, placeholder: string][] {
-  const objectsOf = (kind: string, group = '') =>
-    recorder.list({ group, kind }).map(({ latest }) => latest);
-  const pods = objectsOf('Pod');
-  // Which Nodes get a Pod is chance, so all are masked once any is in use.
-  const isScheduled = pods.some((pod) => getString(pod, 'spec', 'nodeName') !== '');
-  const nodes = isScheduled ? objectsOf('Node') : [];
-  const services = objectsOf('Service');
-  const addresses = [
-    ...pods.map((pod) => getString(pod, 'status', 'podIP')),
-    ...services.map((service) => getString(service, 'spec', 'clusterIP')),
-    ...[...services, ...objectsOf('Ingress', 'networking.k8s.io')]
-      .flatMap((object) => getObjects(object, 'status', 'loadBalancer', 'ingress'))
-      .map((ingress) => getString(ingress, 'ip')),
-    ...nodes
-      .flatMap((node) => getObjects(node, 'status', 'addresses'))
-      .map((entry) => getString(entry, 'address')),
-  ].filter((address) => /^[\d.]+$/.test(address));
-  const nodeNames = nodes.map(({ metadata }) => metadata.name);
-  const zones = nodes.flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? []);
-  const withPlaceholder = (values: readonly string[], placeholder: string) =>
-    values.map((value): [string, string] => [value, placeholder]);
-  return [
-    // A Pod's DNS name has its address with dashes.
-    ...withPlaceholder(
-      [...addresses, ...addresses.map((it) => it.replaceAll('.', '-'))],
-      masks.address,
-    ),
-    ...withPlaceholder(nodeNames, masks.node),
-    ...withPlaceholder(zones, masks.zone),
-  ];
+/** Counts for each field, unless the user ignores it, how many of the writes have changed it. */
+function countChanges(
+  record: ObjectRecord,
+  writes: readonly ObjectWrite[],
+  ignore: readonly IgnoreRule[],
+): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const path of writes.flatMap((write) => fieldsChangedBy(record, write))) {
+    if (isIgnored(ignore, subjectOf(record), path)) continue;
+    counts.set(path, (counts.get(path) ?? 0) + 1);
+  }
+  return counts;
+}
+
+/** Whether the deletion of one of an object's owners had begun when its creation ended. */
+function followsOwnerDeletion(creation: ObjectWrite, recorder: ClusterRecorder): boolean {
+  const owners = creation.object.metadata.ownerReferences ?? [];
+  const isEarlierDeletion = ({ effect, request }: ObjectWrite): boolean =>
+    effect === 'deleted' && request.startedAtMs <= creation.request.endedAtMs;
+  return owners.some(({ uid }) => recorder.get(uid)?.writes.some(isEarlierDeletion));
 }

@@ -87,6 +87,7 @@ function wouldRestoreDeletedObject(record: RequestRecord, recorder: ClusterRecor
   );
 }
 
+/** Collects the requests of all runs, and lists the granted permissions that none of them needed. */
 export class PermissionUse {
   #grants: Grant[] = [];
   /** One request for each verb and path. */
@@ -127,19 +128,22 @@ export class PermissionUse {
 
   /** Returns lines such as `ClusterRole manager: delete, update on secrets`. */
   unused(): string[] {
-    const lines = this.#grants.flatMap((grant) =>
-      grant.rule.apiGroups.flatMap((group) =>
-        grant.rule.resources.flatMap((resource) => {
-          const verbs = grant.rule.verbs.filter(
-            (verb) => !this.#isUsed(grant, verb, group, resource),
-          );
-          const [plural = '', subresource = ''] = resource.split('/');
-          const target = formatResource({ group, plural, subresource });
-          return verbs.length === 0 ? [] : `${grant.role}: ${verbs.join(', ')} on ${target}`;
-        }),
-      ),
-    );
-    return [...new Set(lines)];
+    return [...new Set(this.#grants.flatMap((grant) => this.#describeUnused(grant)))];
+  }
+
+  #describeUnused(grant: Grant): string[] {
+    const { role, rule } = grant;
+    const lines: string[] = [];
+    for (const group of rule.apiGroups) {
+      for (const resource of rule.resources) {
+        const verbs = rule.verbs.filter((verb) => !this.#isUsed(grant, verb, group, resource));
+        if (verbs.length === 0) continue;
+        const [plural = '', subresource = ''] = resource.split('/');
+        const target = formatResource({ group, plural, subresource });
+        lines.push(`${role}: ${verbs.join(', ')} on ${target}`);
+      }
+    }
+    return lines;
   }
 
   #isUsed({ namespace, rule }: Grant, verb: string, group: string, resource: string): boolean {

@@ -11,11 +11,11 @@ import { isKind } from '../recorder.js';
 import { isMaskedIn } from './compare.js';
 import type { ObjectHistory } from './journal.js';
 import type { PlannedRun, StepContext } from './planned-run.js';
-import { groupOf } from './state.js';
+import { countExisting, groupOf } from './state.js';
 import type { WritePoint } from './write-points.js';
 
 /** These kinds are left out, because their deletion waits for other objects or deletes them too. */
-const containerKinds = [
+const excludedKinds = [
   { group: '', kind: 'Namespace' },
   { group: '', kind: 'PersistentVolume' },
   { group: '', kind: 'PersistentVolumeClaim' },
@@ -34,12 +34,14 @@ function planDriftOf(point: WritePoint, context: StepContext): PlannedRun[] {
   const { key, history } = point;
   const clean = baseline.states(index).map((state) => groupOf(state, key));
   const isNewChild = history?.isNew === true && history.isCreatedByController;
-  if (!isNewChild || clean.some(({ uids }) => uids.length === 0)) return [];
-  if (containerKinds.some((kind) => isKind(kind, history))) return [];
+  const existsAfterStep = clean.every((group) => countExisting(group) > 0);
+  if (!isNewChild || !existsAfterStep) return [];
+  if (excludedKinds.some((kind) => isKind(kind, history))) return [];
   // A run's ID ends in the write's path, with the verb replaced: `create/secrets/default/db`
   // becomes `delete/secrets/default/db` or `edit/secrets/default/db`.
   const planChange = (verb: 'delete' | 'edit', change: { patch?: JsonObject }): PlannedRun =>
-    createRun('drift', point.path.replace(/^\w+/, verb), {
+    createRun('drift', {
+      idSuffix: point.path.replace(/^\w+/, verb),
       description: `another client ${verb}s ${key} when the step is finished`,
       drift: { key, ...change },
       isSampledOut: writes.sampledOut.has(point),

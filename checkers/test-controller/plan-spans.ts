@@ -10,12 +10,12 @@
 // fault).
 import type { Span } from './assumptions.js';
 import type { Baseline } from './baseline.js';
-import type { RunType } from './fault-types.js';
 import { isDeletedByStep, isUpdatedByStep, wholeObject, type ObjectHistory } from './journal.js';
-import type { PlannedFields, PlannedRun, StepContext } from './planned-run.js';
+import type { PlannedRun, StepContext } from './planned-run.js';
+import type { Step } from './scenario.js';
 import { findTargets } from './write-points.js';
 
-/** Whether a later step changes a field that an earlier one has set in the same object. */
+/** Whether a later step changes a field that an earlier one has set, if only by a creation. */
 const overwrites = (earlier: ObjectHistory, later: ObjectHistory): boolean =>
   earlier.latest.metadata.uid === later.latest.metadata.uid &&
   earlier.stepChanges.some((path) => path === wholeObject || later.stepChanges.includes(path));
@@ -43,37 +43,44 @@ const replacementDetail =
   'an informer then reports each new object as an update of the old one, often with the same generation';
 
 export function planSpans(context: StepContext): PlannedRun[] {
-  const { baseline, steps, step, index, writes, createRun } = context;
+  const { baseline, steps, step, index, createRun } = context;
   const next = steps[index + 1];
   const span = describeSpan(baseline, index);
   if (next === undefined || span === undefined) return [];
   const runs: PlannedRun[] = [];
-  const add = (type: RunType, path: string, fields: PlannedFields): void => {
-    runs.push(createRun(type, path, { endIndex: index + 1, span, ...fields }));
-  };
+  const bothSteps = { endIndex: index + 1, span };
   const createsAgain = step.action.type === 'delete' && next.action.type === 'apply';
-  // A creation that the controller does not see is the same as a fresh creation of the next step.
+  // If the first step only creates objects, `planFreshCreation` covers a controller that misses it.
   if (!span.startsWithCreation) {
     const description = `the controller sees nothing until step ${next.number} has followed`;
-    add('skipped-step', '', { description, details: createsAgain ? [replacementDetail] : [] });
+    const details = createsAgain ? [replacementDetail] : [];
+    runs.push(createRun('skipped-step', { ...bothSteps, description, details }));
   }
   if (createsAgain) {
     const description = `step ${next.number} creates the objects again as soon as they are gone`;
-    add('recreate', '', { description });
+    runs.push(createRun('recreate', { ...bothSteps, description }));
   }
   // A step that was appended only to create the deleted objects again gets no `overlap` runs.
   if (next.isRecreation === true) return runs;
-  // Each point is a write of the clean runs, such as `create ConfigMap default/web`. The next step
-  // starts when the first such write has been committed.
-  const isAfterCommit = true;
-  for (const point of writes.points)
-    add('overlap', point.path, {
-      description: `step ${next.number} starts right after ${point.label}`,
-      write: point.label,
-      target: findTargets(baseline.checkpoints(index), point.match, isAfterCommit)[0],
-      isSampledOut: writes.sampledOut.has(point),
+  return [...runs, ...planOverlaps(context, next, span)];
+}
+
+/** Plans one run for each of the controller's writes, such as `create ConfigMap default/web`. */
+function planOverlaps(context: StepContext, next: Step, span: Span): PlannedRun[] {
+  const { baseline, index, writes, createRun } = context;
+  const checkpoints = baseline.checkpoints(index);
+  return writes.points.map((write) => {
+    const [firstOccurrence] = findTargets(checkpoints, write.match, { isAfterCommit: true });
+    return createRun('overlap', {
+      idSuffix: write.path,
+      endIndex: index + 1,
+      span,
+      description: `step ${next.number} starts right after ${write.label}`,
+      write: write.label,
+      target: firstOccurrence,
+      isSampledOut: writes.sampledOut.has(write),
     });
-  return runs;
+  });
 }
 
 /**
@@ -83,5 +90,5 @@ export function planSpans(context: StepContext): PlannedRun[] {
 export function planFreshCreation({ baseline, index, createRun }: StepContext): PlannedRun[] {
   if (index <= 1 || !baseline.changedByStep(index).some(isUpdatedByStep)) return [];
   const description = 'the controller sees only the result of all steps so far';
-  return [createRun('fresh-creation', '', { index: 1, description })];
+  return [createRun('fresh-creation', { index: 1, description })];
 }

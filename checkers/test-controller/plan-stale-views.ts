@@ -24,7 +24,7 @@ export function planStaleList({
   index,
   createRun,
 }: StepContext): PlannedRun {
-  return createRun('stale-list', '', {
+  return createRun('stale-list', {
     description: 'restart onto a stale list when the step is finished',
     staleView: { matches: allResources, step: steps[index - 1] ?? step, edge: 'after' },
     notApplicable: baseline.requests.some(acceptsStaleData) ? undefined : neverStale,
@@ -35,24 +35,13 @@ export function planStaleList({
  * Plans the fault `stale-view`, in which only the kinds that the steps write are stale. With
  * everything stale, an early conflict often keeps a controller from doing harm.
  */
-export function planStaleViews({
-  baseline,
-  steps,
-  step,
-  index,
-  createRun,
-}: StepContext): PlannedRun[] {
+export function planStaleViews(context: StepContext): PlannedRun[] {
+  const { baseline, steps, step, index, createRun } = context;
+  // These are the resources that the controller reads with streaming lists (`sendInitialEvents`).
   const streamedResources = baseline.runs
     .flat()
     .flatMap((checkpoint) => checkpoint.streamedResources);
-  const scenarioObjects = steps.flatMap((_, each) => baseline.changedByStep(each));
-  // These runs refuse streaming lists, so a client that streams falls back to a stale list.
-  const reads = baseline.requests
-    .filter((record) => scenarioObjects.some((history) => isKind(history, record)))
-    .filter(
-      (record) => acceptsStaleData(record) || streamedResources.includes(resourceNameOf(record)),
-    );
-  const matches = [...resourcesOf(reads).values()];
+  const matches = selectStaleResources(context, streamedResources);
   const notApplicable = matches.length === 0 ? `${neverStale} what the steps write` : undefined;
   const changed = baseline.changedByStep(index);
   // A view from before an update makes even a correct controller roll back for a moment, so the
@@ -61,20 +50,23 @@ export function planStaleViews({
   const previous = steps[index - 1] ?? step;
   const prefix = "restart onto a view of the scenario's objects from";
   const runs = [
-    createRun('stale-view', 'previous', {
+    createRun('stale-view', {
+      idSuffix: 'previous',
       description: `${prefix} the start of the previous step`,
       staleView: { matches, step: previous, edge: 'after' },
       hidesUpdate: isUpdate,
       notApplicable,
     }),
     // Here the objects have their finalizers and status, so no conflicting write stops the controller.
-    createRun('stale-view', 'settled', {
+    createRun('stale-view', {
+      idSuffix: 'settled',
       description: `${prefix} the settled state before this step`,
       staleView: { matches, step, edge: 'before' },
       hidesUpdate: isUpdate,
       notApplicable,
     }),
-    createRun('stale-view', 'current', {
+    createRun('stale-view', {
+      idSuffix: 'current',
       description: `${prefix} the start of this step`,
       staleView: { matches, step, edge: 'after' },
       notApplicable,
@@ -82,10 +74,26 @@ export function planStaleViews({
   ];
   // `stale-list` covers all kinds for a client that does not stream its lists.
   if (streamedResources.length === 0) return runs;
-  const allKinds = createRun('stale-view', 'all', {
+  const allKinds = createRun('stale-view', {
+    idSuffix: 'all',
     description: 'restart onto a view of all objects from the start of the previous step',
     staleView: { matches: allResources, step: previous, edge: 'after' },
     hidesUpdate: isUpdate,
   });
   return [...runs, allKinds];
+}
+
+/** Selects the resources that the steps write, if the controller could read a stale list of them. */
+function selectStaleResources(
+  { baseline, steps }: StepContext,
+  streamedResources: readonly string[],
+): RequestMatch[] {
+  const scenarioObjects = steps.flatMap((_, index) => baseline.changedByStep(index));
+  const reads = baseline.requests.filter((request) => {
+    const isKindOfScenario = scenarioObjects.some((object) => isKind(object, request));
+    // The fault refuses streaming lists, so a client that streams falls back to a stale list.
+    const isStreamed = streamedResources.includes(resourceNameOf(request));
+    return isKindOfScenario && (acceptsStaleData(request) || isStreamed);
+  });
+  return [...resourcesOf(reads).values()];
 }

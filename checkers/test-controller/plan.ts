@@ -9,7 +9,7 @@ import { stepFaultTypes, writeFaultTypes, type FaultType } from './fault-types.j
 import { planDrift } from './plan-drift.js';
 import { planFreshCreation, planSpans } from './plan-spans.js';
 import { planStaleList, planStaleViews } from './plan-stale-views.js';
-import type { PlannedRun, StepContext } from './planned-run.js';
+import { targetsLaterWrite, type PlannedRun, type StepContext } from './planned-run.js';
 import type { Step } from './scenario.js';
 import { findChangesOf, findTargets, findWrites, sample, type WritePoint } from './write-points.js';
 
@@ -39,8 +39,8 @@ const descriptions = {
 export function planRuns(baseline: Baseline, steps: readonly Step[]): PlannedRun[] {
   return steps.flatMap((step, index) => {
     // Unless `fields` says otherwise, the fault begins and ends within this step.
-    const createRun: StepContext['createRun'] = (type, path, fields) => {
-      const id = [step.number, type, path].filter((part) => part !== '').join('/');
+    const createRun: StepContext['createRun'] = (type, { idSuffix, ...fields }) => {
+      const id = idSuffix ? `${step.number}/${type}/${idSuffix}` : `${step.number}/${type}`;
       return { id, type, step, index, endIndex: index, ...fields };
     };
     const writes = findWrites(baseline, index);
@@ -76,7 +76,7 @@ function planUpgrade({ step, createRun }: StepContext): PlannedRun[] {
   // A deletion leaves the current version nothing to take over.
   if (step.action.type === 'delete') return [];
   const description = 'upgrade when the old version has finished the step';
-  return [createRun('upgrade', '', { index: 0, description })];
+  return [createRun('upgrade', { index: 0, description })];
 }
 
 /**
@@ -85,8 +85,7 @@ function planUpgrade({ step, createRun }: StepContext): PlannedRun[] {
  * selects only the crashes.
  */
 export function isSelected(planned: PlannedRun, faults: readonly FaultType[]): boolean {
-  const isLaterWrite = (planned.target?.earlierWrites ?? 0) > 0;
-  if (!isLaterWrite) return faults.includes(planned.type);
+  if (!targetsLaterWrite(planned)) return faults.includes(planned.type);
   const isLimitedToSomeFaults = writeFaultTypes.some((type) => faults.includes(type));
   return (
     faults.includes('later-writes') && (!isLimitedToSomeFaults || faults.includes(planned.type))
@@ -127,9 +126,10 @@ function planFaultAtWrite(
   const isAfterCommit = type === 'crash' || type === 'lost-response';
   // Each clean run has one checkpoint, which holds its requests during this step.
   const checkpoints = baseline.checkpoints(index);
-  const [first, ...later] = findTargets(checkpoints, match, isAfterCommit);
+  const [first, ...later] = findTargets(checkpoints, match, { isAfterCommit });
   const isSampledOut = writes.sampledOut.has(point);
-  const firstRun = createRun(type, point.path, {
+  const firstRun = createRun(type, {
+    idSuffix: point.path,
     description: `${descriptions[type]} ${point.label}`,
     write: point.label,
     target: first,
@@ -142,7 +142,8 @@ function planFaultAtWrite(
     const number = target.earlierWrites + 1;
     const write = `${point.label} (write ${number})`;
     const changes = findChangesOf(target, checkpoints[0]);
-    return createRun(type, `${point.path}:${number}`, {
+    return createRun(type, {
+      idSuffix: `${point.path}:${number}`,
       description: `${descriptions[type]} ${write}`,
       details: changes.length === 0 ? [] : [`write ${number} changes ${changes.join(', ')}`],
       write,
@@ -158,7 +159,7 @@ function planStepFaults(context: StepContext): PlannedRun[] {
   return stepFaultTypes.map((type) => {
     if (type === 'stale-list') return planStaleList(context);
     const lacksWatch = type.startsWith('watch-') && !isWatching;
-    return context.createRun(type, '', {
+    return context.createRun(type, {
       description: descriptions[type],
       notApplicable: lacksWatch ? 'the controller does not watch' : undefined,
     });
@@ -175,10 +176,12 @@ function planKindLag({ baseline, index, createRun }: StepContext): PlannedRun[] 
   const checkpointsSoFar = baseline.runs[0]?.slice(0, index + 1) ?? [];
   const watched = resourcesOf(checkpointsSoFar.flatMap(({ requests }) => requests).filter(isWatch));
   const requests = baseline.checkpoints(index).flatMap((checkpoint) => checkpoint.requests);
-  return [...resourcesOf(requests.filter(({ changed }) => changed === true))]
+  const written = resourcesOf(requests.filter(({ changed }) => changed === true));
+  return [...written]
     .filter(([name]) => watched.has(name))
     .map(([name, match]) =>
-      createRun('kind-lag', name, {
+      createRun('kind-lag', {
+        idSuffix: name,
         description: `only the watch of ${name} lags`,
         laggingKind: match,
       }),

@@ -44,6 +44,10 @@ export interface PlannedRun {
   readonly isSampledOut?: boolean;
 }
 
+/** Whether the fault is at a repetition of a write in its step, such as the second status update. */
+export const targetsLaterWrite = ({ target }: PlannedRun): boolean =>
+  target !== undefined && target.earlierWrites > 0;
+
 /** The reads that return old data, and the moment that they show. */
 interface StaleView {
   readonly matches: readonly RequestMatch[];
@@ -60,8 +64,12 @@ export interface StepContext {
   readonly index: number;
   /** The controller's writes during this step in those runs. */
   readonly writes: StepWrites;
-  /** Creates a run at this step. `path` is the end of its ID. */
-  readonly createRun: (type: RunType, path: string, fields: PlannedFields) => PlannedRun;
+  /** Creates a run at this step, with the ID `STEP/TYPE` or `STEP/TYPE/SUFFIX`. */
+  readonly createRun: (type: RunType, fields: PlannedFields) => PlannedRun;
 }
 
-export type PlannedFields = Partial<PlannedRun> & Pick<PlannedRun, 'description'>;
+interface PlannedFields extends Partial<PlannedRun> {
+  /** Tells apart the runs of one fault in one step, as `create/configmaps/default/web` does. */
+  readonly idSuffix?: string;
+  readonly description: string;
+}

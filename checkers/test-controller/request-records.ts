@@ -1,4 +1,5 @@
-// Small questions about a record of the request log.
+// Helpers for the records of the API server's request log. test-controller uses them to learn which
+// resources a controller watches and lists, and so which faults can affect it.
 import type {
   RequestMatch,
   RequestRecord,
@@ -9,6 +10,7 @@ import { isRejected } from '../../cluster/test-controls/match.js';
 export const resourceNameOf = ({ resource, group }: Pick<RequestRecord, 'resource' | 'group'>) =>
   group === '' ? resource : `${resource}.${group}`;
 
+/** Whether the request is a watch that the server has accepted. */
 export const isWatch = (record: RequestRecord): boolean =>
   record.verb === 'watch' && !isRejected(record);
 
@@ -16,7 +18,7 @@ export const isWatch = (record: RequestRecord): boolean =>
 export const acceptsStaleData = ({ verb, resourceVersion }: RequestRecord): boolean =>
   verb === 'list' && resourceVersion === '0';
 
-/** Returns a match for each distinct resource of the requests, by `resourceNameOf`. */
+/** Maps each resource of the requests, such as `deployments.apps`, to a fault rule's match for it. */
 export const resourcesOf = (records: readonly RequestRecord[]): Map<string, RequestMatch> =>
   new Map(
     records.map(({ group, resource }) => [

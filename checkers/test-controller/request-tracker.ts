@@ -59,6 +59,11 @@ export class RequestTracker {
     return Math.max(this.#lastFinishedId, ...this.#open().map(({ id }) => id));
   }
 
+  /** Whether any of the controller's processes has sent a request. */
+  get hasEverConnected(): boolean {
+    return this.lastId > 0;
+  }
+
   /** Whether the current process has sent a request. */
   get isConnected(): boolean {
     return this.lastId > this.#processStartId;

@@ -77,7 +77,7 @@ export class RunPool {
   }
 
   /** Marks a run whose failure is certain, and keeps its cluster if the options ask for that. */
-  keepFailed(run: Run, planned: PlannedRun | undefined): void {
+  keepFailed(run: Run, planned?: PlannedRun): void {
     this.markFailed(run);
     if (!this.#options.keepsFailedRun || this.kept !== undefined) return;
     run.isKept = true;

@@ -3,7 +3,7 @@
 // enough, and then `snapshot()` to get the objects.
 //
 // Each tick sleeps briefly and updates two clocks. `idleMs` counts the time in which the controller
-// and the cluster could act but do not, and `quietMs` the part of it since the last activity.
+// and the cluster could act but do not, and `quietForMs` the part of it since the last activity.
 // Timeouts use these, so that a slow machine does not change a result; see idle-time.ts.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isRejected } from '../../cluster/test-controls/match.js';
@@ -44,6 +44,7 @@ export type OnBlocked = () => Promise<void> | void;
 /** Just before a step's action, or just after it, when the controller has not reacted yet. */
 export type ActionEdge = 'before' | 'after';
 
+/** A point in the cluster's history. A fault can later serve lists as they were at this revision. */
 export interface Moment {
   readonly revision: number;
   /** The monotonic time. */
@@ -60,18 +61,25 @@ export class Run {
   controllerChangeCount = 0;
   /** The moments around the action of each step that has been performed. */
   readonly actions = new Map<Step, Record<ActionEdge, Moment>>();
+
+  // The code of a fault sets the following four fields.
+
+  /** For the fault `crash`, the rule that holds the response while the controller is killed. */
+  crashRuleId: number | undefined;
+  /** For the fault `upgrade`, whether a start runs the old version (--upgrade-from). */
+  usesPreviousVersion = false;
+  /** The ID of the old version's last request, or 0 if there has been no upgrade. */
+  lastIdBeforeUpgrade = 0;
+  /** Is called at each tick, so that a fault can act at a certain moment. */
+  onTick: (() => Promise<void>) | undefined;
+
+  // `RunPool` sets the following two.
+
   /** If true, the cluster outlives the run, and the caller must close its environment. */
   isKept = false;
-  /** The fault rule that holds the write after which the controller is killed. */
-  crashRuleId: number | undefined;
-  /** Whether the next start runs the version to upgrade from. */
-  usesPreviousVersion = false;
-  /** The ID of the last request of that version. */
-  upgradeId = 0;
-  /** Is called at each tick. A fault uses it to act at a certain moment. */
-  onTick: (() => Promise<void>) | undefined;
-  /** Is called at each tick in which the run is only waiting. */
+  /** Is called at each tick in which the run is only waiting, so that another run can start. */
   onWaiting: (() => void) | undefined;
+
   #time = noIdleTime;
   #atLastTick = { activity: '', requestCount: 0 };
   #stepStart = { timeMs: 0, afterId: 0 };
@@ -113,8 +121,8 @@ export class Run {
   }
 
   /** The idle time since the last activity. */
-  get quietMs(): number {
-    return this.#time.quietMs;
+  get quietForMs(): number {
+    return this.#time.quietForMs;
   }
 
   /** The number of the controller's writes that changed something or failed. */
@@ -162,7 +170,7 @@ export class Run {
     });
   }
 
-  /** Lets a short time pass. Rejects if the sweep is stopped, or with an OverloadError. */
+  /** Lets a short time pass. Rejects if `settings.signal` aborts, or with an OverloadError. */
   async tick(): Promise<void> {
     const { clock, signal } = this.settings;
     const startMs = clock.monotonic();
@@ -174,6 +182,12 @@ export class Run {
     await this.controller.restartIfDue();
 
     const hadSpareTime = performance.eventLoopUtilization(loopAtStart).idle > 0;
+    this.#updateIdleTime(startMs, hadSpareTime);
+    if (this.quietForMs >= waitingAfterMs) this.onWaiting?.();
+  }
+
+  /** @param hadSpareTime Whether this process's event loop was idle at some point of the tick. */
+  #updateIdleTime(tickStartMs: number, hadSpareTime: boolean): void {
     const current = { activity: this.activity, requestCount: this.tracker.finishedCount };
     const hadActivity = current.activity !== this.#atLastTick.activity;
     const hadRequest = current.requestCount !== this.#atLastTick.requestCount;
@@ -181,9 +195,8 @@ export class Run {
     // Reading the states of the threads is costly, so it is skipped if the tick cannot count anyway.
     const canCount = maxIdleMsOfTick(this.#time, hadSpareTime) > 0;
     const isBusy = hadRequest || this.#isClusterBusy() || (canCount && this.controller.isRunnable);
-    const elapsedMs = clock.monotonic() - startMs;
+    const elapsedMs = this.settings.clock.monotonic() - tickStartMs;
     this.#time = addTick(this.#time, { elapsedMs, hadSpareTime, isBusy, hadActivity, hadRequest });
-    if (this.quietMs >= waitingAfterMs) this.onWaiting?.();
   }
 
   #checkOverload(): void {
@@ -208,42 +221,55 @@ export class Run {
     const { clock } = settings;
     const { action } = step;
     this.#stepStart = { timeMs: clock.monotonic(), afterId: this.tracker.lastId };
-    const now = (): Moment => ({
-      revision: environment.requestLog.revision,
-      timeMs: clock.monotonic(),
-    });
-    const before = now();
+    const before = this.#now();
     const recordAction = (): void => {
-      this.actions.set(step, { before, after: now() });
+      this.actions.set(step, { before, after: this.#now() });
     };
     if (action.type === 'start') return this.controller.start().then(recordAction);
 
     const { signal } = this.#ended;
-    let isBlocked = false;
-    const pause = async (): Promise<void> => {
-      isBlocked = true;
+    let hasRetried = false;
+    const waitBeforeRetry = async (): Promise<void> => {
+      hasRetried = true;
       await sleep(clock, actionRetryMs, signal);
       signal.throwIfAborted();
     };
-    const pendingAction = performAction(action, { environment, settings, pause, signal });
-    // This never rejects. An error of the action is thrown by the `return` below.
-    const hasEnded = Promise.allSettled([pendingAction.then(recordAction)]).then(() => true);
+    const isBlocked = (wallMs: number): boolean =>
+      hasRetried || (action.type === 'run' && wallMs >= settings.quietMs);
+    const pendingAction = performAction(action, { environment, settings, waitBeforeRetry, signal });
+    await this.#tickUntilSettled(pendingAction.then(recordAction), isBlocked, onBlocked);
+    this.resetQuiet();
+    // If the action has failed, this throws its error.
+    return pendingAction;
+  }
+
+  /** Ticks until the action has succeeded or failed. Calls `onBlocked` when it is first blocked. */
+  async #tickUntilSettled(
+    action: Promise<void>,
+    isBlocked: (wallMs: number) => boolean,
+    onBlocked: OnBlocked | undefined,
+  ): Promise<void> {
+    const { clock, timeoutMs } = this.settings;
+    const settled = Promise.allSettled([action]).then(() => true);
+    const settlesSoon = (): Promise<boolean> =>
+      Promise.race([settled, sleep(clock, shortTickMs).then(() => false)]);
     const stopwatch = new Stopwatch(this);
     let hasReportedBlock = false;
-    const endsSoon = () => Promise.race([hasEnded, sleep(clock, shortTickMs).then(() => false)]);
-    while (!(await endsSoon())) {
+    while (!(await settlesSoon())) {
       await this.tick();
       const { wallMs } = stopwatch;
-      if (wallMs > maxWallMs(settings.timeoutMs))
+      if (wallMs > maxWallMs(timeoutMs))
         throw new InconclusiveError(`the step did not end within ${seconds(wallMs)}`);
-      isBlocked ||= action.type === 'run' && wallMs >= settings.quietMs;
-      if (isBlocked && !hasReportedBlock) {
+      if (!hasReportedBlock && isBlocked(wallMs)) {
         hasReportedBlock = true;
         await onBlocked?.();
       }
     }
-    this.resetQuiet();
-    return pendingAction;
+  }
+
+  #now(): Moment {
+    const { revision } = this.environment.requestLog;
+    return { revision, timeMs: this.settings.clock.monotonic() };
   }
 
   /** Gives the controller time to react to something that is not a change to an object. */

@@ -69,26 +69,16 @@ function stringsOf(value: Json | undefined): string[] {
   return typeof value === 'string' ? [value] : [];
 }
 
-/** Notes the samples that probably do not test what the user expects. */
+/** Returns a note for each object that one sample defines twice, or that -f or -k already installs. */
 export function findSampleConflicts(
   samples: readonly Sample[],
   setup: readonly SourceManifest[],
   defaultNamespace: string,
 ): Note[] {
-  const groupByObject = (manifests: readonly SourceManifest[]): Map<string, SourceManifest[]> => {
-    const groups = new Map<string, SourceManifest[]>();
-    for (const manifest of manifests) {
-      const { apiVersion, kind, metadata } = manifest.object;
-      const namespace = metadata.namespace || defaultNamespace;
-      const key = [parseApiVersion(apiVersion).group, kind, namespace, metadata.name].join('/');
-      append(groups, key, manifest);
-    }
-    return groups;
-  };
-  const installed = groupByObject(setup);
+  const installed = groupByObject(setup, defaultNamespace);
   const notes: Note[] = [];
   for (const sample of samples)
-    for (const [key, versions] of groupByObject(sample.manifests)) {
+    for (const [key, versions] of groupByObject(sample.manifests, defaultNamespace)) {
       const { kind = '', metadata } = versions[0]?.object ?? {};
       const name = `${kind} ${metadata?.name ?? ''}`;
       const sources = versions.map(({ source }) => source).join(' and ');
@@ -105,4 +95,19 @@ export function findSampleConflicts(
         });
     }
   return notes;
+}
+
+/** Groups the manifests that define the same object. */
+function groupByObject(
+  manifests: readonly SourceManifest[],
+  defaultNamespace: string,
+): Map<string, SourceManifest[]> {
+  const groups = new Map<string, SourceManifest[]>();
+  for (const manifest of manifests) {
+    const { apiVersion, kind, metadata } = manifest.object;
+    const namespace = metadata.namespace || defaultNamespace;
+    const key = [parseApiVersion(apiVersion).group, kind, namespace, metadata.name].join('/');
+    append(groups, key, manifest);
+  }
+  return groups;
 }

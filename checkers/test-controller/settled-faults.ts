@@ -116,7 +116,7 @@ export async function upgrade(context: FaultContext): Promise<ActiveFault> {
   await context.recordState();
   await run.controller.kill();
   run.usesPreviousVersion = false;
-  run.upgradeId = run.tracker.lastId;
+  run.lastIdBeforeUpgrade = run.tracker.lastId;
   await run.controller.start();
   return expectDelayedReaction(context);
 }

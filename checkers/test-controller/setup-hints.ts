@@ -26,6 +26,13 @@ const hints = [
   },
 ];
 
+const missingKindPattern = /no matches for kind|if kind is a CRD, it should be installed/;
+const missingFilePattern = /no such file|ENOENT|FileNotFound/i;
+const offlinePattern =
+  /network is unreachable|ENETUNREACH|no such host|EAI_AGAIN|dial (?:tcp|udp)/i;
+
+const offlineHint =
+  'The sandbox reaches only the API server. Build the controller before the sweep, and turn off its other connections.';
 const kubeconfigHint =
   'It must use the file that $KUBECONFIG names. {kubeconfig} in the command is the same path.';
 
@@ -35,20 +42,12 @@ export function findSetupHints(
   { pod, hasConnected }: { readonly pod: PodPlan | undefined; readonly hasConnected: boolean },
 ): string[] {
   const mentions = (pattern: RegExp): boolean => log.some((line) => pattern.test(line));
-  if (mentions(/no matches for kind|if kind is a CRD, it should be installed/))
+  if (mentions(missingKindPattern))
     return ['The controller watches a kind that the cluster lacks. Add its CRD with -f.'];
-  if (pod !== undefined && pod.hints.length > 0 && mentions(/no such file|ENOENT|FileNotFound/i))
+  // `pod.hints` name the volumes that stay empty because another container of the Pod does not run.
+  if (pod !== undefined && pod.hints.length > 0 && mentions(missingFilePattern))
     return [...pod.hints];
-  if (pod?.sandbox.isAvailable === true) {
-    const isOffline = mentions(
-      /network is unreachable|ENETUNREACH|no such host|EAI_AGAIN|dial (?:tcp|udp)/i,
-    );
-    return isOffline
-      ? [
-          'The sandbox reaches only the API server. Build the controller before the sweep, and turn off its other connections.',
-        ]
-      : [];
-  }
+  if (pod?.sandbox.isAvailable === true) return mentions(offlinePattern) ? [offlineHint] : [];
   const fixes = hints.filter(({ pattern }) => mentions(pattern)).map(({ fix }) => fix);
   if (fixes.length === 0) return hasConnected ? [] : [kubeconfigHint];
   const sandbox = pod

@@ -33,21 +33,32 @@ export class Slots {
   /** `work` may call `park` whenever it is waiting. An urgent call goes to the front of the queue. */
   async run<T>(work: (park: () => void) => Promise<T>, isUrgent = false): Promise<T> {
     if (this.#freeCount > 0) this.#freeCount -= 1;
-    else if (isUrgent) await new Promise<void>((resolve) => this.#queue.unshift(resolve));
-    else await new Promise<void>((resolve) => this.#queue.push(resolve));
+    else await this.#waitInQueue(isUrgent);
     const slot = { isParked: false };
+    const park = (): void => {
+      if (slot.isParked || !this.#canPark()) return;
+      slot.isParked = true;
+      this.#parkedCount += 1;
+      this.#release();
+    };
     try {
-      return await work(() => {
-        if (slot.isParked || !this.#allowsParking) return;
-        if (this.#parkedCount >= maxParked || !this.#hasSpareTime() || !hasMemory()) return;
-        slot.isParked = true;
-        this.#parkedCount += 1;
-        this.#release();
-      });
+      return await work(park);
     } finally {
       if (slot.isParked) this.#parkedCount -= 1;
       else this.#release();
     }
+  }
+
+  #waitInQueue(isUrgent: boolean): Promise<void> {
+    return new Promise((resolve) => {
+      if (isUrgent) this.#queue.unshift(resolve);
+      else this.#queue.push(resolve);
+    });
+  }
+
+  #canPark(): boolean {
+    if (!this.#allowsParking || this.#parkedCount >= maxParked) return false;
+    return this.#hasSpareTime() && hasMemory();
   }
 
   /** Whether this process's event loop had time to spare in the last complete window. */

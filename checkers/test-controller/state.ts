@@ -66,6 +66,8 @@ export const isSecret = (group: ObjectGroup): boolean => hasCoreKind(group, 'Sec
 
 export const pathsOf = (group: ObjectGroup): string[] => [...group.fields().keys()];
 
+export const countExisting = ({ uids }: ObjectGroup): number => uids.length;
+
 /**
  * Counts the objects that have ever existed. It leaves out those that were created after the
  * deletion of their owner, and have been garbage-collected.

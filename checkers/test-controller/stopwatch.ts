@@ -9,7 +9,7 @@ import { InconclusiveError } from './settings.js';
 interface MeasuredRun {
   readonly settings: { readonly clock: Clock };
   readonly idleMs: number;
-  readonly quietMs: number;
+  readonly quietForMs: number;
   readonly writeCount: number;
   readonly tracker: { readonly finishedCount: number };
   readonly controller: { readonly exits: readonly unknown[] };
@@ -56,8 +56,8 @@ export class Stopwatch {
   }
 
   /** The idle time since the last activity, which may precede the stopwatch. */
-  get quietMs(): number {
-    return this.#run.quietMs;
+  get quietForMs(): number {
+    return this.#run.quietForMs;
   }
 
   get isCrashLooping(): boolean {

@@ -20,6 +20,7 @@ export interface StuckStep {
   readonly note: Note;
 }
 
+/** An indication that the controller is stuck, such as an error that it keeps logging. */
 interface Sign {
   readonly reason: string;
   /** The observation, such as a line of the log. */
@@ -31,16 +32,15 @@ export function findStuckSteps(baseline: Baseline, steps: readonly Step[]): Stuc
   const byReason = new Map<string, StuckStep>();
   for (const [index, step] of steps.entries()) {
     const signsByRun = baseline.checkpoints(index).map((it) => findSigns(it, baseline));
+    const isStuckInEveryRun = signsByRun.every((signs) => signs.length > 0);
     const sign = signsByRun[0]?.[0];
-    if (sign === undefined || signsByRun.some((signs) => signs.length === 0)) continue;
+    if (!isStuckInEveryRun || sign === undefined) continue;
     const { reason, evidence } = sign;
     const message = `the clean runs look stuck in ${describeStep(step)}: ${evidence}; assuming that this is the intended result`;
     // `shapeOfLine` removes numbers and IDs, so that a cause that recurs is listed once.
-    if (!byReason.has(shapeOfLine(reason)))
-      byReason.set(shapeOfLine(reason), {
-        reason,
-        note: { assumption: 'clean-runs-stuck', message },
-      });
+    const key = shapeOfLine(reason);
+    if (byReason.has(key)) continue;
+    byReason.set(key, { reason, note: { assumption: 'clean-runs-stuck', message } });
   }
   return [...byReason.values()];
 }

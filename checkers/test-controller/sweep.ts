@@ -11,16 +11,14 @@
 import { setMaxListeners } from 'node:events';
 import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { errorMessage } from '../../runtime/error-message.js';
-import { pluralize } from '../report.js';
 import { Baseline } from './baseline.js';
 import type { CleanRunCache } from './clean-cache.js';
-import { findLeftovers, findUnwrittenKinds } from './clean-remarks.js';
 import { CleanRuns } from './clean-runs.js';
 import { Confirmation, type Attempt, type AttemptOptions, type Judgement } from './confirmation.js';
-import { describeCoverage } from './coverage.js';
+import type { Deviation } from './deviation.js';
 import type { Subject } from './difference.js';
 import { collectEvidence } from './evidence.js';
-import { FaultRun, type Deviation } from './fault-run.js';
+import { FaultRun } from './fault-run.js';
 import type { FaultType } from './fault-types.js';
 import { OptionError } from './options.js';
 import { judgeDenial, PermissionUse } from './permissions.js';
@@ -37,12 +35,12 @@ import {
   type Settings,
 } from './settings.js';
 import { seconds } from './stopwatch.js';
-import { findStuckSteps } from './stuck-steps.js';
+import { assembleReport } from './sweep-report.js';
 import type { SweepDiagnosis, SweepRun, TestControllerReport } from './types.js';
 
 export interface SweepOptions extends ResultOptions, RunPoolOptions {
   readonly faults: readonly FaultType[];
-  /** The ID of the only run to perform. */
+  /** The ID of the only run to perform, such as `2/restart`. `clean` selects only the clean runs. */
   readonly replay: string | undefined;
   readonly budgetMs: number | undefined;
   readonly cache: CleanRunCache | undefined;
@@ -57,7 +55,7 @@ class BudgetError extends InconclusiveError {}
 export class Sweep {
   readonly #settings: Settings;
   readonly #options: SweepOptions;
-  /** Its reason is the first error that ended the sweep. It also ends the runs that are left over. */
+  /** Aborting it stops all runs. Its reason is the first error that ended the sweep. */
   readonly #ended = new AbortController();
   readonly #results: Results;
   readonly #pool: RunPool;
@@ -70,6 +68,7 @@ export class Sweep {
   readonly #outcomes = new Map<string, Outcome>();
   readonly #startTimesMs = new Map<string, number>();
   readonly #durationsMs = new Map<string, number>();
+  #cleanRunsDurationMs = 0;
 
   constructor(settings: Settings, options: SweepOptions) {
     const signal = AbortSignal.any([settings.signal, this.#ended.signal]);
@@ -105,14 +104,16 @@ export class Sweep {
     try {
       const cached = await this.#replayFromCache();
       baseline = cached ?? (await this.#createBaseline());
-      this.#durationsMs.set(cleanRunId, elapsedMs());
+      this.#cleanRunsDurationMs = elapsedMs();
       plan = this.#selectRuns(baseline);
+      // With a cached baseline, the only selected run has already passed.
       if (cached === undefined) await this.#performFaultRuns(baseline, plan);
     } catch (error) {
       if (!signal.aborted) this.#ended.abort(error);
     }
     cancelBudget();
     const error = this.#whyEndedEarly();
+    // Runs that were started in case they would be needed may still be going on.
     this.#ended.abort(new InconclusiveError('the sweep has ended'));
     await this.#pool.drain();
     return { ...this.#report(baseline, plan, error), durationMs: elapsedMs() };
@@ -158,7 +159,7 @@ export class Sweep {
       onProgress('The result differs from the cached clean runs, so they are repeated');
       return undefined;
     }
-    this.#finish(planned, { result: 'passed' });
+    this.#recordJudgement(planned, { result: 'passed' });
     return baseline;
   }
 
@@ -197,7 +198,7 @@ export class Sweep {
   }
 
   async #performFaultRuns(baseline: Baseline, plan: readonly PlannedRun[]): Promise<void> {
-    const { onProgress, parallel, replay, keepsFailedRun } = this.#options;
+    const { onProgress, parallel, replay } = this.#options;
     const { timeoutMs, stallTimeoutMs } = this.#settings;
     if (replay === cleanRunId) return;
     const selected = interleave(plan.filter((planned) => this.#whyOmitted(planned) === undefined));
@@ -205,22 +206,11 @@ export class Sweep {
     const omitted = plan.length - selected.length;
     const others = omitted === 0 ? '' : ` (and ${omitted} that are not applicable or sampled out)`;
     onProgress(`Runs with a fault: ${selected.length}${others}, ${parallel} at a time`);
-    const confirmation = new Confirmation({
-      attempt: (planned, options) => this.#attempt(baseline, planned, options),
-      startLongRun: (index) => {
-        // If the result turns out to be needed, `addLongRun` reports the error.
-        this.#cleanRuns.startLongRun(baseline, index).catch(() => undefined);
-      },
-      addLongRun: (index) => this.#cleanRuns.addLongRun(baseline, index),
-      onScheduledWork: this.#results.addScheduledWork,
-      onExit: this.#results.addExit,
-      onProgress,
-      // A run that starts early may turn out not to have failed, and must then not be kept.
-      startsEarly: parallel > 1 && !keepsFailedRun,
-    });
+    const confirmation = this.#createConfirmation(baseline);
     const perform = async (planned: PlannedRun): Promise<void> => {
       const limitMs = planned.type === 'watch-stall' ? stallTimeoutMs : timeoutMs;
-      const { result } = this.#finish(planned, await confirmation.judge(planned, limitMs));
+      const judgement = await confirmation.judge(planned, limitMs);
+      const { result } = this.#recordJudgement(planned, judgement);
       onProgress(`[${this.#outcomes.size}/${selected.length}] ${result.padEnd(6)} ${planned.id}`);
     };
     // With one slot, a run is judged before the next starts, so that a time budget ends with verdicts.
@@ -228,6 +218,24 @@ export class Sweep {
     else await Promise.all(selected.map(perform));
     if ([...this.#outcomes.values()].every(({ result }) => result === 'not-applicable'))
       throw new InconclusiveError(noFaultApplies);
+  }
+
+  #createConfirmation(baseline: Baseline): Confirmation {
+    const { onProgress, parallel, keepsFailedRun } = this.#options;
+    return new Confirmation({
+      attempt: (planned, options) => this.#attempt(baseline, planned, options),
+      startLongRun: (stepIndex) => {
+        // If the result turns out to be needed, `addLongRun` reports the error.
+        this.#cleanRuns.startLongRun(baseline, stepIndex).catch(() => undefined);
+      },
+      addLongRun: (stepIndex) => this.#cleanRuns.addLongRun(baseline, stepIndex),
+      onScheduledWork: this.#results.addScheduledWork,
+      onExit: this.#results.addExit,
+      onProgress,
+      // A repeat that starts early may show a deviation that later proves harmless. Its cluster must
+      // not be the one that is kept open for the user to inspect.
+      startsEarly: parallel > 1 && !keepsFailedRun,
+    });
   }
 
   /** Performs a planned run once. Without one, it checks that the baseline still holds. */
@@ -245,15 +253,14 @@ export class Sweep {
       const faultRun = new FaultRun(run, runOptions);
       try {
         const deviation = await faultRun.perform();
-        for (const warning of faultRun.warnings) this.#results.addWarning(warning, planned?.id);
-        for (const { type, message } of faultRun.notes)
-          this.#results.addNote({ assumption: type, message });
+        this.#addWarningsAndNotes(faultRun, planned);
         if (deviation === undefined) {
           const [exit] = run.controller.exits;
           if (exit !== undefined || faultRun.warnings.length > 0) this.#pool.markFailed(run);
           return { type: 'passed', exit };
         }
-        const confirmsFinding = deviation.type !== undefined && deviation.index === confirmsIndex;
+        const confirmsFinding =
+          deviation.type !== 'warning' && deviation.stepIndex === confirmsIndex;
         if (confirmsFinding) this.#pool.keepFailed(run, planned);
         else this.#pool.markFailed(run);
         return { type: 'deviated', deviation };
@@ -267,6 +274,12 @@ export class Sweep {
     });
   }
 
+  #addWarningsAndNotes(faultRun: FaultRun, planned: PlannedRun | undefined): void {
+    for (const warning of faultRun.warnings) this.#results.addWarning(warning, planned?.id);
+    for (const { type, message } of faultRun.notes)
+      this.#results.addNote({ assumption: type, message });
+  }
+
   /**
    * Records which permissions a run has used or was denied. In an upgrade, the roles are those of
    * the new version, so the requests of the old one do not count.
@@ -275,7 +288,7 @@ export class Sweep {
     if (run.usesPreviousVersion) return;
     const { streamedResources } = run.tracker;
     const { recorder } = run.environment.cluster;
-    for (const record of run.tracker.all(run.upgradeId)) {
+    for (const record of run.tracker.all(run.lastIdBeforeUpgrade)) {
       this.#permissions.recordUse(record, streamedResources);
       const denial = judgeDenial(record, recorder, this.#settings.scenario.optionalPermissions);
       if (denial.type === 'note') this.#results.addNote(denial.note);
@@ -289,12 +302,13 @@ export class Sweep {
         differences: [record.message ?? ''],
         subjects: [{ object: permission }],
         hint: `If the controller works without it, pass --optional-permission ${quoteArgument(permission)}`,
+        // The excerpt starts with the denied request.
         ...collectEvidence(run, record.id - 1),
       });
     }
   }
 
-  #finish(planned: PlannedRun, judgement: Judgement): Outcome {
+  #recordJudgement(planned: PlannedRun, judgement: Judgement): Outcome {
     const outcome =
       judgement.result === 'confirmed'
         ? this.#addDeviation(planned, judgement.deviation)
@@ -308,11 +322,11 @@ export class Sweep {
 
   #addDeviation(planned: PlannedRun, deviation: Deviation): Outcome {
     const { type, summary, hasTimedOut } = deviation;
-    // A deviation without a type of finding has only warnings.
-    if (type === undefined) {
+    if (type === 'warning') {
       for (const warning of deviation.warnings) this.#results.addWarning(warning, planned.id);
       return { result: 'passed' };
     }
+    // With a shortened --timeout, a correct controller may still be waiting to retry.
     const mayBeWaiting =
       hasTimedOut && type !== 'never-at-rest' && this.#settings.timeoutMs < defaultTimeoutMs;
     this.#results.addFailure(planned, { ...deviation, type, mayBeWaiting });
@@ -324,64 +338,31 @@ export class Sweep {
     plan: readonly PlannedRun[],
     error: unknown,
   ): Omit<TestControllerReport, 'durationMs'> {
-    const { serviceAccount, scenario, setupNotes = [] } = this.#settings;
-    const { replay, faults } = this.#options;
-    const results = this.#results;
-    const diagnosis = error === undefined ? undefined : this.#diagnose(error, baseline);
-    const runsByPlan = new Map(plan.map((planned) => [planned, this.#describeRun(planned)]));
-    const runs = [...runsByPlan.values()];
-    const stuckSteps = baseline ? findStuckSteps(baseline, scenario.steps) : [];
-    for (const { note } of stuckSteps) results.addNote(note);
-    for (const note of setupNotes) results.addNote(note);
-    if (baseline !== undefined) this.#addRemarks(baseline, runs);
-    // If the clean runs have turned out to be no usable reference, no run has shown anything.
-    const hasReference = baseline !== undefined && !(error instanceof DiagnosisError);
-    const findings = error instanceof DiagnosisError ? [] : results.findings(plan);
-    const hasEndedEarly = diagnosis !== undefined;
-    let result: TestControllerReport['result'] = 'passed';
-    if (hasEndedEarly || runs.some((run) => run.result === 'inconclusive')) result = 'inconclusive';
-    if (findings.length > 0 || (!hasEndedEarly && results.hasFailingRemark)) result = 'failed';
-    const knowsAllUses = serviceAccount !== undefined && !hasEndedEarly && replay === undefined;
-    const selected = replay === undefined ? faults : undefined;
-    return {
-      result,
-      diagnosis,
-      stuckReason: stuckSteps.find(({ note }) => !results.isAcceptedNote(note))?.reason,
-      findings,
-      warnings: results.warnings,
-      notes: results.notes,
-      coverage: hasReference
-        ? describeCoverage({
-            baseline,
-            scenario,
-            runs: runsByPlan,
-            faults: selected,
-            differing: this.#differing,
-          })
-        : { checked: [], notChecked: [] },
+    const { serviceAccount, scenario, setupNotes } = this.#settings;
+    const isReplay = this.#options.replay !== undefined;
+    const hasEndedEarly = error !== undefined;
+    // A permission counts as unused only if all runs have had the chance to use it.
+    const knowsAllUses = serviceAccount !== undefined && !hasEndedEarly && !isReplay;
+    const report = assembleReport(this.#results, {
+      baseline,
+      areCleanRunsUnfit: error instanceof DiagnosisError,
+      diagnosis: hasEndedEarly ? this.#diagnose(error, baseline) : undefined,
+      scenario,
+      setupNotes,
+      runs: new Map(plan.map((planned) => [planned, this.#describeRun(planned)])),
+      faults: isReplay ? undefined : this.#options.faults,
+      differing: this.#differing,
       unusedPermissions: knowsAllUses ? this.#permissions.unused() : undefined,
-      runs,
-      cleanRunsDurationMs: this.#durationsMs.get(cleanRunId) ?? 0,
-    };
+    });
+    return { ...report, cleanRunsDurationMs: this.#cleanRunsDurationMs };
   }
 
   #diagnose(error: unknown, baseline: Baseline | undefined): SweepDiagnosis {
     const diagnosis = diagnosisOf(error);
     if (!(error instanceof BudgetError)) return diagnosis;
     if (baseline === undefined) return { ...diagnosis, ...this.#cleanRuns.explainSpentBudget() };
-    const cleanMs = this.#durationsMs.get(cleanRunId) ?? 0;
-    const advice = `The runs without a fault took ${seconds(cleanMs)} of it. Raise --time-budget, or select fewer --faults.`;
+    const advice = `The runs without a fault took ${seconds(this.#cleanRunsDurationMs)} of it. Raise --time-budget, or select fewer --faults.`;
     return { ...diagnosis, details: [advice] };
-  }
-
-  #addRemarks(baseline: Baseline, runs: readonly SweepRun[]): void {
-    const { steps } = this.#settings.scenario;
-    for (const warning of findLeftovers(baseline, steps)) this.#results.addWarning(warning);
-    for (const note of findUnwrittenKinds(baseline)) this.#results.addNote(note);
-    const omitted = runs.filter(({ sampledOut }) => sampledOut === true);
-    if (omitted[0] === undefined) return;
-    const message = `sampled the first, middle and last of similar writes, and left out ${pluralize(omitted.length, 'run')} such as ${omitted[0].id}; assuming that they end alike (--faults every-write adds them)`;
-    this.#results.addNote({ assumption: 'similar-writes', message });
   }
 
   #describeRun(planned: PlannedRun): SweepRun {

@@ -9,7 +9,7 @@ import { isCorrectable, type Difference } from './difference.js';
 import { seconds } from './stopwatch.js';
 import type { ControllerFindingType } from './types.js';
 
-/** Once a step without a fault has its expected result, there is little reason to wait. */
+/** The time without activity that is enough after a step without a fault, or at the timeout. */
 export const minQuietMs = 200;
 
 /** The measurements since the step's action. */
@@ -17,30 +17,31 @@ export interface Progress {
   readonly wallMs: number;
   readonly idleMs: number;
   /** The idle time since the last activity. */
-  readonly quietMs: number;
+  readonly quietForMs: number;
   readonly writeCount: number;
 }
 
 export interface Limits {
   readonly timeoutMs: number;
-  readonly quietMs: number;
+  /** For how long nothing must happen before the state is compared. */
+  readonly requiredQuietMs: number;
   /** A controller that keeps writing may never be idle, so writes and real time limit it too. */
   readonly maxWrites: number;
 }
 
 /**
  * - `working`: something has happened recently, so the state is not compared yet.
- * - `quiet`: nothing has happened for `Limits.quietMs`.
+ * - `quiet`: nothing has happened for `Limits.requiredQuietMs`.
  * - `timed-out`: the idle time has reached the timeout.
- * - `restless`: the controller is still writing at the timeout, far more often than in a clean run.
+ * - `write-loop`: the controller is still writing at the timeout, far more often than in a clean run.
  */
-export type Phase = 'working' | 'quiet' | 'timed-out' | 'restless';
+export type Phase = 'working' | 'quiet' | 'timed-out' | 'write-loop';
 
 export function phaseOf(progress: Progress, limits: Limits): Phase {
-  const isQuiet = progress.quietMs >= limits.quietMs;
-  if (!isQuiet && progress.wallMs >= limits.timeoutMs && progress.writeCount > limits.maxWrites)
-    return 'restless';
-  if (progress.idleMs >= limits.timeoutMs && progress.quietMs >= minQuietMs) return 'timed-out';
+  const isQuiet = progress.quietForMs >= limits.requiredQuietMs;
+  const hasTooManyWrites = progress.writeCount > limits.maxWrites;
+  if (!isQuiet && hasTooManyWrites && progress.wallMs >= limits.timeoutMs) return 'write-loop';
+  if (progress.idleMs >= limits.timeoutMs && progress.quietForMs >= minQuietMs) return 'timed-out';
   return isQuiet ? 'quiet' : 'working';
 }
 
@@ -55,6 +56,7 @@ export interface Observation {
   readonly controller: 'ready' | 'starting' | 'crash-looping';
   /** Whether the controller has changed something since the last injected fault. */
   readonly hasResumed: boolean;
+  /** The differences from the clean runs, by their severity. */
   readonly errors: readonly Difference[];
   readonly warnings: readonly Difference[];
 }
@@ -86,7 +88,7 @@ export function judgeStep(observation: Observation): StepVerdict {
     const hasFinishedWithoutFault = isAsExpected && fault === 'overdue';
     return { type: hasTimedOut || hasFinishedWithoutFault ? 'never-fired' : 'wait' };
   }
-  if (phase === 'restless') return finding('never-at-rest');
+  if (phase === 'write-loop') return finding('never-at-rest');
   for (const [type, permanent] of permanentFindings)
     if (errors.some((error) => error.type === type)) return finding(permanent);
   if (isAsExpected && controller === 'ready') return { type: 'passed' };

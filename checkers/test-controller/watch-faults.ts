@@ -22,9 +22,6 @@ import {
 import { watchLagMs } from './plan.js';
 import { describeStep, type Step } from './scenario.js';
 
-/** A lag ends after this many rounds, even if each of them has led to further events. */
-const maxRounds = 5;
-
 /** A state in which the controller learns nothing about the cluster. */
 interface Suspension {
   /** Ends the suspension. Later calls have no effect. */
@@ -38,7 +35,10 @@ function stallOpenWatches(context: FaultContext): FaultHandle {
   return inject(context, { type: 'watch-stall' }, { times });
 }
 
-/** Holds back all events, and ends the watches on resumption, so that the events fall into a gap. */
+/**
+ * Holds back all events. `resume` ends the watches before it lifts the stall, so the controller
+ * learns of the changes only when it watches or lists again.
+ */
 function suspendWatches(context: FaultContext, type: 'watch-close' | 'watch-expiry'): Suspension {
   const stall = stallOpenWatches(context);
   let ending: FaultHandle | undefined;
@@ -68,7 +68,8 @@ async function performWhileSuspended(
   const { run, steps } = context;
   for (const [position, step] of steps.entries()) {
     // A single step that needs the controller, as for a webhook, ends the suspension early.
-    if (steps.length === 1) await run.perform(step, resume);
+    const onBlocked = resume;
+    if (steps.length === 1) await run.perform(step, onBlocked);
     else await performWithoutController(context, step);
     await passIdleTime(context, reactionMs);
     // A finalizer would keep the next step from creating the object again.
@@ -81,6 +82,7 @@ async function performWhileSuspended(
   return expectPromptReaction(context, hasFired);
 }
 
+/** @throws NotApplicableError if the step's action has to wait for the suspended controller. */
 function performWithoutController(context: FaultContext, step: Step): Promise<void> {
   // The webhook of a running controller may only be slow to listen, so its request is retried.
   const canRetry = step.action.type !== 'run' && context.run.controller.isRunning;
@@ -113,14 +115,15 @@ export async function stallWatches(context: FaultContext): Promise<ActiveFault> 
 }
 
 /**
- * Delays all events by a fixed real time, which keeps the intervals between them. Delivery in
- * rounds, as in `lag`, would send an outdated event together with its successor, and a framework
- * such as kopf then skips it.
+ * Delays all events by a fixed real time, which keeps the intervals between them. `deliverInRounds`
+ * would send an outdated event together with its successor, and a framework such as kopf then skips
+ * the outdated one.
  */
 export async function lagWatches(context: FaultContext): Promise<ActiveFault> {
   const rule = inject(context, { type: 'watch-lag', ms: watchLagMs });
   await context.run.perform(context.planned.step);
-  return { hasFired: () => rule.count > 0, quietMs: context.run.settings.quietMs / 3 + watchLagMs };
+  const fault = expectPromptReaction(context, () => rule.count > 0);
+  return { ...fault, requiredQuietMs: fault.requiredQuietMs + watchLagMs };
 }
 
 /** Delays only the events of one resource, so that the controller sees other kinds change first. */
@@ -131,8 +134,11 @@ export function lagKind(context: FaultContext): Promise<ActiveFault> {
     const isLagging = resource.plural === match.resource && resource.group === match.group;
     if (isLagging && effect !== 'unchanged') eventCount += 1;
   });
-  return lag(context, { match, countEvents: () => eventCount });
+  return deliverInRounds(context, { match, countEvents: () => eventCount });
 }
+
+/** `deliverInRounds` ends after this many, even if each has led to further events. */
+const maxRounds = 5;
 
 interface LagOptions {
   /** Selects the watches. */
@@ -145,7 +151,7 @@ interface LagOptions {
  * Performs the step, and delivers events in rounds. Each round holds them until the controller has
  * been idle for `watchLagMs`, so it acts on its outdated cache however slow the machine is.
  */
-async function lag(context: FaultContext, options: LagOptions): Promise<ActiveFault> {
+async function deliverInRounds(context: FaultContext, options: LagOptions): Promise<ActiveFault> {
   const { run, planned } = context;
   const { match, countEvents } = options;
   let hasFired = false;
@@ -155,6 +161,7 @@ async function lag(context: FaultContext, options: LagOptions): Promise<ActiveFa
     const release = (): void => {
       stall.remove();
     };
+    // If the action itself waits for the controller, the events are released early.
     if (round === 0) await run.perform(planned.step, release);
     await passIdleTime(context, watchLagMs);
     hasFired ||= stall.count > 0;

@@ -30,8 +30,9 @@ import { InconclusiveError } from './settings.js';
 import { Stopwatch } from './stopwatch.js';
 
 /**
- * Injects a rule for the planned write, as soon as the earlier writes to the same object have
- * happened. The returned function gives the rule once it has affected the write.
+ * Injects a rule for the planned write. For the third update of a status, for example, it does so
+ * once two have happened. The returned function gives undefined until the rule has affected the
+ * write, and the rule from then on.
  */
 function injectAtWrite(context: FaultContext, action: FaultAction): () => FaultHandle | undefined {
   // The target is the matching request after `earlierWrites` that changed the object, and then
@@ -85,8 +86,9 @@ export async function crash(context: FaultContext): Promise<ActiveFault> {
 }
 
 /**
- * Another client writes the object first. An injected 409 would come without a watch event, for
- * which a correct controller may wait, and a JSON patch that tests the resourceVersion gets a 422.
+ * Causes a real conflict: it holds the write, and lets another client change the object first. An
+ * injected 409 would differ in two ways. It would come without the watch event for which a correct
+ * controller may wait, and a JSON patch that tests the resourceVersion really fails with a 422.
  */
 export async function conflict(context: FaultContext): Promise<ActiveFault> {
   const { run } = context;

@@ -17,16 +17,17 @@ import { flatten } from './flatten.js';
 import type { ObjectHistory } from './journal.js';
 import { formatKey, nameInKey } from './state.js';
 
-/** A write is named by its verb, resource and name, because its position is not repeatable. */
+/** A write is identified by its verb, resource and name, because the order of requests varies. */
 export interface WritePoint {
   /** Its part of a run ID, such as `create/configmaps/default/web`. */
   readonly path: string;
   /** For example `create ConfigMap default/web`. */
   readonly label: string;
+  /** Selects the write's requests in a fault rule. */
   readonly match: RequestMatch;
   /** The object's kind and name, with `*` for a generated part, such as `Pod default/web-*`. */
   readonly key: string;
-  /** Undefined for a deletecollection. */
+  /** The written object. Undefined for a deletecollection. */
   readonly history: ObjectHistory | undefined;
 }
 
@@ -45,7 +46,9 @@ export interface StepWrites {
  */
 export interface WriteTarget {
   readonly match: RequestMatch;
+  /** The number of effective writes that come first. */
   readonly earlierWrites: number;
+  /** The number of requests without effect between those and the target. */
   readonly skip: number;
 }
 
@@ -55,13 +58,16 @@ const maxNumberedWrites = 4;
 const maxSimilarWrites = 12;
 
 export function findWrites(baseline: Baseline, index: number): StepWrites {
-  const runs = baseline.checkpoints(index).map((checkpoint) => pointsOf(checkpoint, baseline));
-  const isRepeatable = (label: string): boolean => runs.every((points) => points.has(label));
-  const found = [...(runs[0]?.values() ?? [])].filter(({ label }) => isRepeatable(label));
-  const points = found.map((point) => withUniquePath(point, found));
+  const pointsByRun = baseline
+    .checkpoints(index)
+    .map((checkpoint) => pointsOf(checkpoint, baseline));
+  const isRepeatable = (label: string): boolean => pointsByRun.every((points) => points.has(label));
+  const ofFirstRun = [...(pointsByRun[0]?.values() ?? [])];
+  const repeatable = ofFirstRun.filter(({ label }) => isRepeatable(label));
+  const points = repeatable.map((point) => withUniquePath(point, repeatable));
   const fewerNumbered = sample(points, maxNumberedWrites, nameWithoutNumbers);
   const kept = sample(fewerNumbered, maxSimilarWrites, shapeOf);
-  const labels = new Set(runs.flatMap((each) => [...each.keys()]));
+  const labels = new Set(pointsByRun.flatMap((each) => [...each.keys()]));
   return {
     points,
     sampledOut: new Set(points.filter((point) => !kept.includes(point))),
@@ -73,8 +79,9 @@ export function findWrites(baseline: Baseline, index: number): StepWrites {
 function withUniquePath(point: WritePoint, all: readonly WritePoint[]): WritePoint {
   const { path, match, history } = point;
   const isAmbiguous = all.some((other) => other !== point && other.path === path);
-  const isBuiltIn = history?.kindName === history?.kind;
-  if (!isAmbiguous || isBuiltIn) return point;
+  // Only a custom kind has its group in `kindName`, as in `Service.serving.knative.dev`.
+  const hasQualifiedKind = history?.kindName !== history?.kind;
+  if (!isAmbiguous || !hasQualifiedKind) return point;
   const resource = String(match.resource);
   const qualified = resourceNameOf({ resource, group: String(match.group) });
   return { ...point, path: path.replace(`/${resource}/`, `/${qualified}/`) };
@@ -85,6 +92,7 @@ const nameWithoutNumbers = ({ label }: WritePoint): string => label.replace(/\d+
 /** Writes of the same kind, to objects with the same fields, probably come from one loop. */
 function shapeOf({ match: { verb, resource, subresource }, history }: WritePoint): string {
   const paths = history === undefined ? [] : [...flatten([history.latest]).keys()];
+  // The names of list items do not count, so `spec.ports[http].port` becomes `spec.ports.port`.
   const outline = new Set(paths.map((path) => path.replace(/\[.*?\]/g, '')));
   return JSON.stringify([verb, resource, subresource, [...outline].sort()]);
 }
@@ -115,23 +123,45 @@ function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<s
   );
   const points = new Map<string, WritePoint>();
   for (const record of requests.filter(({ changed }) => changed === true)) {
-    const { verb, group, resource, subresource, kind } = record;
+    const { verb, group, kind } = record;
     const history = histories.get(identify(group, kind, record.namespace, record.name));
     // Ignored objects have no history.
     if (history === undefined && verb !== 'deletecollection') continue;
     const key = history ? baseline.keyOf(history, snapshot) : formatKey(kind, record.namespace, '');
-    const name = nameInKey(key);
-    // `Pod default/web` gives `default`. If the namespace itself has a random name, the key ends
-    // before the slash, as in `Pod team-*`, and any namespace must match.
-    const namespace = /^\S+ (.*)\//.exec(key)?.[1] ?? (record.namespace && '*');
-    const target = [history?.kindName ?? kind, subresource].filter(Boolean).join('/');
-    const label = `${verb} ${formatKey(target, namespace, name)}`;
-    const path = [verb, resource, namespace, name, subresource].filter(Boolean).join('/');
-    const pattern = namespace === '*' ? '*' : name;
-    const match = { verb, group, resource, subresource, namespace, name: pattern };
-    points.set(label, { path, label, match, key, history });
+    const point = createPoint(record, key, history);
+    points.set(point.label, point);
   }
   return points;
+}
+
+function createPoint(
+  record: RequestRecord,
+  key: string,
+  history: ObjectHistory | undefined,
+): WritePoint {
+  const { verb, group, resource, subresource, kind } = record;
+  const name = nameInKey(key);
+  const namespace = namespacePatternOf(key, record);
+  const namePattern = namespace === '*' ? '*' : name;
+  const target = joinNonEmpty([history?.kindName ?? kind, subresource]);
+  return {
+    path: joinNonEmpty([verb, resource, namespace, name, subresource]),
+    label: `${verb} ${formatKey(target, namespace, name)}`,
+    match: { verb, group, resource, subresource, namespace, name: namePattern },
+    key,
+    history,
+  };
+}
+
+const joinNonEmpty = (parts: readonly string[]): string => parts.filter(Boolean).join('/');
+
+/** Returns `default` for the key `Pod default/web`, and nothing for a cluster-scoped object. */
+function namespacePatternOf(key: string, record: RequestRecord): string {
+  const namespace = /^\S+ (.*)\//.exec(key)?.[1];
+  if (namespace !== undefined) return namespace;
+  // If the namespace has a random name, the key ends before the slash, as in `Pod team-*`. Any
+  // namespace must then match.
+  return record.namespace ? '*' : '';
 }
 
 /**
@@ -141,17 +171,17 @@ function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<s
 export function findTargets(
   checkpoints: readonly Checkpoint[],
   match: RequestMatch,
-  isAfterCommit: boolean,
+  { isAfterCommit }: { readonly isAfterCommit: boolean },
 ): WriteTarget[] {
   const skipsByRun = checkpoints.map(({ requests }) => {
+    const matching = requests.filter((record) => matchesRequest(match, record));
+    const accepted = matching.filter(({ changed }) => changed !== undefined);
     // A fault after the commit never applies to a rejected request, so it need not skip one.
-    const candidates = requests
-      .filter((record) => matchesRequest(match, record))
-      .filter(({ changed }) => !isAfterCommit || changed !== undefined);
-    return countSkips(candidates);
+    return countSkips(isAfterCommit ? accepted : matching);
   });
-  const length = Math.min(...skipsByRun.map((skips) => skips.length));
-  return Array.from({ length }, (_, earlierWrites) => ({
+  // Where the runs disagree, the lowest numbers are used, so that the fault does not come too late.
+  const writeCount = Math.min(...skipsByRun.map((skips) => skips.length));
+  return Array.from({ length: writeCount }, (_, earlierWrites) => ({
     match,
     earlierWrites,
     skip: Math.min(...skipsByRun.map((skips) => skips[earlierWrites] ?? 0)),
@@ -163,8 +193,12 @@ function countSkips(requests: readonly RequestRecord[]): number[] {
   const skips: number[] = [];
   let count = 0;
   for (const { changed } of requests) {
-    if (changed === true) skips.push(count);
-    count = changed === true ? 0 : count + 1;
+    if (changed === true) {
+      skips.push(count);
+      count = 0;
+    } else {
+      count += 1;
+    }
   }
   return skips;
 }

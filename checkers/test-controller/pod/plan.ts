@@ -5,7 +5,7 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Objects } from '../../../apiserver/kinds/objects.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { OptionError } from '../options.js';
@@ -109,8 +109,8 @@ function selectContainer(
 }
 
 /**
- * Follows each webhook through its Service's port to the container's, as in `{
- * 'system/webhook-service': 9443 }`. Services that do not select the Pod's `labels` are left out.
+ * Follows each webhook through its Service's port to the container's. Services that do not select
+ * the Pod's `labels` are left out. An example of a result is `{ 'system/webhook-service': 9443 }`.
  */
 function findWebhookPorts(
   objects: readonly KubeObject[],
@@ -118,27 +118,47 @@ function findWebhookPorts(
   labels: Readonly<Record<string, string | undefined>>,
   container: Container,
 ): Record<string, number> {
-  const portBehind = (config: JsonObject): [string, number][] => {
+  const ports: Record<string, number> = {};
+  for (const config of objects.flatMap(clientConfigsOf)) {
+    if (getString(config, 'service', 'namespace') !== namespace) continue;
     const name = getString(config, 'service', 'name');
-    if (getString(config, 'service', 'namespace') !== namespace) return [];
-    // Safe because only optional fields are read.
-    const service = objects.find(
-      ({ apiVersion, kind, metadata }) =>
-        apiVersion === 'v1' &&
-        kind === 'Service' &&
-        metadata.namespace === namespace &&
-        metadata.name === name,
-    ) as Partial<Objects['Service']> | undefined;
-    const selector = Object.entries(service?.spec?.selector ?? {});
-    if (selector.length === 0 || selector.some(([key, value]) => labels[key] !== value)) return [];
+    const service = findServiceSpec(objects, namespace, name);
+    const selector = Object.entries(service?.selector ?? {});
+    const selectsPod =
+      selector.length > 0 && selector.every(([key, value]) => labels[key] === value);
+    if (service === undefined || !selectsPod) continue;
+    // Safe because `clientConfigsOf` returns only configurations with a Service.
     const { port = 443 } = config['service'] as { port?: number };
-    const exposed = service?.spec?.ports?.find((it) => it.port === port);
-    const target = exposed?.targetPort ?? exposed?.port;
-    const named = container.ports?.find((it) => it.name === target)?.containerPort;
-    const number = typeof target === 'string' ? named : target;
-    return number === undefined ? [] : [[`${namespace}/${name}`, number]];
-  };
-  return Object.fromEntries(objects.flatMap(clientConfigsOf).flatMap(portBehind));
+    const containerPort = resolveTargetPort(service, port, container);
+    if (containerPort !== undefined) ports[`${namespace}/${name}`] = containerPort;
+  }
+  return ports;
+}
+
+type ServiceSpec = Objects['Service']['spec'];
+
+function findServiceSpec(
+  objects: readonly KubeObject[],
+  namespace: string,
+  name: string,
+): ServiceSpec | undefined {
+  const service = objects
+    .filter(({ apiVersion, kind }) => apiVersion === 'v1' && kind === 'Service')
+    .find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+  // Safe because only optional fields are read.
+  return (service as Partial<Objects['Service']> | undefined)?.spec;
+}
+
+/** A `targetPort` is a number or the name of a container's port, and defaults to the Service's port. */
+function resolveTargetPort(
+  service: ServiceSpec,
+  port: number,
+  container: Container,
+): number | undefined {
+  const servicePort = service.ports?.find((it) => it.port === port);
+  const target = servicePort?.targetPort ?? servicePort?.port;
+  if (typeof target !== 'string') return target;
+  return container.ports?.find(({ name }) => name === target)?.containerPort;
 }
 
 /** Returns the volume's name and the directory. */

@@ -34,9 +34,11 @@ interface ContainerInput {
 export interface Launch {
   /** The variables to add to the environment. */
   readonly env: Readonly<Record<string, string>>;
+  /** Turns the user's command into the one to run, with the container's arguments. */
   readonly wrap: (command: readonly string[]) => string[];
 }
 
+/** The path of the relays' sockets inside the sandbox. */
 const socketDirectory = '/run/frontdesk';
 const leaderElectionFlags = ['leader-elect', 'enable-leader-election', 'leader-election'];
 const maxPodStartMs = 60_000;
@@ -108,7 +110,8 @@ export class StandIn {
       argumentsFor: (command) => containerArguments(container, command).map(expand),
     };
     if (!isSandboxed) return launchOnHost(relocate(input, mounts), this.#directory);
-    // At a path that is not mounted, the controller would take the user's own files for its volume.
+    // The sandbox mounts no volume at a path such as /usr/share/app. References to that path are
+    // changed too, or the controller would take the host's files for those of its volume.
     const unmounted = mounts.filter(({ target }) => findMountObstacle(target, []) !== undefined);
     return this.#launchInSandbox(relocate(input, unmounted), apiPort, mounts);
   }
@@ -122,12 +125,12 @@ export class StandIn {
     });
   }
 
+  /** Wraps a command as `bwrap OPTIONS -- node sandbox-main.cjs JSON`, where the JSON holds it. */
   async #launchInSandbox(
     { env, argumentsFor }: ContainerInput,
     apiPort: number,
     volumeMounts: readonly Mount[],
   ): Promise<Launch> {
-    const directory = this.#directory;
     const relay = await startRelay(
       { path: this.#socket('api') },
       { host: '127.0.0.1', port: apiPort },
@@ -143,19 +146,22 @@ export class StandIn {
         command: [...command, ...argumentsFor(command)],
       };
       const main = [process.execPath, bundlePath('sandbox-main.cjs')];
-      const mounts = [
-        ...volumeMounts.filter(({ target }) => findMountObstacle(target, command) === undefined),
-        // A volume at /tmp takes precedence over this one.
-        { source: tempDirectoryOf(directory), target: '/tmp', isReadOnly: false },
-        { source: join(directory, 'sockets'), target: socketDirectory, isReadOnly: false },
-      ];
-      // The sandbox hides the host's entries of /tmp and /run, except those that these texts
-      // mention.
-      const paths = [...main, directory, '.', ...command].map((word) => resolve(word));
+      const mounts = this.#sandboxMounts(volumeMounts, command);
+      // The sandbox hides the host's entries of /tmp and /run, unless one of these texts names them.
+      const paths = [...main, this.#directory, '.', ...command].map((word) => resolve(word));
       const mentions = [...paths, ...command, ...Object.values(process.env).map(String)];
       return [...sandboxCommand({ mounts, mentions }), ...main, JSON.stringify(input)];
     };
     return { env: { ...env, TMPDIR: '/tmp' }, wrap };
+  }
+
+  #sandboxMounts(volumeMounts: readonly Mount[], command: readonly string[]): Mount[] {
+    return [
+      ...volumeMounts.filter(({ target }) => findMountObstacle(target, command) === undefined),
+      // A volume at /tmp takes precedence over this one.
+      { source: tempDirectoryOf(this.#directory), target: '/tmp', isReadOnly: false },
+      { source: join(this.#directory, 'sockets'), target: socketDirectory, isReadOnly: false },
+    ];
   }
 
   #socket(name: string | number): string {

@@ -5,7 +5,7 @@ import { Slots } from '../../../checkers/test-controller/slots.js';
 function deviated(fields = {}) {
   const differences = { summary: '', differences: [], subjects: [] };
   const deviation = {
-    index: 1,
+    stepIndex: 1,
     signature: 'a',
     ...differences,
     recheck: () => deviation,

@@ -7,16 +7,16 @@ import {
 } from '../../../checkers/test-controller/idle-time.js';
 
 const idleTick = { elapsedMs: 25, hadSpareTime: true };
-const starting = { idleMs: 1000, quietMs: 100, silentMs: 50, idleTicks: 2 };
+const starting = { idleMs: 1000, quietForMs: 100, silentForMs: 50, idleTicks: 2 };
 const steady = { ...starting, idleTicks: 9 };
 
 it.each([
   [{}, 25],
   [{ idleTicks: 8 }, 25],
   [{ idleTicks: 9 }, 100],
-  [{ silentMs: 3000 }, 25],
-  [{ silentMs: 4000 }, 200],
-  [{ silentMs: 60_000 }, 1000],
+  [{ silentForMs: 3000 }, 25],
+  [{ silentForMs: 4000 }, 200],
+  [{ silentForMs: 60_000 }, 1000],
 ])('nextTickMs after %j is %i', (time, expected) => {
   expect(nextTickMs({ ...noIdleTime, ...time })).toBe(expected);
 });
@@ -35,8 +35,13 @@ it.each([
   ['a busy tick', steady, { isBusy: true }, [1000, 100, 50, 0]],
   ['a change', steady, { hadActivity: true }, [1025, 0, 0, 0]],
   ['a repeated poll', steady, { isBusy: true, hadRequest: true }, [1000, 100, 0, 0]],
-])('addTick counts %s', (_, time, tick, [idleMs, quietMs, silentMs, idleTicks]) => {
-  expect(addTick(time, { ...idleTick, ...tick })).toEqual({ idleMs, quietMs, silentMs, idleTicks });
+])('addTick counts %s', (_, time, tick, [idleMs, quietForMs, silentForMs, idleTicks]) => {
+  expect(addTick(time, { ...idleTick, ...tick })).toEqual({
+    idleMs,
+    quietForMs,
+    silentForMs,
+    idleTicks,
+  });
 });
 
 it('a controller that is busy for an hour is never quiet', () => {

@@ -2,18 +2,18 @@ import { expect, it } from '@jest/globals';
 import { judgeStep, phaseOf } from '../../../checkers/test-controller/verdict.js';
 
 it.each([
-  [{ quietMs: 999 }, 'working'],
-  [{ quietMs: 1000 }, 'quiet'],
+  [{ quietForMs: 999 }, 'working'],
+  [{ quietForMs: 1000 }, 'quiet'],
   // Real time alone ends nothing, so a slow machine does not change the verdict.
-  [{ wallMs: 60_000, quietMs: 1000 }, 'quiet'],
+  [{ wallMs: 60_000, quietForMs: 1000 }, 'quiet'],
   [{ wallMs: 60_000, writeCount: 20 }, 'working'],
-  [{ wallMs: 60_000, writeCount: 21 }, 'restless'],
+  [{ wallMs: 60_000, writeCount: 21 }, 'write-loop'],
   [{ wallMs: 4999, writeCount: 21 }, 'working'],
-  [{ idleMs: 5000, quietMs: 200 }, 'timed-out'],
-  [{ idleMs: 5000, quietMs: 199 }, 'working'],
+  [{ idleMs: 5000, quietForMs: 200 }, 'timed-out'],
+  [{ idleMs: 5000, quietForMs: 199 }, 'working'],
 ])('phaseOf(%j) is %s', (progress, phase) => {
-  const limits = { timeoutMs: 5000, quietMs: 1000, maxWrites: 20 };
-  expect(phaseOf({ wallMs: 0, idleMs: 0, quietMs: 0, writeCount: 0, ...progress }, limits)).toBe(
+  const limits = { timeoutMs: 5000, requiredQuietMs: 1000, maxWrites: 20 };
+  expect(phaseOf({ wallMs: 0, idleMs: 0, quietForMs: 0, writeCount: 0, ...progress }, limits)).toBe(
     phase,
   );
 });
@@ -28,7 +28,7 @@ it.each([
   [{ fault: 'overdue' }, 'never-fired'],
   [{ fault: 'overdue', errors: ['count'] }, 'wait'],
   [{ ...late, fault: 'pending', errors: ['surplus'] }, 'never-fired'],
-  [{ phase: 'restless' }, 'never-at-rest'],
+  [{ phase: 'write-loop' }, 'never-at-rest'],
   [{ errors: ['field'] }, 'wait'],
   [{ ...late, errors: ['field'] }, 'no-recovery'],
   [{ ...late, errors: ['condition'], hasResumed: true }, 'different-end-state'],

@@ -1,0 +1,129 @@
+// Describes a "deviation": a step of the test scenario that ends differently in a run with a fault
+// than in the clean runs, which have none. For example, a Secret is still missing 70 s after a crash.
+// It is reported only once further runs have confirmed it; see confirmation.ts.
+//
+// A difference is either "correctable", like that missing Secret, or "permanent", like a duplicate
+// Job, whose creation the controller cannot undo.
+import type { Classification, Remark } from './assumptions.js';
+import {
+  isCorrectable,
+  isPermanent,
+  messagesOf,
+  type Difference,
+  type Subject,
+} from './difference.js';
+import { groupOf, type State } from './state.js';
+import type { ControllerFindingType, Evidence } from './types.js';
+import type { Observation } from './verdict.js';
+
+/** A step that differs from the clean runs, while the controller may still have time to recover. */
+export interface Suspicion {
+  readonly stepIndex: number;
+  /** A text that is equal for two runs with the same differences after the same step. */
+  readonly signature: string;
+  /** Whether all differences are warnings, which do not fail the test. */
+  readonly isWarning: boolean;
+}
+
+export interface Deviation extends Suspicion, Evidence {
+  /** The type of finding to report, or `warning` if all differences are warnings. */
+  readonly type: ControllerFindingType | 'warning';
+  /** The finding's first line, such as `no recovery within 70 s`. */
+  readonly summary: string;
+  /** Lines such as `Secret default/db: is missing`. */
+  readonly differences: readonly string[];
+  /** The objects and fields that differ. */
+  readonly subjects: readonly Subject[];
+  readonly warnings: readonly Remark[];
+  /** Whether the controller has had the whole timeout to recover. */
+  readonly hasTimedOut: boolean;
+  /** An additional object whose name holds the current time, such as the Job of a CronJob. */
+  readonly scheduledObject: string | undefined;
+  /** Lines for the finding that say more about the fault, such as what old data was served. */
+  readonly faultDetails: readonly string[];
+  /** Compares again after a clean run has been added. Returns undefined if that run explains it. */
+  recheck(): Deviation | undefined;
+}
+
+interface DeviationInput extends Pick<
+  Deviation,
+  'stepIndex' | 'type' | 'summary' | 'warnings' | 'faultDetails'
+> {
+  /** The differences and the controller's condition when the wait ended. */
+  readonly observation: Observation;
+  /** The cluster's objects at that moment. */
+  readonly state: State;
+  /** Compares `state` with the clean runs that are known at the time of the call. */
+  readonly compareAgain: () => Classification;
+  /** Returns excerpts of the log and the requests, with a focus on the given objects. */
+  readonly collectEvidence: (objects: readonly string[]) => Evidence;
+  /** Returns lines such as `40 x update Website/status default/shop: 200`. */
+  readonly summarizeWrites: () => string[];
+}
+
+export function createSuspicion(stepIndex: number, observation: Observation): Suspicion {
+  const { errors, warnings, phase, controller } = observation;
+  return {
+    stepIndex,
+    signature: JSON.stringify([stepIndex, messagesOf([...errors, ...warnings])]),
+    isWarning: errors.length === 0 && phase !== 'write-loop' && controller === 'ready',
+  };
+}
+
+export function createDeviation(input: DeviationInput): Deviation {
+  const { stepIndex, type, summary, warnings, faultDetails, observation, state } = input;
+  const shown = selectShown(observation.errors, observation.warnings);
+  // If the controller keeps writing, the present state is arbitrary, so its writes are shown.
+  const differences =
+    type === 'never-at-rest'
+      ? [...messagesOf(shown.filter(isPermanent)), ...input.summarizeWrites()]
+      : messagesOf(shown);
+  const additionalObjects = shown.filter((it) => it.type === 'surplus').map((it) => it.object);
+  const deviation: Deviation = {
+    ...createSuspicion(stepIndex, observation),
+    type,
+    summary,
+    differences,
+    subjects: shown,
+    warnings,
+    faultDetails,
+    hasTimedOut: observation.phase !== 'quiet' && !observation.errors.some(isPermanent),
+    scheduledObject: additionalObjects.find((object) => groupOf(state, object).isScheduled),
+    ...input.collectEvidence(shown.map(({ object }) => object)),
+    recheck: () => recheck(deviation, input),
+  };
+  return deviation;
+}
+
+function recheck(
+  deviation: Deviation,
+  { observation, compareAgain }: DeviationInput,
+): Deviation | undefined {
+  if (isWrongInAnyCase(observation)) return deviation;
+  const { errors, warnings } = compareAgain();
+  const warningDifferences = warnings.map(({ difference }) => difference);
+  const remaining = deviation.type === 'warning' ? warningDifferences : errors;
+  // A permanent error ends the wait early. The controller has then had no time to correct the other
+  // differences, so those alone prove nothing.
+  const hasEndedEarly = observation.errors.some(isPermanent);
+  const stillDeviates = hasEndedEarly ? remaining.some(isPermanent) : remaining.some(isCorrectable);
+  if (!stillDeviates) return undefined;
+  const shown = selectShown(errors, warningDifferences);
+  return { ...deviation, subjects: shown, differences: messagesOf(shown), warnings };
+}
+
+/** No further clean run can excuse a write loop, a crash loop or an unmet wait condition. */
+const isWrongInAnyCase = ({ phase, controller, errors, warnings }: Observation): boolean =>
+  phase === 'write-loop' ||
+  controller === 'crash-looping' ||
+  selectShown(errors, warnings).some(({ type }) => type === 'condition');
+
+/** Returns the most telling differences: the writes after a restart, the errors, or the warnings. */
+function selectShown(
+  errors: readonly Difference[],
+  warnings: readonly Difference[],
+): readonly Difference[] {
+  const writes = errors.filter(({ type }) => type === 'write');
+  if (writes.length > 0) return writes;
+  return errors.length > 0 ? errors : warnings;
+}
