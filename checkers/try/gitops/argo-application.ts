@@ -45,16 +45,23 @@ function sourcesOf(application: KubeObject): readonly JsonObject[] {
   return several.length > 0 || single === undefined ? several : [single];
 }
 
+/** Matches a revision that looks like a version tag (`v1.2`) or a commit, and not like a branch. */
+const pinnedRevision = /^v?\d+\.|^[\da-f]{7,}$/;
+
 const gitSourceOf = (source: JsonObject): GitSource => ({
   url: getString(source, 'repoURL'),
-  isPinned: /^v?\d+\.|^[\da-f]{7,}$/.test(getString(source, 'targetRevision')),
+  isPinned: pinnedRevision.test(getString(source, 'targetRevision')),
 });
 
-/** Returns the destination cluster, or `''` for the cluster in which Argo CD runs. */
+/** Argo CD's name for the cluster in which it runs. */
+const inCluster = 'in-cluster';
+
+/** Returns the URL or the name of the destination cluster. */
 function clusterOf(application: KubeObject): string {
   const destination = getObject(application, 'spec', 'destination');
   const cluster = getString(destination, 'server') || getString(destination, 'name');
-  return /^in-cluster$|^https:\/\/kubernetes\.default\.svc\b/.test(cluster) ? '' : cluster;
+  const isOwnCluster = cluster === '' || /^https:\/\/kubernetes\.default\.svc\b/.test(cluster);
+  return isOwnCluster ? inCluster : cluster;
 }
 
 /**
@@ -68,7 +75,8 @@ function requireSimulatedCluster(application: KubeObject, { trial }: GitOpsConte
     .filter((it) => it.kind === 'Application' && groupKindOf(it).group === group)
     .map(clusterOf);
   const cluster = clusterOf(application);
-  if (cluster !== (clusters.includes('') ? '' : clusters[0]))
+  const simulatedCluster = clusters.includes(inCluster) ? inCluster : clusters[0];
+  if (cluster !== simulatedCluster)
     throw new NotRendered(`it is meant for another cluster, ${withoutCredentials(cluster)}`);
 }
 
@@ -78,16 +86,19 @@ function requireKnownOptions(source: JsonObject, tool: string, known: readonly s
   if (unknown !== undefined) throw new NotRendered(`${tool}.${unknown} is not evaluated`);
 }
 
+/** The fields of a source's `helm` that are honored here, or that do not change the manifests. */
 const helmOptions = [
-  ...[
-    'releaseName',
-    'valueFiles',
-    'ignoreMissingValueFiles',
-    'values',
-    'valuesObject',
-    'parameters',
-  ],
-  ...['skipCrds', 'skipSchemaValidation', 'skipTests', 'passCredentials', 'version'],
+  'releaseName',
+  'valueFiles',
+  'ignoreMissingValueFiles',
+  'values',
+  'valuesObject',
+  'parameters',
+  'skipCrds',
+  'skipSchemaValidation',
+  'skipTests',
+  'passCredentials',
+  'version',
 ];
 
 /** A values file is relative to the chart, to the root with `/`, or to another source with `$REF/`. */
@@ -116,10 +127,10 @@ async function renderChart(
   const helm = getObject(source, 'helm') ?? {};
   if (/\$\{?(ARGOCD|KUBE)_/.test(stringifyJson(helm)))
     throw new NotRendered("it uses Argo CD's build environment");
-  const assignments = (isString: boolean): string[] =>
-    getObjects(helm, 'parameters')
-      .filter((it) => getBool(it, 'forceString') === isString)
-      .map((it) => assignment(getString(it, 'name'), getString(it, 'value')));
+  const parameters = getObjects(helm, 'parameters');
+  const isForcedString = (parameter: JsonObject): boolean => getBool(parameter, 'forceString');
+  const toAssignment = (parameter: JsonObject): string =>
+    assignment(getString(parameter, 'name'), getString(parameter, 'value'));
   const valuesObject = getObject(helm, 'valuesObject');
   const inline =
     valuesObject === undefined ? getString(helm, 'values') : stringifyJson(valuesObject);
@@ -136,14 +147,15 @@ async function renderChart(
     ),
     skipsMissingFiles: getBool(helm, 'ignoreMissingValueFiles'),
     texts: inline === '' ? [] : [inline],
-    set: assignments(false),
-    setString: assignments(true),
+    set: parameters.filter((it) => !isForcedString(it)).map(toAssignment),
+    setString: parameters.filter(isForcedString).map(toAssignment),
     flags: flags.filter((flag) => flag !== false),
   };
   const release = await prepareRelease(request, context);
   return release.helm.template(context.trial, { ...release, verb: 'install' });
 }
 
+/** The fields of a source's `kustomize` that have the same form in a kustomization.yaml. */
 const overlayFields = [
   'namePrefix',
   'nameSuffix',
@@ -185,12 +197,8 @@ function matchesPattern(pattern: string, file: string): boolean {
     return new RegExp(`^${escaped.replace(/\*+/g, '.*').replaceAll('?', '.')}$`).test(file);
   }
   const [whole, list = ''] = choices;
-  return list.split(',').some((choice) =>
-    matchesPattern(
-      pattern.replace(whole, () => choice),
-      file,
-    ),
-  );
+  const alternatives = list.split(',').map((choice) => pattern.replace(whole, () => choice));
+  return alternatives.some((alternative) => matchesPattern(alternative, file));
 }
 
 function readDirectory(
@@ -199,14 +207,27 @@ function readDirectory(
   { repository }: GitOpsContext,
 ): Promise<Rendering> {
   const options = getObject(source, 'directory');
-  const files = listEntries(path, (directory) => directory !== path && !getBool(options, 'recurse'))
+  const include = getString(options, 'include') || '*';
+  const exclude = getString(options, 'exclude');
+  const isSelected = (file: string): boolean =>
+    matchesPattern(include, file) && !matchesPattern(exclude, file);
+  const isSkipped = (directory: string): boolean =>
+    directory !== path && !getBool(options, 'recurse');
+  const files = listEntries(path, isSkipped)
     .filter((file) => /\.(ya?ml|json|jsonnet)$/.test(file))
-    .filter((file) =>
-      matchesPattern(getString(options, 'include') || '*', portablePath(path, file)),
-    )
-    .filter((file) => !matchesPattern(getString(options, 'exclude'), portablePath(path, file)));
+    .filter((file) => isSelected(portablePath(path, file)));
   if (files.some((file) => file.endsWith('.jsonnet'))) throw new NotRendered('it uses Jsonnet');
   return readFiles(files, repository);
+}
+
+const tools = ['helm', 'kustomize', 'directory'] as const;
+
+/** A source selects its tool with a field of that name. Otherwise the files at `path` decide. */
+function chooseTool(source: JsonObject, path: string): (typeof tools)[number] {
+  const selected = tools.find((tool) => isSet(source, tool));
+  if (selected !== undefined) return selected;
+  if (existsSync(join(path, 'Chart.yaml'))) return 'helm';
+  return findKustomization(path) === undefined ? 'directory' : 'kustomize';
 }
 
 async function renderSource(
@@ -224,14 +245,14 @@ async function renderSource(
   if (!statSync(path).isDirectory()) throw new NotRendered('its path is not a directory');
   const overrides = readdirSync(path).find((name) => name.startsWith('.argocd-source'));
   if (overrides !== undefined) throw new NotRendered(`${overrides} is not evaluated`);
-  // A `helm`, `kustomize` or `directory` field selects the tool. Otherwise the files decide.
-  const isChart = existsSync(join(path, 'Chart.yaml'));
-  const detected = isChart ? 'helm' : findKustomization(path) && 'kustomize';
-  const tool = ['helm', 'kustomize', 'directory'].find((it) => isSet(source, it)) ?? detected;
-  if (tool === 'helm')
-    return { location, ...(await renderChart(source, path, application, context)) };
-  const render = tool === 'kustomize' ? renderKustomization : readDirectory;
-  return { location, ...(await render(source, path, context)) };
+  switch (chooseTool(source, path)) {
+    case 'helm':
+      return { location, ...(await renderChart(source, path, application, context)) };
+    case 'kustomize':
+      return { location, ...(await renderKustomization(source, path, context)) };
+    case 'directory':
+      return { location, ...(await readDirectory(source, path, context)) };
+  }
 }
 
 /** Only these hooks are part of a sync: https://argo-cd.readthedocs.io/en/stable/user-guide/helm/ */
@@ -244,8 +265,8 @@ function forSync(manifest: SourceManifest, namespace: string): SourceManifest[] 
   const hook =
     getString(metadata, 'annotations', hookAnnotation) ||
     getString(metadata, 'annotations', 'helm.sh/hook');
-  const placed =
-    metadata.namespace || namespace === '' ? manifest : withMetadata(manifest, { namespace });
+  const needsNamespace = !metadata.namespace && namespace !== '';
+  const placed = needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
   if (hook === '') return [placed];
   // Argo CD replaces a hook instead of updating it. This annotation tells ../assumptions.ts that a
   // changed immutable field is therefore harmless.

@@ -53,25 +53,37 @@ export async function prepareRelease(
       `its chart needs ${missing}; run: helm dependency build ${quoteArgument(source)}`,
     );
 
-  // Maps the name of each values file, as messages show it, to the path that Helm reads.
-  const valuesCopies = new Map<string, string>();
   const directory = await mkdtemp(join(context.directory, 'values-'));
-  for (const [index, file] of request.files.map((it) => repository.confine(it)).entries()) {
-    // Helm splits a name at each comma, and would read the parts without any confinement.
-    const copy = join(directory, `${index}.yaml`);
-    const exists = existsSync(file) && statSync(file).isFile();
-    if (exists) await copyFile(file, copy);
-    // Helm reports a copy that is missing.
-    if (exists || !request.skipsMissingFiles) valuesCopies.set(portablePath('.', file), copy);
-  }
-  for (const [index, text] of request.texts.entries()) {
-    const file = `INLINE-VALUES-${index + 1}.yaml`;
-    await writeFile(join(directory, file), text);
-    valuesCopies.set(file, join(directory, file));
-  }
+  const valuesCopies = await writeValuesFiles(request, directory, context);
   const unpacked = isArchive(path) ? await unpackChart(path, directory) : path;
   const askedApis = await findAskedApis(unpacked, directory);
   const helm = new HelmRelease(name, source, { directory, valuesCopies }, askedApis, namespace);
   const values = { files: [...valuesCopies.keys()], set, setString };
   return { name, namespace, helm, chart: path, values, flags };
+}
+
+/**
+ * Maps the name of each values file, as messages show it, to a copy in `directory`. Helm gets the
+ * copies, because it splits a path at each comma, and the parts could lead out of the repository.
+ */
+async function writeValuesFiles(
+  request: ChartRequest,
+  directory: string,
+  { repository }: GitOpsContext,
+): Promise<Map<string, string>> {
+  const copies = new Map<string, string>();
+  const files = request.files.map((file) => repository.confine(file));
+  for (const [index, file] of files.entries()) {
+    const copy = join(directory, `${index}.yaml`);
+    const exists = existsSync(file) && statSync(file).isFile();
+    if (exists) await copyFile(file, copy);
+    // A required file is listed even if it is missing, so that Helm reports it.
+    if (exists || !request.skipsMissingFiles) copies.set(portablePath('.', file), copy);
+  }
+  for (const [index, text] of request.texts.entries()) {
+    const file = `INLINE-VALUES-${index + 1}.yaml`;
+    await writeFile(join(directory, file), text);
+    copies.set(file, join(directory, file));
+  }
+  return copies;
 }

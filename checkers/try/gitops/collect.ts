@@ -28,18 +28,25 @@ export interface FollowedObject extends Delivery {
   readonly unusedFields: readonly string[];
 }
 
+/** The results of one pass over the project's manifests. */
+interface Pass {
+  readonly rendered: FollowedObject[];
+  /** The keys of the objects that could not be rendered, which the next pass tries again. */
+  readonly failedKeys: Set<string>;
+}
+
 export class Collector {
-  /** By the object's kind, namespace and name. A retry replaces the earlier outcome. */
+  /** A key has the object's kind, namespace and name. A retry replaces the earlier outcome. */
   readonly #outcomes = new Map<string, FollowedObject>();
   /** The objects that are loaded or being loaded. Skipping them breaks dependency cycles. */
   readonly #visited = new Set<string>();
   readonly #context: GitOpsContext;
-  readonly #start: number;
+  readonly #firstIndex: number;
 
-  /** `start` is the index in `trial.origins` of the project's first manifest. */
-  constructor(context: GitOpsContext, start: number) {
+  /** `firstIndex` is the index in `trial.origins` of the project's first manifest. */
+  constructor(context: GitOpsContext, firstIndex: number) {
     this.#context = context;
-    this.#start = start;
+    this.#firstIndex = firstIndex;
   }
 
   get outcomes(): FollowedObject[] {
@@ -48,67 +55,73 @@ export class Collector {
 
   /** Resolves to the deliveries that are new since the last call, each after its dependencies. */
   async collect(): Promise<FollowedObject[]> {
-    const found: FollowedObject[] = [];
-    let count: number;
-    // An object may need a source or values that a later one delivers, so it is tried again.
-    do {
-      count = found.length;
-      const failed = new Set<string>();
-      await this.#visitAll(this.#start, found, failed);
-      for (const label of failed) this.#visited.delete(label);
-    } while (found.length > count);
-    return found;
+    const rendered: FollowedObject[] = [];
+    // An object may need a source or values that a later one delivers, so the passes repeat until
+    // one renders nothing new.
+    for (;;) {
+      const pass: Pass = { rendered: [], failedKeys: new Set() };
+      await this.#visitFrom(this.#firstIndex, pass);
+      for (const key of pass.failedKeys) this.#visited.delete(key);
+      if (pass.rendered.length === 0) return rendered;
+      rendered.push(...pass.rendered);
+    }
   }
 
-  async #visitAll(start: number, found: FollowedObject[], failed: Set<string>): Promise<void> {
-    for (const object of this.#context.trial.origins.listManifests(start))
-      await this.#visit(object, found, failed);
+  async #visitFrom(firstIndex: number, pass: Pass): Promise<void> {
+    for (const object of this.#context.trial.origins.listManifests(firstIndex))
+      await this.#visit(object, pass);
   }
 
-  async #visit(object: KubeObject, found: FollowedObject[], failed: Set<string>): Promise<void> {
+  /** Renders the object's dependencies, then the object, and then the objects that it delivers. */
+  async #visit(object: KubeObject, pass: Pass): Promise<void> {
     const reader = gitOpsKindOf(object);
     if (reader === undefined) return;
     const { trial } = this.#context;
     const { namespace, name = '' } = object.metadata;
     const objectName = { apiVersion: object.apiVersion, kind: object.kind, namespace, name };
-    const label = describeObject(objectName);
-    if (this.#visited.has(label)) return;
-    this.#visited.add(label);
-    for (const reference of getObjects(object, 'spec', 'dependsOn')) {
-      const target = targetOf(reference, object);
-      // An object that only an old version has does not count.
-      const dependency = trial.origins
-        .listManifests(this.#start)
-        .find(
-          ({ kind, metadata }) =>
-            kind === object.kind &&
-            metadata.name === target.name &&
-            metadata.namespace === target.namespace,
-        );
-      if (dependency !== undefined) await this.#visit(dependency, found, failed);
-    }
+    const key = describeObject(objectName);
+    if (this.#visited.has(key)) return;
+    this.#visited.add(key);
+    await this.#visitDependencies(object, pass);
 
     // A Kustomization may have delivered a patched version of the object in the meantime.
     const latest = trial.origins.findManifest(objectName) ?? object;
     const delivery = await reader.load(latest, this.#context).catch((error: unknown): Delivery => {
       if (!(error instanceof NotRendered)) throw error;
-      failed.add(label);
+      pass.failedKeys.add(key);
       return { locations: [], manifests: [], errors: [], omissions: [error] };
     });
-    const fields =
-      delivery.locations.length === 0 ? [] : Object.keys(getObject(latest, 'spec') ?? {});
+    const hasRenderedSource = delivery.locations.length > 0;
     const outcome = {
       ...delivery,
       object: objectName,
       targetNamespace: reader.targetNamespaceOf(latest),
-      unusedFields: fields.filter((field) => !reader.knownFields.includes(field)),
+      unusedFields: hasRenderedSource ? listUnusedFields(latest, reader) : [],
     };
-    this.#outcomes.set(label, outcome);
-    if (failed.has(label)) return;
-    found.push(outcome);
-    const firstDelivered = trial.origins.count;
+    this.#outcomes.set(key, outcome);
+    if (pass.failedKeys.has(key)) return;
+    pass.rendered.push(outcome);
+
+    const firstDeliveredIndex = trial.origins.count;
     for (const { object: manifest, position } of delivery.manifests)
       trial.origins.add(manifest, position, trial.settings.namespace);
-    await this.#visitAll(firstDelivered, found, failed);
+    await this.#visitFrom(firstDeliveredIndex, pass);
+  }
+
+  /** Flux's `dependsOn` names objects of the same kind. */
+  async #visitDependencies(object: KubeObject, pass: Pass): Promise<void> {
+    for (const reference of getObjects(object, 'spec', 'dependsOn')) {
+      const { name, namespace } = targetOf(reference, object);
+      // Earlier manifests are left out, because they may belong to the project's old version.
+      const manifests = this.#context.trial.origins.listManifests(this.#firstIndex);
+      const dependency = manifests.find(
+        ({ kind, metadata }) =>
+          kind === object.kind && metadata.name === name && metadata.namespace === namespace,
+      );
+      if (dependency !== undefined) await this.#visit(dependency, pass);
+    }
   }
 }
+
+const listUnusedFields = (object: KubeObject, { knownFields }: GitOpsKind): string[] =>
+  Object.keys(getObject(object, 'spec') ?? {}).filter((field) => !knownFields.includes(field));

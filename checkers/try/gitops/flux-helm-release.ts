@@ -36,7 +36,10 @@ function releaseNameOf(object: KubeObject): string {
   return `${name.slice(0, 40)}-${createHash('sha256').update(name).digest('hex').slice(0, 12)}`;
 }
 
-/** Returns the fields of a HelmChart's spec, and the object that has them. */
+/**
+ * Returns the chart's settings in the form of a HelmChart's `spec`, whether the release has them
+ * inline or behind `chartRef`. References in them are relative to the namespace of `owner`.
+ */
 function findChart(
   object: KubeObject,
   { trial }: GitOpsContext,
@@ -93,7 +96,8 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   const namespace = targetNamespaceOf(object);
   const { texts, set } = readValues(object, context);
   const flags = [
-    // Advice quotes the values, but not the flags, and these values may be those of a Secret.
+    // These values may come from a Secret. They are passed as flags, because the `helm template`
+    // command that is suggested after an error shows `request.set`, but not `request.flags`.
     ...set.map((it) => `--set=${it}`),
     !getBool(install, 'disableTakeOwnership') && '--take-ownership',
     getBool(install, 'disableHooks') && '--no-hooks',
@@ -124,7 +128,16 @@ export const fluxHelmRelease: GitOpsKind = {
   load,
   targetNamespaceOf,
   knownFields: [
-    ...['chart', 'chartRef', 'releaseName', 'targetNamespace', 'values', 'valuesFrom', 'install'],
-    ...['suspend', 'dependsOn', 'interval', 'maxHistory'],
+    'chart',
+    'chartRef',
+    'releaseName',
+    'targetNamespace',
+    'values',
+    'valuesFrom',
+    'install',
+    'suspend',
+    'dependsOn',
+    'interval',
+    'maxHistory',
   ],
 };

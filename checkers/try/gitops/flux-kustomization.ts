@@ -76,6 +76,7 @@ export function requireActive(object: KubeObject): void {
   if (isSet(object, 'spec', 'kubeConfig')) throw new NotRendered('it is meant for another cluster');
 }
 
+/** The fields of `spec` that have the same form in a kustomization.yaml. */
 const overlayFields = ['namePrefix', 'nameSuffix', 'patches', 'images', 'components'];
 
 async function load(object: KubeObject, context: GitOpsContext): Promise<Delivery> {
@@ -144,7 +145,15 @@ export const fluxKustomization: GitOpsKind = {
   targetNamespaceOf: (object) => getString(object, 'spec', 'targetNamespace'),
   knownFields: [
     ...overlayFields,
-    ...['sourceRef', 'path', 'targetNamespace', 'postBuild', 'commonMetadata', 'force', 'suspend'],
-    ...['dependsOn', 'interval', 'retryInterval'],
+    'sourceRef',
+    'path',
+    'targetNamespace',
+    'postBuild',
+    'commonMetadata',
+    'force',
+    'suspend',
+    'dependsOn',
+    'interval',
+    'retryInterval',
   ],
 };

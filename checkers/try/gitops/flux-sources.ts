@@ -27,6 +27,7 @@ export function targetOf(reference: JsonObject | undefined, from: KubeObject) {
 /** A directory of a Git repository that is the root of a source's artifact. */
 interface Artifact {
   readonly git: GitSource;
+  /** The directory, relative to the root of the repository. */
   readonly prefix: string;
 }
 
@@ -70,20 +71,27 @@ function findGeneratedArtifact(
     );
   if (generator === undefined)
     throw new NotRendered(`its source, ExternalArtifact "${name}", is not in the project`);
-  const roots = getObjects(artifactOf(generator), 'copy').map((copy) => {
-    const from = /^@([^*]*\/)\*\*$/.exec(getString(copy, 'from'))?.[1];
-    const to = getString(copy, 'to').replace(/^@artifact/, '');
-    const keepsLayout = from?.endsWith(to) === true && !isSet(copy, 'exclude');
-    return keepsLayout ? from.slice(0, from.length - to.length) : undefined;
-  });
-  // All copies must have the same root, such as `repo/apps`: a source's alias, and a directory.
-  const [alias, ...directories] = new Set(roots).size === 1 ? (roots[0]?.split('/') ?? []) : [];
+  const roots = getObjects(artifactOf(generator), 'copy').map(rootOfCopy);
+  const commonRoot = new Set(roots).size === 1 ? roots[0] : undefined;
+  // In a root such as `repo/apps`, the first segment is the alias of a source of the generator.
+  const [alias, ...directories] = commonRoot?.split('/') ?? [];
   const reference = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === alias);
   if (reference === undefined || reference['kind'] === 'ExternalArtifact')
     throw new NotRendered(
       `ArtifactGenerator ${generator.metadata.name ?? ''} rearranges its files`,
     );
   return { ...findArtifact(reference, generator, context), prefix: directories.join('/') };
+}
+
+/**
+ * Returns the directory that a `copy` operation turns into the artifact's root: `repo/apps` for a
+ * copy from `@repo/apps/base/**` to `@artifact/base/`. There is none if it moves or excludes files.
+ */
+function rootOfCopy(copy: JsonObject): string | undefined {
+  const from = /^@([^*]*\/)\*\*$/.exec(getString(copy, 'from'))?.[1];
+  const to = getString(copy, 'to').replace(/^@artifact/, '');
+  const keepsLayout = from?.endsWith(to) === true && !isSet(copy, 'exclude');
+  return keepsLayout ? from.slice(0, from.length - to.length) : undefined;
 }
 
 /** Returns a path of a source, and the source's root. @throws NotRendered */
@@ -97,7 +105,7 @@ export function locateInSource(
   return { ...context.repository.locate(git, posix.join(prefix, path)), prefix };
 }
 
-/** Explains a ConfigMap or a Secret that the project lacks. A near miss is also a problem. */
+/** Explains a ConfigMap or a Secret that the project lacks. A likely typo also gives a finding. */
 export function describeMissingData(target: Target, { trial }: GitOpsContext): NotRendered {
   const { kind, namespace, name } = target;
   const reason = `it needs ${kind} "${name}", which is not in the project`;

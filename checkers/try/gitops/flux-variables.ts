@@ -42,15 +42,20 @@ export function readVariables(object: KubeObject, context: GitOpsContext): Varia
   };
 }
 
+/** Matches `$$`, which stands for a literal `$`, and `${…}`, whose content it captures. */
+const escapeOrExpression = /\$\$|\$\{([^}]*)\}/g;
+/** Matches the supported content of `${…}`, such as `count`, `count:=2` and `count:-2`. */
+const nameWithDefault = /^(\w+)(?::?[=-]([^$]*))?$/;
+
 /** `undefinedNames` are the variables that have neither a value nor a default. */
 function replaceInText(
   { object, source }: SourceManifest,
   { values, unknownSource }: Variables,
 ): { text: string; undefinedNames: string[] } {
   const undefinedNames = new Set<string>();
-  const text = stringifyYaml(object).replace(/\$\$|\$\{([^}]*)\}/g, (match, inner?: string) => {
+  const text = stringifyYaml(object).replace(escapeOrExpression, (match, inner?: string) => {
     if (inner === undefined) return '$';
-    const [, name, fallback] = /^(\w+)(?::?[=-]([^$]*))?$/.exec(inner) ?? [];
+    const [, name, fallback] = nameWithDefault.exec(inner) ?? [];
     if (name === undefined) throw new NotRendered(`${match} in ${source} is not evaluated`);
     if (!values.has(name) && fallback === undefined) {
       if (unknownSource !== undefined) throw unknownSource;
@@ -67,9 +72,12 @@ export function substitute(
   variables: Variables,
 ): Required<Pick<Delivery, 'manifests' | 'errors' | 'problems'>> {
   const { kind, metadata } = manifest.object;
-  const marks = { ...metadata.labels, ...metadata.annotations };
+  const labelsAndAnnotations = { ...metadata.labels, ...metadata.annotations };
   const hasVariables = variables.values.size > 0 || variables.unknownSource !== undefined;
-  if (!hasVariables || marks['kustomize.toolkit.fluxcd.io/substitute'] === 'disabled')
+  if (
+    !hasVariables ||
+    labelsAndAnnotations['kustomize.toolkit.fluxcd.io/substitute'] === 'disabled'
+  )
     return { manifests: [manifest], errors: [], problems: [] };
 
   const { text, undefinedNames } = replaceInText(manifest, variables);
@@ -87,7 +95,8 @@ export function substitute(
   } catch (error) {
     if (!(error instanceof ManifestError)) throw error;
     const message = `${manifest.source} is not valid YAML with its variables`;
-    // A defined value may break the text only here, where its quotes can differ from Flux's.
+    // With every variable defined, the manifest may still be valid in Flux, whose YAML writer can
+    // quote strings differently. So that is not reported as an error.
     if (problems.length === 0) throw new NotRendered(message);
     return { manifests: [], errors: [{ type: 'unspecific', message, source }], problems };
   }

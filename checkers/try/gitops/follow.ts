@@ -2,6 +2,9 @@
 // user's repository. For example, after a HelmRelease with `chart: ./charts/shop` has been applied,
 // it installs that chart with the release's values. Nothing is downloaded. collect.ts finds and
 // renders the sources, and this file applies them to the cluster of the run, the `Trial`.
+//
+// An object "delivers" the manifests or the Helm release that its controller would apply.
+// `trial.origins` lists every manifest that the run has seen, in order.
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -27,6 +30,8 @@ function releasesOf(trial: Trial): Map<string, Release> {
   return releases;
 }
 
+const hasDelivered = ({ gitOps }: Trial): boolean => gitOps.checked.length > 0;
+
 const errorsOf = (result: StepResult): readonly StepError[] => (result.ok ? [] : result.errors);
 
 /** Wraps each step of the project, so that it also applies what its GitOps objects deliver. */
@@ -36,33 +41,26 @@ export function followGitOps(
   directory: string,
 ): Project {
   const withDeliveries =
-    (step: ProjectStep, isSameVersion = false): ProjectStep =>
+    (step: ProjectStep, { isSameVersion = false } = {}): ProjectStep =>
     async (trial) => {
-      const start = trial.origins.count;
+      const firstIndex = trial.origins.count;
       const result = await step(trial);
-      const objects = trial.origins.listManifests(start).filter(gitOpsKindOf);
-      if (!result.ok || objects.length === 0) return result;
-      const earlier = trial.origins.listManifests(0, start);
-      if (isSameVersion && objects.every((it) => isUnchanged(it, earlier))) {
-        if (trial.gitOps.checked.length > 0)
+      const gitOpsObjects = trial.origins.listManifests(firstIndex).filter(gitOpsKindOf);
+      if (!result.ok || gitOpsObjects.length === 0) return result;
+      const earlier = trial.origins.listManifests(0, firstIndex);
+      if (isSameVersion && gitOpsObjects.every((it) => isUnchanged(it, earlier))) {
+        if (hasDelivered(trial))
           trial.notChecked.push('an upgrade of what Flux or Argo CD delivers');
         return result;
       }
-      const collector = new Collector({ trial, repository, directory }, start);
-      const { errors, applied } = await deliverAll(collector, trial);
-      recordOutcomes(collector.outcomes, applied, { trial, repository, directory });
-      const problems = collector.outcomes.flatMap(problemsOf);
-      // No check runs after a failure, which one of these problems may explain.
-      if (errors.length > 0) trial.report(problems);
-      else trial.inputChecks.push(() => problems);
-      return resultOf(errors);
+      return deliverAndReport({ trial, repository, directory }, firstIndex);
     };
   const { installAs, uninstall } = project;
   return {
     ...project,
     install: withDeliveries(project.install),
     upgrade: withDeliveries(project.upgrade),
-    upgradeSelf: withDeliveries(project.upgradeSelf ?? project.upgrade, true),
+    upgradeSelf: withDeliveries(project.upgradeSelf ?? project.upgrade, { isSameVersion: true }),
     ...(installAs && { installAs: (name) => withDeliveries(installAs(name)) }),
     ...(uninstall && { uninstall: (trial) => uninstallAll(trial, uninstall) }),
   };
@@ -77,6 +75,19 @@ const isUnchanged = (object: KubeObject, earlier: readonly KubeObject[]): boolea
       it.metadata.namespace === object.metadata.namespace &&
       equalJson(it['spec'], object['spec']),
   );
+
+/** Follows the GitOps objects among the run's manifests from `firstIndex` on. */
+async function deliverAndReport(context: GitOpsContext, firstIndex: number): Promise<StepResult> {
+  const { trial } = context;
+  const collector = new Collector(context, firstIndex);
+  const { errors, applied } = await deliverAll(collector, trial);
+  recordCoverage(collector.outcomes, applied, context);
+  const problems = collector.outcomes.flatMap(problemsOf);
+  // Queued checks do not run after a failure. The problems may explain it, so they cannot wait.
+  if (errors.length > 0) trial.report(problems);
+  else trial.inputChecks.push(() => problems);
+  return resultOf(errors);
+}
 
 /** A chart can deliver further GitOps objects, which are known only once it is installed. */
 async function deliverAll(
@@ -106,17 +117,17 @@ async function deliver(outcomes: readonly FollowedObject[], trial: Trial): Promi
     trial.cluster.resources(),
   );
   // Unlike a workload, a Pod is rejected for good if its ServiceAccount is missing.
-  const isLate = ({ object }: SourceManifest): boolean =>
+  const mayNeedChart = ({ object }: SourceManifest): boolean =>
     object.kind === 'Pod' || unknownKinds.some((kind) => isKind(kind, groupKindOf(object)));
-  const early = manifests.filter((it) => !isLate(it));
+  const early = manifests.filter((it) => !mayNeedChart(it));
   const { errors } = await applyManifests(trial, early);
-  for (const outcome of outcomes)
-    if (outcome.release !== undefined)
-      errors.push(
-        ...attributeErrors(errorsOf(await deploy(outcome.release, trial)), outcome, trial),
-      );
-  errors.push(...(await applyManifests(trial, manifests.filter(isLate))).errors);
-  return errors;
+  for (const outcome of outcomes) {
+    if (outcome.release === undefined) continue;
+    const result = await deploy(outcome.release, trial);
+    errors.push(...attributeErrors(errorsOf(result), outcome, trial));
+  }
+  const lateResult = await applyManifests(trial, manifests.filter(mayNeedChart));
+  return [...errors, ...lateResult.errors];
 }
 
 /** Names the GitOps object in the errors of its source. */
@@ -147,13 +158,13 @@ async function deploy(release: Release, trial: Trial): Promise<StepResult> {
   return result;
 }
 
-const problemsOf = ({ object, problems = [], omissions = [] }: FollowedObject): TryProblem[] =>
-  [...problems, ...omissions.flatMap(({ problem }) => problem ?? [])].map((it) => ({
-    ...it,
-    object,
-  }));
+function problemsOf({ object, problems = [], omissions = [] }: FollowedObject): TryProblem[] {
+  const ofUnrenderedSources = omissions.flatMap(({ problem }) => problem ?? []);
+  return [...problems, ...ofUnrenderedSources].map((problem) => ({ ...problem, object }));
+}
 
-function recordOutcomes(
+/** Stores what the report lists under "Checked" and "Not checked" for these objects. */
+function recordCoverage(
   outcomes: readonly FollowedObject[],
   applied: readonly FollowedObject[],
   { trial, repository }: GitOpsContext,
@@ -168,8 +179,9 @@ function recordOutcomes(
   );
   gitOps.notRendered = outcomes.flatMap(
     ({ object, locations, targetNamespace, omissions = [] }) => {
-      const keepsOldVersion =
-        locations.length < (gitOps.appliedCounts.get(describeObject(object)) ?? 0);
+      // Nothing is pruned, so a source that was rendered only for the old version stays installed.
+      const oldSourceCount = gitOps.appliedCounts.get(describeObject(object)) ?? 0;
+      const keepsOldVersion = locations.length < oldSourceCount;
       return omissions.map(({ message }) => ({
         object,
         reason: message,
@@ -188,7 +200,7 @@ function recordOutcomes(
 }
 
 async function uninstallAll(trial: Trial, uninstallProject: ProjectStep): Promise<StepResult> {
-  if (trial.gitOps.checked.length === 0) return uninstallProject(trial);
+  if (!hasDelivered(trial)) return uninstallProject(trial);
   const errors: StepError[] = [];
   for (const { helm, name } of [...releasesOf(trial).values()].reverse())
     errors.push(...errorsOf(await helm.run(trial, ['uninstall', name])));

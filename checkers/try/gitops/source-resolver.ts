@@ -28,7 +28,7 @@ export interface Location {
 
 export const withoutCredentials = (url: string): string => url.replace(/\/\/[^/]*@/, '//');
 
-/** Returns the owner and the name, which are the same over HTTPS and SSH. */
+/** Returns a text such as `acme/infra`, which is the same over HTTPS and SSH. */
 const ownerAndName = (url: string): string =>
   url
     .toLowerCase()
@@ -37,18 +37,32 @@ const ownerAndName = (url: string): string =>
     .slice(-2)
     .join('/');
 
+/**
+ * In a linked work tree or a submodule, `.git` is a file that names the git directory, in which
+ * `commondir` may name the one with the configuration: https://git-scm.com/docs/gitrepository-layout
+ */
+function readGitConfig(root: string): string {
+  const readOrEmpty = (file: string): string =>
+    fallBackOnError('', () => readFileSync(file, 'utf8').trim());
+  const linkedDirectory = /^gitdir: (.*)/.exec(readOrEmpty(join(root, '.git')))?.[1];
+  const gitDirectory = resolve(root, linkedDirectory ?? '.git');
+  const commonDirectory = resolve(gitDirectory, readOrEmpty(join(gitDirectory, 'commondir')));
+  return readOrEmpty(join(commonDirectory, 'config'));
+}
+
+/** Captures the `url` of a section such as `[remote "origin"]`. */
+const remoteSection = /^\s*\[remote [^[]*?^\s*url\s*=\s*(\S+)/gm;
+/** Matches `https://…` and `git@host:…`, but not `file://…` or a Windows drive such as `C:`. */
+const networkUrl = /^(?!file:)[\w@.+-]{2,}:/;
+
 /** Returns the owner and the name of each remote that is not a local path. */
 function readRemotes(root: string): string[] {
-  const read = (file: string): string =>
-    fallBackOnError('', () => readFileSync(file, 'utf8').trim());
-  // In a linked work tree or a submodule, .git is a file: https://git-scm.com/docs/gitrepository-layout
-  const gitDirectory = resolve(root, /^gitdir: (.*)/.exec(read(join(root, '.git')))?.[1] ?? '.git');
-  const config = read(resolve(gitDirectory, read(join(gitDirectory, 'commondir')), 'config'));
-  return [...config.matchAll(/^\s*\[remote [^[]*?^\s*url\s*=\s*(\S+)/gm)]
-    .map(([, url = '']) => url)
-    .filter((url) => /^(?!file:)[\w@.+-]{2,}:/.test(url))
-    .map(ownerAndName);
+  const urls = [...readGitConfig(root).matchAll(remoteSection)].map(([, url = '']) => url);
+  return urls.filter((url) => networkUrl.test(url)).map(ownerAndName);
 }
+
+/** How sure it is that a source is the user's own repository. */
+type Confidence = 'certain' | 'likely' | 'possible' | 'none';
 
 /** Outside git, the working directory is the root if it has the project. */
 function findRoot(project: string): string {
@@ -94,27 +108,31 @@ export class SourceResolver {
   locate(source: GitSource, relativePath: string): Location {
     const url = withoutCredentials(source.url);
     const remoteError = new NotRendered(`its source ${url} is remote`);
-    const identity = ownerAndName(url);
-    const isConfirmed = this.#remotes.includes(identity);
-    // A fork has the same name.
-    const isLikely =
-      isConfirmed ||
-      source.isBootstrap === true ||
-      this.#remotes.some((it) => basename(it) === basename(identity));
-    // Without remotes, the only evidence is that the path exists. That proves nothing for `.`.
-    const isPossible = this.#remotes.length === 0 && /[^./]/.test(relativePath);
-    if (!isLikely && !isPossible) throw remoteError;
+    const confidence = this.#confidenceIn(source, relativePath);
+    if (confidence === 'none') throw remoteError;
 
     const path = this.confine(join(this.root, relativePath));
-    if (existsSync(path)) return { path, assumedUrl: isConfirmed || url === '' ? undefined : url };
+    const isAssumed = confidence !== 'certain' && url !== '';
+    if (existsSync(path)) return { path, assumedUrl: isAssumed ? url : undefined };
+
     const intended = this.#correctPath(path);
     const message = `the repository has no ${this.describe(path)}`;
-    // A missing path is a finding only if it looks like a typo, or if the source is certainly this
-    // work tree.
-    if (intended === undefined && (!isConfirmed || source.isPinned))
-      throw isLikely ? new NotRendered(message) : remoteError;
+    const isThisWorkTree = confidence === 'certain' && !source.isPinned;
+    // A missing path is a finding only if it looks like a typo, or if this work tree must have it.
+    const isMistake = intended !== undefined || isThisWorkTree;
+    if (!isMistake) throw confidence === 'possible' ? remoteError : new NotRendered(message);
     const advice = intended === undefined ? '' : `; did you mean "${this.describe(intended)}"?`;
     throw new NotRendered(message, { rule: 'missing-path', message, advice });
+  }
+
+  #confidenceIn({ url, isBootstrap }: GitSource, relativePath: string): Confidence {
+    const repository = ownerAndName(withoutCredentials(url));
+    if (this.#remotes.includes(repository)) return 'certain';
+    const mayBeFork = this.#remotes.some((remote) => basename(remote) === basename(repository));
+    if (mayBeFork || isBootstrap === true) return 'likely';
+    // Without remotes, the only evidence is that the path exists. That proves nothing for `./`.
+    const hasNamedSegment = /[^./]/.test(relativePath);
+    return this.#remotes.length === 0 && hasNamedSegment ? 'possible' : 'none';
   }
 
   /** Returns the existing path that a missing one misspells. */

@@ -1,6 +1,9 @@
-// Records the GitOps sources that a run has followed or left out, for its coverage and its verdict.
-// For example, a Secret that is missing beside a HelmRelease with a remote chart gives only a note,
-// because that chart may have it.
+// Records which sources of Flux and Argo CD objects a run has rendered, and which it could not, for
+// the report's "Checked" and "Not checked" sections.
+//
+// It also defines the assumption (a rule that reduces a finding to a note) that an unrendered source
+// provides what is missing. For example, a Secret that is missing beside a HelmRelease with a remote
+// chart gives only a note, because that chart may have it.
 import type { Assumption } from '../../assumptions.js';
 import { describeObject, type Coverage } from '../../report.js';
 import { candidateNames } from '../checks/explain-absence.js';
@@ -17,7 +20,7 @@ export class GitOpsState {
   /** A line of "Checked" for each source that was followed. */
   checked: readonly string[] = [];
   notRendered: readonly Omission[] = [];
-  /** The number of sources that were applied for the first version of each object, by its label. */
+  /** How many sources each object had rendered when it was first applied, by `describeObject`. */
   readonly appliedCounts = new Map<string, number>();
   /** The fields of the followed objects that have no effect here, such as `Kustomization.prune`. */
   unusedFields: readonly string[] = [];
@@ -32,6 +35,7 @@ export class GitOpsState {
   }
 }
 
+/** What `unrenderedSourceAssumption` needs to know about the run. */
 export interface GitOpsFacts {
   readonly notRendered?: readonly Omission[];
   /** All problems that are being judged. */
@@ -46,6 +50,7 @@ function findProvider(
   { cause }: TryProblem,
   { notRendered = [] }: GitOpsFacts,
 ): Omission | undefined {
+  // A source that targets this very namespace is preferred to one that only may do so.
   const findIn = (namespace: string | undefined): Omission | undefined =>
     notRendered.find(({ targetNamespace }) => targetNamespace === namespace) ??
     notRendered.find(({ targetNamespace }) => targetNamespace === '' || namespace === undefined);
@@ -54,10 +59,10 @@ function findProvider(
     return cause.isTypo ? undefined : findIn(cause.subject.namespace);
   if (cause?.type !== 'missing-object') return undefined;
   const { subject, target } = cause;
-  const isProjectsOwn =
+  const hasEverExisted =
     subject.history.named(target.kind, target.namespace, target.name).length > 0;
   const isTypo = findSimilarName(target.name, candidateNames(subject, target)) !== undefined;
-  return isProjectsOwn || isTypo ? undefined : findIn(target.namespace);
+  return hasEverExisted || isTypo ? undefined : findIn(target.namespace);
 }
 
 /** The rules for missing objects that keep a Pod from starting, even without strict simulation. */
@@ -74,8 +79,9 @@ export const unrenderedSourceAssumption: Assumption<TryProblem, GitOpsFacts> = {
       blockingRules.includes(rule) && describeObject(object) === describeObject(problem.object);
     const causes =
       problem.rule === 'workload-not-ready' ? (facts.problems ?? []).filter(isBlocking) : [problem];
-    const [first, ...others] = causes.map((cause) => findProvider(cause, facts));
-    if (first === undefined || others.includes(undefined)) return undefined;
+    const providers = causes.map((cause) => findProvider(cause, facts));
+    const [first] = providers;
+    if (first === undefined || providers.includes(undefined)) return undefined;
     return `${describeObject(first.object)}, which was not rendered, delivers what is missing`;
   },
 };

@@ -11,26 +11,31 @@ import { isReleaseRecord, nameOf, type Entry, type History } from '../history.js
 import type { TryProblem } from '../problem.js';
 import type { Renaming } from './renaming.js';
 
-/** Returns each string in a value as `path=string`. A variable's name counts as a part of its path. */
+/**
+ * Returns each string in a value as `path=string`. For example, `{ db: { host: 'a' } }` gives
+ * `.db.host=a`, and the value of `{ env: [{ name: 'HOST', value: 'a' }] }` gives `.env.HOST=a`.
+ */
 export function listSettings(value: Json | undefined, path = ''): string[] {
   if (typeof value === 'string') return [`${path}=${value}`];
   if (Array.isArray(value)) return value.flatMap((item) => listSettings(item, path));
   if (!isJsonObject(value)) return [];
   const { name } = value;
-  return Object.entries(value).flatMap(([key, inner]) =>
-    listSettings(inner, `${path}.${key === 'value' && typeof name === 'string' ? name : key}`),
-  );
+  return Object.entries(value).flatMap(([key, inner]) => {
+    const segment = key === 'value' && typeof name === 'string' ? name : key;
+    return listSettings(inner, `${path}.${segment}`);
+  });
 }
 
-const label = '([a-z\\d-]{1,63})';
-const host = `${label}(?:\\.${label})?(?![\\w.-])`;
-/** In `postgres://shop:1234@db`, `shop` is the name of a user. */
+const dnsLabel = '([a-z\\d-]{1,63})';
+/** Matches `db` and `db.shop`, unless the name goes on, as in `db.example.com`. */
+const host = `${dnsLabel}(?:\\.${dnsLabel})?(?![\\w.-])`;
+/** Excludes what comes before an `@`: in `postgres://shop:1234@db`, `shop` is a user. */
 const notUser = '(?![^\\s/]{0,200}@)';
 
 /** Each pattern captures the name of a Service, and its namespace if the address has one. */
 const addressPatterns = [
   // Matches `db.shop.svc`.
-  `(?<![\\w-])${label}\\.${label}\\.svc\\b`,
+  `(?<![\\w-])${dnsLabel}\\.${dnsLabel}\\.svc\\b`,
   // Matches `postgres://user@db.shop`.
   `://(?:[^\\s/@]{0,200}@)?${host}${notUser}`,
   // Matches `db:5432`.
@@ -47,15 +52,19 @@ export const findHosts = (text: string): { name: string; namespace: string | und
 /** The host of an Ingress is a name outside the cluster, and a CRD is large and has only examples. */
 const typesWithoutAddresses = ['Ingress', 'CustomResourceDefinition'];
 
+/** An image such as `postgres:16` would look like a host with a port. */
+const imageSetting = /^[^=]*\.image=/;
+
 function textsOf({ type, object }: Entry): string[] {
   if (typesWithoutAddresses.includes(type) || isReleaseRecord(object)) return [];
   const data = Object.entries(getStringMap(object, 'data'));
   return [
     ...data.map(([key, value]) => `${key}=${type === 'Secret' ? atob(value) : value}`),
-    ...listSettings(object['spec']).filter((setting) => !/^[^=]*\.image=/.test(setting)),
+    ...listSettings(object['spec']).filter((setting) => !imageSetting.test(setting)),
   ];
 }
 
+/** The name and namespace of a Service, as found in a text of the object `entry`. */
 interface Address {
   readonly entry: Entry;
   readonly name: string;
@@ -85,11 +94,12 @@ function listAddresses(history: History, renaming: Renaming): Address[] {
 }
 
 export function checkAddresses(first: History, second: History, renaming: Renaming): TryProblem[] {
-  const before = listAddresses(first, renaming);
-  const resolved = new Set(before.filter(({ resolves }) => resolves).map(({ key }) => key));
-  for (const { resolves, key } of before) if (!resolves) resolved.delete(key);
+  const inFirst = listAddresses(first, renaming);
+  const workingKeys = new Set(inFirst.map(({ key }) => key));
+  // Several addresses can share a key. It counts as working only if all of them resolve.
+  for (const { resolves, key } of inFirst) if (!resolves) workingKeys.delete(key);
   return listAddresses(second, renaming)
-    .filter(({ resolves, key }) => !resolves && resolved.has(key))
+    .filter(({ resolves, key }) => !resolves && workingKeys.has(key))
     .map(({ entry, name, namespace }) => ({
       rule: 'missing-service',
       object: nameOf(entry),

@@ -29,14 +29,14 @@ export async function addFreshInstallation(main: Trial, fresh: SideInstallation)
   if (result.type === 'inconclusive') return true;
   const { trial, stepErrors } = result;
   main.sideTrials.push(trial);
-  const { standing } = findNewProblems(main.problems, trial.problems, Renaming.none);
+  const { findings } = findNewProblems(main.problems, trial.problems, Renaming.none);
   const failures = stepErrors.map(({ message, source }): TryProblem => ({
     rule: 'fresh-installation-fails',
     severity: 'error',
     message,
     source,
   }));
-  const problems = [...standing, ...failures].map((problem) => ({
+  const problems = [...findings, ...failures].map((problem) => ({
     ...problem,
     message: `in a fresh installation: ${problem.message}`,
     source: problem.source ?? trial.origins.sourceOf(problem),

@@ -1,15 +1,36 @@
 // A chart is installed twice, under different release names and namespaces. This file finds the
 // problems that only the second installation has. Names are compared without the parts that differ,
 // so a problem of `alt-db` is not new if `shop-db` had it too.
+//
+// A problem is a "note" if an assumption (../assumptions.ts) excuses it, and otherwise a "finding".
 import { applyAssumptions } from '../../assumptions.js';
 import { assumptions } from '../assumptions.js';
 import type { TryProblem } from '../problem.js';
 import { distinct } from '../verdict.js';
 import type { Renaming } from './renaming.js';
 
+/** The problems of two installations that have no counterpart in the other one so far. */
+interface Unpaired {
+  readonly problems: TryProblem[];
+  readonly known: TryProblem[];
+}
+
+/** Removes pairs with the same key. Each known problem pairs with at most one problem. */
+function removePairs(unpaired: Unpaired, keyOf: (problem: TryProblem) => string): Unpaired {
+  const problems: TryProblem[] = [];
+  const known = unpaired.known.map((problem) => ({ problem, key: keyOf(problem) }));
+  for (const problem of unpaired.problems) {
+    const key = keyOf(problem);
+    const index = known.findIndex((it) => it.key === key);
+    if (index < 0) problems.push(problem);
+    else known.splice(index, 1);
+  }
+  return { problems, known: known.map(({ problem }) => problem) };
+}
+
 /**
- * Returns the problems that are not in `known`. A known problem removes every problem with the same
- * text. If there is none, it removes at most one with the same rule and kinds.
+ * Returns the problems that are not in `known`. They are compared in three rounds, each less exact
+ * than the one before: by their whole text, without the message, and also without the names.
  */
 function subtract(
   problems: readonly TryProblem[],
@@ -25,33 +46,27 @@ function subtract(
   const textOf = (problem: TryProblem): string =>
     namesOf(problem) + renaming.normalize(problem.message);
 
-  // A chart may repeat an object in `default` and in the release's namespace, and with it a problem.
+  // A known problem removes every problem with its text, not just one, because a chart may create
+  // the same object both in `default` and in the release's namespace.
   const texts = new Set(problems.map(textOf));
   const knownTexts = new Set(known.map(textOf));
-  let remaining = problems.filter((problem) => !knownTexts.has(textOf(problem)));
-  const unmatched = known.filter((problem) => !texts.has(textOf(problem)));
-  // Match by names first, and then only by rule and kinds, for names that are truncated or hashed.
-  for (const keyOf of [namesOf, kindsOf]) {
-    const keys = unmatched.map(keyOf);
-    remaining = remaining.filter((problem) => {
-      const index = keys.indexOf(keyOf(problem));
-      if (index < 0) return true;
-      keys.splice(index, 1);
-      unmatched.splice(index, 1);
-      return false;
-    });
-  }
-  return remaining;
+  const withOtherText = {
+    problems: problems.filter((problem) => !knownTexts.has(textOf(problem))),
+    known: known.filter((problem) => !texts.has(textOf(problem))),
+  };
+  const withOtherNames = removePairs(withOtherText, namesOf);
+  // A name that a template has truncated or hashed differs even after it is normalized.
+  return removePairs(withOtherNames, kindsOf).problems;
 }
 
 export interface NewProblems {
   /** The findings, including those that were only notes in the first installation. */
-  readonly standing: TryProblem[];
+  readonly findings: TryProblem[];
   /**
    * The new notes of the assumption `cluster-provides`: the user's cluster must have something that
    * the first installation did not need from it.
    */
-  readonly provided: TryProblem[];
+  readonly clusterNotes: TryProblem[];
   readonly otherNotes: TryProblem[];
 }
 
@@ -60,16 +75,16 @@ export function findNewProblems(
   second: readonly TryProblem[],
   renaming: Renaming,
 ): NewProblems {
-  const split = (problems: readonly TryProblem[]) =>
+  const classify = (problems: readonly TryProblem[]) =>
     applyAssumptions(distinct(problems), assumptions, { hasPhases: true });
-  const { standing, excused } = split(second);
+  const { standing, excused } = classify(second);
   const notes = excused.map(({ finding }) => finding);
   const newNotes = subtract(notes, distinct(first), renaming);
-  const isProvided = (problem: TryProblem): boolean =>
+  const isClusterNote = (problem: TryProblem): boolean =>
     excused.some((it) => it.finding === problem && it.assumption === 'cluster-provides');
   return {
-    standing: subtract(standing, split(first).standing, renaming),
-    provided: newNotes.filter(isProvided),
-    otherNotes: newNotes.filter((problem) => !isProvided(problem)),
+    findings: subtract(standing, classify(first).standing, renaming),
+    clusterNotes: newNotes.filter(isClusterNote),
+    otherNotes: newNotes.filter((problem) => !isClusterNote(problem)),
   };
 }

@@ -6,7 +6,8 @@
 // namespace that the user has chosen stays the same.
 //
 // Each installation has its own `Trial` (a cluster, and the problems found in it). A `History` is a
-// snapshot of a cluster's objects.
+// snapshot of a cluster's objects. A problem is a "note" if an assumption (../assumptions.ts)
+// excuses its `cause`, and otherwise a "finding".
 import { describeObject } from '../../report.js';
 import type { History } from '../history.js';
 import type { TrySettings } from '../options.js';
@@ -20,7 +21,7 @@ import { checkAddresses } from './addresses.js';
 import { findNewProblems } from './new-problems.js';
 import { Renaming } from './renaming.js';
 import { SideInstallation, type Installed } from './side-installation.js';
-import { UserNames } from './user-names.js';
+import { UserInput } from './user-input.js';
 
 /** The findings of these rules usually follow from another one, such as a missing ServiceAccount. */
 const symptomRules: readonly RuleName[] = [
@@ -76,7 +77,8 @@ export class SecondInstallation {
       return;
     }
     main.sideTrials.push(result.trial);
-    const { reported, leftOut } = this.#compare(main, history, result);
+    const problems = this.#listNewProblems(main, history, result);
+    const { reported, excuses } = this.#separateExcused(problems, history, result);
     // If the main run has only upgraded, the fault may be one of every new installation.
     const isOnlyUpgraded = this.#hasOldVersion && !main.hasCheckedFreshInstallation;
     const verb = isOnlyUpgraded ? 'installed without the old version,' : 'installed';
@@ -88,57 +90,66 @@ export class SecondInstallation {
       source: problem.source ?? result.trial.origins.sourceOf(problem),
     }));
     main.report(warnings, 'install');
-    // If Helm has failed, no object was checked, and a warning or a reason has the cause.
+    // If Helm has failed, no object was checked. Its error is among the warnings or the excuses.
     if (result.stepErrors.length === 0)
       main.checked.push(`install: a second installation, ${where}`);
-    for (const reason of new Set(leftOut))
+    for (const reason of new Set(excuses))
       main.notChecked.push(`what breaks ${where} because ${reason}`);
   }
 
-  /**
-   * Returns the new problems to report, and in `leftOut` why the others are not the chart's fault.
-   */
-  #compare(main: Trial, history: History, second: Installed) {
-    const renaming = this.#renaming;
+  /** Returns the problems that only the second installation has, without mere symptoms of others. */
+  #listNewProblems(main: Trial, history: History, second: Installed): TryProblem[] {
     // With an old version, the main run checks the current version in its upgrade phase.
     const known = main.problems.filter(({ phase }) => phase === 'install' || this.#hasOldVersion);
-    const { standing, provided, otherNotes } = findNewProblems(
-      known,
-      second.trial.problems,
-      renaming,
-    );
-    // If only the second installation needs the cluster to provide something, that is a mistake, so
-    // the note becomes a finding: without a `cause`, no assumption excuses it. After an upgrade it
-    // stays a note, because an upgrade runs different hooks, which alone may explain the
-    // difference.
-    const promoted = provided.map((it) => (this.#hasOldVersion ? it : { ...it, cause: undefined }));
+    const added = findNewProblems(known, second.trial.problems, this.#renaming);
     const findings = [
-      ...standing,
-      ...checkAddresses(history, second.history, renaming),
+      ...added.findings,
+      ...checkAddresses(history, second.history, this.#renaming),
       ...second.stepErrors.map(toProblem),
     ];
-    const problems = [...findings, ...promoted, ...otherNotes];
-    const reported: TryProblem[] = [];
-    const leftOut: string[] = [];
-    if (problems.length === 0) return { reported, leftOut };
+    // It is a mistake if only the second installation needs the cluster to provide something. But
+    // if the main run was an upgrade, its different hooks alone may explain that.
+    const clusterNeeds = this.#hasOldVersion
+      ? added.clusterNotes
+      : added.clusterNotes.map(promoteToFinding);
 
+    const hasNewRootCause = findings.some((finding) => !isSymptom(finding));
+    const rootCauses = second.trial.problems.filter((problem) => !isSymptom(problem));
+    const objectsWithRootCause = new Set(rootCauses.map(({ object }) => describeObject(object)));
+    const isExplainedSymptom = (problem: TryProblem): boolean =>
+      isSymptom(problem) &&
+      problem.object !== undefined &&
+      (hasNewRootCause || objectsWithRootCause.has(describeObject(problem.object)));
+    return [...findings, ...clusterNeeds, ...added.otherNotes].filter(
+      (problem) => !isExplainedSymptom(problem),
+    );
+  }
+
+  /** Returns the problems to report, and for each of the others why it is not the chart's fault. */
+  #separateExcused(
+    problems: readonly TryProblem[],
+    history: History,
+    second: Installed,
+  ): { reported: TryProblem[]; excuses: string[] } {
+    const reported: TryProblem[] = [];
+    const excuses: string[] = [];
+    if (problems.length === 0) return { reported, excuses };
+
+    // The manifests of -f are applied before the project.
     const { projectStartMs } = second.trial;
-    const accompanying = second.history.installed.filter((it) => it.createdAtMs < projectStartMs);
-    const userNames = new UserNames(history, accompanying, renaming);
-    const hasCause = (symptom: TryProblem): boolean =>
-      findings.some((it) => !isSymptom(it)) ||
-      second.trial.problems.some(
-        (it) => !isSymptom(it) && describeObject(it.object) === describeObject(symptom.object),
-      );
+    const fileObjects = second.history.installed.filter((it) => it.createdAtMs < projectStartMs);
+    const userInput = new UserInput(history, fileObjects, this.#renaming);
     for (const problem of problems) {
-      if (isSymptom(problem) && problem.object !== undefined && hasCause(problem)) continue;
-      const reason = findExcuse(problem, userNames);
-      if (reason === undefined) reported.push(problem);
-      else leftOut.push(reason);
+      const excuse = findExcuse(problem, userInput);
+      if (excuse === undefined) reported.push(problem);
+      else excuses.push(excuse);
     }
-    return { reported, leftOut };
+    return { reported, excuses };
   }
 }
+
+/** No assumption excuses a problem without a `cause`. */
+const promoteToFinding = (note: TryProblem): TryProblem => ({ ...note, cause: undefined });
 
 const isSymptom = ({ rule }: TryProblem): boolean => symptomRules.includes(rule);
 
@@ -149,12 +160,14 @@ const toProblem = ({ message, source }: StepError): TryProblem => ({
 });
 
 /** Returns why a problem says nothing about the chart, if that is so. */
-function findExcuse(problem: TryProblem, userNames: UserNames): string | undefined {
+function findExcuse(problem: TryProblem, userInput: UserInput): string | undefined {
   const { rule, object, target, message } = problem;
   if (rule === 'unused-behavior-rule') return '--pod-behavior-file has the first name or namespace';
   if (longName.test([object?.name, target?.name, message].join(' ')))
     return 'a name becomes too long';
   if (message.includes(deliberateFailure)) return 'a template rejects that on purpose';
-  const isUsers = isSymptom(problem) ? userNames.isAnyFixed : userNames.explains(problem);
-  return isUsers ? 'your values or -f have the first name or namespace' : undefined;
+  const isCausedByInput = isSymptom(problem)
+    ? userInput.namesFirstInstallation
+    : userInput.explains(problem);
+  return isCausedByInput ? 'your values or -f have the first name or namespace' : undefined;
 }

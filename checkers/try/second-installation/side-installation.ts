@@ -57,6 +57,7 @@ async function install(trial: Trial, plan: Plan, step: ProjectStep): Promise<Res
   const project = { ...plan.project, install: recordErrors };
   const phases = new Phases(trial, { prepare: plan.prepare, installOld: undefined, project });
   await phases.run(false);
+  // The trial lists only those errors of the step that no finding explains.
   const stepErrors = allErrors.filter(({ message }) => trial.errors.includes(message));
   // A manifest of -f may be rejected in another namespace, and a busy cluster may not settle in time.
   if (trial.errors.length > stepErrors.length)

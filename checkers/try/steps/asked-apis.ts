@@ -10,7 +10,7 @@ import { isArchive } from './sources.js';
 /** Resolves to `''` for a directory, and for an unreadable file, which Helm itself reports. */
 const readText = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
 
-const listPaths = async (directory: string, recursive: boolean): Promise<string[]> =>
+const listPaths = async (directory: string, { recursive = false } = {}): Promise<string[]> =>
   (await readdir(directory, { recursive }).catch(() => [])).map((name) => join(directory, name));
 
 interface ChartText {
@@ -19,18 +19,24 @@ interface ChartText {
   readonly values: string;
 }
 
+const yamlCommentLine = /^\s*#.*/gm;
+const templateComment = /\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}/g;
+/** Go templates call each `{{ … }}` an action. */
+const templateAction = /\{\{[^]*?\}\}/g;
+
+const findActions = (text: string): string[] =>
+  text.replace(templateComment, '').match(templateAction) ?? [];
+
 /** Returns the texts of the chart and of its subcharts. Archives are unpacked below `directory`. */
 async function readChartTexts(chart: string, directory: string): Promise<ChartText[]> {
-  const values = await readText(join(chart, 'values.yaml'));
+  const values = (await readText(join(chart, 'values.yaml'))).replace(yamlCommentLine, '');
   // Templates often pass a value, or a file of `files/`, to `tpl`.
-  const sources = [values.replace(/^\s*#.*/gm, '')];
+  const sources = [values];
   for (const name of ['templates', 'files'])
-    for (const file of await listPaths(join(chart, name), true)) sources.push(await readText(file));
-  const actions = sources.flatMap(
-    (text) => text.replace(/\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}/g, '').match(/\{\{[^]*?\}\}/g) ?? [],
-  );
-  const texts: ChartText[] = [{ actions, values: sources[0] ?? '' }];
-  for (const path of await listPaths(join(chart, 'charts'), false)) {
+    for (const file of await listPaths(join(chart, name), { recursive: true }))
+      sources.push(await readText(file));
+  const texts: ChartText[] = [{ actions: sources.flatMap(findActions), values }];
+  for (const path of await listPaths(join(chart, 'charts'))) {
     const subchart = isArchive(path) ? await unpackChart(path, directory).catch(() => path) : path;
     if (existsSync(join(subchart, 'Chart.yaml')))
       texts.push(...(await readChartTexts(subchart, directory)));
@@ -43,7 +49,7 @@ const capabilityCheck = /\.apiVersions\b|\.Has\b/i;
 /** Matches `.Has $api`, `.Has .Values.api` and `.Has (printf …)`. */
 const computedCheck = /\.Has\s+[$.(]/;
 
-/** Returns the APIs in a text that a CRD can provide. No flag brings back a removed built-in API. */
+/** Returns the APIs in a text that a CRD can provide, because --api-versions can add only those. */
 const findApis = (text: string): string[] =>
   text.split(/[\s"'`,[\]{}()]+/).filter((word) => {
     const api = word.includes('/v') ? matchApi(word) : undefined;

@@ -6,7 +6,9 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { inSystemShell, shellExample } from '../../../runtime/programs.js';
 import type { CommandOutput } from '../../command.js';
 import { nothingCreatedProblem } from '../checks/inputs.js';
+import type { History } from '../history.js';
 import type { TrySettings } from '../options.js';
+import type { TryProblem } from '../problem.js';
 import type { Trial } from '../trial.js';
 import { findAwaitedObjects } from '../waiting-for.js';
 import { commandEnvironment, drive } from './drive.js';
@@ -15,6 +17,16 @@ import type { Project, ProjectStep } from './step.js';
 
 /** The NoKindMatchError of apimachinery, as kubectl and Helm print it. The server never sees it. */
 const noKindMatch = /no matches for kind "(\w+)" in version "([^"]+)"/g;
+
+/** Returns a minimal manifest for each unknown kind that a line of the command's output reports. */
+function parseUnknownKinds(line: string): KubeObject[] {
+  const [, name = ''] = /mapping not found for name: "([^"]*)"/.exec(line) ?? [];
+  return [...line.matchAll(noKindMatch)].map(([, kind = '', apiVersion = '']) => ({
+    apiVersion,
+    kind,
+    metadata: { name },
+  }));
+}
 
 const stuckMessage = 'the command was stopped, because what Helm waited for could never happen';
 
@@ -31,7 +43,8 @@ function chooseOutput(
     onLine(line);
     listener(line);
   };
-  // Only a command outside the terminal can be stopped together with its children.
+  // A run with phases (install, upgrade and so on) may have to stop a stuck command together with
+  // its children, which works only if the command does not share the terminal.
   if (terminal === undefined || hasPhases) return { type: 'lines', onLine: alsoTo(log) };
   const inTerminal = { type: 'terminal', stdout: terminal } as const;
   if (onTerminalLine !== undefined)
@@ -53,9 +66,7 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
   const [program = ''] = args;
   const unknown: KubeObject[] = [];
   const output = chooseOutput(trial.settings, program, (line) => {
-    const [, name = ''] = /mapping not found for name: "([^"]*)"/.exec(line) ?? [];
-    for (const [, kind = '', apiVersion = ''] of line.matchAll(noKindMatch))
-      unknown.push({ apiVersion, kind, metadata: { name } });
+    unknown.push(...parseUnknownKinds(line));
   });
   const { end, isStuck } = await drive(trial, args, { env: commandEnvironment(trial), output });
   if (end.type === 'not-started') {
@@ -65,9 +76,26 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
   }
   for (const manifest of unknown) trial.versions.checkUnknownKind(manifest);
   if (isStuck) log(`frontdesk: ${stuckMessage}`);
-  if (end.exitCode === 0 || !(await provideStandIns(trial, unknown))) return end.exitCode;
+  if (end.exitCode === 0) return 0;
+  const hasAddedCrds = await provideStandIns(trial, unknown);
+  if (!hasAddedCrds) return end.exitCode;
   log('frontdesk: running the command again, with CRDs for the unknown kinds');
   return run(trial, args);
+}
+
+/** Reports a command that has succeeded without installing anything since `startMs`. */
+function checkHasDoneWork(
+  trial: Trial,
+  { entries, requests }: History,
+  args: readonly string[],
+  startMs: number,
+): TryProblem[] {
+  const hasSentRequests = requests.some(({ startedAtMs }) => startedAtMs > startMs);
+  const hasCreated = entries.some((it) => it.isUserCreated && it.createdAtMs > startMs);
+  const hasManifests = trial.settings.filename !== undefined;
+  // It is enough for an upgrade to change objects, or for a command to read those of -f.
+  const hasDoneWork = trial.phase === 'upgrade' ? hasSentRequests : hasCreated || hasManifests;
+  return hasDoneWork ? [] : [nothingCreatedProblem(args, hasSentRequests)];
 }
 
 export function commandProject(args: readonly string[]): Project {
@@ -81,16 +109,7 @@ export function commandProject(args: readonly string[]): Project {
       return { ok: false, errors: [] };
     }
     trial.command = { args, exitCode };
-    trial.inputChecks.push(({ entries, requests }) => {
-      const hasSentRequests = requests.some(({ startedAtMs }) => startedAtMs > startMs);
-      const hasCreated = entries.some((it) => it.isUserCreated && it.createdAtMs > startMs);
-      // An upgrade may only change objects, and a command beside -f may only read them.
-      const hasDoneWork =
-        trial.phase === 'upgrade'
-          ? hasSentRequests
-          : hasCreated || trial.settings.filename !== undefined;
-      return hasDoneWork ? [] : [nothingCreatedProblem(args, hasSentRequests)];
-    });
+    trial.inputChecks.push((history) => checkHasDoneWork(trial, history, args, startMs));
     return { ok: true };
   };
   return { install: step, upgrade: step, isRepeatable: false };

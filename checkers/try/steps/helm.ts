@@ -55,6 +55,18 @@ export interface HelmOperation {
   readonly flags?: readonly string[];
 }
 
+interface TemplateOutput {
+  /** The chart's objects, including its hooks. */
+  readonly manifests: SourceManifest[];
+  /**
+   * The CRDs in `crds/`, which Helm installs before it renders the templates, and never upgrades:
+   * https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
+   */
+  readonly earlyCrds: KubeObject[];
+  /** An error for each template whose output cannot be read as manifests. */
+  readonly readErrors: StepError[];
+}
+
 const valueFlags = ({ files, set, setString }: ChartValues): string[] => [
   ...files.flatMap((file) => ['--values', file]),
   ...set.flatMap((value) => ['--set', value]),
@@ -71,6 +83,7 @@ async function readGitVersion({ kubeconfigPath }: Trial): Promise<string> {
   }
 }
 
+/** Returns `.Capabilities.APIVersions`: what the cluster serves, and what --api-versions adds. */
 const listCapabilities = (trial: Trial): Set<string> =>
   new Set([
     ...servedCapabilities(trial),
@@ -224,9 +237,9 @@ export class HelmRelease {
    */
   async #provideMissing(trial: Trial, operation: HelmOperation): Promise<void> {
     const capabilities = listCapabilities(trial);
-    let renderedCount: number;
+    let capabilityCountBefore: number;
     do {
-      renderedCount = capabilities.size;
+      capabilityCountBefore = capabilities.size;
       // Helm itself reports an invalid manifest when it deploys the chart.
       const { manifests, earlyCrds } = await this.#render(trial, operation, capabilities);
       for (const { object, position } of manifests)
@@ -237,15 +250,11 @@ export class HelmRelease {
       await provideDeclaredApis(trial, objects);
       for (const added of [...servedCapabilities(trial), ...earlyCrds.flatMap(capabilitiesOfCrd)])
         capabilities.add(added);
-    } while (this.#askedApis.readsCapabilities && capabilities.size > renderedCount);
+    } while (this.#askedApis.readsCapabilities && capabilities.size > capabilityCountBefore);
     this.absentApis = this.#askedApis.names.filter((api) => !capabilities.has(api));
   }
 
-  /**
-   * Returns the chart's objects, with its hooks, or none if it cannot be rendered. `earlyCrds` are
-   * those in `crds/`, which Helm installs before it renders the templates, and never upgrades:
-   * https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
-   */
+  /** Runs `helm template`. The result has no manifests if the chart cannot be rendered. */
   async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
     const { stdout, stderr, exitCode } = await this.#helm(trial, [
       'template',
@@ -256,6 +265,10 @@ export class HelmRelease {
       `--is-upgrade=${operation.verb === 'upgrade'}`,
       `--api-versions=${[...capabilities].join(',')}`,
     ]);
+    return { ...this.#parseTemplateOutput(stdout, operation), stderr, exitCode };
+  }
+
+  #parseTemplateOutput(stdout: string, operation: HelmOperation): TemplateOutput {
     const manifests: SourceManifest[] = [];
     const earlyCrds: KubeObject[] = [];
     const readErrors: StepError[] = [];
@@ -275,7 +288,7 @@ export class HelmRelease {
         readErrors.push({ type: 'unspecific', message: error.message, source: toSource(position) });
       }
     }
-    return { manifests, earlyCrds, readErrors, stderr, exitCode };
+    return { manifests, earlyCrds, readErrors };
   }
 
   async #helm(trial: Trial, args: readonly string[]) {

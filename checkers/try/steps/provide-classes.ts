@@ -72,7 +72,7 @@ const nameOf = ({ metadata }: KubeObject): string => getString(metadata, 'name')
 const isStandIn = ({ metadata }: KubeObject): boolean =>
   metadata.annotations?.[standInAnnotation] !== undefined;
 
-const listOwnNames = (
+const listDefinedNames = (
   type: Pick<ClassKind, 'apiVersion' | 'kind'>,
   objects: readonly KubeObject[],
 ): string[] => objects.filter((it) => isKind(groupKindOf(it), groupKindOf(type))).map(nameOf);
@@ -80,66 +80,88 @@ const listOwnNames = (
 /** The `group` of the problems about one missing class. */
 const groupOf = (kind: string, name: string): string => `${kind} ${name} is missing`;
 
+/** `objects` are the manifests that are about to be applied. */
 export async function provideClasses(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
   for (const classKind of classKinds) {
-    const { apiVersion, kind, field, specsOf, content } = classKind;
     await reviseStandIns(trial, classKind, objects);
-    const uses = objects
-      .flatMap((object) =>
-        specsOf(object).map((spec) => ({ object, name: getString(spec, field) })),
-      )
-      .filter(({ name }) => name !== '');
+    const uses = objects.flatMap((object) => listUses(classKind, object));
+    // If -f has classes of this kind, they are taken to be all that the user's cluster has.
     if (uses.length === 0 || trial.isDescribedByUser(groupKindOf(classKind))) continue;
     const { own, all } = await listClassNames(trial, classKind, objects);
-    for (const { object, name } of uses) {
-      if (all.includes(name)) continue;
-      // The checks report such a name, with the one that was probably meant.
-      const isMistake = (correctTypo(name, all) ?? findSimilarName(name, own)) !== undefined;
-      if (isMistake) continue;
-      const metadata = { name, annotations: { [standInAnnotation]: '' } };
-      const standIn = { apiVersion, kind, metadata, ...content };
-      // No cluster can have a class that the server rejects, such as `system-high`.
-      const applied = trial.client.apply(standIn, { fieldManager: 'frontdesk' });
-      if (!(await applied.catch(() => false))) continue;
-      trial.report([
-        {
-          rule: 'missing-class',
-          object: trial.nameOfManifest(object),
-          target: { kind, namespace: undefined, name },
-          message: `${kind.toLowerCase()} "${name}" not found (${field})`,
-          group: groupOf(kind, name),
-          ...unknownValue(undefined),
-        },
-      ]);
+    for (const use of uses) {
+      if (all.includes(use.name)) continue;
+      // The checks report a likely typo later, with the name that was probably meant.
+      const intended = correctTypo(use.name, all) ?? findSimilarName(use.name, own);
+      if (intended === undefined) await createStandIn(trial, classKind, use);
     }
   }
 }
 
+/** A manifest, and the name of a class that it asks for. */
+interface ClassUse {
+  readonly object: KubeObject;
+  readonly name: string;
+}
+
+const listUses = ({ specsOf, field }: ClassKind, object: KubeObject): ClassUse[] =>
+  specsOf(object)
+    .map((spec) => ({ object, name: getString(spec, field) }))
+    .filter(({ name }) => name !== '');
+
+/** Creates the class, and reports that it was missing. */
+async function createStandIn(
+  trial: Trial,
+  { apiVersion, kind, field, content }: ClassKind,
+  { object, name }: ClassUse,
+): Promise<void> {
+  const metadata = { name, annotations: { [standInAnnotation]: '' } };
+  const standIn = { apiVersion, kind, metadata, ...content };
+  try {
+    await trial.client.apply(standIn, { fieldManager: 'frontdesk' });
+  } catch {
+    // No cluster can have a class that the server rejects, such as `system-high`.
+    return;
+  }
+  trial.report([
+    {
+      rule: 'missing-class',
+      object: trial.nameOfManifest(object),
+      target: { kind, namespace: undefined, name },
+      message: `${kind.toLowerCase()} "${name}" not found (${field})`,
+      group: groupOf(kind, name),
+      ...unknownValue(undefined),
+    },
+  ]);
+}
+
 /**
- * Flux and Argo CD apply a project in parts, so a later part may define a class that an earlier one
- * has used. Its stand-in must then go, because most fields of a class are immutable.
+ * Flux and Argo CD apply a project in parts, so `objects` may define a class for which an earlier
+ * part got a stand-in. The stand-in is then deleted, because most fields of a class are immutable,
+ * and its problems are withdrawn. If the names only nearly match, the problems get a "did you mean".
  */
 async function reviseStandIns(
   { client, problems, phase }: Trial,
   { apiVersion, kind }: ClassKind,
   objects: readonly KubeObject[],
 ): Promise<void> {
-  const own = listOwnNames({ apiVersion, kind }, objects);
+  const own = listDefinedNames({ apiVersion, kind }, objects);
   if (own.length === 0) return;
-  for (const standIn of (await client.list({ apiVersion, kind })).items.filter(isStandIn)) {
+  const { items } = await client.list({ apiVersion, kind });
+  for (const standIn of items.filter(isStandIn)) {
     const name = nameOf(standIn);
-    // An old version that relies on the cluster's class has found a real one.
     const reported = problems.filter(
       (it) => it.phase === phase && it.group === groupOf(kind, name),
     );
+    // A stand-in from an earlier phase stays. The old version relied on that class, so a real
+    // upgrade would also find it in the cluster.
     if (reported.length === 0) continue;
-    const isDefined = own.includes(name);
-    if (isDefined) await client.delete(standIn);
     const intended = correctTypo(name, own);
-    for (const problem of reported) {
-      const index = problems.indexOf(problem);
-      if (isDefined) problems.splice(index, 1);
-      else if (intended !== undefined) problems[index] = { ...problem, ...unknownValue(intended) };
+    if (own.includes(name)) {
+      await client.delete(standIn);
+      for (const problem of reported) problems.splice(problems.indexOf(problem), 1);
+    } else if (intended !== undefined) {
+      for (const problem of reported)
+        problems[problems.indexOf(problem)] = { ...problem, ...unknownValue(intended) };
     }
   }
 }
@@ -150,7 +172,7 @@ async function listClassNames(
   { apiVersion, kind }: ClassKind,
   objects: readonly KubeObject[],
 ): Promise<{ own: string[]; all: string[] }> {
-  const own = listOwnNames({ apiVersion, kind }, objects);
+  const own = listDefinedNames({ apiVersion, kind }, objects);
   const stored = (await client.list({ apiVersion, kind })).items
     .filter((it) => !isStandIn(it))
     .map(nameOf);

@@ -50,10 +50,11 @@ export async function provideNodes(trial: Trial, objects: readonly KubeObject[])
   const definesNodes = objects.some(
     ({ kind, apiVersion }) => kind === 'Node' && apiVersion === 'v1',
   );
+  // Nodes in the project or in -f describe the user's cluster, so no others are made up.
   if (definesNodes || trial.isDescribedByUser({ group: '', kind: 'Node' })) return;
   const nodes = await listNodes(trial);
-  const existing = nodes.filter((node) => poolOf(node) === undefined).map(labelsOf);
-  for (const object of objects) await providePool(trial, object, existing);
+  const initialLabels = nodes.filter((node) => poolOf(node) === undefined).map(labelsOf);
+  for (const object of objects) await providePool(trial, object, initialLabels);
   for (const object of objects)
     for (const key of requiredTopologyKeysOf(object)) await provideTopologyKey(trial, object, key);
 }
@@ -61,17 +62,20 @@ export async function provideNodes(trial: Trial, objects: readonly KubeObject[])
 /**
  * Each term gets Nodes of its own. With all labels on the same Nodes, workloads that are meant for
  * different pools would compete for host ports, and exclude each other by anti-affinity.
+ * `initialLabels` has the labels of each Node that the cluster started with.
  */
 async function providePool(
   trial: Trial,
   object: KubeObject,
-  existing: readonly Labels[],
+  initialLabels: readonly Labels[],
 ): Promise<void> {
   const terms = nodeTermsOf(object);
-  const hasNode = (term: Term): boolean => existing.some((labels) => fitsTerm(term, labels));
+  const hasNode = (term: Term): boolean => initialLabels.some((labels) => fitsTerm(term, labels));
   if (terms.some(hasNode)) return;
+  // The terms are alternatives, so the first one that can get Nodes is enough.
   for (const term of terms) {
-    if (!(await addNodes(trial, term, poolSizeFor(trial, object), existing))) continue;
+    const hasPool = await addNodes(trial, term, poolSizeFor(trial, object), initialLabels);
+    if (!hasPool) continue;
     const unmet = term.filter((requirement) => !hasNode([requirement]));
     const isOtherPlatform = unmet.length > 0 && unmet.every(({ key }) => isPlatformLabel(key));
     trial.report([
@@ -102,26 +106,27 @@ async function addNodes(
   trial: Trial,
   term: Term,
   size: number,
-  existing: readonly Labels[],
+  initialLabels: readonly Labels[],
 ): Promise<boolean> {
   const pool = JSON.stringify(term);
   const nodes = await listNodes(trial);
-  const members = nodes.filter((node) => poolOf(node) === pool).length;
+  const currentSize = nodes.filter((node) => poolOf(node) === pool).length;
+  // A term that lists hostnames gets one Node for each of them instead.
   const hostnames = term.find(({ key, operator }) => key === hostnameLabel && operator === 'In');
-  const count = hostnames?.values.length ?? size;
-  for (let position = members; position < count; position++) {
-    const node = buildNode(
-      nodes.length - members + position + 1,
-      new Date(trial.clock.now()).toISOString(),
-    );
-    const labels = labelsThatFit(term, { labels: labelsOf(node), position }, existing);
+  const wantedSize = hostnames?.values.length ?? size;
+  for (let position = currentSize; position < wantedSize; position++) {
+    const addedCount = position - currentSize;
+    const nodeNumber = nodes.length + addedCount + 1;
+    const node = buildNode(nodeNumber, new Date(trial.clock.now()).toISOString());
+    const labels = labelsThatFit(term, { labels: labelsOf(node), position }, initialLabels);
     if (labels === undefined) return false;
-    // This replaces the index annotation, with which the simulation would remove a surplus Node.
+    // The annotations of `buildNode` are dropped, or the simulation would take the Node for one of
+    // its own, and remove it as surplus.
     const metadata = { ...node.metadata, labels, annotations: { [standInAnnotation]: pool } };
     // The server rejects an invalid label, as it will in the project's own object.
     if (!(await trial.client.create({ ...node, metadata }).catch(() => false))) return false;
   }
-  return count > 0;
+  return wantedSize > 0;
 }
 
 /**
@@ -131,7 +136,8 @@ async function addNodes(
 async function provideTopologyKey(trial: Trial, object: KubeObject, key: string): Promise<void> {
   const nodes = await listNodes(trial);
   const keys = nodes.flatMap((node) => Object.keys(labelsOf(node)));
-  if (correctLabelKey(key, keys) !== undefined) return;
+  const isTypo = correctLabelKey(key, keys) !== undefined;
+  if (isTypo) return;
   for (const { metadata } of nodes.filter((node) => !Object.hasOwn(labelsOf(node), key))) {
     const patch = { metadata: { labels: { [key]: metadata.name ?? '' } } };
     if (!(await trial.client.patch({ ...nodeKind, metadata }, patch).catch(() => false))) return;

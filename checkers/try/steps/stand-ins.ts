@@ -2,6 +2,9 @@
 // to find in the user's real cluster. For example, a chart with a ServiceMonitor gets a generated
 // CRD that accepts any content, so that the installation can go on. Each stand-in is reported to
 // the `Trial`, which is the current run of `frontdesk try`.
+//
+// That applies to `frontdesk try PATH` (`settings.hasPath`). A run of only -f or a command gets just
+// the CRDs that the user has asked for, with --api-versions or `--ignore unknown-kind`.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -30,35 +33,46 @@ export async function provideStandIns(
   let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
   // Classes and Nodes are added only for the project itself, not for the manifests of -f, which
   // describe the user's cluster. Strict mode adds none.
-  const isProject = settings.hasPath && trial.projectStartMs > 0;
-  if (isProject && settings.simulationStrict !== true) {
+  const hasProjectStarted = trial.projectStartMs > 0;
+  if (settings.hasPath && hasProjectStarted && settings.simulationStrict !== true) {
     await provideClasses(trial, objects);
     await provideNodes(trial, objects);
   }
   for (const unknown of findUnknownKinds(objects, served)) {
-    const { group, kind, versions } = unknown;
-    const servedVersions = standIns.findLast((it) => isKind(it, unknown))?.versions ?? [];
-    if (versions.every((version) => servedVersions.includes(version))) continue;
-    const name = objects.find((it) => isKind(groupKindOf(it), unknown))?.metadata.name ?? '';
-    const problem = {
-      rule: 'unknown-kind',
-      target: { kind, namespace: undefined, name },
-      message: `the kind ${kind} of ${group} has no CRD, so its objects are not validated`,
-    } as const satisfies TryProblem;
-    const isAccepted =
-      settings.apis.some((api) => api.group === group && (api.kind ?? kind) === kind) ||
-      trial.isIgnored(problem);
-    if (!settings.hasPath && !isAccepted) {
-      const message = `the kind ${kind} of ${group} has no CRD`;
-      const advice = '; apply it with -f, or skip its validation with --ignore unknown-kind';
-      trial.report([{ ...problem, severity: 'error', message, advice }]);
-      continue;
-    }
-    trial.report([{ ...problem, cause: { type: 'stand-in' } }]);
-    await serve(trial, unknown);
-    hasAdded = true;
+    if (await provideCrd(trial, unknown, objects)) hasAdded = true;
   }
   return hasAdded;
+}
+
+/** Reports a kind without a CRD, and resolves to whether it has got a new or extended stand-in. */
+async function provideCrd(
+  trial: Trial,
+  unknown: UnknownKind,
+  objects: readonly KubeObject[],
+): Promise<boolean> {
+  const { settings, standIns } = trial;
+  const { group, kind, versions } = unknown;
+  const servedVersions = standIns.findLast((it) => isKind(it, unknown))?.versions ?? [];
+  if (versions.every((version) => servedVersions.includes(version))) return false;
+  const name = objects.find((it) => isKind(groupKindOf(it), unknown))?.metadata.name ?? '';
+  const problem = {
+    rule: 'unknown-kind',
+    target: { kind, namespace: undefined, name },
+    message: `the kind ${kind} of ${group} has no CRD, so its objects are not validated`,
+  } as const satisfies TryProblem;
+  const isDeclared = settings.apis.some(
+    (api) => api.group === group && (api.kind === undefined || api.kind === kind),
+  );
+  const isAccepted = isDeclared || trial.isIgnored(problem);
+  if (!settings.hasPath && !isAccepted) {
+    const message = `the kind ${kind} of ${group} has no CRD`;
+    const advice = '; apply it with -f, or skip its validation with --ignore unknown-kind';
+    trial.report([{ ...problem, severity: 'error', message, advice }]);
+    return false;
+  }
+  trial.report([{ ...problem, cause: { type: 'stand-in' } }]);
+  await serve(trial, unknown);
+  return true;
 }
 
 /** The kind for an API that is declared without one, because discovery omits empty versions. */
@@ -129,9 +143,11 @@ function isClusterScoped(object: KubeObject, all: readonly KubeObject[], trial: 
   );
 }
 
+/** Creates each Namespace that the objects use but do not define. Resolves to whether it added any. */
 async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): Promise<boolean> {
   const kind = { apiVersion: 'v1', kind: 'Namespace' };
-  const known = [...(await trial.client.list(kind)).items, ...objects.filter(isNamespace)].map(
+  const { items: stored } = await trial.client.list(kind);
+  const known = [...stored, ...objects.filter(isNamespace)].map(
     ({ metadata }) => metadata.name ?? '',
   );
   let hasAdded = false;

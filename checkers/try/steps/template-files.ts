@@ -8,6 +8,11 @@ import { fallBackOnError } from '../../command.js';
 import { dependenciesOf, readYamlOrEmpty } from '../repository/project-inputs.js';
 import { isArchive } from './sources.js';
 
+/** Matches what follows the chart's name in `db-1.2.0.tgz` or `db.tgz`, but not in `db-ha.tgz`. */
+const archiveSuffix = /^(-v?\d|\.t)/;
+/** Captures the template and its optional line in a text such as `shop/templates/web.yaml:12`. */
+const templateAndLine = /([^\s("]+\/templates\/[^\s:)"]+)(?::(\d+))?/;
+
 const nameOfChart = (directory: string): string =>
   getString(readYamlOrEmpty(join(directory, 'Chart.yaml')), 'name');
 
@@ -16,7 +21,7 @@ function findInCharts(chart: string, name: string): string | undefined {
   const parent = join(chart, 'charts');
   const hasChart = (entry: string): boolean =>
     isArchive(entry)
-      ? entry.startsWith(name) && /^(-v?\d|\.t)/.test(entry.slice(name.length))
+      ? entry.startsWith(name) && archiveSuffix.test(entry.slice(name.length))
       : nameOfChart(join(parent, entry)) === name;
   const entry = fallBackOnError([], () => readdirSync(parent)).find(hasChart);
   return entry && join(parent, entry);
@@ -52,7 +57,7 @@ export class TemplateFiles {
 
   /** Returns the template that an error of Helm names first, with the line if Helm gives it. */
   locateError(error: string): FilePosition | undefined {
-    const [, template, line] = /([^\s("]+\/templates\/[^\s:)"]+)(?::(\d+))?/.exec(error) ?? [];
+    const [, template, line] = templateAndLine.exec(error) ?? [];
     const position = template === undefined ? undefined : this.locate(template);
     if (position === undefined || line === undefined || isArchive(position.file)) return position;
     return { ...position, line: Number(line) };
@@ -60,6 +65,7 @@ export class TemplateFiles {
 
   #search(template: string): FilePosition | undefined {
     let chart: string | undefined = this.#chart;
+    // The first segment names the top chart. Each `charts/ALIAS` after it descends into a subchart.
     const segments = template.split('/').slice(1);
     while (!isArchive(chart) && segments[0] === 'charts') {
       const [, alias = ''] = segments.splice(0, 2);

@@ -12,7 +12,7 @@ const missingAccount = (binding: string, namespace: string, account: string) => 
 describe('findNewProblems', () => {
   it('leaves out a known problem in each namespace, but keeps another one of its rule', () => {
     const other = missingAccount('alt-shop', 'elsewhere', 'reader');
-    const { standing } = findNewProblems(
+    const { findings } = findNewProblems(
       [missingAccount('shop', 'default', 'worker')],
       [
         missingAccount('alt-shop', 'default', 'worker'),
@@ -21,6 +21,6 @@ describe('findNewProblems', () => {
       ],
       new Renaming('shop', {}),
     );
-    expect(standing).toEqual([other]);
+    expect(findings).toEqual([other]);
   });
 });

@@ -35,46 +35,58 @@ const wordsOf = (text: string): string[] => text.split(/[^a-z\d-]+/);
 const namesDefaultNamespace =
   /namespace.*\bdefault\b|\w\.default(\.svc|:\d|\/|$)|[=\s"]default\//im;
 
-export class UserNames {
+/**
+ * Returns the texts in a `path=value` setting that have the first release's name. For the release
+ * `shop`, those of `.db.url=postgres://shop-db:5432` include `shop-db`.
+ */
+function findReleaseNames(setting: string, renaming: Renaming): string[] {
+  const value = setting.slice(setting.indexOf('=') + 1);
+  // Within a longer text, such as the image `shop/web`, the release's name alone is a coincidence.
+  const words = wordsOf(value).filter((word) => word !== renaming.first.name);
+  const hosts = findHosts(setting).map(({ name }) => name);
+  return [value, ...words, ...hosts].filter((name) => renaming.containsFirstReleaseName(name));
+}
+
+export class UserInput {
   readonly #renaming: Renaming;
-  readonly #accompanying: readonly Entry[];
+  readonly #fileObjects: readonly Entry[];
   /** The objects of -f that have the first release's name, or that stay in its namespace. */
-  readonly #fixedObjects: readonly Entry[];
+  readonly #objectsTiedToFirst: readonly Entry[];
   /** The names in the values that are made from the first release's name, such as `shop-db`. */
   readonly #namesInValues: readonly string[];
   readonly #isNamespaceInValues: boolean;
 
-  /** `accompanying` has the objects of -f, as they are in the second cluster. */
-  constructor(first: History, accompanying: readonly Entry[], renaming: Renaming) {
+  /** `fileObjects` has the objects of -f, as they are in the second cluster. */
+  constructor(first: History, fileObjects: readonly Entry[], renaming: Renaming) {
     this.#renaming = renaming;
-    this.#accompanying = accompanying;
-    this.#fixedObjects = accompanying.filter(
+    this.#fileObjects = fileObjects;
+    this.#objectsTiedToFirst = fileObjects.filter(
       ({ object: { metadata } }) =>
         renaming.containsFirstReleaseName(metadata.name) ||
         this.#isFirstNamespace(metadata.namespace),
     );
     const settings = listSettings(readUserValues(first, renaming.first.name));
-    this.#namesInValues = settings
-      .flatMap((setting) => {
-        const value = setting.slice(setting.indexOf('=') + 1);
-        // Within a longer text, such as the image `shop/web`, the release's name alone is a coincidence.
-        const longerNames = wordsOf(value).filter((word) => word !== renaming.first.name);
-        return [value, ...longerNames, ...findHosts(setting).map(({ name }) => name)];
-      })
-      .filter((name) => renaming.containsFirstReleaseName(name));
+    this.#namesInValues = settings.flatMap((setting) => findReleaseNames(setting, renaming));
     this.#isNamespaceInValues =
       renaming.changesNamespace && settings.some((it) => namesDefaultNamespace.test(it));
   }
 
-  /** Whether the user's input names the first installation at all. */
-  get isAnyFixed(): boolean {
-    return this.#fixedObjects.length + this.#namesInValues.length > 0 || this.#isNamespaceInValues;
+  /** Whether the values or the objects of -f have the first release name or namespace anywhere. */
+  get namesFirstInstallation(): boolean {
+    return (
+      this.#objectsTiedToFirst.length > 0 ||
+      this.#namesInValues.length > 0 ||
+      this.#isNamespaceInValues
+    );
   }
 
   /** Whether the user's values or `-f` manifests may have caused the problem. */
   explains({ object, target, message }: TryProblem): boolean {
     const label = describeObject(object);
-    if (this.#accompanying.some((entry) => describeObject(nameOf(entry)) === label)) return true;
+    const isAboutFileObject = this.#fileObjects.some(
+      (entry) => describeObject(nameOf(entry)) === label,
+    );
+    if (isAboutFileObject) return true;
     if (target === undefined) return this.#explainsSelector(message);
     const namespaces = [target.namespace, object?.namespace];
     if (this.#isNamespaceInValues && namespaces.some((it) => this.#isFirstNamespace(it)))
@@ -86,9 +98,13 @@ export class UserNames {
     return this.#renaming.changesNamespace && namespace === this.#renaming.first.namespace;
   }
 
+  /**
+   * Whether the input has the missing object under its name in the first installation. For example,
+   * the chart now looks for the Secret `alt-tls`, but -f has `shop-tls`.
+   */
   #namesTarget({ kind, name }: Target): boolean {
     // The controller of a custom resource may create the target, as cert-manager does.
-    const objectNames = this.#fixedObjects
+    const objectNames = this.#objectsTiedToFirst
       .filter(({ object, resource }) => object.kind === kind || resource?.isCustom === true)
       .flatMap(({ object }) => [
         object.metadata.name,
@@ -100,17 +116,20 @@ export class UserNames {
     );
   }
 
-  /** A problem without a target, such as that of a selector, has its labels only in its message. */
+  /**
+   * Whether the input may be why a selector matches nothing, as when a Pod of -f has the label
+   * `release: shop`. Such a problem has no target, so its message is searched for the user's values.
+   */
   #explainsSelector(message: string): boolean {
-    const selectable = this.#accompanying.flatMap((entry) =>
+    const selectable = this.#fileObjects.flatMap((entry) =>
       entry.type === 'Service' ? [entry.object] : (podOf(entry) ?? []),
     );
-    const isSelectableFixed = selectable.some(
+    const isAnyTiedToFirst = selectable.some(
       ({ metadata: { namespace, labels = {} } }) =>
         this.#isFirstNamespace(namespace) ||
         Object.values(labels).some((value) => this.#renaming.containsFirstReleaseName(value)),
     );
     const quotesValue = wordsOf(message).some((word) => this.#namesInValues.includes(word));
-    return isSelectableFixed || quotesValue || this.#isNamespaceInValues;
+    return isAnyTiedToFirst || quotesValue || this.#isNamespaceInValues;
   }
 }
