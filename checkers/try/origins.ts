@@ -41,11 +41,11 @@ interface Origin {
 
 export class Origins {
   /** The source of each error of the run that has one, by its message. */
-  readonly ofErrors = new Map<string, Source | undefined>();
+  readonly errorSources = new Map<string, Source | undefined>();
   readonly #recorder: ClusterRecorder;
-  /** Both lists have the oldest origin first. */
+  /** The oldest origin comes first. */
   readonly #all: Origin[] = [];
-  /** By kind and name. */
+  /** The same origins in the same order, by a key such as `Deployment/web`. */
   readonly #byName = new Map<string, Origin[]>();
 
   constructor(recorder: ClusterRecorder) {
@@ -89,7 +89,7 @@ export class Origins {
     return toSource(first?.position);
   }
 
-  /** Returns the patterns in the annotations of a problem's object and of its target. */
+  /** Returns the patterns in the ignore annotations of a problem's object and of its target. */
   patternsOf({ object, target }: Pick<TryProblem, 'object' | 'target'>): IgnorePattern[] {
     const manifests = [object && this.manifestOf(object), this.#find(target)?.manifest];
     return manifests.flatMap((manifest) => readIgnoreAnnotation(manifest).patterns);
@@ -110,16 +110,15 @@ export class Origins {
     return owner && this.#find(nameOf(owner));
   }
 
+  /** Returns the newest origin. A `Target`, which a reference names, matches in any API group. */
   #find(object: ObjectName | Target | undefined): Origin | undefined {
     if (object === undefined) return undefined;
     const isSameGroup = ({ manifest }: Origin): boolean =>
       !('apiVersion' in object) || groupKindOf(manifest).group === groupKindOf(object).group;
-    return this.#byName
-      .get(`${object.kind}/${object.name}`)
-      ?.filter(isSameGroup)
-      .findLast(({ manifest }) =>
-        [undefined, manifest.metadata.namespace].includes(object.namespace),
-      );
+    const isSameNamespace = ({ manifest }: Origin): boolean =>
+      object.namespace === undefined || object.namespace === manifest.metadata.namespace;
+    const candidates = this.#byName.get(`${object.kind}/${object.name}`) ?? [];
+    return candidates.findLast((origin) => isSameGroup(origin) && isSameNamespace(origin));
   }
 
   /** Returns the user's object that is or controls this one, such as the Deployment of a Pod. */

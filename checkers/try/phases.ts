@@ -5,6 +5,9 @@
 // The `Trial` is the run, with its cluster and its problems. The `Plan` has the steps that install,
 // upgrade and remove the project. An `Outcome` is a snapshot (`History`) of the settled cluster,
 // with the readiness of each workload. An `Entry` is one object of that snapshot.
+//
+// If the plan has an old version (`installOld`), `install` installs that, and `upgrade` leads to the
+// current one. Otherwise `install` installs the current version, which is then upgraded to itself.
 import { isSet } from '../../apiserver/apimachinery/field-accessors.js';
 import { isTerminating } from '../../apiserver/kinds/objects.js';
 import { describeObject, pluralize, type ObjectName } from '../report.js';
@@ -91,10 +94,11 @@ export class Phases {
     if (trial.cluster.simulation) trial.cluster.simulation.settings.attachment.isExclusive = true;
     for (const name of trial.settings.phases.filter((it) => it !== 'install')) {
       const before = current;
-      const isKept = name === 'uninstall' && keepsFailure && hasFailedPhase();
-      if (before === 'stopped' || isKept) this.#ends.set(name, 'skipped');
+      const keepsInstallation = name === 'uninstall' && keepsFailure && hasFailedPhase();
+      if (before === 'stopped' || keepsInstallation) this.#ends.set(name, 'skipped');
       else current = await this.#runPhase(name, () => laterPhases[name](before));
     }
+    // Only now is it known which rules of --pod-behavior-file have never matched a Pod.
     const { rules } = trial.behaviors;
     if (rules.length > 0) trial.report(checkBehaviorRules(rules, await trial.observe()), 'install');
   }
@@ -127,7 +131,7 @@ export class Phases {
     const trial = this.#trial;
     const { installOld, project } = this.#plan;
     const isPrepared = await this.#prepare();
-    // A command may run Helm. The objects that it will install are not known in advance.
+    // A command may run Helm, which must find the APIs of --api-versions in discovery.
     if (trial.settings.command.length > 0) await provideDeclaredApis(trial, []);
     trial.projectStartMs = trial.clock.monotonic();
     if (isPrepared && installOld !== undefined) return this.#installOld(installOld);
@@ -137,12 +141,12 @@ export class Phases {
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
     this.checkedProject = outcome.history;
-    trial.report(await this.#checkInstalled(outcome, 0));
+    trial.report(await this.#checkInstalled(outcome));
     this.#addChecked(describeObjectChecks(outcome));
     return isIncomplete ? 'stopped' : outcome;
   }
 
-  /** Applies the manifests that accompany the project, and resolves to whether all were accepted. */
+  /** Applies the manifests of `-f` before the project, and resolves to whether all were accepted. */
   async #prepare(): Promise<boolean> {
     const trial = this.#trial;
     const { prepare } = this.#plan;
@@ -160,13 +164,15 @@ export class Phases {
   async #installOld(step: ProjectStep): Promise<PhaseEnd> {
     const trial = this.#trial;
     const oldVersion = trial.settings.upgradeFrom ?? 'the old version';
-    // The checks of the `-f` manifests are queued again below, so that the upgrade reports them.
+    // Checking the old version empties this queue without reporting the results. The checks of the
+    // `-f` manifests are therefore queued again below, so that the upgrade reports them.
     const accompanyingChecks = [...trial.inputChecks];
     if ((await runStep(trial, step, 'old')) === 'failed')
       return this.#stopAtFailure(`the installation of ${oldVersion}`);
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
-    this.#oldProblems = new Set((await this.#checkInstalled(outcome, 0)).map(identityOf));
+    const oldProblems = await this.#checkInstalled(outcome);
+    this.#oldProblems = new Set(oldProblems.map(identityOf));
     trial.inputChecks.push(...accompanyingChecks);
     const errors = [...checkWorkloads(outcome.history, outcome.readiness)]
       .filter(({ severity }) => severity === 'error')
@@ -196,8 +202,16 @@ export class Phases {
     this.#addChecked(
       installOld ? `${description}, and then ${describeObjectChecks(after)}` : description,
     );
+    return this.#checkConfigChanges(before, after);
+  }
 
-    // A second, identical upgrade shows whether a Secret changes although no input does.
+  /**
+   * Reports what the upgrade did to Secrets and ConfigMaps. If it replaced a Secret's value, the same
+   * upgrade runs again: a value that then changes once more is random, as with `randAlphaNum`.
+   */
+  async #checkConfigChanges(before: History, after: Outcome): Promise<PhaseEnd> {
+    const trial = this.#trial;
+    const { project } = this.#plan;
     const replaced = [...checkConfigChanges(before, after)].filter(
       ({ rule }) => rule === 'secret-replaced',
     );
@@ -239,7 +253,8 @@ export class Phases {
       // `rollout-stuck` reports such a workload, with its cause.
       if (rule === 'workload-not-ready' && blockedNames.includes(describeObject(object))) continue;
       // The upgrade has not caused a problem that the old version already had.
-      trial.report([problem], this.#oldProblems.has(identityOf(problem)) ? 'install' : 'upgrade');
+      const phase = this.#oldProblems.has(identityOf(problem)) ? 'install' : 'upgrade';
+      trial.report([problem], phase);
     }
     trial.report(checkRollouts(rolledOut, blocked, after));
     trial.report(checkOutages(before, after.history, sinceMs, 'upgrade'));
@@ -312,10 +327,11 @@ export class Phases {
   /**
    * Runs the checks of an installed project. It skips objects that were deleted before `sinceMs`.
    */
-  async #checkInstalled({ history, readiness }: Outcome, sinceMs: number): Promise<TryProblem[]> {
+  async #checkInstalled({ history, readiness }: Outcome, sinceMs = 0): Promise<TryProblem[]> {
     const trial = this.#trial;
     const problems: TryProblem[] = [];
-    for (const check of trial.inputChecks.splice(0)) problems.push(...(await check(history)));
+    const queuedChecks = trial.inputChecks.splice(0);
+    for (const check of queuedChecks) problems.push(...(await check(history)));
     return [
       ...problems,
       ...checkWorkloads(history, readiness),

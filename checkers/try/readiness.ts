@@ -116,6 +116,7 @@ export class Workloads {
     return { ...progress, reasons: [...new Set(related.flatMap((each) => this.#explain(each)))] };
   }
 
+  /** Adds what the entry controls, at any depth. A deleted object counts only if its owner is gone. */
   #withDependents(entry: Entry): Entry[] {
     const dependents = (this.#dependents.get(entry.object.metadata.uid) ?? []).filter(
       ({ isGone }) => entry.isGone || !isGone,
@@ -129,15 +130,19 @@ export class Workloads {
     const { object } = entry;
     if (entry.type === 'Deployment' && getBool(object, 'spec', 'paused'))
       return ['the rollout is paused (spec.paused)'];
-    // The simulated kubelet's MissingReference Event is about a Pod that starts anyway. The result
-    // is a list with the latest other Warning, or an empty one.
-    const latestEvent = (this.#events.get(object.metadata.uid) ?? [])
+    const warning = this.#latestWarningOf(object);
+    // Safe because the kind was checked.
+    if (object.kind === 'Pod') return explainPod(object as Pod, warning);
+    return warning === undefined ? [] : [warning];
+  }
+
+  #latestWarningOf({ metadata }: AnyObject): string | undefined {
+    const latest = (this.#events.get(metadata.uid) ?? [])
+      // The simulated kubelet's MissingReference Event is about a Pod that starts anyway.
       .filter(({ reason }) => reason !== 'MissingReference')
       .sort((a, b) => (a.lastTimestamp ?? '').localeCompare(b.lastTimestamp ?? ''))
-      .slice(-1)
-      .map(({ reason = '', message = '' }) => `${reason}: ${message}`);
-    // Safe because the kind was checked.
-    return object.kind === 'Pod' ? explainPod(object as Pod, latestEvent) : latestEvent;
+      .at(-1);
+    return latest && `${latest.reason ?? ''}: ${latest.message ?? ''}`;
   }
 }
 
@@ -150,13 +155,14 @@ export class ReadinessTracker {
     return [...this.byUid.values()].every(({ ready }) => ready);
   }
 
-  /** A workload has progressed if its status is new. A crash loop repeats its earlier ones. */
+  /** Progress is a status that a workload has not had before, so a crash loop does not count. */
   update(history: History): { hasProgressed: boolean } {
     const workloads = new Workloads(history);
     const seenCount = this.#seenStates.size;
     for (const { object } of history.installed) {
       const { uid } = object.metadata;
-      // A result stands once it is ready, so that it does not depend on the other workloads.
+      // A workload that was ready once stays so. Otherwise its result would depend on how long the
+      // run goes on waiting for the others.
       if (this.byUid.get(uid)?.ready === true) continue;
       const readiness = workloads.readinessOf(uid);
       if (readiness === undefined) continue;
@@ -167,7 +173,7 @@ export class ReadinessTracker {
   }
 }
 
-function explainPod({ spec, status }: Pod, latestEvent: string[]): string[] {
+function explainPod({ spec, status }: Pod, latestWarning: string | undefined): string[] {
   const explainIfFalse = (name: string): string[] =>
     (status.conditions ?? [])
       .filter((condition) => condition.type === name && condition.status === 'False')
@@ -180,7 +186,7 @@ function explainPod({ spec, status }: Pod, latestEvent: string[]): string[] {
   if (containers.length === 0) return [`no kubelet has started the Pod on ${spec.nodeName}`];
   const reasons = containers.flatMap(explainContainer);
   if (reasons.length > 0) return reasons;
-  return latestEvent.length > 0 ? latestEvent : explainIfFalse('Ready');
+  return latestWarning === undefined ? explainIfFalse('Ready') : [latestWarning];
 }
 
 /** Returns nothing for a container that is healthy, or that waits for the rest of its Pod. */

@@ -19,6 +19,7 @@ const hookText = /\bhooks?\b|\b(pre|post)-(install|upgrade|delete)\b/i;
 /** The findings that may explain why a step has failed. */
 export interface FailureCauses {
   readonly failedHooks: readonly TryProblem[];
+  /** The writes that the API server has rejected. */
   readonly rejections: readonly Rejection[];
 }
 
@@ -30,14 +31,19 @@ const isSameObject = (finding: ObjectName | undefined, manifest: Target): boolea
 
 /** Whether each part of Helm's error quotes a rejection, or is about a failed hook. */
 function explainsHelmError(text: string, { failedHooks, rejections }: FailureCauses): boolean {
-  // The server's messages are replaced first, because a command in one may contain the separator.
-  const marker = '\0';
+  // Each quoted rejection is replaced with a marker before the text is split, because it may contain
+  // the separator itself, as in a container's command `migrate && serve`.
+  const rejectionMarker = '\0';
   let marked = text;
   for (const { serverMessage } of rejections)
-    marked = marked.replaceAll(serverMessage.trim(), marker);
+    marked = marked.replaceAll(serverMessage.trim(), rejectionMarker);
   const isAboutHook = (part: string): boolean =>
-    failedHooks.some(({ object }) => hookText.test(part) || part.includes(object?.name ?? marker));
-  return marked.split(helmSeparator).every((part) => part.includes(marker) || isAboutHook(part));
+    failedHooks.some(
+      ({ object }) => hookText.test(part) || (object !== undefined && part.includes(object.name)),
+    );
+  return marked
+    .split(helmSeparator)
+    .every((part) => part.includes(rejectionMarker) || isAboutHook(part));
 }
 
 export function isExplained(error: StepError, causes: FailureCauses): boolean {
@@ -64,6 +70,18 @@ function findSource(
     error.fullText.includes(serverMessage.trim()),
   );
   return quoted && trial.origins.sourceOf(quoted);
+}
+
+/**
+ * A misspelled rule in an ignore annotation may be why a failure is not accepted. It is reported
+ * here, because the usual checks of the objects do not run after a failure.
+ */
+function reportInvalidAnnotations(trial: Trial, problems: readonly TryProblem[]): void {
+  for (const { object } of problems) {
+    const manifest = object && trial.origins.manifestOf(object);
+    const invalid = readIgnoreAnnotation(manifest).problems;
+    trial.report(invalid.map((problem) => ({ ...problem, object })));
+  }
 }
 
 /** `accepted` means that the step failed, but findings explain every error and all are ignored. */
@@ -93,12 +111,7 @@ export async function runStep(
     message: prefix + problem.message,
   }));
   trial.report(problems);
-  // A misspelled rule in an ignore annotation may be why a failure is not accepted. It is reported
-  // here, because the usual checks of the objects do not run after a failure.
-  for (const { object } of problems) {
-    const invalid = readIgnoreAnnotation(object && trial.origins.manifestOf(object)).problems;
-    trial.report(invalid.map((problem) => ({ ...problem, object })));
-  }
+  reportInvalidAnnotations(trial, problems);
   // A hook's own mistakes, such as a missing ServiceAccount, say why it has failed.
   if (causes.failedHooks.length > 0 && version === 'current')
     trial.report(await checkObjects(history, { ...trial.checkContext, sinceMs, onlyHooks: true }));
@@ -109,8 +122,10 @@ export async function runStep(
       prefix + error.message,
       error.source ?? findSource(error, trial, history, sinceMs),
     );
-  if (problems.length === 0 || unexplained.length > 0) return 'failed';
-  if (!trial.judge(problems).findings.every(({ ignored }) => ignored)) return 'failed';
+  const isFullyExplained = problems.length > 0 && unexplained.length === 0;
+  const isAccepted =
+    isFullyExplained && trial.judge(problems).findings.every(({ ignored }) => ignored);
+  if (!isAccepted) return 'failed';
   trial.notChecked.push(`what ${trial.phase} would have applied without its accepted failure`);
   return 'accepted';
 }

@@ -21,8 +21,8 @@ import {
 } from './second-installation/fresh-installation.js';
 import { SecondInstallation } from './second-installation/second-installation.js';
 import { loadPlan, type Plan } from './steps/plan.js';
-import type { Trial } from './trial.js';
-import type { TryOptions, TryReport } from './types.js';
+import type { Outcome, Trial } from './trial.js';
+import type { TryFinding, TryOptions, TryReport, TryWorkload } from './types.js';
 import { withTrial } from './with-trial.js';
 
 const note = 'No container ran: the Pods were simulated.';
@@ -58,6 +58,8 @@ export async function runTry(settings: TrySettings, hooks: TryHooks = {}): Promi
 function runPlan(plan: Plan, settings: TrySettings, hooks: TryHooks): Promise<TryReport> {
   const run = async (trial: Trial): Promise<TryReport> => {
     const phases = new Phases(trial, plan);
+    // Up to two more installations run meanwhile, each in its own cluster: one under another
+    // release name and namespace, and one of the new version without the old one.
     const second = SecondInstallation.start(plan, settings);
     const fresh = startFreshInstallation(plan, settings);
     try {
@@ -77,23 +79,30 @@ function runPlan(plan: Plan, settings: TrySettings, hooks: TryHooks): Promise<Tr
   return withTrial(settings, run, hooks.onStart);
 }
 
-function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
-  const { errors, settings, command } = trial;
-  const { history, readiness } = phases.installed ?? {};
-  const { ok, findings, notes, unusedPatterns } = trial.judge();
-  for (const { text } of unusedPatterns)
-    settings.log(`frontdesk: --ignore ${text} matches no finding`);
+/** Returns each installed workload with its readiness and the messages of its warnings. */
+function listWorkloads(
+  { history, readiness }: Outcome,
+  findings: readonly TryFinding[],
+): TryWorkload[] {
   const warnings = new Map<string, string[]>();
   for (const { severity, ignored, object, message } of findings)
     if (severity === 'warning' && !ignored) append(warnings, describeObject(object), message);
-  const installed = history?.installed ?? [];
-  const workloads = installed.flatMap((entry) => {
+  return history.installed.flatMap((entry) => {
     const name = nameOf(entry);
-    const state = readiness?.get(entry.object.metadata.uid);
+    const state = readiness.get(entry.object.metadata.uid);
     if (state === undefined) return [];
     return { ...name, ...state, warnings: warnings.get(describeObject(name)) ?? [] };
   });
-  const errorSources = errors.map((message) => trial.origins.ofErrors.get(message) ?? null);
+}
+
+function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
+  const { errors, settings, command } = trial;
+  const history = phases.installed?.history;
+  const { ok, findings, notes, unusedPatterns } = trial.judge();
+  for (const { text } of unusedPatterns)
+    settings.log(`frontdesk: --ignore ${text} matches no finding`);
+  const installed = history?.installed ?? [];
+  const errorSources = errors.map((message) => trial.origins.errorSources.get(message) ?? null);
   const source = mainFileOf(settings.path ?? settings.kustomize) ?? plan.project.firstFile;
   const notRendered = trial.gitOps.notRendered.map(({ object, reason, keepsOldVersion }) => ({
     object,
@@ -111,7 +120,7 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
     ...(errors.length > 0 && { errorSources }),
     ...(source && { source }),
     objects: installed.map(nameOf),
-    workloads,
+    workloads: phases.installed ? listWorkloads(phases.installed, findings) : [],
     findings,
     notes,
     ...(notRendered.length > 0 && { notRendered }),

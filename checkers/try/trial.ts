@@ -96,7 +96,7 @@ export class Trial {
   projectStartMs = 0;
   /** The runs that have installed the project in other clusters, which have stopped. */
   readonly sideTrials: Trial[] = [];
-  /** Whether one of them has installed the new version under this run's name, without the old one. */
+  /** Whether a side trial has installed the new version under this run's name, without the old one. */
   hasCheckedFreshInstallation = false;
   command: TryCommand | undefined;
   /**
@@ -170,7 +170,7 @@ export class Trial {
 
   addError(message: string, source: Source | undefined): void {
     this.errors.push(message);
-    this.origins.ofErrors.set(message, source);
+    this.origins.errorSources.set(message, source);
   }
 
   /** Remembers the Secrets among the objects, so that the report does not show their values. */
@@ -234,8 +234,9 @@ export class Trial {
   }
 
   /**
-   * Skips to a later time if a timer is due before the limit, and returns the length of the step, or
-   * else 0. The steps double in length, so that a long wait needs few snapshots.
+   * Skips simulated time, and resolves to the length of the step. That is 0 if no timer is due within
+   * `maxSimulatedMs`, of which this wait has already used `skippedMs`. The steps double in length
+   * (5 s, 10 s, 20 s), so that a long wait needs few snapshots.
    */
   async skipAhead(skippedMs: number): Promise<number> {
     const leftMs = maxSimulatedMs - skippedMs;

@@ -2,7 +2,6 @@
 // note if an assumption excuses it (assumptions.ts), and otherwise a finding. For example, a
 // missing Secret is a finding, unless an operator is expected to create it. Findings and notes that
 // --ignore or an annotation accepts stay in the report, but do not fail the run.
-import { append } from '../append.js';
 import { applyAssumptions } from '../assumptions.js';
 import { causesFailure, type FailOptions, type Source } from '../report.js';
 import { assumptions, needsPhasesAssumption } from './assumptions.js';
@@ -28,75 +27,94 @@ export interface TryVerdict {
   readonly unusedPatterns: IgnorePattern[];
 }
 
-type IgnoredFields = Pick<TryFinding, 'ignored' | 'ignoredByAnnotation'>;
+/** The fields that findings and notes get in the same way. */
+type CommonFields = Pick<TryFinding, 'ignored' | 'ignoredByAnnotation' | 'group' | 'source'>;
 
 export function judge(problems: readonly TryProblem[], options: VerdictOptions): TryVerdict {
-  const { patterns, aliasesOf } = options;
-  const used = new Set<IgnorePattern>();
-  const ignoredFieldsOf = (problem: TryProblem, assumption?: string): IgnoredFields => {
-    const candidate = { ...problem, assumption };
-    const matching = patterns.filter((it) => it.matches(candidate, aliasesOf));
-    for (const pattern of matching) used.add(pattern);
-    if (options.isIgnoredByAnnotation?.(candidate) === true)
-      return { ignored: true, ignoredByAnnotation: true };
-    return { ignored: matching.length > 0 };
-  };
   const unique = distinct(problems);
-  const groupOf = sharedGroups(unique);
-  const optionalFieldsOf = (problem: TryProblem): Pick<TryFinding, 'group' | 'source'> => {
-    const source = problem.source ?? options.sourceOf?.(problem);
-    return { ...groupOf(problem), ...(source && { source }) };
-  };
-  const { standing: unexcused, excused } = applyAssumptions(unique, assumptions, {
-    ...options,
-    problems,
-  });
-  const findings = unexcused.map((problem): TryFinding => {
-    const { rule, severity = 'warning', object, target, advice = '' } = problem;
-    const message = `${problem.message}${advice}`;
-    const phase = options.hasPhases ? { phase: problem.phase } : {};
-    const ignored = ignoredFieldsOf(problem);
-    return {
-      rule,
-      severity,
-      ...phase,
-      object,
-      target,
-      message,
-      ...ignored,
-      ...optionalFieldsOf(problem),
-    };
-  });
-  const notes = excused.map(({ finding: problem, assumption, explanation }): TryNote => {
-    // Only a note of `rule-needs-phases` keeps its advice. Every other assumption says that there
-    // is no mistake, so advice would contradict it.
-    const advice = assumption === needsPhasesAssumption.name ? (problem.advice ?? '') : '';
-    const message = `${problem.message}${advice}; ${explanation}`;
-    const ignored = ignoredFieldsOf(problem, assumption);
-    return {
-      assumption,
-      object: problem.object,
-      message,
-      ...ignored,
-      ...optionalFieldsOf(problem),
-    };
-  });
-  const fails =
-    findings.some(({ severity, ignored }) => !ignored && causesFailure(severity, options)) ||
-    (causesFailure('note', options) && notes.some(({ ignored }) => !ignored));
-  return { ok: !fails, findings, notes, unusedPatterns: patterns.filter((it) => !used.has(it)) };
+  const sharedGroups = findSharedGroups(unique);
+  const { standing, excused } = applyAssumptions(unique, assumptions, { ...options, problems });
+  const excusedProblems = excused.map(({ finding, assumption, explanation }) => ({
+    ...finding,
+    assumption,
+    explanation,
+  }));
+
+  const findings = standing.map((problem) => toFinding(problem, sharedGroups, options));
+  const notes = excusedProblems.map((problem) => toNote(problem, sharedGroups, options));
+  const hasFailingFinding = findings.some(
+    ({ severity, ignored }) => !ignored && causesFailure(severity, options),
+  );
+  const hasFailingNote = causesFailure('note', options) && notes.some(({ ignored }) => !ignored);
+
+  const candidates = [...standing, ...excusedProblems];
+  const unusedPatterns = options.patterns.filter(
+    (pattern) => !candidates.some((candidate) => pattern.matches(candidate, options.aliasesOf)),
+  );
+  return { ok: !hasFailingFinding && !hasFailingNote, findings, notes, unusedPatterns };
 }
 
-/** Returns a function that gives a problem's `group` field, if another problem has the same. */
-function sharedGroups(
-  problems: readonly TryProblem[],
-): (problem: TryProblem) => { group?: string } {
-  const byGroup = new Map<string, TryProblem[]>();
-  for (const problem of problems) append(byGroup, problem.group, problem);
-  return ({ group }) => {
-    const isShared = group !== undefined && (byGroup.get(group)?.length ?? 0) > 1;
-    return isShared ? { group } : {};
+function toFinding(
+  problem: TryProblem,
+  sharedGroups: ReadonlySet<string>,
+  options: VerdictOptions,
+): TryFinding {
+  const { rule, severity = 'warning', phase, object, target, message, advice = '' } = problem;
+  return {
+    rule,
+    severity,
+    ...(options.hasPhases && { phase }),
+    object,
+    target,
+    message: `${message}${advice}`,
+    ...commonFieldsOf(problem, sharedGroups, options),
   };
+}
+
+function toNote(
+  problem: TryProblem & { assumption: string; explanation: string },
+  sharedGroups: ReadonlySet<string>,
+  options: VerdictOptions,
+): TryNote {
+  const { assumption, explanation, object, message } = problem;
+  // Only a note of `rule-needs-phases` keeps its advice. Every other assumption says that there is
+  // no mistake, so advice would contradict it.
+  const advice = assumption === needsPhasesAssumption.name ? (problem.advice ?? '') : '';
+  return {
+    assumption,
+    object,
+    message: `${message}${advice}; ${explanation}`,
+    ...commonFieldsOf(problem, sharedGroups, options),
+  };
+}
+
+function commonFieldsOf(
+  problem: TryProblem & Candidate,
+  sharedGroups: ReadonlySet<string>,
+  { patterns, aliasesOf, sourceOf, isIgnoredByAnnotation }: VerdictOptions,
+): CommonFields {
+  const ignoredByAnnotation = isIgnoredByAnnotation?.(problem) === true;
+  const { group } = problem;
+  const isGroupShared = group !== undefined && sharedGroups.has(group);
+  const source = problem.source ?? sourceOf?.(problem);
+  return {
+    ignored: ignoredByAnnotation || patterns.some((pattern) => pattern.matches(problem, aliasesOf)),
+    ...(ignoredByAnnotation && { ignoredByAnnotation }),
+    ...(isGroupShared && { group }),
+    ...(source && { source }),
+  };
+}
+
+/** Returns each `group`, such as `Secret shop/db is missing`, that more than one problem has. */
+function findSharedGroups(problems: readonly TryProblem[]): Set<string> {
+  const seen = new Set<string>();
+  const shared = new Set<string>();
+  for (const { group } of problems) {
+    if (group === undefined) continue;
+    if (seen.has(group)) shared.add(group);
+    seen.add(group);
+  }
+  return shared;
 }
 
 /** Equal problems have the same key, also in different phases. */

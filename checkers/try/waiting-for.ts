@@ -8,6 +8,7 @@ import {
   getOptionalInt,
   getString,
 } from '../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { isTerminating } from '../../apiserver/kinds/objects.js';
 import { nameOf, type Entry, type History } from './history.js';
 import { conditionsOf, describeReadiness, hasSucceeded, Workloads } from './readiness.js';
@@ -24,15 +25,14 @@ function explainCustomResource({ object }: Entry): string | undefined {
   const observed = getOptionalInt(object, 'status', 'observedGeneration') ?? generation;
   if (observed !== generation)
     return `status.observedGeneration is ${observed ?? 0} instead of ${generation ?? 0}, ${noOperatorSuffix}`;
-  const condition = conditionsOf(object).find(({ type, status }) =>
-    type === 'Ready'
-      ? status !== 'True'
-      : (type === 'Reconciling' || type === 'Stalled') && status === 'True',
-  );
-  return (
-    condition &&
-    `its status has ${getString(condition, 'type')}=${getString(condition, 'status')}, ${noOperatorSuffix}`
-  );
+  const condition = conditionsOf(object).find(showsNotReady);
+  if (condition === undefined) return undefined;
+  return `its status has ${getString(condition, 'type')}=${getString(condition, 'status')}, ${noOperatorSuffix}`;
+}
+
+function showsNotReady({ type, status }: JsonObject): boolean {
+  if (type === 'Ready') return status !== 'True';
+  return (type === 'Reconciling' || type === 'Stalled') && status === 'True';
 }
 
 /** Returns undefined if nothing would wait for the object. */

@@ -10,7 +10,7 @@ import { listInputs, locationOf, overlaps } from './project-inputs.js';
 import { isGlob, type PlannedCase } from './projects.js';
 import type { Selection } from './select-cases.js';
 
-/** A glob stands for the directory that it searches, because a match may have been deleted. */
+/** Returns `crds/` for `crds/a*.yaml`. All of it counts, because a match may have been deleted. */
 const searchedPathOf = (path: string): string =>
   isGlob(path) ? path.replace(/[^\\/]*[*?{].*/s, '') : path;
 
@@ -48,8 +48,9 @@ export async function findUnchanged(
     const realLocation = realpathSync.native(location);
     // git knows nothing about the changes of a project that it ignores, or that lies elsewhere.
     if (!tracked.some(({ path }) => overlaps(path, realLocation))) continue;
-    const others = await Promise.all(cases.filter(({ path }) => path === project).map(pathsOf));
-    const paths = [location, ...others.flat(), ...configuredPathsOf(config, project)];
+    const projectCases = cases.filter(({ path }) => path === project);
+    const casePaths = await Promise.all(projectCases.map(pathsOf));
+    const paths = [location, ...casePaths.flat(), ...configuredPathsOf(config, project)];
     const inputs = await listInputs(paths, git.root);
     const hasChanged = inputs.some((input) => changes.some((path) => overlaps(input, path)));
     if (!hasChanged) unchanged.push(project);

@@ -30,7 +30,7 @@ import {
   findValuesFiles,
   isGlob,
   onlyGiven,
-  requireEffect,
+  rejectUnusedChartOptions,
   type ProjectEntry,
   type ProjectOptions,
 } from './projects.js';
@@ -97,30 +97,45 @@ class ConfigReader {
   async read(): Promise<Config> {
     const { cluster = {}, projects = [], ignore, ...others } = this.#validate();
     const { manifests, podBehaviorFile, ...clusterOptions } = cluster;
-    await this.#map(['cluster', 'kubernetesVersion'], cluster.kubernetesVersion, parseRelease);
-    await this.#map(['cluster', 'apiVersions'], cluster.apiVersions, parseApi);
-    await this.#map(['timeout'], others.timeout, durationIn(0, 3600_000));
-    await this.#map(['ignore'], ignore, parseIgnorePattern);
-    const filenames = await this.#map(['cluster', 'manifests'], manifests, async (pattern) => {
+    // These fields stay strings. They are parsed here only so that an error can name its line.
+    await this.#parseEach(
+      ['cluster', 'kubernetesVersion'],
+      cluster.kubernetesVersion,
+      parseRelease,
+    );
+    await this.#parseEach(['cluster', 'apiVersions'], cluster.apiVersions, parseApi);
+    await this.#parseEach(['timeout'], others.timeout, durationIn(0, 3600_000));
+    await this.#parseEach(['ignore'], ignore, parseIgnorePattern);
+
+    const options = {
+      ...others,
+      ...clusterOptions,
+      ignore: listOf(ignore),
+      filename: await this.#resolveManifests(manifests),
+      podBehaviorFile: await this.#resolveBehaviorFile(podBehaviorFile),
+    };
+    const entries: ProjectEntry[] = [];
+    for (const [index, project] of projects.entries())
+      entries.push(await this.#readProject(project, ['projects', index]));
+    return { file: this.#file, options, projects: entries };
+  }
+
+  /** Returns `cluster.manifests` as values of -f. */
+  async #resolveManifests(patterns: Strings | undefined): Promise<string[]> {
+    const filenames = await this.#parseEach(['cluster', 'manifests'], patterns, async (pattern) => {
       const paths = await this.#expand(pattern);
       // A glob is kept, so that --changed-since notices a deleted match. But -f would split a glob
       // such as `{a,b}.yaml` at its comma.
       return pattern.includes(',') ? paths : this.#toPath(pattern);
     });
-    const behaviorFiles = await this.#expandAll(['cluster', 'podBehaviorFile'], podBehaviorFile);
-    if (behaviorFiles.length > 1)
-      throw this.#errorAt(['cluster', 'podBehaviorFile'], 'expected only one file');
-    const entries: ProjectEntry[] = [];
-    for (const [index, project] of projects.entries())
-      entries.push(await this.#readProject(project, ['projects', index]));
-    const options = {
-      ...others,
-      ...clusterOptions,
-      ignore: listOf(ignore),
-      filename: filenames.flat(),
-      podBehaviorFile: behaviorFiles[0],
-    };
-    return { file: this.#file, options, projects: entries };
+    return filenames.flat();
+  }
+
+  async #resolveBehaviorFile(pattern: string | undefined): Promise<string | undefined> {
+    const field = ['cluster', 'podBehaviorFile'];
+    const files = await this.#expandAll(field, pattern);
+    if (files.length > 1) throw this.#errorAt(field, 'expected only one file');
+    return files[0];
   }
 
   #validate(): ConfigContent {
@@ -142,22 +157,23 @@ class ConfigReader {
   async #readProject(project: ProjectContent, field: FieldPath): Promise<ProjectEntry> {
     const { path, values, ignore, ...options } = project;
     const paths = await this.#expandAll([...field, 'path'], path);
-    await this.#map([...field, 'ignore'], ignore, parseIgnorePattern);
-    await this.#map([...field, 'eachValues'], project.eachValues, async (pattern) => {
+    await this.#parseEach([...field, 'ignore'], ignore, parseIgnorePattern);
+    await this.#parseEach([...field, 'eachValues'], project.eachValues, async (pattern) => {
       for (const chart of paths) await this.#requireSafe(await findValuesFiles(chart, pattern));
     });
     const files = await this.#expandAll([...field, 'values'], values);
     const given = onlyGiven({ ...options, values: files, ignore: listOf(ignore) });
-    await requireEffect(paths, given, (option) => option).catch((error: unknown) => {
+    await rejectUnusedChartOptions(paths, given, (option) => option).catch((error: unknown) => {
       if (!(error instanceof UsageError)) throw error;
-      throw this.#errorAt([...field, error.unknown ?? 'path'], error.message);
+      const option = error.unknown ?? 'path';
+      throw this.#errorAt([...field, option], error.message);
     });
     const valuesGlobs = listOf(values).map((pattern) => this.#toPath(pattern));
     return { paths, options: given, valuesGlobs: valuesGlobs.filter(isGlob) };
   }
 
   /** Converts each string of a field, and adds its line to an error. */
-  async #map<T>(
+  async #parseEach<T>(
     field: FieldPath,
     strings: Strings | undefined,
     convert: (text: string) => T | Promise<T>,
@@ -175,7 +191,7 @@ class ConfigReader {
   }
 
   async #expandAll(field: FieldPath, patterns: Strings | undefined): Promise<string[]> {
-    return (await this.#map(field, patterns, (pattern) => this.#expand(pattern))).flat();
+    return (await this.#parseEach(field, patterns, (pattern) => this.#expand(pattern))).flat();
   }
 
   /** Resolves to the paths that a path or a glob matches. It rejects if there are none. */
@@ -191,10 +207,12 @@ class ConfigReader {
     return paths.map(asArgument);
   }
 
+  /** Turns a path that is relative to the file into one that is relative to the working directory. */
   #toPath(pattern: string): string {
     return asArgument(relative('.', resolve(dirname(this.#file), pattern)) || '.');
   }
 
+  /** Rejects a path that leads out of the repository, also through a link, a base or a dependency. */
   async #requireSafe(paths: readonly string[]): Promise<void> {
     for (const path of paths) {
       // Helm and -f split their arguments at commas, and the parts could lead anywhere.
@@ -205,9 +223,9 @@ class ConfigReader {
         .find((input) => !isInside(this.#root, realpathSync.native(input)));
       if (outside !== undefined)
         throw new Error(`${relative('.', outside)} leads out of the repository`);
-      const cloning = inputs.find(hasFileUrlBase);
-      if (cloning !== undefined)
-        throw new Error(`${relative('.', cloning) || '.'} has a file:// URL as its base`);
+      const withFileUrl = inputs.find(hasFileUrlBase);
+      if (withFileUrl !== undefined)
+        throw new Error(`${relative('.', withFileUrl) || '.'} has a file:// URL as its base`);
     }
   }
 

@@ -96,7 +96,10 @@ export class GitRepository {
 
   /** Resolves to the hash of a commit. Only that hash is passed to other commands. */
   async resolveCommit(ref: string): Promise<string> {
-    if (/^[-^]|^$|\p{Cc}/u.test(ref))
+    // git would read a leading `-` as an option, and a leading `^` as an exclusion.
+    const hasSpecialPrefix = /^[-^]/.test(ref);
+    const hasControlCharacter = /\p{Cc}/u.test(ref);
+    if (ref === '' || hasSpecialPrefix || hasControlCharacter)
       throw new UsageError(`${JSON.stringify(ref)} is not a git commit, branch or tag`);
     const commit = await this.#query('rev-parse', '--verify', '--quiet', `${ref}^{commit}`);
     if (commit !== undefined) return commit;
@@ -117,6 +120,7 @@ export class GitRepository {
   async listTree(commit: string): Promise<TreeEntry[]> {
     const output = await runGit(this.root, ['ls-tree', '-r', '-z', commit]);
     return recordsOf(output).map((record) => {
+      // A record is `MODE TYPE ID`, a tab, and the path.
       const [, mode = '', id = '', path = ''] = /^(\d+) \w+ (\w+)\t(.*)$/s.exec(record) ?? [];
       return { type: typesByMode[mode] ?? 'file', id, path: resolve(this.root, path) };
     });
@@ -167,6 +171,7 @@ export class GitRepository {
 
 /** Returns a message suffix with the command that makes `ref` available. */
 function adviseFetch(ref: string, remote: string, isShallow: boolean): string {
+  // An expression such as `HEAD~3` cannot be fetched by name.
   if (/[~^@:]/.test(ref)) return isShallow ? '; run: git fetch --unshallow' : '';
   const fetch = `git fetch ${isShallow ? '--depth=1 ' : ''}${quoteArgument(remote)}`;
   if (/^[\da-f]{40,}$/.test(ref)) return `; run: ${fetch} ${ref}`;

@@ -33,12 +33,13 @@ export type OldVersion = { readonly ref: string } & (
 /** The commit lacks a part of a project. The message completes "not checked, because". */
 class IncompleteVersion extends Error {}
 
-const readLock = (chart: string): string | undefined =>
-  ['Chart.lock', 'requirements.lock']
+function readLock(chart: string): string | undefined {
+  const file = ['Chart.lock', 'requirements.lock']
     .map((name) => join(chart, name))
-    .filter((file) => existsSync(file))
-    // A checkout on Windows may have converted the line breaks.
-    .map((file) => readFileSync(file, 'utf8').replaceAll('\r\n', '\n'))[0];
+    .find((path) => existsSync(path));
+  // A checkout on Windows may have converted the line breaks.
+  return file && readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
+}
 
 /** Returns the entries of `charts/` that hold a dependency: its directory, or archives of it. */
 const findSubcharts = (chart: string, name: string): string[] =>
@@ -50,6 +51,7 @@ const findSubcharts = (chart: string, name: string): string[] =>
 export class OldTree {
   readonly #git: GitRepository;
   readonly #ref: string;
+  /** The temporary directory that stands for the root of the repository. */
   readonly #root: string;
   /** The entries of the commit that have not been copied yet. */
   readonly #pending: Set<TreeEntry>;
@@ -110,11 +112,15 @@ export class OldTree {
   async #copy(path: string): Promise<string | undefined> {
     if (!this.#isInRepository(path)) return undefined;
     const copy = this.#toCopy(realPathOf(path));
+    // Listing the inputs extracts each of them, such as the bases of a kustomization.
     await listInputs([copy], this.#root, (input) => this.#extract(input));
     return existsSync(copy) ? copy : undefined;
   }
 
-  /** Writes the entries at, below and above a path of the copy, and the targets of their links. */
+  /**
+   * Writes the commit's file or directory at a path of the copy. It also writes a parent of the path
+   * that is a link, and the target of each link.
+   */
   async #extract(copy: string): Promise<void> {
     if (!isInside(this.#root, copy))
       throw new IncompleteVersion('that version needs files outside the repository');
@@ -124,30 +130,29 @@ export class OldTree {
     const submodule = entries.find(({ type }) => type === 'submodule');
     if (submodule !== undefined)
       throw new IncompleteVersion(`${relative('.', submodule.path)} is a git submodule`);
-    const targets: string[] = [];
+    const linkTargets: string[] = [];
     for (const [entry, content] of await this.#git.readContents(entries)) {
       const file = this.#toCopy(entry.path);
       await mkdir(dirname(file), { recursive: true });
-      if (entry.type === 'file') {
-        await writeFile(file, content);
-      } else {
-        // An absolute target has no `..`, so no chain of links can lead out of the copy.
-        const target = resolve(dirname(file), content.toString());
-        if (!isInside(this.#root, target))
-          throw new IncompleteVersion(
-            `the link ${relative('.', entry.path)} leaves the repository`,
-          );
-        await symlink(target, file).catch((error: unknown) => {
-          if (!isWindows) throw error;
-          throw new IncompleteVersion(
-            'it has a link, which Windows lets only administrators create',
-          );
-        });
-        targets.push(target);
-      }
+      if (entry.type === 'file') await writeFile(file, content);
+      else linkTargets.push(await this.#writeLink(entry, content.toString()));
       this.#pending.delete(entry);
     }
-    for (const target of targets) await this.#extract(target);
+    for (const target of linkTargets) await this.#extract(target);
+  }
+
+  /** Creates a symbolic link in the copy, and resolves to its absolute target. */
+  async #writeLink({ path }: TreeEntry, storedTarget: string): Promise<string> {
+    const link = this.#toCopy(path);
+    // An absolute target has no `..`, so no chain of links can lead out of the copy.
+    const target = resolve(dirname(link), storedTarget);
+    if (!isInside(this.#root, target))
+      throw new IncompleteVersion(`the link ${relative('.', path)} leaves the repository`);
+    await symlink(target, link).catch((error: unknown) => {
+      if (!isWindows) throw error;
+      throw new IncompleteVersion('it has a link, which Windows lets only administrators create');
+    });
+    return target;
   }
 
   /**
@@ -156,7 +161,6 @@ export class OldTree {
    */
   async #addDependencies(chart: string, parents: readonly string[]): Promise<void> {
     if (parents.includes(chart)) throw new IncompleteVersion('its dependencies form a cycle');
-    const current = this.#toWorkTree(chart);
     for (const { name, directory } of dependenciesOf(chart)) {
       if (findSubcharts(chart, name).length > 0) continue;
       if (!/^\w[\w.-]*$/.test(name))
@@ -165,18 +169,24 @@ export class OldTree {
       if (directory !== undefined && existsSync(directory) && !isInside(directory, chart)) {
         await this.#addDependencies(directory, [...parents, chart]);
         await cp(directory, join(chart, 'charts', name), { recursive: true });
-        continue;
+      } else {
+        await this.#copyDownloadedDependency(chart, name);
       }
-      const missing = `its dependency ${name} is not in git`;
-      const lock = readLock(chart);
-      if (lock === undefined) throw new IncompleteVersion(`${missing}, and neither is Chart.lock`);
-      if (lock !== readLock(current))
-        throw new IncompleteVersion(`${missing}, and Chart.lock has changed`);
-      const subcharts = findSubcharts(current, name);
-      if (subcharts.length === 0) throw new IncompleteVersion(`${missing} or in the work tree`);
-      for (const file of subcharts)
-        await cp(join(current, 'charts', file), join(chart, 'charts', file), { recursive: true });
     }
+  }
+
+  /** Takes a dependency from the work tree's `charts/`, if both versions have the same lock file. */
+  async #copyDownloadedDependency(chart: string, name: string): Promise<void> {
+    const current = this.#toWorkTree(chart);
+    const missing = `its dependency ${name} is not in git`;
+    const lock = readLock(chart);
+    if (lock === undefined) throw new IncompleteVersion(`${missing}, and neither is Chart.lock`);
+    if (lock !== readLock(current))
+      throw new IncompleteVersion(`${missing}, and Chart.lock has changed`);
+    const subcharts = findSubcharts(current, name);
+    if (subcharts.length === 0) throw new IncompleteVersion(`${missing} or in the work tree`);
+    for (const file of subcharts)
+      await cp(join(current, 'charts', file), join(chart, 'charts', file), { recursive: true });
   }
 }
 

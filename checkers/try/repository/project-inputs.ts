@@ -16,6 +16,7 @@ import { findKustomization, findKustomizationFile } from '../../kustomize.js';
 import { isInside } from '../repository-root.js';
 import { chartPathOf, formatOf } from '../steps/sources.js';
 
+/** Whether the paths are the same, or one contains the other. */
 export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);
 
 /** A chart or a kustomization may be named by its main file, but consists of its directory. */
@@ -97,32 +98,34 @@ function hasGitOpsObject(file: string): boolean {
 
 /**
  * Resolves to the absolute paths that `paths` consist of. It lists a path outside `root`, but does
- * not look into it. `provide` is called with each path before that is read.
+ * not look into it. `beforeRead` lets the caller create each path first, as by extracting it from git.
  */
 export async function listInputs(
   paths: readonly string[],
   root: string,
-  provide?: (path: string) => Promise<void>,
+  beforeRead?: (path: string) => Promise<void>,
 ): Promise<string[]> {
   // The loop also visits the paths that it adds.
   const inputs = new Set(paths.map((path) => resolve(path)));
   let dependsOnRoot = false;
   for (const path of inputs) {
-    await provide?.(path);
+    await beforeRead?.(path);
     if (!existsSync(path)) continue;
     const realPath = realpathSync.native(path);
     inputs.add(realPath);
+    // A link is searched when the loop reaches its real path.
     if (realPath !== path || !isInside(root, path)) continue;
     const files = statSync(path).isDirectory()
       ? listFiles(path, skippedDirectoriesOf(path))
       : [{ path, isLink: false }];
     for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
-    for (const { directory } of dependenciesOf(path)) inputs.add(directory ?? path);
+    for (const { directory } of dependenciesOf(path))
+      if (directory !== undefined) inputs.add(directory);
     for (const base of basesOf(path)) inputs.add(resolve(path, base));
     // Flux and Argo CD objects can point to any path, which is known only after rendering.
     dependsOnRoot ||= files.some((file) => !file.isLink && hasGitOpsObject(file.path));
   }
   if (!dependsOnRoot) return [...inputs];
-  await provide?.(root);
+  await beforeRead?.(root);
   return [...inputs, root];
 }

@@ -32,7 +32,7 @@ export interface PlannedCase {
   readonly options: TryOptions;
 }
 
-/** An empty list of phases is a choice, which leaves only `install`. */
+/** An empty list counts as not given, except for `phases: []`, which asks for only `install`. */
 const isGiven = ([option, value]: [string, unknown]): boolean =>
   Array.isArray(value) && option !== 'phases' ? value.length > 0 : value !== undefined;
 
@@ -68,7 +68,7 @@ export function findSkipped(path: string): SkippedProject | undefined {
 }
 
 /** @throws UsageError if an option is for charts, and would have no effect on any of the paths. */
-export async function requireEffect(
+export async function rejectUnusedChartOptions(
   paths: readonly string[],
   options: ProjectOptions,
   nameOf: Namer,
@@ -86,18 +86,22 @@ export async function requireEffect(
   }
 }
 
+function withoutChartOptions(options: TryOptions): TryOptions {
+  const isChartOption = (name: string): boolean => chartOptions.some((option) => option === name);
+  return Object.fromEntries(Object.entries(options).filter(([name]) => !isChartOption(name)));
+}
+
 /** @throws UsageError if the options are invalid for this project. */
 export async function expandProject(
   path: string,
   { eachValues, ...options }: ProjectOptions,
   nameOf: Namer,
 ): Promise<PlannedCase[]> {
+  // One set of options may cover both charts and other projects, as with `apps/* --set a=1`.
   const isOtherFormat = existsSync(path) && !isChart(path);
-  const applies = ([name]: [string, unknown]): boolean =>
-    !isOtherFormat || !chartOptions.some((option) => option === name);
-  const shared: TryOptions = Object.fromEntries(Object.entries(options).filter(applies));
-  // With `kustomize`, the project must be a kustomization.
-  const project = options.kustomize === path ? shared : { ...shared, path };
+  const applicable = isOtherFormat ? withoutChartOptions(options) : options;
+  // A project that is given as `kustomize` must not also be given as `path`.
+  const project = options.kustomize === path ? applicable : { ...applicable, path };
   const matches = await Promise.all(listOf(eachValues).map((it) => findValuesFiles(path, it)));
   const cases = [...new Set(matches.flat())].map((valuesFile): PlannedCase => {
     const name = `${path} (${relative(valuesBaseOf(path), valuesFile)})`;
@@ -105,6 +109,7 @@ export async function expandProject(
     return { name, path, valuesFile, options: { ...project, values } };
   });
   if (cases.length === 0) cases.push({ name: path, path, valuesFile: undefined, options: project });
+  // This only validates the options. They are resolved again when the case runs.
   for (const planned of cases) resolveOptions(planned.options, nameOf);
   return cases;
 }

@@ -52,34 +52,53 @@ async function runUpgrade(
   old: FoundVersion,
   hooks: TryHooks,
 ): Promise<TryReport> {
-  const progress = { hasCluster: false };
-  let failure: string;
-  try {
-    const report = await runTry(
-      { ...settings, upgradeFrom: old.path, oldValues: old.values, checksFreshInstallation: true },
-      {
-        ...hooks,
-        onStart: async (trial) => {
-          progress.hasCluster = true;
-          await hooks.onStart?.(trial);
-        },
-        onReport: async (result, trial) => {
-          if (hasReachedUpgrade(result))
-            await hooks.onReport?.(withGitPaths(result, old, settings), trial);
-        },
-      },
-    );
-    if (hasReachedUpgrade(report)) return withGitPaths(report, old, settings);
-    const finding = report.findings.find(({ severity }) => severity === 'error');
-    failure = report.errors[0] ?? finding?.message ?? 'its installation failed';
-  } catch (error) {
-    // An input could not be read. If that is one of the new version, the next run fails too.
-    if (progress.hasCluster || settings.signal?.aborted === true) throw error;
-    failure = describeFailure(error).line;
-  }
-  const [firstLine = ''] = toGitPaths(failure, old).split('\n');
+  const attempt = await attemptUpgrade(settings, old, hooks);
+  if (attempt.type === 'reached-upgrade') return attempt.report;
+  const [firstLine = ''] = toGitPaths(attempt.error, old).split('\n');
   const reason = `that version cannot be installed: ${firstLine}`;
   return runCase(settings, { ref: old.ref, type: 'unavailable', reason }, hooks);
+}
+
+type UpgradeAttempt =
+  | { readonly type: 'reached-upgrade'; readonly report: TryReport }
+  | { readonly type: 'not-installed'; readonly error: string };
+
+async function attemptUpgrade(
+  settings: TrySettings,
+  old: FoundVersion,
+  hooks: TryHooks,
+): Promise<UpgradeAttempt> {
+  const upgradeSettings = {
+    ...settings,
+    upgradeFrom: old.path,
+    oldValues: old.values,
+    checksFreshInstallation: true,
+  };
+  const progress = { hasCluster: false };
+  const upgradeHooks: TryHooks = {
+    ...hooks,
+    onStart: async (trial) => {
+      progress.hasCluster = true;
+      await hooks.onStart?.(trial);
+    },
+    // The caller must not see the report of a run that will be repeated without the old version.
+    onReport: async (report, trial) => {
+      if (hasReachedUpgrade(report))
+        await hooks.onReport?.(withGitPaths(report, old, settings), trial);
+    },
+  };
+  try {
+    const report = await runTry(upgradeSettings, upgradeHooks);
+    if (hasReachedUpgrade(report))
+      return { type: 'reached-upgrade', report: withGitPaths(report, old, settings) };
+    const finding = report.findings.find(({ severity }) => severity === 'error');
+    const error = report.errors[0] ?? finding?.message ?? 'its installation failed';
+    return { type: 'not-installed', error };
+  } catch (error) {
+    if (progress.hasCluster || settings.signal?.aborted === true) throw error;
+    // An input could not be read. If that is one of the new version, the next run fails too.
+    return { type: 'not-installed', error: describeFailure(error).line };
+  }
 }
 
 const hasReachedUpgrade = ({ phases }: TryReport): boolean =>

@@ -1,6 +1,9 @@
 // Combines the options with .frontdesk.yaml into a list of cases, each of which is one project with
 // one values file. For example, `charts/web --each-values 'ci/*'` gives one case for each file in
 // charts/web/ci. All cases are validated before any cluster starts.
+//
+// The `request` has the caller's options. A `ProjectEntry` has paths that share their settings, like
+// an item of the file's `projects`. `nameOf` spells an option as the caller wrote it, for errors.
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, normalize, relative, resolve } from 'node:path';
@@ -16,7 +19,7 @@ import {
   findSkipped,
   isGlob,
   onlyGiven,
-  requireEffect,
+  rejectUnusedChartOptions,
   type Namer,
   type PlannedCase,
   type ProjectEntry,
@@ -63,21 +66,30 @@ export async function selectCases(request: RepositoryRequest, nameOf: Namer): Pr
   const given: ProjectOptions = onlyGiven(rest);
   const configFile = namedFile ?? configFileOf(request);
   const config = configFile === undefined ? undefined : await loadConfig(configFile);
-  const { upgradeFromRef: fileRef, changedSince: fileBase, ...defaults } = config?.options ?? {};
-  const common = {
-    config,
-    parallel: parallel ?? Math.min(maxDefaultParallel, availableParallelism()),
-  };
+  const {
+    upgradeFromRef: configuredUpgradeRef,
+    changedSince: configuredChangedSince,
+    ...defaults
+  } = config?.options ?? {};
+  const maxParallel = parallel ?? Math.min(maxDefaultParallel, availableParallelism());
+
   const patterns = listOf(paths).length > 0 ? paths : request.kustomize;
   const entries = namesProject(request)
     ? await findEntries(listOf(patterns), config)
     : (config?.projects ?? []);
   if (entries.length === 0) {
-    const cases = [planWithoutProject(request, { ...defaults, ...given }, nameOf)];
-    const noRefs = { upgradeFromRef: undefined, changedSince: undefined };
-    return { ...common, ...noRefs, isSingle: true, cases, skipped: [] };
+    return {
+      isSingle: true,
+      cases: [planWithoutProject(request, { ...defaults, ...given }, nameOf)],
+      skipped: [],
+      config,
+      upgradeFromRef: undefined,
+      changedSince: undefined,
+      parallel: maxParallel,
+    };
   }
 
+  // The file can turn one path into several cases: by listing it twice, or with `eachValues`.
   const hasVariants = entries.length > 1 || entries.some(({ options }) => options.eachValues);
   const isSingle = !asksForSeveral(request) && !hasVariants;
   const allPaths = entries.flatMap((entry) => entry.paths);
@@ -87,17 +99,20 @@ export async function selectCases(request: RepositoryRequest, nameOf: Namer): Pr
     const kept = entry.paths.filter((path) => !skipped.some((it) => it.path === path));
     cases.push(...(await expandEntry({ ...entry, paths: kept }, defaults, given, nameOf)));
   }
-  await requireEffect(allPaths, given, nameOf);
+
+  await rejectUnusedChartOptions(allPaths, given, nameOf);
   if (!isSingle) rejectPipes(given);
   checkOldVersion(request, cases, nameOf);
+  // An old version that the caller names replaces the file's `upgradeFromRef`.
   const hasOldVersion = (request.upgradeFrom ?? request.before) !== undefined;
   return {
-    ...common,
     isSingle,
     cases: withUniqueNames(cases),
     skipped,
-    upgradeFromRef: upgradeFromRef ?? (hasOldVersion ? undefined : fileRef),
-    changedSince: changedSince ?? fileBase,
+    config,
+    upgradeFromRef: upgradeFromRef ?? (hasOldVersion ? undefined : configuredUpgradeRef),
+    changedSince: changedSince ?? configuredChangedSince,
+    parallel: maxParallel,
   };
 }
 
