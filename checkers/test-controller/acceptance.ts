@@ -3,6 +3,7 @@
 // `--accept 'drift=ConfigMap *'` accepts each `drift` warning about a ConfigMap.
 import { didYouMean } from '../../runtime/suggest.js';
 import { matchesPattern } from '../../runtime/wildcard.js';
+import type { Note } from '../report.js';
 
 const warningTypes = [
   'controller-exit',
@@ -36,10 +37,18 @@ const noteTypes = [
   'kustomization-not-rendered',
   'webhook-not-called',
   'not-as-in-pod',
+  'object-stays-deleted',
+  'sample-defined-twice',
+  'sample-already-installed',
 ] as const;
 
 export type WarningType = (typeof warningTypes)[number];
 export type NoteType = (typeof noteTypes)[number];
+
+/** A note of a sweep. Its type must be in the list above, so that --accept can name it. */
+export interface SweepNote extends Note {
+  readonly assumption: NoteType;
+}
 
 const types: readonly string[] = [...warningTypes, ...noteTypes];
 

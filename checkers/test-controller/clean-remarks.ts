@@ -4,7 +4,7 @@
 // checkpoint for each step of the scenario, with the objects and the controller's requests.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
-import type { Note } from '../report.js';
+import type { SweepNote } from './acceptance.js';
 import type { WarningType } from './acceptance.js';
 import type { Baseline } from './baseline.js';
 import type { Checkpoint } from './clean-step.js';
@@ -47,7 +47,7 @@ function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Ba
 }
 
 /** A controller that watches a kind has code for it, which a run without such an object never reaches. */
-export function findUnwrittenKinds(baseline: Baseline): Note[] {
+export function findUnwrittenKinds(baseline: Baseline): SweepNote[] {
   const written = baseline.runs
     .flat()
     .flatMap(({ snapshot }) => snapshot.histories)

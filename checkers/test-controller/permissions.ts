@@ -14,7 +14,7 @@ import {
   formatResource,
 } from '../../apiserver/auth/authorization/denial.js';
 import type { ClusterRecorder } from '../recorder.js';
-import type { Note } from '../report.js';
+import type { SweepNote } from './acceptance.js';
 
 interface Binding {
   readonly subjects?: readonly { kind: string; name: string; namespace?: string }[];
@@ -37,7 +37,7 @@ const resourceOf = ({ resource, subresource }: RequestRecord): string =>
 export type Denial =
   | { readonly type: 'none' }
   | { readonly type: 'finding'; readonly permission: string }
-  | { readonly type: 'note'; readonly note: Note };
+  | { readonly type: 'note'; readonly note: SweepNote };
 
 /**
  * Decides whether a request shows that the controller lacks a permission.

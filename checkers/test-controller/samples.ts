@@ -1,6 +1,6 @@
 // Reads the objects of one --sample, which is a file or a directory that test-controller applies to
 // give the controller work. A directory with a kustomization stands for what `kubectl apply -k`
-// applies, because kubebuilder projects keep alternatives and drafts beside it. A `Note` is a line
+// applies, because kubebuilder projects keep alternatives and drafts beside it. A note is a line
 // for the report, and its `assumption` is its type.
 import { readFile } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
@@ -18,14 +18,14 @@ import { loadSources } from '../../cluster/server/initial-objects/manifests.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { append } from '../append.js';
 import { findKustomizationFile, renderKustomization } from '../kustomize.js';
-import type { Note } from '../report.js';
+import type { SweepNote } from './acceptance.js';
 
 export interface Sample {
   readonly path: string;
   readonly manifests: readonly SourceManifest[];
   /** The files of the directory that its kustomization does not list. */
   readonly unlistedFiles: readonly string[];
-  readonly notes: readonly Note[];
+  readonly notes: readonly SweepNote[];
 }
 
 export async function readSample(path: string, signal?: AbortSignal): Promise<Sample> {
@@ -44,7 +44,7 @@ export async function readSample(path: string, signal?: AbortSignal): Promise<Sa
   return readPlainSample(path, [{ assumption: 'kustomization-not-rendered', message }]);
 }
 
-async function readPlainSample(path: string, notes: readonly Note[]): Promise<Sample> {
+async function readPlainSample(path: string, notes: readonly SweepNote[]): Promise<Sample> {
   return { path, manifests: await loadSources([path]), unlistedFiles: [], notes };
 }
 
@@ -74,9 +74,9 @@ export function findSampleConflicts(
   samples: readonly Sample[],
   setup: readonly SourceManifest[],
   defaultNamespace: string,
-): Note[] {
+): SweepNote[] {
   const installed = groupByObject(setup, defaultNamespace);
-  const notes: Note[] = [];
+  const notes: SweepNote[] = [];
   for (const sample of samples)
     for (const [key, versions] of groupByObject(sample.manifests, defaultNamespace)) {
       const { kind = '', metadata } = versions[0]?.object ?? {};

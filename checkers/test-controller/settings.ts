@@ -4,7 +4,7 @@
 // which the controller could act but does not.
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { Clock } from '../../runtime/clock.js';
-import type { Note } from '../report.js';
+import type { SweepNote } from './acceptance.js';
 import type { PodPlan } from './pod/plan.js';
 import type { Scenario } from './scenario.js';
 import type { SweepDiagnosis } from './types.js';
@@ -28,7 +28,7 @@ export interface Inputs {
   /** Defined with --as-pod, where the command takes the place of a Deployment's container. */
   readonly pod?: PodPlan | undefined;
   /** The notes about the set-up, for the report. */
-  readonly setupNotes?: readonly Note[];
+  readonly setupNotes?: readonly SweepNote[];
   readonly scenario: Scenario;
   readonly namespace: string;
   readonly serviceAccount: ServiceAccountRef | undefined;

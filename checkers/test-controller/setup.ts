@@ -12,7 +12,7 @@ import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { findProgram, isWindows } from '../../runtime/programs.js';
 import { findKustomization, renderKustomization } from '../kustomize.js';
-import type { Note } from '../report.js';
+import type { SweepNote } from './acceptance.js';
 import { findUnknownKinds, standInCrd } from '../unknown-kinds.js';
 import { isEmulatedKind } from './pod/certificates.js';
 import { planPod, type PodPlan } from './pod/plan.js';
@@ -35,7 +35,7 @@ export interface SetupOptions {
 export interface Setup {
   readonly manifests: readonly SourceManifest[];
   readonly pod: PodPlan | undefined;
-  readonly notes: readonly Note[];
+  readonly notes: readonly SweepNote[];
 }
 
 /** The server ignores the namespace of a cluster-scoped object. */
@@ -66,7 +66,7 @@ export async function loadSetup(options: SetupOptions): Promise<Setup> {
   const notes = [
     ...(pod?.notes ?? []),
     ...files.filter((path) => findKustomization(path) !== undefined).map(unrenderedNote),
-    ...assumedKinds.map(({ kind, group }) => ({
+    ...assumedKinds.map(({ kind, group }): SweepNote => ({
       assumption: 'unknown-kind',
       message: `no manifest defines ${kind}.${group}; assuming that the cluster has its CRD, and that its objects are valid`,
     })),
@@ -75,12 +75,15 @@ export async function loadSetup(options: SetupOptions): Promise<Setup> {
   return { manifests: [...permissiveCrds, ...manifests], pod, notes };
 }
 
-const unrenderedNote = (path: string): Note => ({
+const unrenderedNote = (path: string): SweepNote => ({
   assumption: 'kustomization-not-rendered',
   message: `${path} was read as plain files, without its kustomize patches; to apply them, use -k ${quoteArgument(path)}`,
 });
 
-function uncalledWebhookNotes(objects: readonly KubeObject[], pod: PodPlan | undefined): Note[] {
+function uncalledWebhookNotes(
+  objects: readonly KubeObject[],
+  pod: PodPlan | undefined,
+): SweepNote[] {
   const services = new Set(objects.flatMap(clientConfigsOf).map(serviceOf));
   const reason = pod
     ? `it does not select the Pods of Deployment ${pod.deployment}`

@@ -7,7 +7,7 @@
 // objects.
 import { getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
-import type { Note } from '../report.js';
+import type { SweepNote } from './acceptance.js';
 import type { Baseline } from './baseline.js';
 import type { Checkpoint } from './clean-step.js';
 import { condenseLine, describeRequest, isErrorLine, shapeOfLine } from './evidence.js';
@@ -17,7 +17,7 @@ import { describeStep, type Step } from './scenario.js';
 export interface StuckStep {
   /** The cause in plain words, for the line with the verdict. */
   readonly reason: string;
-  readonly note: Note;
+  readonly note: SweepNote;
 }
 
 /** An indication that the controller is stuck, such as an error that it keeps logging. */

@@ -9,7 +9,7 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import type { Objects } from '../../../apiserver/kinds/objects.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { OptionError } from '../options.js';
-import type { Note } from '../../report.js';
+import type { SweepNote } from '../acceptance.js';
 import { clientConfigsOf } from '../webhooks.js';
 import { findCertificateLimits } from './certificates.js';
 import { findInitHints, findLimits } from './limits.js';
@@ -29,7 +29,7 @@ export interface PodPlan {
   /** Advice for a controller that does not start. */
   readonly hints: readonly string[];
   /** What the command does not get, although the container would. */
-  readonly notes: readonly Note[];
+  readonly notes: readonly SweepNote[];
 }
 
 export interface PodOptions {

@@ -9,6 +9,10 @@ const replicas = 'Deployment default/web: spec.replicas is 2, expected 1';
 
 it.each([
   ['drift,other-command', ['drift=', 'other-command=']],
+  [
+    'object-stays-deleted,sample-defined-twice,sample-already-installed',
+    ['object-stays-deleted=', 'sample-defined-twice=', 'sample-already-installed='],
+  ],
   [`drift=${replicas}`, [`drift=${replicas}`]],
   [
     `drift=${replicas},drift=Secret, other-command`,
