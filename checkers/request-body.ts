@@ -3,6 +3,7 @@
 // field that a rejected update has changed.
 import { getString } from '../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json, type JsonObject } from '../apiserver/apimachinery/kube-object.js';
+import { unescapeSegment } from '../apiserver/patch/json-pointer.js';
 import type { RestRequest } from '../apiserver/rest/rest-request.js';
 import { decodeBody, decodeValue } from '../apiserver/schema/decode.js';
 import { decodeUtf8 } from '../runtime/utf8.js';
@@ -33,7 +34,7 @@ function decode({ body, contentType }: RestRequest): Json {
 function toPartialObject(operation: Json): Json {
   if (!isJsonObject(operation) || !['add', 'replace'].includes(getString(operation, 'op')))
     return null;
-  const keys = getString(operation, 'path').split('/').slice(1);
+  const keys = getString(operation, 'path').split('/').slice(1).map(unescapeSegment);
   return keys.reduceRight(wrapInParent, operation['value'] ?? null);
 }
 

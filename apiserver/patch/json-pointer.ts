@@ -30,7 +30,7 @@ export function findLocation(document: Container, pointer: string): PointerLocat
   return { container, key: unescapeSegment(pointer.slice(from)) };
 }
 
-const unescapeSegment = (segment: string): string =>
+export const unescapeSegment = (segment: string): string =>
   segment.replaceAll('~1', '/').replaceAll('~0', '~');
 
 function tryRead(container: Container, key: string): Json | undefined {

@@ -22,10 +22,16 @@ import type { Subject } from './subject.js';
 import { suggest } from './suggest.js';
 
 /** Returns the namespaces in which the monitor looks. The default is its own. */
-function namespacesOf({ object, namespace = '' }: Subject): 'any' | readonly string[] {
-  if (getBool(object, 'spec', 'namespaceSelector', 'any')) return 'any';
-  const names = getStrings(object, 'spec', 'namespaceSelector', 'matchNames');
-  return names.length > 0 ? names : [namespace];
+function namespacesOf(monitor: AnyObject): 'any' | readonly string[] {
+  if (getBool(monitor, 'spec', 'namespaceSelector', 'any')) return 'any';
+  const names = getStrings(monitor, 'spec', 'namespaceSelector', 'matchNames');
+  return names.length > 0 ? names : [monitor.metadata.namespace ?? ''];
+}
+
+/** Whether the target is in a namespace in which the monitor looks. */
+export function isInScope(monitor: AnyObject, target: AnyObject): boolean {
+  const namespaces = namespacesOf(monitor);
+  return namespaces === 'any' || namespaces.includes(target.metadata.namespace ?? '');
 }
 
 function portNamesOf(target: AnyObject): string[] {
@@ -48,11 +54,8 @@ export function* checkMonitor(
   // The monitor's CRD requires a selector.
   if (selector === undefined) return;
   const matcher = labelSelectorFrom(selector);
-  const namespaces = namespacesOf(subject);
   const all: AnyObject[] = kind === 'Pod' ? subject.pods(undefined) : subject.list(kind);
-  const inScope = all.filter(
-    ({ metadata }) => namespaces === 'any' || namespaces.includes(metadata.namespace ?? ''),
-  );
+  const inScope = all.filter((target) => isInScope(subject.object, target));
   const selected = inScope.filter(({ metadata }) => matcher.matches(metadata.labels));
   if (selected.length === 0) {
     const elsewhere = all.find(({ metadata }) => matcher.matches(metadata.labels));
@@ -85,7 +88,7 @@ function diagnoseNoMatch(
   const ownTargets = inScope.filter((target) => history.ownerOf(target) !== undefined);
   const nearMiss = findNearMiss(wanted, ownTargets);
   const isTypo = elsewhere !== undefined || nearMiss?.isTypo === true;
-  const namespaces = namespacesOf(subject);
+  const namespaces = namespacesOf(object);
   // A monitor that looks beyond its own namespace, or comes without a target, is for other software.
   const isForOtherSoftware =
     namespaces === 'any' || !namespaces.includes(namespace) || ownTargets.length === 0;

@@ -58,7 +58,12 @@ function allowedPortsOf(policies: readonly AnyObject[]): PolicyPort[] | 'all' {
 }
 
 const formatAllowed = (allowed: readonly PolicyPort[]): string =>
-  formatPorts(allowed.map(({ port = 'any', protocol = 'TCP' }) => ({ port, protocol })));
+  formatPorts(
+    allowed.map(({ port = 'any', endPort, protocol = 'TCP' }) => ({
+      port: endPort === undefined ? port : `${port}-${endPort}`,
+      protocol,
+    })),
+  );
 
 export function* checkNetworkPolicies(subject: Subject): Iterable<TryProblem> {
   const service = subject.as('Service');

@@ -4,19 +4,23 @@
 // missing.
 // https://kubernetes.io/docs/reference/access-authn-authz/rbac/
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { serviceAccountGroups } from '../../../apiserver/auth/authentication/implied-groups.js';
 import type { PolicyRule } from '../../../apiserver/auth/authorization/authorizer.js';
 import { readRules, ruleAllows } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import { labelOf, type AnyObject, type History } from '../history.js';
 import type { Subject } from './subject.js';
 
+/** A binding may name a ServiceAccount directly, by its user name, or by one of its groups. */
 function bindsAccountOf({ metadata, spec }: Pod, binding: AnyObject): boolean {
-  return getObjects(binding, 'subjects').some(
-    (subject) =>
-      subject['kind'] === 'ServiceAccount' &&
-      subject['name'] === (spec.serviceAccountName ?? 'default') &&
-      (subject['namespace'] ?? binding.metadata.namespace) === metadata.namespace,
-  );
+  const { namespace = '' } = metadata;
+  const account = spec.serviceAccountName ?? 'default';
+  return getObjects(binding, 'subjects').some((subject) => {
+    const name = getString(subject, 'name');
+    if (subject['kind'] === 'Group') return serviceAccountGroups(namespace).includes(name);
+    if (subject['kind'] === 'User') return name === `system:serviceaccount:${namespace}:${account}`;
+    return name === account && (subject['namespace'] ?? binding.metadata.namespace) === namespace;
+  });
 }
 
 /** Returns the rules that apply to the Pod's ServiceAccount in a namespace. */

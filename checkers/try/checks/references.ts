@@ -66,7 +66,8 @@ export function* checkReference(subject: Subject, reference: Reference): Iterabl
     if (predictedKeys.length === 0) return;
   }
 
-  const secretType = getString(found, 'type');
+  // Keys are predicted only for cert-manager, which creates Secrets of this type.
+  const secretType = found === undefined ? 'kubernetes.io/tls' : getString(found, 'type');
   if (reference.isPullSecret === true && !pullSecretTypes.includes(secretType)) {
     const message = `${label} has type ${secretType} (${from}), so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
     yield { rule, target, message };

@@ -9,6 +9,7 @@ import {
   semanticDeepEqual,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
+import type { CoreV1 } from '../../../schemas/built-in-types.js';
 import { claimNamesOf } from '../../../simulation/kubelet/attachment.js';
 import { nameOf, type Entry, type History } from '../history.js';
 import { livePods, podOf, rolloutKinds } from '../pods.js';
@@ -76,13 +77,19 @@ export function isPinnedToOneNode({ spec }: Pod): boolean {
   if (mustShareNode) return true;
 
   const nodeAffinity = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  const requirements = (nodeAffinity?.nodeSelectorTerms ?? []).flatMap(
-    ({ matchExpressions = [], matchFields = [] }) => [...matchExpressions, ...matchFields],
-  );
-  return requirements.some(({ key, operator, values = [] }) => {
+  // The terms are alternatives, so all of them must name the same Node.
+  const nodeNames = new Set(nodeAffinity?.nodeSelectorTerms.map(findOnlyNodeName));
+  return nodeNames.size === 1 && !nodeNames.has(undefined);
+}
+
+/** Returns the name of a Node, if the term allows no other. */
+function findOnlyNodeName(term: CoreV1.NodeSelectorTerm): string | undefined {
+  const { matchExpressions = [], matchFields = [] } = term;
+  for (const { key, operator, values = [] } of [...matchExpressions, ...matchFields]) {
     const selectsByName = key === hostnameLabel || key === 'metadata.name';
-    return selectsByName && operator === 'In' && values.length === 1;
-  });
+    if (selectsByName && operator === 'In' && values.length === 1) return values[0];
+  }
+  return undefined;
 }
 
 /** Whether the strategy starts a new Pod, and keeps an old one until the new one is ready. */

@@ -15,6 +15,7 @@ import type { AnyObject } from '../history.js';
 import { allContainersOf, podOf, textsOf } from '../pods.js';
 import { customReferencesOf } from './custom-references.js';
 import { listReferences } from './list-references.js';
+import { isInScope } from './monitors.js';
 import { targetOf } from './ports.js';
 import type { Subject } from './subject.js';
 import { findSimilarName } from './suggest.js';
@@ -56,7 +57,7 @@ function isScraped({ history, object }: Subject, servicePort: CoreV1.ServicePort
   if (numbers.includes(annotations?.['prometheus.io/port'] ?? '')) return true;
   return history.customResources.some(({ type, object: monitor, isGone }) => {
     const field = customReferencesOf(type).find((it) => it.usesSelector && it.kind === 'Service');
-    if (field === undefined || isGone) return false;
+    if (field === undefined || isGone || !isInScope(monitor, object)) return false;
     const portNames = objectsInSpec(monitor, field.path).flatMap(({ port }) => port ?? []);
     const selector = labelSelectorFrom(getObject(monitor, 'spec', 'selector'));
     return selector.matches(labels) && portNames.some((name) => name === servicePort.name);

@@ -8,6 +8,7 @@ import { checkDataLoss } from '../../../checkers/try/checks/data-loss.js';
 import { checkDeletions } from '../../../checkers/try/checks/deletions.js';
 import { checkOutages } from '../../../checkers/try/checks/outages.js';
 import { checkRejections } from '../../../checkers/try/checks/rejections.js';
+import { isPinnedToOneNode } from '../../../checkers/try/checks/rollouts.js';
 import { parseIgnorePattern } from '../../../checkers/try/ignore.js';
 import { judge } from '../../../checkers/try/verdict.js';
 import { buildNode } from '../../../simulation/nodes.js';
@@ -585,6 +586,22 @@ describe('the assumptions of try', () => {
     );
   });
 
+  it.each([
+    ['Group', 'system:serviceaccounts:default', []],
+    ['User', 'system:serviceaccount:default:certgen', []],
+    ['Group', 'system:serviceaccounts:other', ['missing-secret']],
+    ['User', 'certgen', ['missing-secret']],
+  ])('follow a binding of the %s %s only to its own Pods', async (kind, name, rules) => {
+    const objects = generator('admission');
+    objects.find((it) => it.kind === 'RoleBinding').subjects = [{ kind, name }];
+    expect((await verdictOf(objects)).findings.map(({ rule }) => rule)).toEqual(rules);
+  });
+
+  it('take no ServiceMonitor of another namespace as a sign that a port is used', async () => {
+    const { notes } = await verdictOf(twoPorts([{ port: 8080 }], inSystem(scraping('metrics'))));
+    expect(notes).toMatchObject([{ assumption: 'port-is-not-used' }]);
+  });
+
   it('are not needed after a watch of the webhook', async () => {
     const objects = [...webhook(), readsPods({ verb: 'watch' }), secret('a')];
     expect(await problemsOf(objects)).toEqual([]);
@@ -606,6 +623,33 @@ describe('the checks that have no assumption', () => {
     expect(await rulesOf([hook, service('web')])).toEqual([]);
     hook.metadata.annotations = { 'helm.sh/hook': 'pre-install' };
     expect(await rulesOf([hook, service('web')])).toEqual(['selector-matches-nothing']);
+  });
+
+  it("name the type of a Certificate's Secret that is used to pull images", async () => {
+    const pulls = app('web', {}, { imagePullSecrets: [{ name: 'web-tls' }] });
+    const { findings } = await verdictOf([certificate, pulls]);
+    expect(findings).toMatchObject([
+      { message: expect.stringContaining('type kubernetes.io/tls') },
+    ]);
+  });
+
+  it('name the whole range of ports that a policy allows', async () => {
+    expect(await problemsOf(twoPorts([{ port: 8000, endPort: 9000 }]))).toMatchObject([
+      { message: expect.stringContaining('allows only 8000-9000/TCP') },
+    ]);
+  });
+
+  it.each([
+    [[['a']], true],
+    [[['a'], ['a']], true],
+    [[['a'], ['b']], false],
+    [[['a'], ['a', 'b']], false],
+  ])('decide whether the alternative hosts %j pin a Pod to one Node', (hosts, isPinned) => {
+    const nodeSelectorTerms = hosts.map((values) => ({
+      matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values }],
+    }));
+    const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+    expect(isPinnedToOneNode({ spec: { affinity: { nodeAffinity } } })).toBe(isPinned);
   });
 
   it('find a deleted volume that a remaining claim holds', async () => {

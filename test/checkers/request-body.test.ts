@@ -1,0 +1,9 @@
+import { expect, it } from '@jest/globals';
+import { readSentFields } from '../../checkers/request-body.js';
+
+it('readSentFields unescapes the path of a JSON patch', () => {
+  const value = [{ op: 'add', path: '/metadata/labels/app.kubernetes.io~1name', value: 'web' }];
+  expect(readSentFields({ value })).toEqual([
+    { metadata: { labels: { 'app.kubernetes.io/name': 'web' } } },
+  ]);
+});
