@@ -3,6 +3,7 @@
 // For example, a Flux Kustomization with `path: ./apps` delivers the manifests of that directory.
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { systemNamespaces } from '../../../apiserver/bootstrap/bootstrap.js';
 import type { TryProblem } from '../problem.js';
 import type { HelmOperation, HelmRelease } from '../steps/helm.js';
 import type { StepError } from '../steps/step.js';
@@ -64,6 +65,6 @@ export function withMetadata(manifest: SourceManifest, fields: JsonObject): Sour
 export function createNamespace(name: string, { trial }: GitOpsContext): SourceManifest[] {
   const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
   const exists = trial.cluster.recorder.named({ group: '', kind: 'Namespace' }, undefined, name);
-  const isBuiltIn = name === 'default' || name.startsWith('kube-');
+  const isBuiltIn = systemNamespaces.some(({ metadata }) => metadata.name === name);
   return exists.length > 0 || isBuiltIn ? [] : [{ object, source: `Namespace ${name}` }];
 }

@@ -461,6 +461,22 @@ describe('try with Argo CD', () => {
   );
 
   it(
+    'creates a namespace whose name starts with kube-, but no system namespace',
+    async () => {
+      enterRepository({
+        'app.yaml': ['kube-green', 'kube-system'].map((it) => application(it, { path: 'plain' })),
+        'plain/a.yaml': configMap('a'),
+      });
+      const { code, findings, objects } = await install('app.yaml');
+      expect({ code, findings }).toEqual({ code: 0, findings: [] });
+      expect(objects.filter(({ kind }) => kind === 'Namespace')).toMatchObject([
+        { name: 'kube-green' },
+      ]);
+    },
+    timeoutMs,
+  );
+
+  it(
     'fails for a source that cannot be rendered, and names the Application',
     async () => {
       enterRepository({
