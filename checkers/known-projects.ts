@@ -19,6 +19,7 @@ export interface CreatedObject {
   readonly kind: 'ConfigMap' | 'Secret' | 'ServiceAccount';
   /** The type of the input: `Kind.group` for a custom resource, and `Kind` for a built-in one. */
   readonly inputType: string;
+  /** The names of the objects that the controller creates for this input. */
   readonly namesOf: (input: KubeObject) => readonly string[];
   /** The keys that the created object may have, if they are known. */
   readonly keysOf?: (input: KubeObject) => readonly string[];
@@ -35,7 +36,8 @@ export interface CustomReference {
   readonly isShared?: boolean;
   /**
    * Whether the target is often defined outside the checked files, as a Flux GitRepository is. Its
-   * absence is then a mistake only if they have a similar name, or that name in another namespace.
+   * absence is then a mistake only if the checked files have an object with a similar name, or with
+   * the same name in another namespace.
    */
   readonly isOftenElsewhere?: boolean;
   /** Whether `spec.selector` selects the targets. The path then leads to their port names. */
@@ -56,11 +58,14 @@ export interface KnownProject {
   readonly routeTypes?: readonly string[];
   /** The kinds for which an operator runs servers, and creates objects that it names after them. */
   readonly serverKinds?: readonly string[];
-  /** Returns true if the project restarts a workload with these annotations after a change. */
+  /**
+   * Returns true if the project restarts a workload with these annotations when `config`, a
+   * ConfigMap or Secret, changes.
+   */
   readonly restartsWorkload?: (annotations: Annotations, config: KubeObject) => boolean;
   /** Returns true if the project deletes an object with these annotations before changing it. */
   readonly replacesObject?: (annotations: Annotations) => boolean;
-  /** The name of an Ingress backend's port that means that the backend is not a Service. */
+  /** An Ingress backend with this port name does not refer to a Service. */
   readonly placeholderPort?: string;
   /** The start of the names of the ClusterRoles that it adds to a cluster. */
   readonly clusterRolePrefix?: string;
@@ -106,11 +111,12 @@ function certificateKeysOf(input: KubeObject): string[] {
   return keys;
 }
 
-const monitorReferences = (kind: string, path: string): CustomReference[] => [
-  { path, kind, usesSelector: true },
-  secretAt(`${path}.basicAuth.username`),
-  secretAt(`${path}.basicAuth.password`),
-  secretAt(`${path}.authorization.credentials`),
+/** A Prometheus monitor refers to the objects that it scrapes, and to Secrets with credentials. */
+const monitorReferences = (scrapedKind: string, endpointsPath: string): CustomReference[] => [
+  { path: endpointsPath, kind: scrapedKind, usesSelector: true },
+  secretAt(`${endpointsPath}.basicAuth.username`),
+  secretAt(`${endpointsPath}.basicAuth.password`),
+  secretAt(`${endpointsPath}.authorization.credentials`),
 ];
 
 const kedaTriggers: CustomReference = {
@@ -140,15 +146,17 @@ const parentGateways: CustomReference = {
   isShared: true,
 };
 
-function reloaderRestarts(annotations: Annotations, { kind, metadata }: KubeObject): boolean {
-  const isOn = (key: string): boolean => annotations[key] === 'true';
+function reloaderRestarts(workloadAnnotations: Annotations, config: KubeObject): boolean {
+  const { kind, metadata } = config;
+  const isOn = (key: string): boolean => workloadAnnotations[key] === 'true';
   const kindPrefix = `${kind.toLowerCase()}.reloader.stakater.com`;
-  const listedNames = annotations[`${kindPrefix}/reload`]?.split(',') ?? [];
-  const isMarked = getString(metadata, 'annotations', 'reloader.stakater.com/match') === 'true';
+  const listedNames = workloadAnnotations[`${kindPrefix}/reload`]?.split(',') ?? [];
+  const configMatchesSearch =
+    getString(metadata, 'annotations', 'reloader.stakater.com/match') === 'true';
   return (
     isOn('reloader.stakater.com/auto') ||
     isOn(`${kindPrefix}/auto`) ||
-    (isOn('reloader.stakater.com/search') && isMarked) ||
+    (isOn('reloader.stakater.com/search') && configMatchesSearch) ||
     listedNames.some((name) => name.trim() === metadata.name)
   );
 }

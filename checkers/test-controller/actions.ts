@@ -33,9 +33,9 @@ export interface ActionContext extends RunContext {
 }
 
 const writeOptions = { fieldManager: 'frontdesk', fieldValidation: 'Strict' } as const;
-/** A webhook may not be listening yet, and a new CRD is not served at once. */
 const maxRetries = 300;
 const maxOutputLines = 20;
+const maxShownValueLength = 300;
 
 const hasCode = (error: unknown, code: number): boolean =>
   error instanceof ApiError && error.code === code;
@@ -55,9 +55,10 @@ async function writeManifests(
   { environment, settings, waitBeforeRetry }: ActionContext,
 ): Promise<void> {
   const hasCrd = manifests.some(({ object }) => isCrd(object));
+  // A webhook may not be listening yet (500), and a new CRD is not served at once (404).
   const isTransient = (error: unknown): boolean =>
     hasCode(error, 500) || (hasCrd && hasCode(error, 404));
-  // Objects are deleted before the objects that they may depend on.
+  // A manifest may depend on earlier ones, so they are deleted in reverse order.
   const ordered = type === 'delete' ? manifests.toReversed() : manifests;
   for (const { object, source } of ordered) {
     for (let retries = 0; ; retries++) {
@@ -75,7 +76,11 @@ async function writeManifests(
 
 function sendWrite(client: LocalClient, type: string, object: KubeObject): Promise<unknown> {
   if (type === 'apply') return client.apply(object, { ...writeOptions, force: true });
-  if (type === 'patch') return client.patch(object, object, writeOptions);
+  if (type === 'patch') {
+    // The manifest both names the object and holds the fields to change.
+    const patch = object;
+    return client.patch(object, patch, writeOptions);
+  }
   return client.delete(object, { propagationPolicy: 'Background' }).catch((error: unknown) => {
     if (!hasCode(error, 404)) throw error;
   });
@@ -117,13 +122,11 @@ export async function unmetConditions(
   run: RunContext,
   { conditions }: Step,
 ): Promise<Difference[]> {
-  const check = async ({ object, isDeleted }: WaitCondition): Promise<Difference[]> => {
+  const check = async (condition: WaitCondition): Promise<Difference[]> => {
+    const { object } = condition;
     const live = await getOrError(run, object);
     const subject = `${object.kind} ${object.metadata.name ?? ''}`;
-    let lines: string[];
-    if (live instanceof ApiError) lines = isDeleted && live.code === 404 ? [] : [live.message];
-    else lines = isDeleted ? ['still exists'] : findMismatches('', live, object);
-    return lines.map((line) => ({
+    return describeUnmet(condition, live).map((line) => ({
       type: 'condition',
       object: subject,
       message: `${subject}: ${line}`,
@@ -132,8 +135,19 @@ export async function unmetConditions(
   return (await Promise.all(conditions.map(check))).flat();
 }
 
+/** Returns no lines if the condition holds. */
+function describeUnmet(condition: WaitCondition, live: KubeObject | ApiError): string[] {
+  const { object: expected, isDeleted: expectsDeletion } = condition;
+  if (live instanceof ApiError) return expectsDeletion && live.code === 404 ? [] : [live.message];
+  if (expectsDeletion) return ['still exists'];
+  const rootPath = '';
+  return findMismatches(rootPath, live, expected);
+}
+
 const show = (value: Json | undefined): string =>
-  value === undefined || value === null ? 'unset' : stringifyJson(value).slice(0, 300);
+  value === undefined || value === null
+    ? 'unset'
+    : stringifyJson(value).slice(0, maxShownValueLength);
 
 /**
  * Describes where a live value lacks what a wait condition expects, as in `status.phase is
@@ -148,24 +162,28 @@ export function findMismatches(path: string, actual: Json | undefined, expected?
       findMismatches(joinPath(path, name), actual[name], wanted),
     );
   }
-  if (!Array.isArray(expected)) {
-    if ((actual ?? null) === (expected ?? null)) return [];
-    // YAML reads an unquoted True or 80 as a boolean or a number.
-    const isUnquoted =
-      typeof actual === 'string' && typeof expected !== 'string' && expected !== null;
-    const hint = '; the field is a string, so quote the value, as in "True" instead of True';
-    return [isUnquoted ? mismatch + hint : mismatch];
+  if (Array.isArray(expected)) {
+    const items = actual ?? [];
+    if (!Array.isArray(items) || (expected.length === 0 && items.length > 0)) return [mismatch];
+    return expected.flatMap((wanted) => findItemMismatches(path, actual, wanted));
   }
-  const items = actual ?? [];
-  if (!Array.isArray(items) || (expected.length === 0 && items.length > 0)) return [mismatch];
-  return expected.flatMap((wanted) => {
-    const isPresent = items.some((item) => findMismatches(path, item, wanted).length === 0);
-    if (isPresent) return [];
-    // An item with the wanted name or type gives a more precise message than the whole list.
-    const key = keyOfItem(wanted);
-    const sameKeyItem = items.find((item) => keyOfItem(item) === key);
-    if (key === unnamedItem || sameKeyItem === undefined)
-      return [`${path} is ${show(actual)}, expected an item ${show(wanted)}`];
-    return findMismatches(`${path}[${key}]`, sameKeyItem, wanted);
-  });
+  if ((actual ?? null) === (expected ?? null)) return [];
+  // YAML reads an unquoted True or 80 as a boolean or a number.
+  const isUnquoted =
+    typeof actual === 'string' && typeof expected !== 'string' && expected !== null;
+  const hint = '; the field is a string, so quote the value, as in "True" instead of True';
+  return [isUnquoted ? mismatch + hint : mismatch];
+}
+
+/** Returns no lines if some item of the live list, which may be unset, matches the wanted item. */
+function findItemMismatches(path: string, liveList: Json | undefined, wanted: Json): string[] {
+  const items = Array.isArray(liveList) ? liveList : [];
+  const isPresent = items.some((item) => findMismatches(path, item, wanted).length === 0);
+  if (isPresent) return [];
+  // An item with the wanted name or type gives a more precise message than the whole list.
+  const key = keyOfItem(wanted);
+  const sameKeyItem = items.find((item) => keyOfItem(item) === key);
+  if (key === unnamedItem || sameKeyItem === undefined)
+    return [`${path} is ${show(liveList)}, expected an item ${show(wanted)}`];
+  return findMismatches(`${path}[${key}]`, sameKeyItem, wanted);
 }

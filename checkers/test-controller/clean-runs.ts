@@ -1,9 +1,11 @@
 // Performs the clean runs, which go through the steps of the test scenario without a fault. A sweep
-// (one invocation of test-controller) starts with three. Their checkpoints, one for each step, form
-// the baseline: the expected result, with which each run with a fault is compared.
+// (one invocation of test-controller) starts with three, the "initial runs". Each records a
+// checkpoint after each step. Together these form the baseline: the expected result, with which
+// each run with a fault is compared.
 //
-// If such a run differs after a step, a "long run" follows. It stops at that step and waits for the
-// whole timeout, to see whether the controller makes the same change later without any fault.
+// If a run with a fault differs after a step, one more clean run follows, the "long run". It stops
+// at that step and waits for the whole timeout, to see whether the controller makes the same change
+// later without any fault.
 import assert from 'node:assert/strict';
 import { sleep } from '../../runtime/clock.js';
 import type { Baseline } from './baseline.js';
@@ -48,8 +50,8 @@ interface LongRun {
 /** The lines, requests and log that a report prints below an error's message. */
 type Explanation = Omit<SweepDiagnosis, 'message'>;
 
-const cleanRunCount = 3;
-/** The last clean run starts later, so that values with the current second differ among them. */
+const initialRunCount = 3;
+/** The last initial run starts later, so that a value based on the current second is seen to vary. */
 const lateStartMs = 1100;
 
 export class CleanRuns {
@@ -59,48 +61,52 @@ export class CleanRuns {
   /** Those that `addLongRun` has already added to the baseline. */
   readonly #addedLongRuns = new Set<LongRun>();
   #finishedCount = 0;
-  /** The diagnosis of the first run that was interrupted in a step, as by the time budget. */
-  #unfinished: Explanation | undefined;
+  /** What the first interrupted run was waiting for, kept for `explainSpentBudget`. */
+  #interruptedStep: Explanation | undefined;
 
   constructor(deps: CleanRunsDeps) {
     this.#deps = deps;
   }
 
   /**
-   * Returns the checkpoints of the first clean runs. `inspect` is called at the end of each.
+   * Returns the checkpoints of the initial runs. `inspect` is called at the end of each.
    * @throws DiagnosisError if the controller does not get through the scenario.
    */
   async performAll(inspect: (run: Run) => Promise<void>): Promise<Checkpoint[][]> {
     const { settings, isParallel, onProgress } = this.#deps;
-    onProgress(`Running the scenario ${cleanRunCount} times without faults`);
+    onProgress(`Running the scenario ${initialRunCount} times without faults`);
     const runs: Checkpoint[][] = [];
-    const perform = async (position: number): Promise<void> => {
-      if (isParallel && position === cleanRunCount - 1)
+    const performInitialRun = async (position: number): Promise<void> => {
+      if (isParallel && position === initialRunCount - 1)
         await sleep(settings.clock, lateStartMs, settings.signal);
-      await this.#perform(settings.scenario.steps, async (run, checkpoints) => {
+      await this.#performSteps(settings.scenario.steps, async (run, checkpoints) => {
+        // This throws if the controller has changed nothing.
         checkActivity(run);
         await inspect(run);
         runs.push(checkpoints);
         this.#finishedCount = runs.length;
-        onProgress(`[${runs.length}/${cleanRunCount}] clean run finished`);
+        onProgress(`[${runs.length}/${initialRunCount}] clean run finished`);
       });
     };
-    await Promise.all(Array.from({ length: cleanRunCount }, (_, position) => perform(position)));
+    await Promise.all(
+      Array.from({ length: initialRunCount }, (_, position) => performInitialRun(position)),
+    );
+    // A controller that polls less often than --quiet-period may have missed a whole step.
     const diagnosis = findShortSteps(runs, settings);
     if (diagnosis !== undefined) throw new DiagnosisError(diagnosis);
     return runs;
   }
 
-  /** Says why the first clean runs have used up the time budget, and what to do about it. */
+  /** Says why the initial runs have used up the time budget, and what to do about it. */
   explainSpentBudget(): Explanation {
     const { settings, isParallel } = this.#deps;
-    const { details = [], requests = [], log = [] } = this.#unfinished ?? {};
+    const { details = [], requests = [], log = [] } = this.#interruptedStep ?? {};
     // Step 0 only starts the controller, and has a shorter wait.
     const minRunMs = (settings.scenario.steps.length - 1) * settings.quietMs;
-    const minMs = isParallel ? minRunMs : cleanRunCount * minRunMs;
+    const minMs = isParallel ? minRunMs : initialRunCount * minRunMs;
     return {
       details: [
-        `Only ${this.#finishedCount} of the ${cleanRunCount} runs without a fault had finished, so no fault was tested.`,
+        `Only ${this.#finishedCount} of the ${initialRunCount} runs without a fault had finished, so no fault was tested.`,
         `Raise --time-budget. These runs alone take over ${seconds(minMs)}, because each step waits for --quiet-period.`,
         ...details,
       ],
@@ -121,7 +127,7 @@ export class CleanRuns {
 
   /**
    * Adds the long run of a step to the baseline, once.
-   * @throws DiagnosisError if it shows that the first clean runs ended the step too early.
+   * @throws DiagnosisError if it shows that the initial runs ended the step too early.
    */
   async addLongRun(baseline: Baseline, stepIndex: number): Promise<void> {
     const longRun = await this.startLongRun(baseline, stepIndex);
@@ -150,27 +156,29 @@ export class CleanRuns {
     const { scenario, timeoutMs } = this.#deps.settings;
     const step = scenario.steps[stepIndex];
     assert(step);
-    return this.#perform(scenario.steps.slice(0, stepIndex + 1), async (run, checkpoints) => {
+    return this.#performSteps(scenario.steps.slice(0, stepIndex + 1), async (run, checkpoints) => {
       const { snapshot, longestPauseMs } = await waitForLateWrites(run, timeoutMs);
       const state = baseline.normalize(snapshot);
       return { step, checkpoints, state, longestPauseMs, evidence: collectEvidence(run) };
     });
   }
 
-  async #noteUnfinished(run: Run, step: Step): Promise<void> {
-    if (this.#unfinished !== undefined) return;
-    const causes = await describeUnfinishedStep(run, step);
-    const details = [`One of them was still in ${describeStep(step)}.`, ...causes];
-    this.#unfinished = { details, ...collectEvidence(run, run.stepStartId) };
+  async #recordInterruptedStep(run: Run, step: Step): Promise<void> {
+    if (this.#interruptedStep !== undefined) return;
+    const stillAwaited = await describeUnfinishedStep(run, step);
+    const details = [`One of them was still in ${describeStep(step)}.`, ...stillAwaited];
+    this.#interruptedStep = { details, ...collectEvidence(run, run.stepStartId) };
   }
 
   /** Performs the steps in a new run, and then calls `atEnd` while the run is still up. */
-  #perform<T>(
+  #performSteps<T>(
     steps: readonly Step[],
     atEnd: (run: Run, checkpoints: Checkpoint[]) => Promise<T>,
   ): Promise<T> {
     const { pool, settings } = this.#deps;
-    return pool.withRun({ planned: undefined, isUrgent: true }, async (run) => {
+    // It goes to the front of the queue, because runs with a fault wait for its result.
+    const withoutFault = { planned: undefined, isUrgent: true };
+    return pool.withRun(withoutFault, async (run) => {
       const checkpoints: Checkpoint[] = [];
       try {
         for (const step of steps) checkpoints.push(await performCleanStep(run, step));
@@ -178,7 +186,7 @@ export class CleanRuns {
       } catch (error) {
         const failedStep = steps[checkpoints.length];
         if (settings.signal.aborted) {
-          if (failedStep !== undefined) await this.#noteUnfinished(run, failedStep);
+          if (failedStep !== undefined) await this.#recordInterruptedStep(run, failedStep);
           throw error;
         }
         if (!(error instanceof InconclusiveError)) throw error;

@@ -28,11 +28,11 @@ export interface Exit {
 export class ControllerProcess {
   /** The latest output of all starts, with a line for each kill and exit. */
   readonly log: string[] = [];
-  /** The exits that were not a kill. */
+  /** Each time that the controller ended by itself or failed to start. `kill` adds nothing here. */
   readonly exits: Exit[] = [];
   readonly #deps: ControllerDeps;
   /** The running process, with its children. */
-  #group: Command | undefined;
+  #processGroup: Command | undefined;
   /** After an exit, the monotonic time at which the controller is due to restart. */
   #restartAtMs: number | undefined;
   #lineCount = 0;
@@ -42,12 +42,12 @@ export class ControllerProcess {
   }
 
   get isRunning(): boolean {
-    return this.#group !== undefined;
+    return this.#processGroup !== undefined;
   }
 
   /** Whether the controller is computing, or waiting for a core or the disk. */
   get isRunnable(): boolean {
-    return this.#group?.isRunnable === true;
+    return this.#processGroup?.isRunnable === true;
   }
 
   /** The number of lines so far, including those that `log` has dropped. */
@@ -65,12 +65,15 @@ export class ControllerProcess {
     const { clock, command, env, prepare } = this.#deps;
     this.#restartAtMs = undefined;
     await prepare();
-    const group = new Command(command(), { env, output: { type: 'lines', onLine: this.#append } });
-    this.#group = group;
-    void group.ended.then(({ type, description }) => {
-      // `kill` has ended this process, so it is not an exit.
-      if (this.#group !== group) return;
-      this.#group = undefined;
+    const processGroup = new Command(command(), {
+      env,
+      output: { type: 'lines', onLine: this.#appendToLog },
+    });
+    this.#processGroup = processGroup;
+    void processGroup.ended.then(({ type, description }) => {
+      // `kill` has ended this process, so it is neither recorded nor restarted.
+      if (this.#processGroup !== processGroup) return;
+      this.#processGroup = undefined;
       const backOffMs = Math.min(minBackOffMs * 2 ** this.exits.length, maxBackOffMs);
       this.#restartAtMs = clock.monotonic() + backOffMs;
       this.exits.push({
@@ -78,7 +81,7 @@ export class ControllerProcess {
         hadStarted: type === 'exited',
         log: this.log.slice(-maxExitLines),
       });
-      this.#append(`(the controller ${description})`);
+      this.#appendToLog(`(the controller ${description})`);
     });
   }
 
@@ -88,16 +91,17 @@ export class ControllerProcess {
   }
 
   async kill(): Promise<void> {
-    const group = this.#group;
-    this.#group = undefined;
+    const processGroup = this.#processGroup;
+    this.#processGroup = undefined;
     this.#restartAtMs = undefined;
-    if (group === undefined) return;
-    await group.kill();
-    this.#append('(frontdesk killed the controller)');
+    if (processGroup === undefined) return;
+    await processGroup.kill();
+    this.#appendToLog('(frontdesk killed the controller)');
   }
 
-  readonly #append = (line: string): void => {
+  readonly #appendToLog = (line: string): void => {
     this.#lineCount += 1;
-    if (this.log.push(line) > maxLogLines) this.log.shift();
+    this.log.push(line);
+    if (this.log.length > maxLogLines) this.log.shift();
   };
 }

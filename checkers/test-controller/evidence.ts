@@ -14,10 +14,9 @@ const maxRequests = 8;
 const maxLogLines = 30;
 /** The number of errors that are shown although they precede the last requests or log lines. */
 const maxEarlierErrors = 3;
-/**
- * The number of earlier deletions that are shown, and of earlier writes to the objects that differ.
- */
-const maxFocusedWrites = 6;
+const maxEarlierDeletions = 6;
+const maxEarlierWritesToDiffering = 6;
+const maxShapeLength = 300;
 
 /** The last alternative is klog's prefix for errors, such as `E0102 `. */
 export const isErrorLine = (line: string): boolean =>
@@ -28,7 +27,7 @@ export const isErrorLine = (line: string): boolean =>
  * are equal: `retry 3 of web-7f9c` becomes `retry 0 of web-0`.
  */
 export const shapeOfLine = (line: string): string =>
-  line.replace(/\w*\d[\w-]*/g, '0').slice(0, 300);
+  line.replace(/\w*\d[\w-]*/g, '0').slice(0, maxShapeLength);
 
 /** Matches a tab and a location such as `/src/main.go:42`. */
 const isGoLocation = (line = ''): boolean => /^\t\S+\.(?:go|s):\d+/.test(line);
@@ -65,9 +64,9 @@ const toReadableLog = (lines: readonly string[]): string[] =>
     .filter((line) => !isPartOfDump(line))
     .map(condenseLine);
 
-/** Returns the string after `"KEY":`, even if its closing quote is missing. The key is a pattern. */
-const findJsonString = (line: string, key: string): string | undefined =>
-  new RegExp(`"${key}": ?"((?:[^"\\\\]|\\\\.)*)`).exec(line)?.[1];
+/** Returns the string after `"KEY":`, even if its closing quote is missing. */
+const findJsonString = (line: string, keyPattern: string): string | undefined =>
+  new RegExp(`"${keyPattern}": ?"((?:[^"\\\\]|\\\\.)*)`).exec(line)?.[1];
 
 /** Reduces a JSON log line, which may have been cut off, to `LEVEL: MESSAGE: ERROR`. */
 export function condenseLine(line: string): string {
@@ -90,8 +89,11 @@ export function describeRequest(record: RequestRecord): string {
 function isNotable(record: RequestRecord): boolean {
   const { verb, code, changed, fault } = record;
   if (writeVerbs.includes(verb)) return changed !== false || fault !== undefined;
-  // The fault `stale-view` itself refuses streaming lists with 422.
-  return isRejected(record) && code !== 404 && !(verb === 'watch' && code === 422);
+  // Two rejections say nothing about the controller: it is normal to look for an object that does
+  // not exist yet, and the fault `stale-view` itself refuses streaming lists.
+  const isNotFound = code === 404;
+  const isRefusedStreamingList = verb === 'watch' && code === 422;
+  return isRejected(record) && !isNotFound && !isRefusedStreamingList;
 }
 
 function describeOutcome({ code, reason, fault }: RequestRecord, crashRuleId?: number): string {
@@ -117,29 +119,29 @@ function excerpt(
   });
 }
 
-/** Returns the last `count` lines, after the last errors that precede them. */
+/** Returns the last `count` lines. Of the earlier lines, it keeps only the last few errors. */
 export function excerptLog(lines: readonly string[], count: number): string[] {
   const start = lines.length - count;
-  const errors = lines
+  const earlierErrorIndexes = lines
     .flatMap((line, index) => (index < start && isErrorLine(line) ? [index] : []))
     .slice(-maxEarlierErrors);
   return excerpt(
     lines,
-    (index) => index >= start || errors.includes(index),
+    (index) => index >= start || earlierErrorIndexes.includes(index),
     () => '(…)',
   );
 }
 
 /**
- * Returns the last effective writes and rejections. Of the earlier ones, it keeps the one that met the
- * fault, the first distinct errors, and the first deletions and writes of the objects that differ.
+ * Returns a line for each of the last notable requests. Of the earlier ones, it keeps those that met
+ * the fault, and the first few rejections, deletions and writes to the objects that differ.
  * @param crashRuleId The fault rule that held a response while the controller was killed.
- * @param objects The keys of the objects that differ, such as `Pod default/web-*`.
+ * @param differingKeys The objects that differ from a run without a fault, as `Pod default/web-*`.
  */
 export function excerptRequests(
   records: readonly RequestRecord[],
   crashRuleId?: number,
-  objects: readonly string[] = [],
+  differingKeys: readonly string[] = [],
 ): string[] {
   const entries = records.filter(isNotable).map((record, index) => ({
     record,
@@ -150,15 +152,17 @@ export function excerptRequests(
   const distinctRejections = rejections.filter(
     (entry) => rejections.find(({ line }) => line === entry.line) === entry,
   );
-  const effective = entries.filter(({ record }) => record.changed === true);
-  const deletions = effective.filter(({ record }) => record.verb.startsWith('delete'));
-  const writesToObjects = effective.filter(({ record }) => isOneOf(objects, record));
+  const changingWrites = entries.filter(({ record }) => record.changed === true);
+  const deletions = changingWrites.filter(({ record }) => record.verb.startsWith('delete'));
+  const writesToDiffering = changingWrites.filter(({ record }) =>
+    targetsOneOf(differingKeys, record),
+  );
   const kept = [
     ...entries.slice(-maxRequests),
     ...entries.filter(({ record }) => record.fault !== undefined),
     ...distinctRejections.slice(0, maxEarlierErrors),
-    ...deletions.slice(0, maxFocusedWrites),
-    ...writesToObjects.slice(0, maxFocusedWrites),
+    ...deletions.slice(0, maxEarlierDeletions),
+    ...writesToDiffering.slice(0, maxEarlierWritesToDiffering),
   ];
   const keptIndexes = new Set(kept.map(({ index }) => index));
   return excerpt(
@@ -169,7 +173,7 @@ export function excerptRequests(
 }
 
 /** @param keys Such as `Pod default/web-*`. A key has the group only if the kind is ambiguous. */
-const isOneOf = (
+const targetsOneOf = (
   keys: readonly string[],
   { kind, group, namespace, name }: RequestRecord,
 ): boolean =>
@@ -192,11 +196,11 @@ export function excerptFaultLog(
 }
 
 interface EvidenceFocus {
-  /** The objects that differ. */
+  /** The keys of the objects that differ from a run without a fault. */
   readonly objects?: readonly string[];
   /** The log of a run without a fault, after each step. */
   readonly cleanLogs?: readonly (readonly string[])[] | undefined;
-  /** The number of log lines before the fault. */
+  /** The number of log lines before the fault, which are left out. */
   readonly earlierLines?: number;
 }
 
@@ -216,11 +220,15 @@ export function findLastError(log: readonly string[]): string | undefined {
   return lines.findLast(isErrorLine) ?? lines.at(-1);
 }
 
-/** Returns lines such as `40 x update Website/status default/shop: 200`. */
+/**
+ * Counts the notable requests, which include rejected reads, in lines such as
+ * `40 x update Website/status default/shop: 200`.
+ */
 export const summarizeWrites = (run: Run, afterId = 0): string[] =>
   summarizeByCount(
     run.requests(afterId).filter(isNotable),
     (record) => {
+      // Without their generated names, such objects are counted together, as `web-*`.
       const name = record.generateName === undefined ? record.name : '';
       return `${describeRequest({ ...record, name })}: ${record.code ?? 'no response'}`;
     },

@@ -51,7 +51,8 @@ const currentGeneration = '<current>';
 const outdatedGeneration = '<outdated>';
 
 /**
- * The path of a list with this suffix holds each unnamed item with all of its fields. Without it,
+ * A list of unnamed items gets one more path, with this suffix, whose values are the whole items.
+ * The paths `list[*].a` and `list[*].b` do not show which values belong together, so by them alone,
  * `[{a: 1, b: 1}, {a: 2, b: 2}]` would equal `[{a: 1, b: 2}, {a: 2, b: 1}]`.
  */
 export const wholeItemsSuffix = '[*] as a whole';
@@ -73,48 +74,50 @@ export function flatten(objects: readonly KubeObject[], options: FlattenOptions 
 /** Returns the paths and values of one object. */
 function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
   const { rewrite = (text: string) => text, isCompared = () => true } = options;
-  const leaf = (path: string, text: string): Leaf[] =>
+  const leafIfCompared = (path: string, text: string): Leaf[] =>
     isCompared(rewrite(path)) ? [[rewrite(path), rewrite(text)]] : [];
 
   function visit(path: string, value: Json | undefined): Leaf[] {
     if (value === undefined || value === null || droppedPaths.has(path)) return [];
     if (object.kind === 'Pod' && path === zoneLabelPath) return [];
-    if (object.kind === 'Pod' && path === 'spec.nodeName') return leaf(path, `"${masks.node}"`);
+    if (object.kind === 'Pod' && path === 'spec.nodeName')
+      return leafIfCompared(path, `"${masks.node}"`);
     if (Array.isArray(value)) return visitList(path, value);
     if (isJsonObject(value)) return visitMap(path, value);
     if (ownGenerationPath.test(path)) {
       const isCurrent = value === object.metadata.generation;
-      return leaf(path, isCurrent ? currentGeneration : outdatedGeneration);
+      return leafIfCompared(path, isCurrent ? currentGeneration : outdatedGeneration);
     }
-    // This generation belongs to an unknown object, so nothing shows whether it is current.
-    if (path.endsWith('.observedGeneration')) return leaf(path, masks.counter);
-    return leaf(path, stringifyJson(value));
+    // Elsewhere, it may be another object's generation, so nothing shows whether it is current.
+    if (path.endsWith('.observedGeneration')) return leafIfCompared(path, masks.counter);
+    return leafIfCompared(path, stringifyJson(value));
   }
 
   function visitMap(path: string, map: JsonObject): Leaf[] {
     const members = Object.entries(map).filter(([, member]) => member !== null);
     // An empty map can have a meaning: as a rule of a NetworkPolicy, it allows everything.
-    if (members.length === 0) return leaf(path, '{}');
+    if (members.length === 0) return leafIfCompared(path, '{}');
     // An ObjectReference identifies its target by UID, and nothing keeps its version up to date.
     const isReference = 'uid' in map && 'kind' in map;
     return members.flatMap(([name, member]) =>
       isReference && name === 'resourceVersion'
-        ? leaf(joinPath(path, name), masks.counter)
+        ? leafIfCompared(joinPath(path, name), masks.counter)
         : visit(joinPath(path, name), member),
     );
   }
 
   function visitList(path: string, items: readonly Json[]): Leaf[] {
-    if (items.length === 0) return leaf(path, '[]');
+    if (items.length === 0) return leafIfCompared(path, '[]');
     // The order of arguments matters, so their list is a single value.
     if (/\.(?:command|args)$/.test(path) && !items.some(isJsonObject))
-      return leaf(`${path}[*]`, stringifyJson([...items]));
+      return leafIfCompared(`${path}[*]`, stringifyJson([...items]));
     const leavesByItem = items.map((item) => visit(`${path}[${keyOfItem(item)}]`, item));
     const leaves = leavesByItem.flat();
+    // A single item has no order, and its fields cannot be mixed up with those of another.
     if (items.length === 1) return leaves;
     // Init containers run one after another, so the sequence of their names is a value too.
     if (path.endsWith('.initContainers'))
-      return [...leaves, ...leaf(`${path}[*] in order`, items.map(keyOfItem).join(', '))];
+      return [...leaves, ...leafIfCompared(`${path}[*] in order`, items.map(keyOfItem).join(', '))];
     const areUnnamedMaps = items.every(
       (item) => isJsonObject(item) && keyOfItem(item) === unnamedItem,
     );
@@ -126,7 +129,7 @@ function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
   function wholeItem(listPath: string, itemLeaves: readonly Leaf[]): Leaf[] {
     const prefixLength = rewrite(`${listPath}[*].`).length;
     const members = itemLeaves.map(([path, value]) => `${path.slice(prefixLength)}: ${value}`);
-    return leaf(listPath + wholeItemsSuffix, `{${members.sort().join(', ')}}`);
+    return leafIfCompared(listPath + wholeItemsSuffix, `{${members.sort().join(', ')}}`);
   }
 
   return visit('', object);
@@ -141,6 +144,7 @@ export function keyOfItem(item: Json): string {
 export const valueAt = (fields: Fields, path: string): string | undefined =>
   fields.get(path)?.join(', ');
 
+/** Returns the paths whose values differ, apart from the extra paths for whole list items. */
 export const changedPaths = (before: Fields, after: Fields): string[] =>
   [...new Set([...before.keys(), ...after.keys()])].filter(
     (path) => valueAt(before, path) !== valueAt(after, path) && !path.endsWith(wholeItemsSuffix),

@@ -8,6 +8,7 @@ export const masks = {
   address: '<address>',
   node: '<node>',
   zone: '<zone>',
+  /** Replaces the generation or resourceVersion of another object. */
   counter: '<number>',
 } as const;
 

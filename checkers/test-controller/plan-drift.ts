@@ -11,7 +11,7 @@ import { isKind } from '../recorder.js';
 import { isMaskedIn } from './compare.js';
 import type { ObjectHistory } from './journal.js';
 import type { PlannedRun, StepContext } from './planned-run.js';
-import { countExisting, groupOf } from './state.js';
+import { countExisting, groupOf, type ObjectGroup } from './state.js';
 import type { WritePoint } from './write-points.js';
 
 /** These kinds are left out, because their deletion waits for other objects or deletes them too. */
@@ -30,29 +30,34 @@ export function planDrift(context: StepContext): PlannedRun[] {
 }
 
 function planDriftOf(point: WritePoint, context: StepContext): PlannedRun[] {
-  const { baseline, index, writes, createRun } = context;
+  const { baseline, index: stepIndex, writes, createRun } = context;
   const { key, history } = point;
-  const clean = baseline.states(index).map((state) => groupOf(state, key));
-  const isNewChild = history?.isNew === true && history.isCreatedByController;
-  const existsAfterStep = clean.every((group) => countExisting(group) > 0);
-  if (!isNewChild || !existsAfterStep) return [];
+  // For each clean run, the objects that have this key (such as `Pod default/web-*`) after the step.
+  const cleanGroups = baseline.states(stepIndex).map((state) => groupOf(state, key));
+  const controllerCreatedItInStep = history?.isNew === true && history.isCreatedByController;
+  const existsAfterStep = cleanGroups.every((group) => countExisting(group) > 0);
+  if (!controllerCreatedItInStep || !existsAfterStep) return [];
   if (excludedKinds.some((kind) => isKind(kind, history))) return [];
   // A run's ID ends in the write's path, with the verb replaced: `create/secrets/default/db`
   // becomes `delete/secrets/default/db` or `edit/secrets/default/db`.
-  const planChange = (verb: 'delete' | 'edit', change: { patch?: JsonObject }): PlannedRun =>
+  const planChange = (verb: 'delete' | 'edit', change: { patch?: JsonObject } = {}): PlannedRun =>
     createRun('drift', {
       idSuffix: point.path.replace(/^\w+/, verb),
       description: `another client ${verb}s ${key} when the step is finished`,
       drift: { key, ...change },
+      // Of many similar writes, only a sample is tested by default.
       isSampledOut: writes.sampledOut.has(point),
     });
-  // An edit would always pass if its field is not compared: if the user ignores it, or if it is
-  // masked, which means that its value differs among the clean runs.
-  const edit = listEdits(history).find(
-    ({ field }) => clean.every((group) => group.fields().has(field)) && !isMaskedIn(clean, field),
-  );
-  const deletion = planChange('delete', {});
+  // An edit would always pass if its field is not compared.
+  const edit = listEdits(history).find(({ field }) => isCompared(field, cleanGroups));
+  const deletion = planChange('delete');
   return edit === undefined ? [deletion] : [deletion, planChange('edit', { patch: edit.patch })];
+}
+
+function isCompared(field: string, cleanGroups: readonly ObjectGroup[]): boolean {
+  // `fields()` lacks what the user ignores. A field is masked if it varies among the clean runs.
+  const isInEveryRun = cleanGroups.every((group) => group.fields().has(field));
+  return isInEveryRun && !isMaskedIn(cleanGroups, field);
 }
 
 /** Returns merge patches for the fields that a controller is sure to have set. */
@@ -60,7 +65,8 @@ function listEdits({ latest, group, kind }: ObjectHistory): { field: string; pat
   const { replicas, selector } = getObject(latest, 'spec') ?? {};
   if (typeof replicas === 'number')
     return [{ field: 'spec.replicas', patch: { spec: { replicas: replicas + 1 } } }];
-  if (group !== '' || latest['immutable'] === true) return [];
+  const isCoreKind = group === '';
+  if (!isCoreKind || latest['immutable'] === true) return [];
   if (kind === 'Service')
     return Object.keys(selector ?? {}).map((label) => ({
       field: joinPath('spec.selector', label),

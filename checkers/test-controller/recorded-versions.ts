@@ -1,5 +1,5 @@
 // Some controllers record the resourceVersion of one object in another, as in an annotation that
-// says which version was copied. The number differs between two runs of a test, so they are
+// says which version was copied. The number differs between two runs of a test, so it is
 // compared by what it refers to, such as "the current version of Secret default/db". This file
 // finds that target.
 import { randomInt } from 'node:crypto';
@@ -26,25 +26,31 @@ export const randomInitialRevision = (): number => randomInt(1_000_000, 9_000_00
 /** Matches a number of exactly seven digits. */
 export const versionPattern = /(?<!\d)\d{7}(?!\d)/g;
 
-/** Returns the target of each resourceVersion that occurs in the objects. */
+/**
+ * Returns the target of each resourceVersion that occurs in `objects`. The targets are looked up in
+ * `records`, which has the recorded writes of each object in the cluster.
+ */
 export function findRecordedVersions(
   objects: readonly KubeObject[],
   records: readonly ObjectRecord[],
 ): Map<string, VersionTarget> {
   const texts = objects.flatMap((object) => [stringifyJson(object), ...secretTextsOf(object)]);
-  const numbers = new Set(texts.join(' ').match(versionPattern));
+  const mentionedVersions = new Set(texts.join(' ').match(versionPattern));
   const targets = new Map<string, VersionTarget>();
   for (const { uid, writes, latest, isGone } of records) {
     for (const version of [...writes.map(({ object }) => object), latest]) {
       const { resourceVersion } = version.metadata;
-      if (!numbers.has(resourceVersion)) continue;
+      if (!mentionedVersions.has(resourceVersion)) continue;
       targets.set(resourceVersion, { uid, isCurrent: !isGone && hasSameContent(version, latest) });
     }
   }
   return targets;
 }
 
-/** Status, finalizers and annotations change at times of their own, which a controller may ignore. */
+/**
+ * An object's content is its labels and everything outside `metadata` and `status`. A controller
+ * need not record a new version when only the status, a finalizer or an annotation has changed.
+ */
 const isContent = (path: string): boolean =>
   path.startsWith('metadata.labels') || (!path.startsWith('metadata.') && !isStatusPath(path));
 

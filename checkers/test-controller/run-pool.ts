@@ -14,14 +14,14 @@ export interface RunPoolOptions {
   readonly onProgress: (line: string) => void;
   /** Leaves the cluster of the first failed run open, as `kept`. */
   readonly keepsFailedRun: boolean;
-  /** Is called at the end of each attempt, while its cluster is still up. */
+  /** Is called at the end of each run, while its cluster is still up. */
   readonly onRunEnd?: ((run: EndedRun) => Promise<void>) | undefined;
 }
 
 export interface EndedRun {
   readonly id: string;
   readonly cluster: Environment['cluster'];
-  /** False if the attempt deviated, was inconclusive, or caused a warning. */
+  /** False if the run differed from the expected result, was inconclusive, or caused a warning. */
   readonly hasPassed: boolean;
 }
 
@@ -31,16 +31,16 @@ export interface KeptRun {
 }
 
 export interface RunRequest {
-  /** Undefined for a run without a fault. */
+  /** The fault to inject. Undefined for a clean run, which has none. */
   readonly planned: PlannedRun | undefined;
   /** Whether other runs are waiting for its result, so that it goes to the front of the queue. */
   readonly isUrgent: boolean;
 }
 
-/** Examines a run at its end, whatever its result. */
+/** Examines a run at its end, whatever its result, for example to record its permissions. */
 type InspectRun = (run: Run, planned: PlannedRun | undefined) => void;
 
-const maxOverloads = 3;
+const maxAttempts = 3;
 
 export class RunPool {
   /** The first failed run, whose environment the caller must close. */
@@ -71,12 +71,12 @@ export class RunPool {
     while (this.#pending.size > 0) await Promise.allSettled(this.#pending);
   }
 
-  /** Tells `onRunEnd` that the attempt has not passed. */
+  /** Makes `onRunEnd` receive `hasPassed: false` for this run. */
   markFailed(run: Run): void {
     this.#failedRuns.add(run);
   }
 
-  /** Marks a run whose failure is certain, and keeps its cluster if the options ask for that. */
+  /** Like `markFailed`, but for a confirmed failure, whose cluster `keepsFailedRun` may keep open. */
   keepFailed(run: Run, planned?: PlannedRun): void {
     this.markFailed(run);
     if (!this.#options.keepsFailedRun || this.kept !== undefined) return;
@@ -86,22 +86,29 @@ export class RunPool {
 
   async #repeatOnOverload<T>(request: RunRequest, use: (run: Run) => Promise<T>): Promise<T> {
     const { planned, isUrgent } = request;
-    for (let count = 1; ; count++) {
+    for (let attempt = 1; ; attempt++) {
       try {
-        return await this.#slots.run((park) => this.#perform(planned, park, use), isUrgent);
+        return await this.#slots.run(
+          (releaseSlot) => this.#perform(planned, releaseSlot, use),
+          isUrgent,
+        );
       } catch (error) {
         if (!(error instanceof OverloadError)) throw error;
         const reason = `the machine was too slow for ${planned?.id ?? 'a clean run'}: ${error.message}`;
-        if (count === maxOverloads) throw new InconclusiveError(`${reason}; lower --parallel`);
+        if (attempt === maxAttempts) throw new InconclusiveError(`${reason}; lower --parallel`);
         this.#options.onProgress(`Repeating a run, because ${reason}`);
       }
     }
   }
 
-  #perform<T>(planned: PlannedRun | undefined, park: () => void, use: (run: Run) => Promise<T>) {
+  #perform<T>(
+    planned: PlannedRun | undefined,
+    releaseSlot: () => void,
+    use: (run: Run) => Promise<T>,
+  ) {
     return Run.with(this.#settings, async (run): Promise<T> => {
       // A run that is only waiting gives its slot to the next one; see slots.ts.
-      run.onWaiting = park;
+      run.onWaiting = releaseSlot;
       try {
         return await use(run);
       } finally {

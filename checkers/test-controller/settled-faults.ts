@@ -4,6 +4,7 @@
 //
 // Each returns as soon as the controller is free to recover. `expectPromptReaction` and
 // `expectDelayedReaction` tell the caller how long to wait before it compares the state.
+// `run.resetQuiet()` restarts the quiet period, after which an idle controller counts as finished.
 import assert from 'node:assert/strict';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
@@ -39,35 +40,44 @@ export async function restart(context: FaultContext): Promise<ActiveFault> {
 
 /**
  * Restarts the controller onto old lists, as an API server with a lagging cache would serve them, and
- * holds their watches until the controller is idle.
+ * holds their watches until the controller is idle. This serves two faults. `stale-list` leaves
+ * streaming lists alone, which are always consistent. `stale-view` refuses them, so that the client
+ * falls back to ordinary lists.
  */
 export async function restartOntoStaleData(context: FaultContext): Promise<ActiveFault> {
-  const { run, planned, isReady, cleanIdleMs } = context;
+  const { run, planned } = context;
   assert(planned.staleView);
-  const { matches, step, edge } = planned.staleView;
+  const { matches, step: shownStep, edge: beforeOrAfter } = planned.staleView;
   await context.finishStep();
   await context.recordState();
   await run.controller.kill();
-  // A streaming list is always consistent, so the client must fall back to an ordinary one.
   if (planned.type === 'stale-view') run.environment.controls.refuseStreamingLists();
-  // The lists will show the cluster as it was just before or just after that step's action.
-  const moment = run.actions.get(step)?.[edge];
+  // The lists will show the cluster as it was just before or just after the action of `shownStep`.
+  const moment = run.actions.get(shownStep)?.[beforeOrAfter];
   assert(moment);
   const details = describeStaleView(selectScenarioObjects(run, matches), moment.timeMs);
-  const reads = matches.map((match) =>
+  const staleReadRules = matches.map((match) =>
     inject(context, { type: 'stale-read', revision: moment.revision }, { match }),
   );
-  const stalls = matches.map((match) => inject(context, { type: 'watch-stall' }, { match }));
+  const watchStallRules = matches.map((match) =>
+    inject(context, { type: 'watch-stall' }, { match }),
+  );
   await run.controller.start();
-  // The controller gets the time of a normal start to open its watches, and then some time to act.
-  await waitWhile(context, ({ idleMs }) => !isReady() && idleMs < cleanIdleMs);
-  await passIdleTime(context, watchLagMs);
-  const hasFired = (): boolean => reads.some(({ count }) => count > 0);
-  // If no informer has listed yet, the first that does gets the stale data, and is corrected at once.
-  if (hasFired()) for (const read of reads) read.remove();
-  for (const stall of stalls) stall.remove();
+  await waitForStartAndReaction(context);
+  const hasReadStaleData = (): boolean => staleReadRules.some(({ count }) => count > 0);
+  // If no informer has listed yet, these rules stay. The first list then gets the stale data, and
+  // its watch corrects it at once.
+  if (hasReadStaleData()) for (const rule of staleReadRules) rule.remove();
+  for (const rule of watchStallRules) rule.remove();
   run.resetQuiet();
-  return { ...expectPromptReaction(context, hasFired), details };
+  return { ...expectPromptReaction(context, hasReadStaleData), details };
+}
+
+/** Gives the controller the time of a normal start to open its watches, and then some time to act. */
+async function waitForStartAndReaction(context: FaultContext): Promise<void> {
+  const { isReady: hasOpenedWatches, cleanIdleMs: idleMsWithoutFault } = context;
+  await waitWhile(context, ({ idleMs }) => !hasOpenedWatches() && idleMs < idleMsWithoutFault);
+  await passIdleTime(context, watchLagMs);
 }
 
 /** Returns the objects that the steps have written, if their resource is among the matches. */

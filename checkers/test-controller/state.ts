@@ -6,7 +6,7 @@ import type { ObjectHistory } from './journal.js';
 
 /** The objects that have the same kind and name, once generated names are reduced to a prefix. */
 export interface ObjectGroup {
-  /** All that have existed so far. */
+  /** One history for each object that has existed so far, including the deleted ones. */
   readonly histories: readonly ObjectHistory[];
   /** The UIDs of the objects that exist. */
   readonly uids: readonly string[];
@@ -70,7 +70,8 @@ export const countExisting = ({ uids }: ObjectGroup): number => uids.length;
 
 /**
  * Counts the objects that have ever existed. It leaves out those that were created after the
- * deletion of their owner, and have been garbage-collected.
+ * deletion of their owner, and have been garbage-collected: a controller whose cache still has the
+ * owner may create them, and they do not last.
  */
 export const countCreated = ({ histories }: ObjectGroup): number =>
   histories.filter(({ exists, hadDeletedOwner }) => exists || !hadDeletedOwner).length;

@@ -8,8 +8,11 @@ import { ignoreFlagFor } from './rule-flags.js';
 import { InconclusiveError } from './settings.js';
 
 interface Variation {
+  /** Is shown if `differences` is empty. */
   readonly summary: string;
+  /** A line of text for each difference. */
   readonly differences: readonly string[];
+  /** What differs: each is an object, or one field of an object. */
   readonly subjects: readonly Subject[];
 }
 
@@ -26,7 +29,7 @@ export class VariationError extends InconclusiveError {
       fields.length > 0
         ? `If that varies by design, pass ${flags}`
         : 'If the controller pauses within a step, raise --quiet-period';
-    // A report shortens the details, so the advice comes before all but the first difference.
+    // A report shows only the first lines of the details, so the advice is the second line.
     const [first = summary, ...others] = differences;
     super(message, [first, advice, ...others]);
     this.line = `${message}: ${first}. ${advice}`;

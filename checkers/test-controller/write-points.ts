@@ -41,8 +41,8 @@ export interface StepWrites {
 }
 
 /**
- * Selects one of the requests that match. If a step's updates of an object are effective, rejected
- * and effective, the last has `earlierWrites` 1 and `skip` 1.
+ * Selects one of the requests that match. For example, a step updates an object three times, and
+ * the second update is rejected. The third then has `earlierWrites` 1 and `skip` 1.
  */
 export interface WriteTarget {
   readonly match: RequestMatch;
@@ -57,22 +57,26 @@ const maxNumberedWrites = 4;
 /** Writes with the same `shapeOf` are sampled if there are more than this. */
 const maxSimilarWrites = 12;
 
-export function findWrites(baseline: Baseline, index: number): StepWrites {
+export function findWrites(baseline: Baseline, stepIndex: number): StepWrites {
   const pointsByRun = baseline
-    .checkpoints(index)
+    .checkpoints(stepIndex)
     .map((checkpoint) => pointsOf(checkpoint, baseline));
   const isRepeatable = (label: string): boolean => pointsByRun.every((points) => points.has(label));
   const ofFirstRun = [...(pointsByRun[0]?.values() ?? [])];
   const repeatable = ofFirstRun.filter(({ label }) => isRepeatable(label));
   const points = repeatable.map((point) => withUniquePath(point, repeatable));
-  const fewerNumbered = sample(points, maxNumberedWrites, nameWithoutNumbers);
-  const kept = sample(fewerNumbered, maxSimilarWrites, shapeOf);
   const labels = new Set(pointsByRun.flatMap((each) => [...each.keys()]));
   return {
     points,
-    sampledOut: new Set(points.filter((point) => !kept.includes(point))),
+    sampledOut: findSampledOut(points),
     unrepeatable: [...labels].filter((label) => !isRepeatable(label)),
   };
+}
+
+function findSampledOut(points: readonly WritePoint[]): Set<WritePoint> {
+  const keptByName = sample(points, maxNumberedWrites, labelWithoutNumbers);
+  const kept = sample(keptByName, maxSimilarWrites, shapeOf);
+  return new Set(points.filter((point) => !kept.includes(point)));
 }
 
 /** Adds the group to the path of a custom resource, if another resource has the same plural. */
@@ -87,7 +91,7 @@ function withUniquePath(point: WritePoint, all: readonly WritePoint[]): WritePoi
   return { ...point, path: path.replace(`/${resource}/`, `/${qualified}/`) };
 }
 
-const nameWithoutNumbers = ({ label }: WritePoint): string => label.replace(/\d+/g, '0');
+const labelWithoutNumbers = ({ label }: WritePoint): string => label.replace(/\d+/g, '0');
 
 /** Writes of the same kind, to objects with the same fields, probably come from one loop. */
 function shapeOf({ match: { verb, resource, subresource }, history }: WritePoint): string {
@@ -125,7 +129,7 @@ function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<s
   for (const record of requests.filter(({ changed }) => changed === true)) {
     const { verb, group, kind } = record;
     const history = histories.get(identify(group, kind, record.namespace, record.name));
-    // Ignored objects have no history.
+    // Ignored objects have no history. Nor does a deletecollection, which names no object but counts.
     if (history === undefined && verb !== 'deletecollection') continue;
     const key = history ? baseline.keyOf(history, snapshot) : formatKey(kind, record.namespace, '');
     const point = createPoint(record, key, history);
@@ -142,6 +146,7 @@ function createPoint(
   const { verb, group, resource, subresource, kind } = record;
   const name = nameInKey(key);
   const namespace = namespacePatternOf(key, record);
+  // A key that ends in a random namespace has no object name; see `namespacePatternOf`.
   const namePattern = namespace === '*' ? '*' : name;
   const target = joinNonEmpty([history?.kindName ?? kind, subresource]);
   return {
@@ -166,7 +171,8 @@ function namespacePatternOf(key: string, record: RequestRecord): string {
 
 /**
  * Returns a target for each effective write that matches in all clean runs. The fault must pass over
- * the attempts before it that fail or change nothing.
+ * the attempts before it that fail or change nothing. `isAfterCommit` says that the fault strikes
+ * once the server has stored the write, as a lost response does.
  */
 export function findTargets(
   checkpoints: readonly Checkpoint[],
@@ -175,6 +181,7 @@ export function findTargets(
 ): WriteTarget[] {
   const skipsByRun = checkpoints.map(({ requests }) => {
     const matching = requests.filter((record) => matchesRequest(match, record));
+    // Only an accepted write has `changed`, whether true or false.
     const accepted = matching.filter(({ changed }) => changed !== undefined);
     // A fault after the commit never applies to a rejected request, so it need not skip one.
     return countSkips(isAfterCommit ? accepted : matching);

@@ -1,6 +1,9 @@
 // Remembers the manifest and the file of each object of a run, so that a finding can name its source,
-// and an annotation can accept it. For example, a finding about the Pod web-5d9c-x2x gets the file
-// of the Deployment web. The manifests include those that the server has rejected.
+// and the manifest's `frontdesk.test/ignore` annotation can suppress the finding. For example, a
+// finding about the Pod web-5d9c-x2x gets the file of the Deployment web. The manifests include
+// those that the server has rejected.
+//
+// A problem's `object` is the one that has the problem, and its `target` is one that it refers to.
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -17,7 +20,7 @@ import type { Target, TryProblem } from './problem.js';
 import { portablePath } from './repository-root.js';
 import { chartPathOf } from './steps/sources.js';
 
-/** Returns nothing for an input that a reader cannot open: standard input, a pipe or a URL. */
+/** Returns nothing for an input that the user cannot open later: standard input, a pipe or a URL. */
 export function toSource(position: FilePosition | undefined): Source | undefined {
   if (position === undefined) return undefined;
   const { file, line } = position;
@@ -40,7 +43,7 @@ interface Origin {
 }
 
 export class Origins {
-  /** The source of each error of the run that has one, by its message. */
+  /** Maps the message of an error of the run to its file and line. Callers fill it in. */
   readonly errorSources = new Map<string, Source | undefined>();
   readonly #recorder: ClusterRecorder;
   /** The oldest origin comes first. */
@@ -65,6 +68,7 @@ export class Origins {
     append(this.#byName, `${manifest.kind}/${name}`, origin);
   }
 
+  /** The number of manifests so far. A caller notes it, to list later what a step has added. */
   get count(): number {
     return this.#all.length;
   }
@@ -75,7 +79,7 @@ export class Origins {
   }
 
   findManifest(target: Target): KubeObject | undefined {
-    return this.#find(target)?.manifest;
+    return this.#findOrigin(target)?.manifest;
   }
 
   /**
@@ -83,15 +87,15 @@ export class Origins {
    * of the first object in that namespace.
    */
   sourceOf({ object, target }: Pick<TryProblem, 'object' | 'target'>): Source | undefined {
-    if (object !== undefined) return toSource(this.#findWithOwner(object)?.position);
-    if (target?.kind !== 'Namespace') return toSource(this.#find(target)?.position);
+    if (object !== undefined) return toSource(this.#findOwnOrOwnersOrigin(object)?.position);
+    if (target?.kind !== 'Namespace') return toSource(this.#findOrigin(target)?.position);
     const first = this.#all.find(({ manifest }) => manifest.metadata.namespace === target.name);
     return toSource(first?.position);
   }
 
   /** Returns the patterns in the ignore annotations of a problem's object and of its target. */
   patternsOf({ object, target }: Pick<TryProblem, 'object' | 'target'>): IgnorePattern[] {
-    const manifests = [object && this.manifestOf(object), this.#find(target)?.manifest];
+    const manifests = [object && this.manifestOf(object), this.#findOrigin(target)?.manifest];
     return manifests.flatMap((manifest) => readIgnoreAnnotation(manifest).patterns);
   }
 
@@ -100,18 +104,18 @@ export class Origins {
    * comes first, because the server may have rejected it.
    */
   manifestOf(object: ObjectName): KubeObject | undefined {
-    return this.#findWithOwner(object)?.manifest ?? this.#ownerOf(object)?.object;
+    return this.#findOwnOrOwnersOrigin(object)?.manifest ?? this.#ownerOf(object)?.object;
   }
 
-  #findWithOwner(object: ObjectName): Origin | undefined {
-    const own = this.#find(object);
+  #findOwnOrOwnersOrigin(object: ObjectName): Origin | undefined {
+    const own = this.#findOrigin(object);
     if (own !== undefined) return own;
     const owner = this.#ownerOf(object);
-    return owner && this.#find(nameOf(owner));
+    return owner && this.#findOrigin(nameOf(owner));
   }
 
   /** Returns the newest origin. A `Target`, which a reference names, matches in any API group. */
-  #find(object: ObjectName | Target | undefined): Origin | undefined {
+  #findOrigin(object: ObjectName | Target | undefined): Origin | undefined {
     if (object === undefined) return undefined;
     const isSameGroup = ({ manifest }: Origin): boolean =>
       !('apiVersion' in object) || groupKindOf(manifest).group === groupKindOf(object).group;
@@ -123,11 +127,11 @@ export class Origins {
 
   /** Returns the user's object that is or controls this one, such as the Deployment of a Pod. */
   #ownerOf(object: ObjectName): Entry | undefined {
-    const get = (uid: string): Entry | undefined => {
+    const entryByUid = (uid: string): Entry | undefined => {
       const record = this.#recorder.get(uid);
       return record && toEntry(record);
     };
     const record = this.#recorder.named(groupKindOf(object), object.namespace, object.name).at(-1);
-    return findRoot(record && toEntry(record), get);
+    return findRoot(record && toEntry(record), entryByUid);
   }
 }

@@ -26,16 +26,20 @@ function withEncodedData(secret: KubeObject): JsonObject {
 
 /** Returns the port numbers that a Service or a Pod declares. */
 function portsOf(object: KubeObject): string[] {
-  const owners = [getObject(object, 'spec'), ...getObjects(object, 'spec', 'containers')];
-  return owners
-    .flatMap((owner) => getObjects(owner, 'ports'))
+  const specAndContainers = [
+    getObject(object, 'spec'),
+    ...getObjects(object, 'spec', 'containers'),
+  ];
+  return specAndContainers
+    .flatMap((part) => getObjects(part, 'ports'))
     .flatMap(({ port, targetPort, containerPort }) => [port, targetPort, containerPort])
     .filter((port) => typeof port === 'number')
     .map(String);
 }
 
 function createRedactor(trial: Trial): Redactor {
-  // A side trial is another installation of the project, such as the one with another name.
+  // A trial is one cluster with the project in it. Side trials install the project again, for
+  // example under another release name.
   const trials = [trial, ...trial.sideTrials];
   const records = trials.flatMap(({ cluster }) => cluster.recorder.records);
   const stored = trials
@@ -43,9 +47,8 @@ function createRedactor(trial: Trial): Redactor {
     .flatMap(({ writes }) => writes.map(({ object }) => object))
     // No message quotes the Secret in which Helm stores a release, which is large and compressed.
     .filter((secret) => !isReleaseRecord(secret));
-  const secrets = [...stored, ...trials.flatMap(({ sentSecrets }) => sentSecrets)].map(
-    withEncodedData,
-  );
+  const sent = trials.flatMap(({ sentSecrets }) => sentSecrets);
+  const secrets = [...stored, ...sent].map(withEncodedData);
   // These words are never hidden. Messages must name objects, keys and ports, even if a default
   // password is the word `password`, or a Secret holds the port of a database.
   const publicWords = [

@@ -9,7 +9,10 @@ import { OptionError } from '../options.js';
 import type { DataReader } from './container.js';
 import type { PodPlan } from './plan.js';
 
-/** @throws OptionError if the Deployment has no Pod. */
+/** About 68 years. */
+const tokenLifetimeSeconds = 2 ** 31 - 1;
+
+/** Returns a Pod of the controller's Deployment. @throws OptionError if it has none. */
 export async function findPod(
   client: LocalClient,
   { namespace, deployment }: PodPlan,
@@ -27,7 +30,7 @@ export async function findPod(
   throw new OptionError('asPod', `Deployment ${namespace}/${deployment} has no Pod: ${reason}`);
 }
 
-/** The reader resolves to the keys of a ConfigMap or Secret, or to undefined if it does not exist. */
+/** The reader resolves to the data of a ConfigMap or Secret, or to undefined if it does not exist. */
 export const createDataReader =
   (client: LocalClient, namespace: string): DataReader =>
   async (kind, name) => {
@@ -57,29 +60,30 @@ export function createTokenIssuer(
   { namespace, serviceAccount: name }: PodPlan,
 ): (audience: string | undefined) => Promise<string> {
   const tokens = new Map<string | undefined, string>();
-  const account = client.subresource(
+  const tokenEndpoint = client.subresource(
     { apiVersion: 'v1', kind: 'ServiceAccount', namespace, name },
     'token',
   );
   return async (audience) => {
     const known = tokens.get(audience);
     if (known !== undefined) return known;
-    const spec = { audiences: audience ? [audience] : [], expirationSeconds: 2 ** 31 - 1 };
+    const spec = { audiences: audience ? [audience] : [], expirationSeconds: tokenLifetimeSeconds };
     const request = {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenRequest',
       metadata: {},
       spec,
     };
-    const token = getString(await account.create(request), 'status', 'token');
+    const token = getString(await tokenEndpoint.create(request), 'status', 'token');
     tokens.set(audience, token);
     return token;
   };
 }
 
 /**
- * Returns the `KUBERNETES_*` variables and, if `withLinks` is set, those for the namespace's
- * Services (https://kubernetes.io/docs/concepts/services-networking/service/#environment-variables).
+ * Returns the `KUBERNETES_*` variables. `withLinks` adds those for the namespace's Services, as a
+ * Pod's `enableServiceLinks` does.
+ * https://kubernetes.io/docs/concepts/services-networking/service/#environment-variables
  */
 export async function readServiceVariables(
   client: LocalClient,

@@ -17,23 +17,25 @@ export interface SandboxInput {
   readonly command: readonly string[];
 }
 
+// The exit codes are those of a shell.
+const cannotStartExitCode = 127;
+const exitCodeOfSignal = (signal: NodeJS.Signals): number => 128 + constants.signals[signal];
+
 async function main({ api, exposed, command }: SandboxInput): Promise<void> {
+  // A relay listens at its first address, and forwards to its second.
   await startRelay({ host: '127.0.0.1', port: api.port }, { path: api.socket });
   for (const { port, socket } of exposed) {
-    // A process that was killed has left its socket behind.
+    // An earlier sandbox that was killed may have left its socket behind.
     rmSync(socket, { force: true });
     await startRelay({ path: socket }, { host: '127.0.0.1', port });
   }
-  // The exit codes are those of a shell: 127 if the program cannot start, and 128 plus a signal.
   const [program = '', ...args] = command;
   spawn(program, args, { stdio: 'inherit' })
     .on('error', ({ message }) => {
       process.stderr.write(`${message}\n`);
-      process.exit(127);
+      process.exit(cannotStartExitCode);
     })
-    .on('exit', (code, signal) =>
-      process.exit(code ?? 128 + constants.signals[signal ?? 'SIGKILL']),
-    );
+    .on('exit', (code, signal) => process.exit(code ?? exitCodeOfSignal(signal ?? 'SIGKILL')));
 }
 
 // Safe because stand-in.ts writes the argument.

@@ -43,7 +43,7 @@ const unionOfKeys = (...objects: JsonObject[]): string[] => [
  * @param mode With `merge`, as in a patch, a field that was not sent stays as it is. With `replace`,
  * it counts as removed. That applies inside a list, which a patch replaces as a whole.
  */
-function differences(
+function differingPaths(
   path: string,
   sent: Json | undefined,
   stored: Json | undefined,
@@ -51,8 +51,9 @@ function differences(
 ): string[] {
   if (Array.isArray(sent) && Array.isArray(stored) && sent.length === stored.length)
     return sent.flatMap((item, index) =>
-      differences(`${path}[${index}]`, item, stored[index], 'replace'),
+      differingPaths(`${path}[${index}]`, item, stored[index], 'replace'),
     );
+  // `quantitiesEqual` compares any two values, and tolerates the rounding of a quantity.
   if (!isJsonObject(sent) || !isJsonObject(stored))
     return quantitiesEqual(sent, stored) ? [] : [path];
   const keys = mode === 'replace' ? unionOfKeys(sent, stored) : Object.keys(sent);
@@ -60,7 +61,7 @@ function differences(
     defaultedFields.includes(key) && !isSet(sent, key);
   return keys
     .filter((key) => !isLeftToDefault(key))
-    .flatMap((key) => differences(`${path}.${key}`, sent[key], stored[key], mode));
+    .flatMap((key) => differingPaths(`${path}.${key}`, sent[key], stored[key], mode));
 }
 
 /** A server-side apply removes the fields of `spec` that its manager has set before, and now omits. */
@@ -83,15 +84,17 @@ export function findChangedFields(request: RecordedRequest, { type, object }: En
   const mutable = mutableFields[type];
   if (mutable === undefined) return [];
   const storedSpec = getObject(object, 'spec') ?? {};
-  const paths = (request.readSentFields?.() ?? []).flatMap((sent) => {
+  // A JSON patch has one part for each value that it sets. Any other body is a single part.
+  const sentParts = request.readSentFields?.() ?? [];
+  const paths = sentParts.flatMap((sent) => {
     const sentSpec = getObject(sent, 'spec') ?? {};
     // A key such as `$setElementOrder` is a directive of a strategic merge patch.
     const sentKeys = Object.keys(sentSpec).filter((key) => !key.startsWith('$'));
     return [...sentKeys, ...removedByApply(request, sentSpec, object)]
       .filter((key) => !mutable.includes(key))
-      .flatMap((key) => differences(`spec.${key}`, sentSpec[key], storedSpec[key], 'merge'));
+      .flatMap((key) => differingPaths(`spec.${key}`, sentSpec[key], storedSpec[key], 'merge'));
   });
-  // A bound claim can grow.
+  // A bound claim can grow, so its size is not immutable.
   const isBound = getString(object, 'status', 'phase') === 'Bound';
   return paths.filter((path) => !isBound || path !== 'spec.resources.requests.storage');
 }

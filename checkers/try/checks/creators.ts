@@ -6,7 +6,8 @@
 //   predictObjects         A well-known controller, such as cert-manager for a Certificate.
 //   findOperatorInput      An unknown operator, such as one that creates `db-app` for Cluster `db`.
 //
-// The `subject` is the object with the reference, and the `target` is the missing object.
+// The `subject` is the object with the reference, and the `target` is the missing object. The
+// subject's `history` has an `Entry` for each object that the cluster has had.
 import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import type { Container } from '../../../simulation/behaviors/container-plan.js';
@@ -30,7 +31,7 @@ interface CreatingWorkload {
 export function findCreatingWorkloads(subject: Subject, target: Target): CreatingWorkload[] {
   if (target.kind !== 'Secret' && target.kind !== 'ConfigMap') return [];
   const { history, namespace = '' } = subject;
-  // Helm waits for a hook, so a workload that is installed after it cannot create what it needs.
+  // If the subject is a Helm hook, Helm waits for it, so a workload installed later comes too late.
   const startsInTime = ({ createdAtMs }: Entry): boolean =>
     !subject.entry.isHook || createdAtMs <= subject.entry.createdAtMs;
   return ['Job', 'Deployment', 'StatefulSet', 'DaemonSet', 'Pod']
@@ -39,7 +40,10 @@ export function findCreatingWorkloads(subject: Subject, target: Target): Creatin
     .flatMap((workload) => asCreatingWorkload(workload, subject, target) ?? []);
 }
 
-/** Returns undefined if the workload may not create such objects, or cannot start without this one. */
+/**
+ * Returns undefined if the workload has no permission to create the target, or cannot start without
+ * the target.
+ */
 function asCreatingWorkload(
   workload: Entry,
   { history, namespace = '' }: Subject,
@@ -72,7 +76,8 @@ function containersStartingWithout(pod: Pod, target: Target): Container[] {
   return allContainersOf(pod).filter(({ name }) => uses.every((use) => use.container !== name));
 }
 
-const createdObjects = knownProjects.flatMap(({ creates = [] }) => creates);
+/** Each says what a well-known controller creates from which input: a Secret from a Certificate. */
+const knownCreations = knownProjects.flatMap(({ creates = [] }) => creates);
 
 /** An object that a well-known controller would create for `input`, such as a Certificate. */
 interface PredictedObject {
@@ -85,11 +90,13 @@ interface PredictedObject {
 /** Returns what well-known controllers would create of the target's kind, in its namespace. */
 export function predictObjects(subject: Subject, { kind, namespace }: Target): PredictedObject[] {
   const predicted: PredictedObject[] = [];
-  for (const created of createdObjects.filter((it) => it.kind === kind)) {
-    const inputs = subject.list(created.inputType).filter((input) => isVisibleIn(namespace, input));
+  for (const creation of knownCreations.filter((it) => it.kind === kind)) {
+    const inputs = subject
+      .list(creation.inputType)
+      .filter((input) => isVisibleIn(namespace, input));
     for (const input of inputs) {
-      const keys = created.keysOf?.(input) ?? [];
-      for (const name of created.namesOf(input)) predicted.push({ name, input, keys });
+      const keys = creation.keysOf?.(input) ?? [];
+      for (const name of creation.namesOf(input)) predicted.push({ name, input, keys });
     }
   }
   return predicted;
@@ -121,7 +128,7 @@ function describesServers(resource: AnyObject): boolean {
 /** Whether the operator of a custom resource is likely to create objects of the kind for it. */
 function mayCreateKind({ type, object }: Entry, kind: string): boolean {
   // A well-known controller creates exactly what `predictObjects` returns.
-  if (createdObjects.some((it) => it.kind === kind && it.inputType === type)) return false;
+  if (knownCreations.some((it) => it.kind === kind && it.inputType === type)) return false;
   if (kind === 'Secret' || kind === 'ConfigMap')
     return describesServers(object) || credentialKind.test(object.kind);
   // The controller of a Gateway may also run a server for it, namely a proxy.

@@ -23,14 +23,14 @@ export function choosePodsToEvict(history: History): Map<Entry, Pod> {
   return podByWorkload;
 }
 
-/** Evicts the chosen Pods in a dry run. */
+/** Evicts the chosen Pods in a dry run, and returns a problem for each refusal. */
 export async function checkEvictions(
-  pods: ReadonlyMap<Entry, Pod>,
+  podByWorkload: ReadonlyMap<Entry, Pod>,
   history: History,
   client: LocalClient,
 ): Promise<TryProblem[]> {
   const problems: TryProblem[] = [];
-  for (const [workload, pod] of pods) {
+  for (const [workload, pod] of podByWorkload) {
     const { name, namespace } = pod.metadata;
     try {
       const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
@@ -49,6 +49,7 @@ const budgetsOf = ({ metadata }: Pod, history: History): Entry[] =>
     return !isGone && selector.matches(metadata.labels);
   });
 
+/** A problem's `advice` is appended to its `message`. */
 function explainRefusal(workload: Entry, budgets: readonly Entry[], error: ApiError): TryProblem {
   const rule = 'drain-blocked';
   if (budgets.length > 1) {

@@ -20,17 +20,20 @@ export interface LabelDifference {
   readonly absent: readonly string[];
   /** Whether each difference looks like a typing mistake. */
   readonly isTypo: boolean;
-  /** The sum of `distances` over the wanted labels. It is 0 if the object has them all. */
+  /** The sum of `distanceByType` over the wanted labels. It is 0 if the object has them all. */
   readonly distance: number;
 }
 
 /** How much each kind of difference counts when the closest object is chosen. */
-const distances = { typo: 1, different: 2, absent: 3 };
+const distanceByType = { typo: 1, different: 2, absent: 3 };
 
 type Counterpart =
   { readonly type: 'typo' | 'different'; readonly key: string } | { readonly type: 'absent' };
 
-/** Finds the label that the object has in place of `key=value`, by its key or else by its value. */
+/**
+ * Finds the label that the object has in place of the wanted `key=value`: the one with that key, or
+ * else one with that value whose own key is not among the `wanted` labels.
+ */
 function findCounterpart(key: string, value: string, labels: Labels, wanted: Labels): Counterpart {
   const actualValue = ownValue(labels, key);
   if (actualValue !== undefined)
@@ -57,7 +60,7 @@ export function compareLabels(wanted: Labels, labels: Labels = {}): LabelDiffere
     if (counterpart.type === 'absent') absent.push(key);
     else actual[counterpart.key] = labels[counterpart.key] ?? '';
     isTypo &&= counterpart.type === 'typo';
-    distance += distances[counterpart.type];
+    distance += distanceByType[counterpart.type];
   }
   return { actual, absent, isTypo, distance };
 }

@@ -54,6 +54,7 @@ function describeMismatch({ spec }: Pod, nodes: readonly AnyObject[]): string {
     const closest = `${nearMiss.object.metadata.name} has ${describeDifference(nearMiss)}`;
     return `nodeSelector ${formatLabels(nodeSelector)} matches no Node; ${closest}`;
   }
+  // Some Node has all labels of the nodeSelector, so the affinity is what excludes it.
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   const terms = (required?.nodeSelectorTerms ?? []).map(
     ({ matchExpressions }) => labelSelectorFrom({ matchExpressions }).text,

@@ -21,7 +21,7 @@ const immutableText = /immutable|(may not|cannot) change|updates to .* are forbi
 type Explanation = Pick<TryProblem, 'rule' | 'message' | 'advice' | 'cause'>;
 
 export interface Rejection extends TryProblem {
-  /** The whole message of the server's error, which a tool quotes in its own. */
+  /** The whole message of the server's error, which a tool such as Helm quotes when it fails. */
   readonly serverMessage: string;
 }
 
@@ -58,16 +58,16 @@ export function checkRejections(history: History, sinceMs: number): Rejection[] 
   });
 }
 
-const causesOf = (error: ApiError) => error.details?.causes ?? [];
+const fieldErrorsOf = (error: ApiError) => error.details?.causes ?? [];
 
 const formatFields = (error: ApiError): string =>
-  causesOf(error)
+  fieldErrorsOf(error)
     .map(({ field = '' }) => field)
     .join(', ');
 
 /** See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts. */
 function explainConflict(error: ApiError): Explanation | undefined {
-  const conflict = causesOf(error).find(({ reason }) => reason === 'FieldManagerConflict');
+  const conflict = fieldErrorsOf(error).find(({ reason }) => reason === 'FieldManagerConflict');
   if (conflict === undefined) return undefined;
   return {
     rule: 'field-conflict',
@@ -81,12 +81,12 @@ function explainImmutableField(
   request: RecordedRequest,
   stored: Entry | undefined,
 ): Explanation | undefined {
-  const immutable = causesOf(error).find(({ message }) => immutableText.test(message));
+  const fieldError = fieldErrorsOf(error).find(({ message }) => immutableText.test(message));
   const isInvalidUpdate = error.code === 422 && request.verb !== 'create';
-  if (!isInvalidUpdate || stored === undefined || immutable === undefined) return undefined;
-  // A Forbidden cause says which fields may change. An Invalid one only quotes the new value.
-  const [firstLine = ''] = immutable.message.split('\n');
-  const detail = immutable.reason === 'FieldValueForbidden' ? ` (${firstLine})` : '';
+  if (!isInvalidUpdate || stored === undefined || fieldError === undefined) return undefined;
+  // A Forbidden field error says which fields may change. An Invalid one only quotes the new value.
+  const [firstLine = ''] = fieldError.message.split('\n');
+  const detail = fieldError.reason === 'FieldValueForbidden' ? ` (${firstLine})` : '';
   const changed = findChangedFields(request, stored);
   return {
     rule: 'immutable-field',
@@ -99,7 +99,7 @@ function explainImmutableField(
   };
 }
 
-/** A new name would replace the object, so that advice is left out for one that may hold data. */
+/** Advises a new name only for an object that holds no data, because renaming replaces the object. */
 function adviseOnImmutableField({ type, object, resource }: Entry): string {
   if (type === 'PersistentVolumeClaim')
     return '; keep the stored value, or leave the field out if the cluster has filled it in';

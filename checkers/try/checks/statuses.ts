@@ -16,21 +16,22 @@ import type { Readiness } from '../types.js';
 import type { Subject } from './subject.js';
 
 /**
- * `results` has the readiness of the workloads that remain, by UID. One that is gone is reported only
- * if it had failed.
+ * Reports each of the user's workloads that still exists and is not ready, or that had failed before
+ * it was deleted. `readinessOfExisting` has the workloads that still exist, by UID.
  */
 export function* checkWorkloads(
   history: History,
-  results: ReadonlyMap<string, Readiness>,
+  readinessOfExisting: ReadonlyMap<string, Readiness>,
 ): Iterable<TryProblem> {
   const workloads = new Workloads(history);
   for (const entry of history.entries.filter(({ isUserCreated }) => isUserCreated)) {
     const { uid } = entry.object.metadata;
-    const readiness = results.get(uid) ?? workloads.readinessOf(uid);
+    const readiness = readinessOfExisting.get(uid) ?? workloads.readinessOf(uid);
     if (readiness === undefined || readiness.ready) continue;
     const object = nameOf(entry);
     const message = describeReadiness(readiness);
-    if (results.has(uid)) yield { rule: 'workload-not-ready', severity: 'error', object, message };
+    const stillExists = readinessOfExisting.has(uid);
+    if (stillExists) yield { rule: 'workload-not-ready', severity: 'error', object, message };
     else if (hasFailed(entry)) yield { rule: 'deleted-workload-failed', object, message };
   }
 }

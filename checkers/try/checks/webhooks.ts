@@ -3,6 +3,7 @@
 // `frontdesk try` runs no containers and cannot call such a webhook, so it decides from the order
 // of the recorded requests: between the two, the installer must have waited for the Pods, as
 // `kubectl rollout status` does. Elapsed time does not count, because a sleep guarantees nothing.
+// Two smaller rules report a webhook that must admit its own Pods, and a webhook with a URL.
 //
 // The `subject` is the webhook configuration under test. The `history` holds the user's requests,
 // and an `Entry` for each object that the cluster has had.
@@ -46,7 +47,7 @@ function intercepts(subject: Subject, webhook: JsonObject, { resource, object }:
   return criteria.namespaceSelector.matches(namespaceObject.metadata.labels);
 }
 
-/** Returns the Pods that the webhook's Service has ever selected. */
+/** Returns the Pods that the webhook's Service has selected during the subject's lifetime. */
 function podsOfWebhook(subject: Subject, webhook: JsonObject): Entry[] {
   const reference = getObject(webhook, 'clientConfig', 'service');
   const namespace = getString(reference, 'namespace');
@@ -89,7 +90,7 @@ interface Waits {
 function findWaits(
   pods: readonly Entry[],
   history: History,
-  waitTimesMs: readonly number[],
+  settleTimesMs: readonly number[],
 ): Waits {
   const [firstPod] = pods;
   const workload = history.rootOf(firstPod) ?? firstPod;
@@ -98,9 +99,9 @@ function findWaits(
     .filter(({ startedAtMs, error }) => startedAtMs > deployedAtMs && error === undefined)
     .filter((request) => pods.some((pod) => revealsReadiness(request, pod, history)));
   const hookJob = history.list('Job').find((job) => job.isHook && job.createdAtMs > deployedAtMs);
-  // Two waits are certain: a watch, as by `kubectl wait`, and a wait of `try` itself.
+  // Two waits are certain: a watch, as by `kubectl wait`, and `try` letting the cluster settle.
   const watchedAtMs = statusReads.find(({ verb }) => verb === 'watch')?.endedAtMs ?? Infinity;
-  const settledAtMs = waitTimesMs.find((atMs) => atMs > deployedAtMs) ?? Infinity;
+  const settledAtMs = settleTimesMs.find((atMs) => atMs > deployedAtMs) ?? Infinity;
   return { readyAtMs: Math.min(watchedAtMs, settledAtMs), statusReads, hookJob };
 }
 
@@ -116,10 +117,19 @@ function describePossibleWait(
   return undefined;
 }
 
-/** @param waitTimesMs The times at which `try` itself had waited for the cluster to settle. */
+/** Returns the user's objects that the webhook had to admit before its Pods were certainly ready. */
+function findEarlyObjects(subject: Subject, webhook: JsonObject, readyAtMs: number): Entry[] {
+  const configuredAtMs = subject.entry.createdAtMs;
+  return subject.history.entries.filter((entry) => {
+    const isEarly = entry.createdAtMs > configuredAtMs && entry.createdAtMs < readyAtMs;
+    return entry.isUserCreated && isEarly && intercepts(subject, webhook, entry);
+  });
+}
+
+/** @param settleTimesMs The times at which `try` itself had waited for the cluster to settle. */
 export function* checkWebhooks(
   subject: Subject,
-  waitTimesMs: readonly number[],
+  settleTimesMs: readonly number[],
 ): Iterable<TryProblem> {
   const { entry: configuration, history } = subject;
   if (!isWebhookConfiguration(configuration)) return;
@@ -129,8 +139,8 @@ export function* checkWebhooks(
     if (pods.length === 0 || webhook['failurePolicy'] === 'Ignore') continue;
     const name = getString(webhook, 'name');
     const hasMatchConditions = getObjects(webhook, 'matchConditions').length > 0;
-    // With `matchConditions` or after a possible wait, ../assumptions.ts reduces a problem to a
-    // note.
+    // The `cause` lets ../assumptions.ts reduce an uncertain problem to a note: `matchConditions`
+    // may exempt the object, and a `possibleWait` may have been a real one.
     const cause = { type: 'webhook', hasMatchConditions } as const;
     if (pods.every((pod) => intercepts(subject, webhook, pod))) {
       const message = `webhook ${name} must admit its own Pods, so none can start while none is ready`;
@@ -138,19 +148,16 @@ export function* checkWebhooks(
       yield { rule: 'webhook-blocks-own-pods', message, advice, cause };
     }
 
-    const waits = findWaits(pods, history, waitTimesMs);
-    for (const other of history.entries) {
-      const { isUserCreated, createdAtMs } = other;
-      const isEarly = createdAtMs > configuration.createdAtMs && createdAtMs < waits.readyAtMs;
-      if (!isUserCreated || !isEarly || !intercepts(subject, webhook, other)) continue;
+    const waits = findWaits(pods, history, settleTimesMs);
+    for (const early of findEarlyObjects(subject, webhook, waits.readyAtMs)) {
       yield {
         rule: 'webhook-not-ready',
-        object: nameOf(other),
+        object: nameOf(early),
         target: nameOf(configuration),
         message: `it was created before webhook ${name} had a ready Pod`,
         advice:
           ', so a real cluster rejects it; wait for the webhook first, or create it in a later step',
-        cause: { ...cause, possibleWait: describePossibleWait(waits, createdAtMs) },
+        cause: { ...cause, possibleWait: describePossibleWait(waits, early.createdAtMs) },
       };
     }
   }

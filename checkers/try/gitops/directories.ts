@@ -2,6 +2,9 @@
 // settings of its own, such as `namePrefix` or `patches`. These are its `Overlay`, and they are
 // applied through the "wrapper": a temporary kustomization that has the directory's content as its
 // resources.
+//
+// Only files of the repository are rendered. `repository.confine(path)` returns the real path, and
+// throws `NotRendered` if it leads outside. The report then lists the directory as not checked.
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { copyFile, mkdtemp, realpath, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -27,12 +30,15 @@ import type { GitOpsContext, Rendering } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
 import { withoutCredentials, type SourceResolver } from './source-resolver.js';
 
-/** Rendering needs no cluster. */
+/** Rendering needs no cluster, so this omits the `trial`, which holds it. */
 export type RenderContext = Omit<GitOpsContext, 'trial'> & {
   readonly signal: AbortSignal | undefined;
 };
 
-/** Lists the files below a directory, apart from hidden ones. It stops at each `isLeaf` directory. */
+/**
+ * Lists the files below a directory, apart from hidden ones. A directory for which `isLeaf` is true
+ * is listed itself, in place of its files.
+ */
 export function listEntries(path: string, isLeaf: (directory: string) => boolean): string[] {
   if (!statSync(path).isDirectory() || isLeaf(path)) return [path];
   return readdirSync(path, { withFileTypes: true })
@@ -56,7 +62,7 @@ export async function readFiles(
   repository: SourceResolver,
 ): Promise<Rendering> {
   const wanted = files.map((file) => repository.confine(file)).filter(hasManifests);
-  // The reader's warnings are about encodings that the tools accept.
+  // The reader's warnings are dropped, because they are about encodings that the GitOps tools accept.
   const inputs = { ...localInputs, onWarning: () => undefined };
   const sets = [];
   for (const file of wanted)
@@ -130,7 +136,7 @@ export interface Overlay {
 
 const isKustomization = (path: string): boolean => findKustomizationFile(path) !== undefined;
 
-/** Renders the entries through a temporary kustomization, unless they are plain files. */
+/** Renders the entries through a wrapper, unless they are plain files with no settings to apply. */
 export async function renderOverlay(overlay: Overlay, context: RenderContext): Promise<Rendering> {
   const { repository } = context;
   const bases = overlay.entries.filter(isKustomization);
@@ -139,36 +145,45 @@ export async function renderOverlay(overlay: Overlay, context: RenderContext): P
     repository,
   );
   const fields = Object.entries(overlay.fields).filter(([, value]) => !isEmpty(value));
-  if (plain.errors.length > 0 || bases.length + fields.length === 0) return plain;
+  const needsKustomize = bases.length > 0 || fields.length > 0;
+  if (plain.errors.length > 0 || !needsKustomize) return plain;
   if ((findProgram('kubectl') ?? findProgram('kustomize')) === undefined)
     throw new NotRendered('neither kubectl nor kustomize is on PATH');
 
   const wrapper = await realpath(await mkdtemp(join(context.directory, 'overlay-')));
-  // Kustomize reads no file outside the wrapper, so the plain files are copied into it.
-  const files = new Set(plain.manifests.flatMap(({ position }) => position?.file ?? []));
-  const originals = new Map(
-    [...files].map((file, index) => [join(wrapper, `${index}.yaml`), file]),
-  );
-  for (const [copy, file] of originals) await copyFile(file, copy);
+  const originalByCopy = await copyIntoWrapper(plain, wrapper);
   const components = getStrings(overlay.fields, 'components').map((it) =>
     repository.confine(join(overlay.path, it)),
   );
   const kustomization = {
     ...Object.fromEntries(fields),
-    resources: [...bases, ...originals.keys()].map((it) => portablePath(wrapper, it)),
+    resources: [...bases, ...originalByCopy.keys()].map((it) => portablePath(wrapper, it)),
     components: components.map((it) => portablePath(wrapper, it)),
   };
   const file = join(wrapper, 'kustomization.yaml');
   await writeFile(file, JSON.stringify(kustomization));
   requireLocalBases(file, repository);
-  return renderWrapper(wrapper, overlay.path, originals, context);
+  return renderWrapper(wrapper, overlay.path, originalByCopy, context);
 }
 
-/** `originals` maps each copy in the wrapper to its file. Messages show `path`, not the wrapper. */
+/**
+ * Copies the files of plain manifests, because kustomize reads no file outside the wrapper. Resolves
+ * to the original path of each copy.
+ */
+async function copyIntoWrapper(plain: Rendering, wrapper: string): Promise<Map<string, string>> {
+  const files = new Set(plain.manifests.flatMap(({ position }) => position?.file ?? []));
+  const originalByCopy = new Map(
+    [...files].map((file, index) => [join(wrapper, `${index}.yaml`), file]),
+  );
+  for (const [copy, file] of originalByCopy) await copyFile(file, copy);
+  return originalByCopy;
+}
+
+/** Runs kustomize. The result names the original directory (`path`) and files, not the wrapper. */
 async function renderWrapper(
   wrapper: string,
   path: string,
-  originals: ReadonlyMap<string, string>,
+  originalByCopy: ReadonlyMap<string, string>,
   { directory, signal }: RenderContext,
 ): Promise<Rendering> {
   const name = portablePath('.', path) || '.';
@@ -177,7 +192,10 @@ async function renderWrapper(
       ({ object, position }) => ({
         object,
         source: `${name} (${object.kind} ${object.metadata.name ?? ''})`,
-        position: position && { ...position, file: originals.get(position.file) ?? position.file },
+        position: position && {
+          ...position,
+          file: originalByCopy.get(position.file) ?? position.file,
+        },
       }),
     );
     return { manifests, errors: [] };

@@ -1,10 +1,10 @@
 // The error for a Flux or Argo CD source that `try` cannot render, such as a chart in a remote
-// registry. It does not fail the run: the report lists the source under "Not checked".
+// registry. By itself it does not fail the run: the report lists the source under "Not checked".
 import type { TryProblem } from '../problem.js';
 
 /** The message completes "not rendered, because". */
 export class NotRendered extends Error {
-  /** Set if the reason is a likely mistake. */
+  /** Is reported as well, if the reason is a likely mistake, such as a misspelled path. */
   readonly problem: TryProblem | undefined;
 
   constructor(reason: string, problem?: TryProblem) {

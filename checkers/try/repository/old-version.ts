@@ -22,7 +22,9 @@ export type OldVersion = { readonly ref: string } & (
       readonly type: 'found';
       /** The directory that stands for the root of the repository. */
       readonly root: string;
+      /** The old project, below `root`. */
       readonly path: string;
+      /** The values files to install it with. */
       readonly values: readonly string[];
     }
   /** `missing` is the project or the values file that the commit does not have. */
@@ -41,10 +43,15 @@ function readLock(chart: string): string | undefined {
   return file && readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
 }
 
+/** A dependency's name becomes a directory in `charts/`, so it must not be a path such as `../x`. */
+const safeDirectoryName = /^\w[\w.-]*$/;
+/** Matches `-1.2.3.tgz` in `redis-1.2.3.tgz`. */
+const archiveVersionSuffix = /-v?\d+\.\d+.*/;
+
 /** Returns the entries of `charts/` that hold a dependency: its directory, or archives of it. */
 const findSubcharts = (chart: string, name: string): string[] =>
   fallBackOnError([], () => readdirSync(join(chart, 'charts'))).filter(
-    (file) => file === name || (isArchive(file) && file.replace(/-v?\d+\.\d+.*/, '') === name),
+    (file) => file === name || (isArchive(file) && file.replace(archiveVersionSuffix, '') === name),
   );
 
 /** A partial copy of one commit, whose files are extracted when a project needs them. */
@@ -53,14 +60,14 @@ export class OldTree {
   readonly #ref: string;
   /** The temporary directory that stands for the root of the repository. */
   readonly #root: string;
-  /** The entries of the commit that have not been copied yet. */
-  readonly #pending: Set<TreeEntry>;
+  /** The entries of the commit that have not been extracted yet. */
+  readonly #unextracted: Set<TreeEntry>;
 
   private constructor(git: GitRepository, ref: string, root: string, entries: TreeEntry[]) {
     this.#git = git;
     this.#ref = ref;
     this.#root = root;
-    this.#pending = new Set(entries.filter(({ path }) => isInside(git.root, path)));
+    this.#unextracted = new Set(entries.filter(({ path }) => isInside(git.root, path)));
   }
 
   /** `directory` is for temporary files. @throws UsageError if the repository lacks `ref`. */
@@ -72,27 +79,31 @@ export class OldTree {
     return new OldTree(git, ref, root, entries);
   }
 
-  /** `values` are all values files of a case, and `valuesFile` is the one that defines the case. */
+  /**
+   * Extracts the old version of a case. `values` are all of its values files. `caseValuesFile` is the
+   * one among them that --each-values has matched: if the commit lacks it, the case is new. Any other
+   * file that the commit lacks is used as it is now.
+   */
   async find(
     project: string,
     values: TryOptions['values'],
-    valuesFile: string | undefined,
+    caseValuesFile: string | undefined,
   ): Promise<OldVersion> {
     const ref = this.#ref;
     try {
-      const path = await this.#copy(locationOf(project));
+      const path = await this.#extractWithInputs(locationOf(project));
       if (path === undefined) return { ref, type: 'new', missing: project };
       if ((formatOf(path) === 'chart') !== (formatOf(project) === 'chart'))
         throw new IncompleteVersion('only one of the two versions is a chart');
       // The old chart may reject new values, so it gets the files as they were.
       const oldValues: string[] = [];
       for (const file of valuesFilesOf(values)) {
-        const copy = isUrl(file) ? undefined : await this.#copy(file);
-        const isNew = copy === undefined && file === valuesFile && this.#isInRepository(file);
+        const copy = isUrl(file) ? undefined : await this.#extractWithInputs(file);
+        const isNew = copy === undefined && file === caseValuesFile && this.#isInRepository(file);
         if (isNew) return { ref, type: 'new', missing: file };
         oldValues.push(copy ?? file);
       }
-      await this.#addDependencies(path, []);
+      await this.#addDependencies(path);
       return { ref, type: 'found', root: this.#root, path, values: oldValues };
     } catch (error) {
       if (!(error instanceof IncompleteVersion)) throw error;
@@ -100,20 +111,24 @@ export class OldTree {
     }
   }
 
-  readonly #toCopy = (path: string): string => join(this.#root, relative(this.#git.root, path));
+  readonly #pathInCopy = (path: string): string => join(this.#root, relative(this.#git.root, path));
 
-  readonly #toWorkTree = (copy: string): string => join(this.#git.root, relative(this.#root, copy));
+  readonly #pathInWorkTree = (copy: string): string =>
+    join(this.#git.root, relative(this.#root, copy));
 
   #isInRepository(path: string): boolean {
     return isInside(this.#git.root, realPathOf(path));
   }
 
-  /** Copies a path of the work tree with its inputs. Resolves to undefined if the commit lacks it. */
-  async #copy(path: string): Promise<string | undefined> {
+  /**
+   * Extracts the old version of a path of the work tree, and its inputs, such as the bases of a
+   * kustomization. Resolves to its path in the copy, or to undefined if the commit lacks it.
+   */
+  async #extractWithInputs(path: string): Promise<string | undefined> {
     if (!this.#isInRepository(path)) return undefined;
-    const copy = this.#toCopy(realPathOf(path));
-    // Listing the inputs extracts each of them, such as the bases of a kustomization.
-    await listInputs([copy], this.#root, (input) => this.#extract(input));
+    const copy = this.#pathInCopy(realPathOf(path));
+    const extractBeforeRead = (input: string): Promise<void> => this.#extract(input);
+    await listInputs([copy], this.#root, extractBeforeRead);
     return existsSync(copy) ? copy : undefined;
   }
 
@@ -124,27 +139,27 @@ export class OldTree {
   async #extract(copy: string): Promise<void> {
     if (!isInside(this.#root, copy))
       throw new IncompleteVersion('that version needs files outside the repository');
-    const wanted = this.#toWorkTree(copy);
-    const entries = [...this.#pending].filter(({ path }) => overlaps(wanted, path));
+    const wanted = this.#pathInWorkTree(copy);
+    const entries = [...this.#unextracted].filter(({ path }) => overlaps(wanted, path));
     if (entries.length === 0) return;
     const submodule = entries.find(({ type }) => type === 'submodule');
     if (submodule !== undefined)
       throw new IncompleteVersion(`${relative('.', submodule.path)} is a git submodule`);
     const linkTargets: string[] = [];
     for (const [entry, content] of await this.#git.readContents(entries)) {
-      const file = this.#toCopy(entry.path);
+      const file = this.#pathInCopy(entry.path);
       await mkdir(dirname(file), { recursive: true });
       if (entry.type === 'file') await writeFile(file, content);
       else linkTargets.push(await this.#writeLink(entry, content.toString()));
-      this.#pending.delete(entry);
+      this.#unextracted.delete(entry);
     }
     for (const target of linkTargets) await this.#extract(target);
   }
 
   /** Creates a symbolic link in the copy, and resolves to its absolute target. */
   async #writeLink({ path }: TreeEntry, storedTarget: string): Promise<string> {
-    const link = this.#toCopy(path);
-    // An absolute target has no `..`, so no chain of links can lead out of the copy.
+    const link = this.#pathInCopy(path);
+    // The link gets an absolute target without `..`, so no chain of links can leave the copy.
     const target = resolve(dirname(link), storedTarget);
     if (!isInside(this.#root, target))
       throw new IncompleteVersion(`the link ${relative('.', path)} leaves the repository`);
@@ -159,13 +174,14 @@ export class OldTree {
    * Does the work of `helm dependency build` without a download. `parents` are the charts that
    * depend on this one, for detecting cycles.
    */
-  async #addDependencies(chart: string, parents: readonly string[]): Promise<void> {
+  async #addDependencies(chart: string, parents: readonly string[] = []): Promise<void> {
     if (parents.includes(chart)) throw new IncompleteVersion('its dependencies form a cycle');
     for (const { name, directory } of dependenciesOf(chart)) {
       if (findSubcharts(chart, name).length > 0) continue;
-      if (!/^\w[\w.-]*$/.test(name))
+      if (!safeDirectoryName.test(name))
         throw new IncompleteVersion(`it has a dependency with the name ${JSON.stringify(name)}`);
       // A local dependency can change without a new version, so the work tree's archive will not do.
+      // The exception is a directory that contains the chart, which cannot be copied into itself.
       if (directory !== undefined && existsSync(directory) && !isInside(directory, chart)) {
         await this.#addDependencies(directory, [...parents, chart]);
         await cp(directory, join(chart, 'charts', name), { recursive: true });
@@ -177,7 +193,7 @@ export class OldTree {
 
   /** Takes a dependency from the work tree's `charts/`, if both versions have the same lock file. */
   async #copyDownloadedDependency(chart: string, name: string): Promise<void> {
-    const current = this.#toWorkTree(chart);
+    const current = this.#pathInWorkTree(chart);
     const missing = `its dependency ${name} is not in git`;
     const lock = readLock(chart);
     if (lock === undefined) throw new IncompleteVersion(`${missing}, and neither is Chart.lock`);
@@ -190,6 +206,6 @@ export class OldTree {
   }
 }
 
-/** A pipe has no real path. */
+/** Falls back to the absolute path, because a values file may be a pipe, which has no real path. */
 const realPathOf = (path: string): string =>
   fallBackOnError(resolve(path), () => realpathSync.native(path));

@@ -1,5 +1,6 @@
-// The options and the report of `tryRepository`. These types are public, and the report is also the
-// shape of the JSON output for several cases.
+// The options and the report of `tryRepository`, which runs `frontdesk try` for several cases. A case
+// is one project, such as a chart, with one values file. These types are public, and the report is
+// also the shape of the JSON output.
 import type { TryOptions, TryReport } from '../types.js';
 
 /**
@@ -42,6 +43,6 @@ export interface TryRepositoryReport {
   readonly ok: boolean;
   readonly cases: readonly TryCase[];
   readonly skipped: readonly SkippedProject[];
-  /** Why `frontdesk try` could not run the cases. `tryRepository` rejects instead. */
+  /** Why the cases could not run. Only the JSON output has any, because `tryRepository` rejects. */
   readonly errors: readonly string[];
 }

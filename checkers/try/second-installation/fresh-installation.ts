@@ -17,7 +17,8 @@ export function startFreshInstallation(
 ): SideInstallation | undefined {
   if (settings.checksFreshInstallation !== true) return undefined;
   const { releaseName, installAs, install } = plan.project;
-  // For a chart, only `installAs` has the values of the upgrade.
+  // Only a chart has a release name. Its `install` would use the old version's values, whereas
+  // `installAs` uses those of the upgrade, which are meant for the new version.
   const step = releaseName === undefined ? install : (installAs?.(releaseName) ?? install);
   return new SideInstallation(plan, settings, step);
 }
@@ -26,10 +27,12 @@ export function startFreshInstallation(
 export async function addFreshInstallation(main: Trial, fresh: SideInstallation): Promise<boolean> {
   const result = await fresh.result;
   main.settings.signal?.throwIfAborted();
+  // A check that could not be completed does not count against the project.
   if (result.type === 'inconclusive') return true;
-  const { trial, stepErrors } = result;
-  main.sideTrials.push(trial);
-  const { findings } = findNewProblems(main.problems, trial.problems, Renaming.none);
+  const { trial: freshTrial, stepErrors } = result;
+  main.sideTrials.push(freshTrial);
+  // Both installations use the same names, so their problems are compared without renaming.
+  const { findings } = findNewProblems(main.problems, freshTrial.problems, Renaming.none);
   const failures = stepErrors.map(({ message, source }): TryProblem => ({
     rule: 'fresh-installation-fails',
     severity: 'error',
@@ -39,9 +42,10 @@ export async function addFreshInstallation(main: Trial, fresh: SideInstallation)
   const problems = [...findings, ...failures].map((problem) => ({
     ...problem,
     message: `in a fresh installation: ${problem.message}`,
-    source: problem.source ?? trial.origins.sourceOf(problem),
+    source: problem.source ?? freshTrial.origins.sourceOf(problem),
   }));
-  main.report(problems, 'install');
+  const phase = 'install';
+  main.report(problems, phase);
   main.checked.push('install: a fresh installation of the new version');
   main.hasCheckedFreshInstallation = true;
   return problems.every(({ severity }) => severity !== 'error');

@@ -16,6 +16,7 @@ const listPaths = async (directory: string, { recursive = false } = {}): Promise
 interface ChartText {
   /** The content of each `{{ … }}`, without comments. */
   readonly actions: readonly string[];
+  /** The text of values.yaml, without comment lines. */
   readonly values: string;
 }
 
@@ -27,19 +28,21 @@ const templateAction = /\{\{[^]*?\}\}/g;
 const findActions = (text: string): string[] =>
   text.replace(templateComment, '').match(templateAction) ?? [];
 
-/** Returns the texts of the chart and of its subcharts. Archives are unpacked below `directory`. */
-async function readChartTexts(chart: string, directory: string): Promise<ChartText[]> {
+/** Returns the texts of the chart and of its subcharts. */
+async function readChartTexts(chart: string, unpackDirectory: string): Promise<ChartText[]> {
   const values = (await readText(join(chart, 'values.yaml'))).replace(yamlCommentLine, '');
-  // Templates often pass a value, or a file of `files/`, to `tpl`.
-  const sources = [values];
+  // Templates often pass a value, or a file of `files/`, to `tpl`, so those can have actions too.
+  const fileContents = [values];
   for (const name of ['templates', 'files'])
     for (const file of await listPaths(join(chart, name), { recursive: true }))
-      sources.push(await readText(file));
-  const texts: ChartText[] = [{ actions: sources.flatMap(findActions), values }];
+      fileContents.push(await readText(file));
+  const texts: ChartText[] = [{ actions: fileContents.flatMap(findActions), values }];
   for (const path of await listPaths(join(chart, 'charts'))) {
-    const subchart = isArchive(path) ? await unpackChart(path, directory).catch(() => path) : path;
+    const subchart = isArchive(path)
+      ? await unpackChart(path, unpackDirectory).catch(() => path)
+      : path;
     if (existsSync(join(subchart, 'Chart.yaml')))
-      texts.push(...(await readChartTexts(subchart, directory)));
+      texts.push(...(await readChartTexts(subchart, unpackDirectory)));
   }
   return texts;
 }
@@ -63,15 +66,17 @@ export interface AskedApis {
   readonly names: readonly string[];
 }
 
-export async function findAskedApis(chart: string, directory: string): Promise<AskedApis> {
-  const texts = await readChartTexts(chart, directory);
+export async function findAskedApis(chart: string, unpackDirectory: string): Promise<AskedApis> {
+  const texts = await readChartTexts(chart, unpackDirectory);
   const actions = texts.flatMap((text) => text.actions);
   const checks = actions.filter((action) => capabilityCheck.test(action));
   // A computed name may come from any action, or from a default value.
-  const isComputed = checks.some((action) => computedCheck.test(action));
-  const sources = isComputed ? [...actions, ...texts.map(({ values }) => values)] : checks;
+  const hasComputedName = checks.some((action) => computedCheck.test(action));
+  const textsToSearch = hasComputedName
+    ? [...actions, ...texts.map(({ values }) => values)]
+    : checks;
   return {
     readsCapabilities: checks.length > 0,
-    names: [...new Set(sources.flatMap(findApis))].sort(),
+    names: [...new Set(textsToSearch.flatMap(findApis))].sort(),
   };
 }

@@ -100,7 +100,7 @@ const renderingError = /templates\/|values don't meet/;
 /** Helm starts the message of a template's `fail` or `required` with these words. */
 export const deliberateFailure = 'execution error at (';
 
-/** Helm's log lines come before its error. */
+/** Returns the text after `Error: `, without the log lines that Helm prints before it. */
 const errorOf = (stderr: string): string =>
   stderr.slice(Math.max(0, stderr.search(/^Error: /m))).replace(/^Error: /, '');
 
@@ -108,32 +108,34 @@ export class HelmRelease {
   /** The APIs that the templates ask for, and that the cluster lacked at the last deployment. */
   absentApis: readonly string[] = [];
   readonly #name: string;
-  /** The chart as the user has named it. */
-  readonly #source: string;
+  /** The chart as the user has named it, for messages. An operation's `chart` may be a copy of it. */
+  readonly #userChartPath: string;
   readonly #workspace: Workspace;
+  /** Finds the user's file for a template that Helm names. */
   readonly #templates: TemplateFiles;
+  /** What the templates look up in `.Capabilities.APIVersions`. */
   readonly #askedApis: AskedApis;
   readonly #namespace: string | undefined;
 
   /** `namespace` defaults to the namespace of the run. */
   constructor(
     name: string,
-    source: string,
+    userChartPath: string,
     workspace: Workspace,
     askedApis: AskedApis,
     namespace?: string,
   ) {
     this.#namespace = namespace;
     this.#name = name;
-    this.#source = source;
+    this.#userChartPath = userChartPath;
     this.#workspace = workspace;
-    this.#templates = new TemplateFiles(source);
+    this.#templates = new TemplateFiles(userChartPath);
     this.#askedApis = askedApis;
   }
 
   /** Provides the CRDs and Namespaces that the chart expects, and then installs or upgrades it. */
   async deploy(trial: Trial, operation: HelmOperation): Promise<StepResult> {
-    // They are provided in advance, because a retry after a failure would run the hooks again.
+    // Letting Helm fail on what is missing and then retrying would run the chart's hooks twice.
     await this.#provideMissing(trial, operation);
     return this.run(trial, [operation.verb, ...this.#argumentsOf(operation)], operation.values);
   }
@@ -145,7 +147,7 @@ export class HelmRelease {
   async checkReusedValues(trial: Trial, operation: HelmOperation): Promise<TryProblem[]> {
     // Only a dry run on the server lets `lookup` find objects.
     const args = ['upgrade', ...this.#argumentsOf(operation), '--reuse-values', '--dry-run=server'];
-    const { exitCode, stderr } = await this.#helm(trial, args);
+    const { exitCode, stderr } = await this.#spawnHelm(trial, args);
     const error = errorOf(stderr).replace(/^UPGRADE FAILED: /, '');
     if (exitCode === 0 || !renderingError.test(error)) return [];
     const reason = shorten(error.trim(), maxErrorLength).replace(/\s*\n\s*/g, ' ');
@@ -159,18 +161,18 @@ export class HelmRelease {
     ];
   }
 
-  /** `values` are those that the command uses, for the advice after a failure. */
+  /** Runs `helm ARGS`. `values` repeats the values in `args`, only for the advice after a failure. */
   async run(trial: Trial, args: readonly string[], values?: ChartValues): Promise<StepResult> {
-    const { exitCode, stderr, isStuck } = await this.#helm(trial, args);
+    const { exitCode, stderr, isStuck } = await this.#spawnHelm(trial, args);
     if (exitCode === 0) return { ok: true };
-    const failed = `helm ${args[0] ?? ''} failed`;
+    const headline = `helm ${args[0] ?? ''} failed`;
     if (!isStuck)
-      return { ok: false, errors: [this.#describeError(trial, failed, stderr, values)] };
-    const message = `${failed}: what it waited for could never happen`;
+      return { ok: false, errors: [this.#describeError(trial, headline, stderr, values)] };
+    const message = `${headline}: what it waited for could never happen`;
     return { ok: false, errors: [{ type: 'unspecific', message }] };
   }
 
-  /** Renders the chart for a tool that applies the objects itself. */
+  /** Renders the chart for a tool such as Argo CD, which applies the objects itself. */
   async template(
     trial: Trial,
     operation: HelmOperation,
@@ -189,14 +191,14 @@ export class HelmRelease {
 
   #describeError(
     trial: Trial,
-    failed: string,
+    headline: string,
     stderr: string,
     values: ChartValues | undefined,
   ): StepError {
     let text = errorOf(stderr);
     for (const [file, copy] of this.#workspace.valuesCopies) text = text.replaceAll(copy, file);
     const advice = this.#advise(text, trial.settings, values);
-    const lines = [`${failed}: ${shorten(text.trim(), maxErrorLength)}`, ...advice];
+    const lines = [`${headline}: ${shorten(text.trim(), maxErrorLength)}`, ...advice];
     const source = toSource(this.#templates.locateError(text));
     return { type: 'helm', message: lines.join('\n'), fullText: text, source };
   }
@@ -206,11 +208,11 @@ export class HelmRelease {
     const { kubernetesVersion, apis } = settings;
     const namespace = this.#namespace ?? settings.namespace;
     if (error.includes('missing in charts/'))
-      return [`run: helm dependency build ${quoteArgument(this.#source)}`];
+      return [`run: helm dependency build ${quoteArgument(this.#userChartPath)}`];
     if (error.includes('chart requires kubeVersion'))
       return ['to check the chart against a release that it supports, pass --kubernetes-version'];
     if (values === undefined || !renderingError.test(error)) return [];
-    const args = [this.#name, this.#source, ...valueFlags(values)];
+    const args = [this.#name, this.#userChartPath, ...valueFlags(values)];
     if (namespace !== undefined) args.push('--namespace', namespace);
     if (kubernetesVersion !== undefined) args.push('--kube-version', kubernetesVersion);
     if (apis.length > 0) args.push('--api-versions', apis.flatMap(capabilitiesOf).join());
@@ -240,12 +242,10 @@ export class HelmRelease {
     let capabilityCountBefore: number;
     do {
       capabilityCountBefore = capabilities.size;
-      // Helm itself reports an invalid manifest when it deploys the chart.
+      // Errors of rendering are ignored here, because Helm reports them when it deploys the chart.
       const { manifests, earlyCrds } = await this.#render(trial, operation, capabilities);
-      for (const { object, position } of manifests)
-        trial.origins.add(object, position, this.#namespace ?? trial.settings.namespace);
+      this.#recordManifests(trial, manifests);
       const objects = manifests.map(({ object }) => object);
-      trial.addSecrets(objects);
       await provideStandIns(trial, objects);
       await provideDeclaredApis(trial, objects);
       for (const added of [...servedCapabilities(trial), ...earlyCrds.flatMap(capabilitiesOfCrd)])
@@ -254,9 +254,16 @@ export class HelmRelease {
     this.absentApis = this.#askedApis.names.filter((api) => !capabilities.has(api));
   }
 
+  /** Lets the report name the file of each object, and hide the values of Secrets. */
+  #recordManifests(trial: Trial, manifests: readonly SourceManifest[]): void {
+    for (const { object, position } of manifests)
+      trial.origins.add(object, position, this.#namespace ?? trial.settings.namespace);
+    trial.addSecrets(manifests.map(({ object }) => object));
+  }
+
   /** Runs `helm template`. The result has no manifests if the chart cannot be rendered. */
   async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
-    const { stdout, stderr, exitCode } = await this.#helm(trial, [
+    const { stdout, stderr, exitCode } = await this.#spawnHelm(trial, [
       'template',
       ...this.#argumentsOf(operation),
       `--include-crds=${operation.flags?.includes('--skip-crds') !== true}`,
@@ -272,16 +279,16 @@ export class HelmRelease {
     const manifests: SourceManifest[] = [];
     const earlyCrds: KubeObject[] = [];
     const readErrors: StepError[] = [];
-    for (const file of stdout.split(startOfFile)) {
-      const template = /^# Source: (.*)/.exec(file)?.[1] ?? this.#source;
+    for (const fileOutput of stdout.split(startOfFile)) {
+      const template = /^# Source: (.*)/.exec(fileOutput)?.[1] ?? this.#userChartPath;
       const position = this.#templates.locate(template);
       const hasOwnFile = position !== undefined && !isArchive(position.file);
       const source = hasOwnFile ? portablePath('.', position.file) : template;
       try {
-        const read = readManifests(Buffer.from(file), `the output of ${source}`);
+        const read = readManifests(Buffer.from(fileOutput), `the output of ${source}`);
         const found = read.map(({ object }) => object);
         manifests.push(...found.map((object) => ({ object, source, position })));
-        if (operation.verb === 'install' && sourceInCrdsDirectory.test(file))
+        if (operation.verb === 'install' && sourceInCrdsDirectory.test(fileOutput))
           earlyCrds.push(...found.filter(isCrd));
       } catch (error) {
         if (!(error instanceof ManifestError)) throw error;
@@ -291,7 +298,8 @@ export class HelmRelease {
     return { manifests, earlyCrds, readErrors };
   }
 
-  async #helm(trial: Trial, args: readonly string[]) {
+  /** `isStuck` in the result means that Helm was ended, because it would have waited forever. */
+  async #spawnHelm(trial: Trial, args: readonly string[]) {
     const env = {
       ...commandEnvironment(trial),
       HELM_NAMESPACE: this.#namespace ?? trial.settings.namespace ?? 'default',
@@ -306,7 +314,7 @@ export class HelmRelease {
     if (end.type === 'exited') return { ...end, isStuck };
     const reason = end.isMissing ? 'is not on PATH' : end.description;
     throw new Error(
-      `${this.#source} is a chart, but helm ${reason}; see https://helm.sh/docs/intro/install/`,
+      `${this.#userChartPath} is a chart, but helm ${reason}; see https://helm.sh/docs/intro/install/`,
     );
   }
 }

@@ -32,7 +32,10 @@ const listNodes = async ({ client }: Trial): Promise<readonly KubeObject[]> =>
 
 const labelsOf = ({ metadata }: KubeObject): Labels => metadata.labels ?? {};
 
-/** Returns the term for which a Node was added. The Nodes that the cluster started with have none. */
+const succeeds = (request: Promise<unknown>): Promise<boolean> =>
+  request.then(() => true).catch(() => false);
+
+/** Returns the term, as JSON, for which a Node was added. The cluster's initial Nodes have none. */
 const poolOf = ({ metadata }: KubeObject): string | undefined =>
   metadata.annotations?.[standInAnnotation];
 
@@ -60,6 +63,8 @@ export async function provideNodes(trial: Trial, objects: readonly KubeObject[])
 }
 
 /**
+ * Adds a pool of Nodes for a workload that fits none of the initial Nodes, and reports that.
+ *
  * Each term gets Nodes of its own. With all labels on the same Nodes, workloads that are meant for
  * different pools would compete for host ports, and exclude each other by anti-affinity.
  * `initialLabels` has the labels of each Node that the cluster started with.
@@ -70,13 +75,14 @@ async function providePool(
   initialLabels: readonly Labels[],
 ): Promise<void> {
   const terms = nodeTermsOf(object);
-  const hasNode = (term: Term): boolean => initialLabels.some((labels) => fitsTerm(term, labels));
-  if (terms.some(hasNode)) return;
+  const fitsInitialNode = (term: Term): boolean =>
+    initialLabels.some((labels) => fitsTerm(term, labels));
+  if (terms.some(fitsInitialNode)) return;
   // The terms are alternatives, so the first one that can get Nodes is enough.
   for (const term of terms) {
     const hasPool = await addNodes(trial, term, poolSizeFor(trial, object), initialLabels);
     if (!hasPool) continue;
-    const unmet = term.filter((requirement) => !hasNode([requirement]));
+    const unmet = term.filter((requirement) => !fitsInitialNode([requirement]));
     const isOtherPlatform = unmet.length > 0 && unmet.every(({ key }) => isPlatformLabel(key));
     trial.report([
       {
@@ -91,7 +97,7 @@ async function providePool(
   }
 }
 
-/** The size of the user's pool is unknown, so replicas that exclude each other each get a Node. */
+/** The size of the user's pool is unknown, so replicas that cannot share a Node get one each. */
 function poolSizeFor({ settings }: Trial, object: KubeObject): number {
   const replicas = valueAt(object, ['spec', 'replicas']);
   const needed = typeof replicas === 'number' && excludesPods(object) ? replicas : 0;
@@ -100,7 +106,7 @@ function poolSizeFor({ settings }: Trial, object: KubeObject): number {
 
 /**
  * Gives the term's pool at least `size` Nodes. Resolves to false if no Node can fit the term. The
- * checks then report its object.
+ * checks later report the workload that has the term.
  */
 async function addNodes(
   trial: Trial,
@@ -124,7 +130,8 @@ async function addNodes(
     // its own, and remove it as surplus.
     const metadata = { ...node.metadata, labels, annotations: { [standInAnnotation]: pool } };
     // The server rejects an invalid label, as it will in the project's own object.
-    if (!(await trial.client.create({ ...node, metadata }).catch(() => false))) return false;
+    const isCreated = await succeeds(trial.client.create({ ...node, metadata }));
+    if (!isCreated) return false;
   }
   return wantedSize > 0;
 }
@@ -135,13 +142,17 @@ async function addNodes(
  */
 async function provideTopologyKey(trial: Trial, object: KubeObject, key: string): Promise<void> {
   const nodes = await listNodes(trial);
-  const keys = nodes.flatMap((node) => Object.keys(labelsOf(node)));
-  const isTypo = correctLabelKey(key, keys) !== undefined;
+  const existingKeys = nodes.flatMap((node) => Object.keys(labelsOf(node)));
+  const correctedKey = correctLabelKey(key, existingKeys);
+  const isTypo = correctedKey !== undefined;
   if (isTypo) return;
   for (const { metadata } of nodes.filter((node) => !Object.hasOwn(labelsOf(node), key))) {
     const patch = { metadata: { labels: { [key]: metadata.name ?? '' } } };
-    if (!(await trial.client.patch({ ...nodeKind, metadata }, patch).catch(() => false))) return;
+    const isLabeled = await succeeds(trial.client.patch({ ...nodeKind, metadata }, patch));
+    if (!isLabeled) return;
   }
-  if (!keys.includes(key))
-    trial.report([{ ...missingTopologyKey(key, undefined), object: trial.nameOfManifest(object) }]);
+  if (!existingKeys.includes(key))
+    trial.report([
+      { ...missingTopologyKey(key, correctedKey), object: trial.nameOfManifest(object) },
+    ]);
 }

@@ -1,4 +1,4 @@
-// Finds in a write request the uses of "features": kinds, fields and values that not every
+// Finds the "features" that a write request uses: kinds, fields and values that not every
 // Kubernetes release has. It reads the request's body, because the stored object would also show
 // the defaults that this server has added. compare.ts then decides what another release would do
 // with the write.
@@ -20,8 +20,8 @@ export function describeWrite(request: RestRequest): Write | undefined {
   const uses = parts.flatMap((part) => findUses(type, part));
   if (uses.length === 0) return undefined;
   const namespace = resource.scope === 'Namespaced' ? request.namespace : undefined;
-  const nameIn = (key: string): string => getString(parts[0], 'metadata', key);
-  const name = request.name ?? (nameIn('name') || nameIn('generateName'));
+  const sentMetadata = (key: string): string => getString(parts[0], 'metadata', key);
+  const name = request.name ?? (sentMetadata('name') || sentMetadata('generateName'));
   // A strict request fails on an unknown field. Server-side apply is always strict, and a server
   // never reports such fields in Protobuf.
   const asksForStrict =
