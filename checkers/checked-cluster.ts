@@ -37,8 +37,10 @@ export async function startCheckedCluster(
 ): Promise<CheckedCluster> {
   // No real Node can join, so the address of a Pod is made up or belongs to another cluster. The
   // server must therefore never proxy a request to it.
+  const serverDeps = { ...deps, neverProxies: true };
+  const noAbortSignal = undefined;
   const server = await keepProcessAlive(
-    startServer(configFromOptions(options), undefined, { ...deps, neverProxies: true }),
+    startServer(configFromOptions(options), noAbortSignal, serverDeps),
   );
   const groups = [mastersGroup, authenticatedGroup];
   return {

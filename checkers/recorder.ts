@@ -43,7 +43,10 @@ export interface RecordedRequest {
   readonly query: URLSearchParams;
   /** Defined if the request was rejected. */
   readonly error: ApiError | undefined;
-  /** Returns what the request has sent. It is kept only for an object that was invalid (422). */
+  /**
+   * Returns the object that the request has sent, or a partial object for each value of a JSON
+   * patch. It is defined only if the request was rejected as invalid (422).
+   */
   readonly readSentFields?: (() => JsonObject[]) | undefined;
   /** The texts of the response's warnings. The built-in controllers' requests have none. */
   readonly warnings: readonly string[];
@@ -96,7 +99,10 @@ export class ClusterRecorder {
   /** All reads and writes, in the order of their responses. A watch is answered when it starts. */
   readonly requests: RecordedRequest[] = [];
   readonly #byUid = new Map<string, MutableRecord>();
-  /** The records of each kind, of each of its namespaces and of each name, oldest first. */
+  /**
+   * Lists each record under three keys, such as `apps/Deployment`, `apps/Deployment/shop` and
+   * `apps/Deployment/shop/web`. Each list has the oldest record first.
+   */
   readonly #index = new Map<string, MutableRecord[]>();
   readonly #writtenKinds = new Map<string, KindRef>();
   readonly #listeners: WriteListener[] = [];
@@ -109,8 +115,8 @@ export class ClusterRecorder {
       const { resource, query } = request;
       const isEvent = resource.kind === 'Event' && resource.isCustom !== true;
       // Events, dry runs and kinds without storage get a recorded request, but no object record.
-      const isRecorded = !resource.virtual && !isEvent && !query.has('dryRun');
-      this.#recordRequest(request, pending, isRecorded ? this.#recordReply : undefined);
+      const hasObjectRecord = !resource.virtual && !isEvent && !query.has('dryRun');
+      this.#recordRequest(request, pending, hasObjectRecord ? this.#recordObjectWrites : undefined);
     });
   }
 
@@ -150,16 +156,18 @@ export class ClusterRecorder {
   async refresh(client: LocalClient, kinds: Iterable<KindRef> = this.writtenKinds): Promise<void> {
     for (const { apiVersion, kind } of kinds) {
       const groupKind = groupKindOf({ apiVersion, kind });
-      const known = [...(this.#index.get(keyOf(groupKind)) ?? [])];
+      // This is copied first, so that an object created during the list is not marked as gone.
+      const earlierRecords = [...(this.#index.get(keyOf(groupKind)) ?? [])];
       let items: readonly RecordedObject[] = [];
       try {
         ({ items } = await client.list<RecordedObject>({ apiVersion, kind }));
       } catch (error) {
-        // A 404 means that the CRD was deleted. After another error, such as that of a conversion
+        // A deleted CRD has no objects left. After another error, such as that of a conversion
         // webhook, the recorded state stands.
-        if (!(error instanceof ApiError) || error.code !== 404) continue;
+        const isCrdDeleted = error instanceof ApiError && error.code === 404;
+        if (!isCrdDeleted) continue;
       }
-      for (const record of known) record.isGone = true;
+      for (const record of earlierRecords) record.isGone = true;
       for (const item of items) {
         const record = this.#upsertRecord(groupKind, { ...item, apiVersion, kind });
         record.isGone = false;
@@ -167,14 +175,14 @@ export class ClusterRecorder {
     }
   }
 
-  /** Records the request once it is answered. `onReply` runs only if it was accepted. */
+  /** Records the request once it is answered. `onAccepted` runs only if it was accepted. */
   #recordRequest(
     request: RestRequest,
     pending: Promise<RestReply>,
-    onReply?: (request: RecordedRequest, reply: RestReply) => void,
+    onAccepted?: (request: RecordedRequest, reply: RestReply) => void,
   ): void {
     const startedAtMs = performance.now();
-    const add = (error: ApiError | undefined): RecordedRequest => {
+    const addRequest = (error?: ApiError): RecordedRequest => {
       const { verb, resource, subresource, name, query, userAgent } = request;
       const recorded: RecordedRequest = {
         startedAtMs,
@@ -196,17 +204,17 @@ export class ClusterRecorder {
     };
     pending.then(
       (reply) => {
-        const recorded = add(undefined);
-        onReply?.(recorded, reply);
+        const recorded = addRequest();
+        onAccepted?.(recorded, reply);
       },
       (error: unknown) => {
-        if (error instanceof ApiError) add(error);
+        if (error instanceof ApiError) addRequest(error);
       },
     );
   }
 
   /** Adds a write to the record of each object that an accepted request has affected. */
-  readonly #recordReply = (request: RecordedRequest, reply: RestReply): void => {
+  readonly #recordObjectWrites = (request: RecordedRequest, reply: RestReply): void => {
     const { resource } = request;
     // `refresh` lists the storage version, which works even while a conversion webhook is down.
     const { group, version } = resource.converter?.stored ?? resource;

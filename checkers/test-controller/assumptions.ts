@@ -12,6 +12,10 @@
 //   surplus   More objects were created.        changes   A random value was generated again.
 //   write     A write followed a restart.       command   An additional command ran in a Pod.
 //
+// For `field` and `count`, `side` says whether something is `missing` or `extra` in this run. A
+// difference's `object` is a key such as `Pod default/web-*`, which several objects can share, and
+// `groupOf` returns those objects.
+//
 // docs/reference/controller-faults.md describes the faults.
 import { applyAssumptions, type Assumption } from '../assumptions.js';
 import type { NoteType, WarningType } from './acceptance.js';
@@ -46,9 +50,12 @@ export interface Circumstances {
   readonly before?: State | undefined;
   /** Defined for a fault that spans two steps. */
   readonly span?: Span | undefined;
-  /** Whether the fault restarted the controller onto old data, with the spec before an update. */
+  /** Whether the restarted controller read old data, which showed a spec from before its update. */
   readonly hidesUpdate?: boolean | undefined;
-  /** The fields that the controller also writes periodically in a clean run, without a cause. */
+  /**
+   * The fields that the controller writes from time to time even in a clean run, such as a
+   * heartbeat.
+   */
   readonly periodicWrites: readonly Subject[];
   /** Whether the clean runs disagree on the field's value after any step of the scenario. */
   readonly variesInSomeStep: (subject: Subject) => boolean;
@@ -94,7 +101,7 @@ const noteRules: readonly NoteRule[] = [
   {
     name: 'deleted-owner',
     reason: 'the controller saw a dependent disappear before it saw that the owner was gone',
-    // More objects were created, but each additional one after its owner had been deleted.
+    // `excess` counts the additional objects, except those created after their owner's deletion.
     applies: ({ type, excess = 0 }) => type === 'surplus' && excess <= 0,
   },
   {
@@ -224,9 +231,10 @@ function isHarmlessRepetition(
   if (type !== 'surplus') return false;
   // The harmful case is an object with a fixed name, such as a PersistentVolumeClaim, that was
   // deleted and created again.
-  const { uids } = groupOf(state, object);
-  const haveAllSurvived = groupOf(before, object).uids.every((uid) => uids.includes(uid));
-  return isGeneratedKey(object) || uids.length === 0 || haveAllSurvived;
+  const currentUids = groupOf(state, object).uids;
+  const earlierUids = groupOf(before, object).uids;
+  const haveAllSurvived = earlierUids.every((uid) => currentUids.includes(uid));
+  return isGeneratedKey(object) || currentUids.length === 0 || haveAllSurvived;
 }
 
 /**
@@ -236,14 +244,15 @@ function isHarmlessRepetition(
 function dependsOnHistory(difference: Difference, { span }: Circumstances): boolean {
   if (span === undefined) return false;
   const { type, field = '', side } = difference;
-  // This is about how often something was created or changed, and not about the final state.
+  // A permanent difference, such as `surplus`, is in what the controller did on the way, and not in
+  // the final state.
   if (isPermanent(difference)) return true;
   // A status or an annotation often counts generations, or records the last transition.
   if (isStatusPath(field) || /metadata\.annotations\b/.test(field)) return true;
   // An object that outlives a deletion may hold a value from before the missed step.
   if (span.endsWithDeletion) return type === 'field' && side !== 'extra';
   if (span.startsWithCreation) return isKeptFromFirstStep(difference, span);
-  // Something is missing that perhaps only the overwritten value had asked for.
+  // What is missing may be a result of the first step's value, which the controller never saw.
   return span.isOverwritten && side === 'missing';
 }
 
@@ -287,7 +296,7 @@ function describeFreshCreation(difference: Difference): string {
   return `${subject} is ${expected} after an update, but ${actual} after a fresh creation of the same spec`;
 }
 
-const assumptions = noteRules.map(
+const noteAssumptions = noteRules.map(
   ({ name, reason, applies }): Assumption<Difference, Circumstances> => ({
     name,
     explain: (difference, circumstances) =>
@@ -297,6 +306,7 @@ const assumptions = noteRules.map(
 
 /** A warning or a note. */
 export interface Remark {
+  /** The name of the rule that applies, such as `empty-is-unset`. */
   readonly type: string;
   readonly message: string;
   readonly difference: Difference;
@@ -312,7 +322,11 @@ export function classify(
   differences: readonly Difference[],
   circumstances: Circumstances,
 ): Classification {
-  const { standing, excused } = applyAssumptions(differences, assumptions, circumstances);
+  const { standing: unexcused, excused } = applyAssumptions(
+    differences,
+    noteAssumptions,
+    circumstances,
+  );
   const notes = excused.map(({ finding, assumption, explanation }) => ({
     type: assumption,
     message: `${finding.message}; ${explanation}`,
@@ -320,7 +334,7 @@ export function classify(
   }));
   const errors: Difference[] = [];
   const warnings: Remark[] = [];
-  for (const difference of standing) {
+  for (const difference of unexcused) {
     const rule = warningRules.find(({ applies }) => applies(difference, circumstances));
     if (rule === undefined) errors.push(difference);
     else warnings.push({ type: rule.name, message: rule.describe(difference), difference });

@@ -53,8 +53,9 @@ function findDifferences(result: StepResult, context: ComparisonContext): Differ
   // has new reasons to write.
   const isStepOfFault = stepIndex === fault?.endIndex;
   const before = isStepOfFault ? context.stateBeforeFault : undefined;
-  // The three faults below give the objects another history on purpose, so only differences in the
-  // present state count, and not how often an object was created or changed.
+  // `drift`, `fresh-creation` and `upgrade` give the objects another history on purpose, so it does
+  // not count how often an object was created or changed. That leaves the "correctable"
+  // differences, which are those in the present state.
   const inPresentState = differences.filter(isCorrectable);
   switch (fault?.type) {
     case 'drift':
@@ -73,12 +74,13 @@ function findDifferences(result: StepResult, context: ComparisonContext): Differ
       return [...replaced, ...rejected, ...inPresentState];
     }
     default: {
-      const writes = before && fault?.type === 'restart' ? writesBetween(before, state) : [];
+      const writesAfterRestart =
+        before && fault?.type === 'restart' ? writesBetween(before, state) : [];
       // If one step starts before the previous one is finished, less work may be needed.
       const spansTwoSteps = fault?.span !== undefined;
       const skippedWork =
         checksSkippedWork && !spansTwoSteps ? compareWork(cleanStates, state) : [];
-      return [...writes, ...differences, ...skippedWork];
+      return [...writesAfterRestart, ...differences, ...skippedWork];
     }
   }
 }

@@ -1,6 +1,9 @@
-// Says in a few words how two versions of an object differ. A finding uses this to show what the
-// write that met the fault had changed, or what old data the controller was given after a restart
-// (a "stale view"), as in `the view held App default/shop with spec.replicas: 1 (now 3)`.
+// Says in a few words how two versions of an object differ, for the details of a finding:
+//
+//   describeWrite      What the controller's write at which a fault is injected changes, as in
+//                      `status.phase from "Starting" to "Ready"`.
+//   describeStaleView  What old data (a "stale view") the controller read after a restart, as in
+//                      `the view held App default/shop with spec.replicas: 1 (now 3)`.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import type { ClusterRecorder, ObjectRecord } from '../recorder.js';
@@ -12,7 +15,9 @@ import { formatKey } from './state.js';
 const maxFields = 3;
 const maxObjects = 3;
 
-/** The spec says most about a change, and the metadata least. */
+/**
+ * Sorts the spec first, because it says most about a change, then the status, then the metadata.
+ */
 function rankOf(path: string): number {
   if (path.startsWith('metadata.')) return 2;
   return isStatusPath(path) ? 1 : 0;
@@ -29,6 +34,7 @@ function describeFields(
   const paths = changedPaths(oldFields, newFields).sort((a, b) => rankOf(a) - rankOf(b));
   const shown = paths.slice(0, maxFields).map((path) => {
     if (isSecretObject(after)) return `${path} (not shown)`;
+    // `shortenValues` returns its first argument as `actual`, and its second as `expected`.
     const { actual: oldValue, expected: newValue } = shortenValues(
       valueAt(oldFields, path),
       valueAt(newFields, path),
@@ -38,10 +44,13 @@ function describeFields(
   return paths.length > maxFields ? [...shown, `and ${paths.length - maxFields} more`] : shown;
 }
 
-/** Returns text such as `status.phase from "Starting" to "Ready"` for an update or a patch. */
+/**
+ * Describes the fields that an update or a patch has changed. For a creation, the list is empty.
+ */
 export function describeWrite(request: RequestRecord, recorder: ClusterRecorder): string[] {
+  const { group, kind, namespace, name } = request;
   const versions = recorder
-    .named(request, request.namespace, request.name)
+    .named({ group, kind }, namespace, name)
     .flatMap(({ writes }) => writes.map(({ object }) => object));
   const index = versions.findIndex(
     (it) => Number(it.metadata.resourceVersion) === request.revision,
@@ -66,11 +75,16 @@ export function describeStaleView(records: readonly ObjectRecord[], timeMs: numb
   const lines = records.flatMap((record) => {
     const { kind, latest, isGone } = record;
     const key = formatKey(kind, latest.metadata.namespace, latest.metadata.name);
-    const held = versionAt(record, timeMs);
-    if (held === undefined) return isGone ? [] : [`the view lacked the present ${key}`];
-    const state = held.metadata.deletionTimestamp === undefined ? '' : ' in its deletion';
-    if (isGone) return [`the view held ${key}${state}, which is gone by now`];
-    const fields = describeFields(held, latest, (path, was, now) => `${path}: ${was} (now ${now})`);
+    const inView = versionAt(record, timeMs);
+    if (inView === undefined) return isGone ? [] : [`the view lacked the present ${key}`];
+    const deletionSuffix =
+      inView.metadata.deletionTimestamp === undefined ? '' : ' in its deletion';
+    if (isGone) return [`the view held ${key}${deletionSuffix}, which is gone by now`];
+    const fields = describeFields(
+      inView,
+      latest,
+      (path, was, now) => `${path}: ${was} (now ${now})`,
+    );
     return fields.length === 0 ? [] : [`the view held ${key} with ${fields.join(', ')}`];
   });
   return lines.slice(0, maxObjects);

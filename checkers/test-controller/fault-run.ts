@@ -32,6 +32,7 @@ import {
   summarize,
   type Limits,
   type Observation,
+  type StepVerdict,
 } from './verdict.js';
 
 export interface FaultRunOptions {
@@ -40,7 +41,7 @@ export interface FaultRunOptions {
   readonly planned: PlannedRun | undefined;
   /** The idle time that the controller has to recover, on top of what a step normally takes. */
   readonly timeoutMs: number;
-  /** Whether the fault `skipped-work` is selected, which adds a comparison to each run. */
+  /** Whether to also report work that only the clean runs did (`--faults skipped-work`). */
   readonly checksSkippedWork: boolean;
   /** The warnings that the user has accepted with --accept. */
   readonly accept: readonly AcceptRule[];
@@ -48,7 +49,7 @@ export interface FaultRunOptions {
   readonly onSuspicion?: ((suspicion: Suspicion) => void) | undefined;
 }
 
-/** Takes the place of the fault in the steps before and after it. */
+/** Is used in the steps before and after the fault. It counts as fired, so no step waits for it. */
 const noFault: ActiveFault = { hasFired: () => true, requiredQuietMs: minQuietMs };
 
 /** A state, and what its differences from the clean runs mean. */
@@ -73,10 +74,11 @@ export class FaultRun {
   readonly #run: Run;
   readonly #options: FaultRunOptions;
   /** `options.planned` once its fault has been applied, and undefined until then. */
-  #appliedFault: PlannedRun | undefined;
+  #appliedPlan: PlannedRun | undefined;
+  /** Further lines for a finding, such as the old data that the fault showed the controller. */
   #faultDetails: readonly string[] = [];
   readonly #beforeFault: BeforeFault = { lastRequestId: 0, logLineCount: 0 };
-  /** The latest state, with the value of `Run.activity` at which it was taken. */
+  /** The latest state. It is valid until `Run.activity` changes, as it does after a write. */
   #cached: { readonly activity: string; readonly state: State } | undefined;
 
   constructor(run: Run, options: FaultRunOptions) {
@@ -94,12 +96,12 @@ export class FaultRun {
     const { steps } = run.settings.scenario;
     const stepsBeforeFault = planned === undefined ? steps : steps.slice(0, planned.index);
     for (const [stepIndex, step] of stepsBeforeFault.entries())
-      await this.#finishStep(stepIndex, step);
+      await this.#performCleanStep(stepIndex, step);
     if (planned === undefined) return undefined;
 
     // The fault itself performs the steps from `planned.index` to `planned.endIndex`.
     const fault = await this.#applyFault(planned);
-    this.#appliedFault = planned;
+    this.#appliedPlan = planned;
     this.#faultDetails = fault.details ?? planned.details ?? [];
 
     // The last of those steps, and each later one, must now end as in the clean runs.
@@ -112,13 +114,17 @@ export class FaultRun {
       }
       const deviation = await this.#waitForVerdict(stepIndex, step, isLaterStep ? noFault : fault);
       if (deviation !== undefined) return deviation;
+      // What the fault has injected into the API server must not affect the next step.
       for (const rule of run.environment.controls.faults()) rule.remove();
     }
     return undefined;
   }
 
-  /** Performs a step without a fault, and waits until it has the result of the clean runs. */
-  async #finishStep(stepIndex: number, step: Step): Promise<void> {
+  /**
+   * Performs a step without a fault, and waits until it has the result of the clean runs.
+   * @throws VariationError, which is an InconclusiveError, if it ends with another result.
+   */
+  async #performCleanStep(stepIndex: number, step: Step): Promise<void> {
     await this.#run.perform(step);
     const deviation = await this.#waitForVerdict(stepIndex, step, noFault);
     if (deviation === undefined) return;
@@ -138,23 +144,24 @@ export class FaultRun {
       planned,
       steps: run.settings.scenario.steps.slice(stepIndex, endIndex + 1),
       cleanIdleMs: startUpMs + baseline.maxCost(stepIndex).idleMs,
-      finishStep: () => this.#finishStep(stepIndex, step),
+      finishStep: () => this.#performCleanStep(stepIndex, step),
       recordState: async () => {
         this.#beforeFault.lastRequestId = run.tracker.lastId;
         this.#beforeFault.state = await this.#currentState();
         return this.#beforeFault.state;
       },
-      isReady: () => this.#isReady(),
+      isReady: () => this.#isControllerReady(),
     });
   }
 
   #limitsOf(stepIndex: number, fault: ActiveFault): Limits {
-    // A fault can perform several steps without waiting, so its last step gets the sum of them all.
+    // A fault can perform several steps without waiting in between. Its last step is then allowed
+    // the time and the writes of all of them.
     const firstIndex =
-      stepIndex === this.#appliedFault?.endIndex ? this.#appliedFault.index : stepIndex;
+      stepIndex === this.#appliedPlan?.endIndex ? this.#appliedPlan.index : stepIndex;
     const usual = this.#options.baseline.maxCost(firstIndex, stepIndex);
     // Before the fault, there is nothing to recover from.
-    const extraMs = this.#appliedFault ? this.#options.timeoutMs : this.#run.settings.quietMs;
+    const extraMs = this.#appliedPlan ? this.#options.timeoutMs : this.#run.settings.quietMs;
     return {
       timeoutMs: usual.idleMs + extraMs,
       requiredQuietMs: fault.requiredQuietMs,
@@ -175,31 +182,43 @@ export class FaultRun {
     let compared: ComparedState | undefined;
     for (;;) {
       await run.tick();
+      // This throws an InconclusiveError if the controller stays busy far beyond the timeout.
       stopwatch.checkProgress(limits.timeoutMs);
       const phase = phaseOf(stopwatch, limits);
-      if (phase === 'working' || (phase === 'quiet' && !this.#isReady())) continue;
+      if (phase === 'working' || (phase === 'quiet' && !this.#isControllerReady())) continue;
       compared = await this.#compareIfChanged(stepIndex, step, compared);
       const observation = this.#observe(phase, compared, fault, stopwatch);
       const verdict = judgeStep(observation);
-      if (verdict.type !== 'wait') this.subjects.push(...differencesOf(compared));
-      switch (verdict.type) {
-        case 'never-fired':
-          throw new NeverFiredError();
-        case 'never-ready':
-          throw new InconclusiveError('the controller did not start its watches again');
-        case 'passed':
-          if (this.#appliedFault !== undefined) this.warnings.push(...compared.warnings);
-          this.notes.push(...compared.notes);
-          return undefined;
-        case 'warning':
-          return this.#describe(stepIndex, 'warning', observation, compared);
-        case 'finding':
-          this.#checkStepWasFinished(stepIndex, observation);
-          return this.#describe(stepIndex, verdict.finding, observation, compared);
-        case 'wait':
-          if (this.#appliedFault && observation.fault === 'fired' && this.#hasQuietPeriodPassed())
-            this.#options.onSuspicion?.(createSuspicion(stepIndex, observation));
-      }
+      if (verdict.type !== 'wait')
+        return this.#concludeStep(stepIndex, verdict, observation, compared);
+      const isAfterFault = this.#appliedPlan !== undefined && observation.fault === 'fired';
+      if (isAfterFault && this.#hasQuietPeriodPassed())
+        this.#options.onSuspicion?.(createSuspicion(stepIndex, observation));
+    }
+  }
+
+  /** Records what differed, and returns the step's deviation, or undefined if it has passed. */
+  #concludeStep(
+    stepIndex: number,
+    verdict: Exclude<StepVerdict, { type: 'wait' }>,
+    observation: Observation,
+    compared: ComparedState,
+  ): Deviation | undefined {
+    this.subjects.push(...differencesOf(compared));
+    switch (verdict.type) {
+      case 'never-fired':
+        throw new NeverFiredError();
+      case 'never-ready':
+        throw new InconclusiveError('the controller did not start its watches again');
+      case 'passed':
+        if (this.#appliedPlan !== undefined) this.warnings.push(...compared.warnings);
+        this.notes.push(...compared.notes);
+        return undefined;
+      case 'warning':
+        return this.#createDeviation(stepIndex, 'warning', observation, compared);
+      case 'finding':
+        this.#throwIfStepEndedEarly(stepIndex, observation);
+        return this.#createDeviation(stepIndex, verdict.finding, observation, compared);
     }
   }
 
@@ -209,7 +228,8 @@ export class FaultRun {
     previous: ComparedState | undefined,
   ): Promise<ComparedState> {
     const state = await this.#currentState();
-    // A wait condition may concern a field that is not compared, and changes without activity.
+    // A step's wait conditions are checked every time, because they may read a field that the
+    // state leaves out.
     if (previous?.state === state && step.conditions.length === 0) return previous;
     const unmet = await unmetConditions(this.#run, step);
     return this.#compare({ stepIndex, state, unmetConditions: unmet });
@@ -230,7 +250,7 @@ export class FaultRun {
     return {
       phase,
       fault: fault.hasFired() ? 'fired' : whyNotFired,
-      controller: this.#isReady() ? 'ready' : whyNotReady,
+      controller: this.#isControllerReady() ? 'ready' : whyNotReady,
       // Only a verdict at the timeout needs this, and reading all requests at each tick is costly.
       hasResumed: phase !== 'quiet' && this.#hasResumed(),
       errors,
@@ -243,10 +263,10 @@ export class FaultRun {
 
   /** Whether the controller has changed something since the last request that a fault affected. */
   #hasResumed(): boolean {
-    const last = this.#run
+    const lastChangeOrFault = this.#run
       .requests(this.#beforeFault.lastRequestId)
       .findLast(({ changed, fault }) => changed === true || fault !== undefined);
-    return last !== undefined && last.fault === undefined;
+    return lastChangeOrFault !== undefined && lastChangeOrFault.fault === undefined;
   }
 
   /** A snapshot lists every written kind, so it is reused until something happens. */
@@ -260,7 +280,7 @@ export class FaultRun {
   }
 
   /** Whether the controller has opened its usual watches. Until then, its silence means nothing. */
-  #isReady(): boolean {
+  #isControllerReady(): boolean {
     const run = this.#run;
     const watched = new Set(run.tracker.watches().map(resourceNameOf));
     return (
@@ -273,7 +293,7 @@ export class FaultRun {
   #compare(result: StepResult): ComparedState {
     const classification = compareStep(result, {
       baseline: this.#options.baseline,
-      fault: this.#appliedFault,
+      fault: this.#appliedPlan,
       stateBeforeFault: this.#beforeFault.state,
       requestsSinceFault: () => this.#run.requests(this.#beforeFault.lastRequestId),
       checksSkippedWork: this.#options.checksSkippedWork,
@@ -285,7 +305,7 @@ export class FaultRun {
    * A write after a restart is a finding only if the controller had really finished the step.
    * @throws InconclusiveError if a clean run made the same writes, only one step later.
    */
-  #checkStepWasFinished(stepIndex: number, { errors }: Observation): void {
+  #throwIfStepEndedEarly(stepIndex: number, { errors }: Observation): void {
     const writes = errors.filter(({ type }) => type === 'write');
     if (writes.length === 0) return;
     const cleanStates = this.#options.baseline.statesOfFirstRun;
@@ -297,7 +317,7 @@ export class FaultRun {
     );
   }
 
-  #describe(
+  #createDeviation(
     stepIndex: number,
     type: Deviation['type'],
     observation: Observation,
@@ -330,7 +350,7 @@ export class FaultRun {
     const summary = summarize(findingType, observation, { timeoutMs, lastExit });
     const step = settings.scenario.steps[stepIndex];
     const isAtOtherStep =
-      this.#appliedFault && step !== undefined && step !== this.#appliedFault.step;
+      this.#appliedPlan && step !== undefined && step !== this.#appliedPlan.step;
     return isAtOtherStep ? `${summary}, at the end of ${describeStep(step)}` : summary;
   }
 }
@@ -339,7 +359,8 @@ export class FaultRun {
 function continuesWith({ type }: PlannedRun, step: Step): boolean {
   // The damage of these two faults is only a warning, and would cause errors in later steps.
   if (type === 'drift' || type === 'fresh-creation') return false;
-  // A step that was appended to create the deleted samples again serves only its own faults.
+  // The scenario may end with an added step that creates the deleted samples again. It is performed
+  // only by the runs whose fault is in that step.
   return step.isRecreation !== true;
 }
 

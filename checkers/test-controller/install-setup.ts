@@ -25,7 +25,8 @@ const plainLaunch: Launch = { env: {}, wrap: (command) => [...command] };
 
 /**
  * Installs the manifests, and returns how to start the controller's command in that cluster.
- * @param objects Copies of the objects of `settings.setup`, in the same order. They may be changed.
+ * @param objects This run's own copies of the objects of `settings.setup`, in the same order. With
+ *   --as-pod, this function changes the Deployment among them.
  * @throws UsageError if the cluster rejects a manifest.
  */
 export async function installSetup(
@@ -42,13 +43,13 @@ export async function installSetup(
   ];
   if (pod === undefined || standIn === undefined) {
     await install(client, manifests);
-    if (serviceAccount !== undefined) await checkServiceAccount(client, serviceAccount);
+    if (serviceAccount !== undefined) await requireServiceAccount(client, serviceAccount);
     return plainLaunch;
   }
 
   // cert-manager does not run in the test cluster, so the Secrets of Certificates are created here.
   const secrets = issueCertificates(objects).map((object) => ({ object, source: 'cert-manager' }));
-  // Each replica would need a process of its own.
+  // The command runs as one process, so it can stand in for only one replica.
   for (const object of objects)
     if (isDeploymentOf(pod, object)) getOrCreateObject(object, 'spec')['replicas'] = 1;
   // The webhooks come last, because nothing serves them until the Pod exists.
@@ -86,7 +87,10 @@ async function install(client: LocalClient, manifests: readonly SourceManifest[]
   });
 }
 
-async function checkServiceAccount(client: LocalClient, account: ServiceAccountRef): Promise<void> {
+async function requireServiceAccount(
+  client: LocalClient,
+  account: ServiceAccountRef,
+): Promise<void> {
   await client
     .get({ apiVersion: 'v1', kind: 'ServiceAccount', ...account })
     .catch((error: unknown) => {

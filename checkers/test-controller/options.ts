@@ -39,7 +39,7 @@ export type OptionNamer = (option: OptionName) => string;
 export const flagOf: OptionNamer = (option) =>
   `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
-/** An option's value does not fit the manifests or the runs. The message names its flag. */
+/** A well-formed value has proved wrong, such as a --service-account that no manifest defines. */
 export class OptionError extends UsageError {
   readonly option: OptionName;
   readonly problem: string;
@@ -55,8 +55,9 @@ export class OptionError extends UsageError {
 export interface ResolvedOptions {
   readonly nameOf: OptionNamer;
   readonly command: readonly string[];
-  /** In these two, commas separate the paths. */
+  /** Comma-separated paths. */
   readonly filename: string | undefined;
+  /** Comma-separated paths. */
   readonly sample: string | undefined;
   readonly kustomize: string | undefined;
   /** A string selects one of several Deployments. */
@@ -67,7 +68,10 @@ export interface ResolvedOptions {
   readonly scenario: string | undefined;
   readonly namespace: string;
   readonly serviceAccount: { namespace: string | undefined; name: string } | undefined;
-  /** Undefined if the user has named none. `default` and `all` are expanded. */
+  /**
+   * Undefined if the user has named none. The sets `default` and `all` are replaced by their
+   * faults.
+   */
   readonly faults: readonly FaultType[] | undefined;
   readonly upgradeFrom: string | undefined;
   readonly replay: string | undefined;
@@ -125,7 +129,7 @@ const optionTypes: Readonly<Record<OptionName, OptionType>> = {
 /** Whether the flag works without a value, as `--as-pod` does. It then takes one only after `=`. */
 export const isSwitch = (option: OptionName): boolean => optionTypes[option] === aSwitch;
 
-/** The options that have a flag. Safe because the table has exactly these keys. */
+/** The options that have a flag. The cast is safe because `optionTypes` has no other keys. */
 export const flagOptions = (Object.keys(optionTypes) as OptionName[]).filter(
   (option) => !['command', 'onProgress', 'signal'].includes(option),
 );
@@ -155,7 +159,7 @@ export function resolveOptions(
         throw new UsageError(`${problem}: ${errorMessage(error)}`, option);
       }
     });
-  const parse = <T>(option: OptionName, parser: Parser<T>): T | undefined =>
+  const parseOne = <T>(option: OptionName, parser: Parser<T>): T | undefined =>
     parseEach(option, parser)[0];
   const parsePaths = (option: OptionName): string | undefined =>
     parseEach(option, nonEmpty).join(',') || undefined;
@@ -165,30 +169,30 @@ export function resolveOptions(
     command: options.command,
     filename: parsePaths('filename'),
     sample: parsePaths('sample'),
-    kustomize: parse('kustomize', nonEmpty),
-    asPod: parse('asPod', parsePodSelection) ?? false,
+    kustomize: parseOne('kustomize', nonEmpty),
+    asPod: parseOne('asPod', parsePodSelection) ?? false,
     fillVolume: parseEach('fillVolume', nonEmpty),
-    webhooks: parse('webhooks', boolean) ?? false,
-    scenario: parse('scenario', nonEmpty),
-    namespace: parse('namespace', nonEmpty) ?? 'default',
-    serviceAccount: parse('serviceAccount', parseServiceAccount),
+    webhooks: parseOne('webhooks', boolean) ?? false,
+    scenario: parseOne('scenario', nonEmpty),
+    namespace: parseOne('namespace', nonEmpty) ?? 'default',
+    serviceAccount: parseOne('serviceAccount', parseServiceAccount),
     faults: faults.length === 0 ? undefined : faults,
-    upgradeFrom: parse('upgradeFrom', nonEmpty),
-    replay: parse('replay', nonEmpty),
+    upgradeFrom: parseOne('upgradeFrom', nonEmpty),
+    replay: parseOne('replay', nonEmpty),
     accept: parseEach('accept', parseAcceptRules).flat(),
     ignore: parseEach('ignore', (text) => list(text).map(parseIgnoreRule)).flat(),
     exec: parseEach('exec', parseExecRule),
     optionalPermission: parseEach('optionalPermission', parsePermissions).flat(),
-    failOnWarning: parse('failOnWarning', boolean) ?? false,
-    failOnNote: parse('failOnNote', boolean) ?? false,
-    parallel: parse('parallel', integerIn(1, 64)),
-    timeBudgetMs: parse('timeBudget', durationIn(1, dayMs)),
-    timeoutMs: parse('timeout', durationIn(100, dayMs)),
-    quietPeriodMs: parse('quietPeriod', durationIn(100, 3600_000)) ?? 3000,
+    failOnWarning: parseOne('failOnWarning', boolean) ?? false,
+    failOnNote: parseOne('failOnNote', boolean) ?? false,
+    parallel: parseOne('parallel', integerIn(1, 64)),
+    timeBudgetMs: parseOne('timeBudget', durationIn(1, dayMs)),
+    timeoutMs: parseOne('timeout', durationIn(100, dayMs)),
+    quietPeriodMs: parseOne('quietPeriod', durationIn(100, 3600_000)) ?? 3000,
     kubernetesVersion:
-      parse('kubernetesVersion', parseRelease) ?? releaseFromEnvironment(process.env),
-    simulatedNodes: parse('simulatedNodes', integerIn(1, 5000)) ?? 3,
-    podBehaviorFile: parse('podBehaviorFile', nonEmpty),
+      parseOne('kubernetesVersion', parseRelease) ?? releaseFromEnvironment(process.env),
+    simulatedNodes: parseOne('simulatedNodes', integerIn(1, 5000)) ?? 3,
+    podBehaviorFile: parseOne('podBehaviorFile', nonEmpty),
   };
 }
 

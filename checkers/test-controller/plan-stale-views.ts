@@ -3,16 +3,22 @@
 // resourceVersion=0 can return any earlier state, which is called a "stale view" here. For example,
 // the controller may see a deleted object again, and clean up after it a second time.
 //
-// A view shows one `edge` of a step's action. `before` is the settled state that the action found.
-// `after` is the start of the step: the action is done, and the controller has not reacted yet. The
-// `baseline` holds the requests and objects of the runs without a fault.
+// Each step starts with an action, such as an apply. A `staleView` names the reads that get old
+// data (`matches`), and the moment that they show, as a `step` and an `edge` of its action:
+//
+//   edge: 'before'  Just before the action, when the previous step has settled.
+//   edge: 'after'   Just after the action, before the controller reacts. The descriptions call this
+//                   "the start of the step".
+//
+// The `baseline` holds the requests and objects of the runs without a fault. A run's
+// `notApplicable` is the reason why its fault cannot affect this controller, if there is one.
 import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
 import { isUpdatedByStep } from './journal.js';
 import type { PlannedRun, StepContext } from './planned-run.js';
 import { acceptsStaleData, resourceNameOf, resourcesOf } from './request-records.js';
 
-const neverStale = 'the controller never lists with resourceVersion=0';
+const noStaleListsReason = 'the controller never lists with resourceVersion=0';
 /** An empty match selects every request. */
 const allResources: readonly RequestMatch[] = [{}];
 
@@ -27,13 +33,14 @@ export function planStaleList({
   return createRun('stale-list', {
     description: 'restart onto a stale list when the step is finished',
     staleView: { matches: allResources, step: steps[index - 1] ?? step, edge: 'after' },
-    notApplicable: baseline.requests.some(acceptsStaleData) ? undefined : neverStale,
+    notApplicable: baseline.requests.some(acceptsStaleData) ? undefined : noStaleListsReason,
   });
 }
 
 /**
- * Plans the fault `stale-view`, in which only the kinds that the steps write are stale. With
- * everything stale, an early conflict often keeps a controller from doing harm.
+ * Plans the fault `stale-view`, in which only the kinds that the steps write are stale. It finds
+ * bugs that `stale-list` misses: if all kinds are stale, a write often fails with a conflict before
+ * the controller can do harm.
  */
 export function planStaleViews(context: StepContext): PlannedRun[] {
   const { baseline, steps, step, index, createRun } = context;
@@ -42,11 +49,12 @@ export function planStaleViews(context: StepContext): PlannedRun[] {
     .flat()
     .flatMap((checkpoint) => checkpoint.streamedResources);
   const matches = selectStaleResources(context, streamedResources);
-  const notApplicable = matches.length === 0 ? `${neverStale} what the steps write` : undefined;
+  const notApplicable =
+    matches.length === 0 ? `${noStaleListsReason} what the steps write` : undefined;
   const changed = baseline.changedByStep(index);
   // A view from before an update makes even a correct controller roll back for a moment, so the
   // traces of that are only warnings. See `stale-rollback` in assumptions.ts.
-  const isUpdate = changed.length > 0 && changed.every(isUpdatedByStep);
+  const isUpdateOnlyStep = changed.length > 0 && changed.every(isUpdatedByStep);
   const previous = steps[index - 1] ?? step;
   const prefix = "restart onto a view of the scenario's objects from";
   const runs = [
@@ -54,7 +62,7 @@ export function planStaleViews(context: StepContext): PlannedRun[] {
       idSuffix: 'previous',
       description: `${prefix} the start of the previous step`,
       staleView: { matches, step: previous, edge: 'after' },
-      hidesUpdate: isUpdate,
+      hidesUpdate: isUpdateOnlyStep,
       notApplicable,
     }),
     // Here the objects have their finalizers and status, so no conflicting write stops the controller.
@@ -62,7 +70,7 @@ export function planStaleViews(context: StepContext): PlannedRun[] {
       idSuffix: 'settled',
       description: `${prefix} the settled state before this step`,
       staleView: { matches, step, edge: 'before' },
-      hidesUpdate: isUpdate,
+      hidesUpdate: isUpdateOnlyStep,
       notApplicable,
     }),
     createRun('stale-view', {
@@ -72,15 +80,16 @@ export function planStaleViews(context: StepContext): PlannedRun[] {
       notApplicable,
     }),
   ];
-  // `stale-list` covers all kinds for a client that does not stream its lists.
+  // A view of all kinds is normally left to `stale-list`. That fault does not affect streaming
+  // lists, so a controller that uses them gets such a run here.
   if (streamedResources.length === 0) return runs;
-  const allKinds = createRun('stale-view', {
+  const allKindsRun = createRun('stale-view', {
     idSuffix: 'all',
     description: 'restart onto a view of all objects from the start of the previous step',
     staleView: { matches: allResources, step: previous, edge: 'after' },
-    hidesUpdate: isUpdate,
+    hidesUpdate: isUpdateOnlyStep,
   });
-  return [...runs, allKinds];
+  return [...runs, allKindsRun];
 }
 
 /** Selects the resources that the steps write, if the controller could read a stale list of them. */

@@ -18,7 +18,10 @@ export const isWatch = (record: RequestRecord): boolean =>
 export const acceptsStaleData = ({ verb, resourceVersion }: RequestRecord): boolean =>
   verb === 'list' && resourceVersion === '0';
 
-/** Maps each resource of the requests, such as `deployments.apps`, to a fault rule's match for it. */
+/**
+ * Returns the distinct resources of the requests by name, such as `deployments.apps`. Each value is
+ * a filter with which a fault can select the requests for that resource.
+ */
 export const resourcesOf = (records: readonly RequestRecord[]): Map<string, RequestMatch> =>
   new Map(
     records.map(({ group, resource }) => [

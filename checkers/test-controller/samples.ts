@@ -1,7 +1,9 @@
 // Reads the objects of one --sample, which is a file or a directory that test-controller applies to
 // give the controller work. A directory with a kustomization stands for what `kubectl apply -k`
-// applies, because kubebuilder projects keep alternatives and drafts beside it. A note is a line
-// for the report, and its `assumption` is its type.
+// applies, because kubebuilder projects keep alternatives and drafts beside it.
+//
+// A `SweepNote` is a note for the report. Its `assumption` names the type of note, such as
+// `sample-defined-twice`.
 import { readFile } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import {
@@ -30,28 +32,36 @@ export interface Sample {
 
 export async function readSample(path: string, signal?: AbortSignal): Promise<Sample> {
   const kustomization = findKustomizationFile(path);
-  if (kustomization === undefined) return readPlainSample(path, []);
-  let reason = 'its kustomization lists no objects';
+  if (kustomization === undefined) return readPlainSample(path);
   try {
     const manifests = await renderKustomization(path, signal);
     if (manifests.length > 0)
       return { path, manifests, unlistedFiles: await findUnlistedFiles(kustomization), notes: [] };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    reason = error.message;
+    return fallBackToPlainFiles(path, error.message);
   }
+  return fallBackToPlainFiles(path, 'its kustomization lists no objects');
+}
+
+async function readPlainSample(path: string): Promise<Sample> {
+  return { path, manifests: await loadSources([path]), unlistedFiles: [], notes: [] };
+}
+
+async function fallBackToPlainFiles(path: string, reason: string): Promise<Sample> {
+  const sample = await readPlainSample(path);
   const message = `${path} was read as plain files, because ${reason}`;
-  return readPlainSample(path, [{ assumption: 'kustomization-not-rendered', message }]);
+  return { ...sample, notes: [{ assumption: 'kustomization-not-rendered', message }] };
 }
 
-async function readPlainSample(path: string, notes: readonly SweepNote[]): Promise<Sample> {
-  return { path, manifests: await loadSources([path]), unlistedFiles: [], notes };
-}
-
-/** Any string of a kustomization may be a path: of a resource, a patch or a generator's input. */
+/**
+ * Returns the manifest files in a kustomization's directory that it does not list. Each of its
+ * strings counts as a path, because it may name a resource, a patch or a generator's input.
+ */
 async function findUnlistedFiles(kustomization: string): Promise<string[]> {
   const directory = join(kustomization, '..');
-  const documents = readDocuments(await readFile(kustomization), kustomization, () => undefined);
+  const ignoreWarning = (): void => undefined;
+  const documents = readDocuments(await readFile(kustomization), kustomization, ignoreWarning);
   const listed = documents
     .flatMap(({ value }) => stringsOf(value))
     // A generator's file may have the form KEY=PATH.
@@ -78,20 +88,20 @@ export function findSampleConflicts(
   const installed = groupByObject(setup, defaultNamespace);
   const notes: SweepNote[] = [];
   for (const sample of samples)
-    for (const [key, versions] of groupByObject(sample.manifests, defaultNamespace)) {
-      const { kind = '', metadata } = versions[0]?.object ?? {};
+    for (const [key, definitions] of groupByObject(sample.manifests, defaultNamespace)) {
+      const { kind = '', metadata } = definitions[0]?.object ?? {};
       const name = `${kind} ${metadata?.name ?? ''}`;
-      const sources = versions.map(({ source }) => source).join(' and ');
-      if (versions.length > 1)
+      const sources = definitions.map(({ source }) => source).join(' and ');
+      if (definitions.length > 1)
         notes.push({
           assumption: 'sample-defined-twice',
           message: `${name} is defined by ${sources}, so the controller may or may not see the earlier version; give each file its own --sample`,
         });
-      const source = installed.get(key)?.[0]?.source;
-      if (source !== undefined)
+      const setupSource = installed.get(key)?.[0]?.source;
+      if (setupSource !== undefined)
         notes.push({
           assumption: 'sample-already-installed',
-          message: `${name} of ${sample.path} is already installed from ${source}, so its creation is not tested`,
+          message: `${name} of ${sample.path} is already installed from ${setupSource}, so its creation is not tested`,
         });
     }
   return notes;

@@ -1,7 +1,7 @@
 // Reads the set-up manifests (-f and -k), such as CRDs and RBAC, which are installed in each test
 // cluster before the controller starts. With --as-pod, it also chooses the container whose place
-// the user's command takes. Where the test will differ from a real installation, it returns a note
-// for the report, whose `assumption` is the note's type.
+// the user's command takes. Where the test will differ from a real installation, it returns a
+// `SweepNote` for the report. Its `assumption` names the type of note, such as `unknown-kind`.
 import { existsSync } from 'node:fs';
 import { getObject } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
@@ -13,7 +13,7 @@ import { UsageError } from '../../runtime/flag-parser.js';
 import { findProgram, isWindows } from '../../runtime/programs.js';
 import { findKustomization, renderKustomization } from '../kustomize.js';
 import type { SweepNote } from './acceptance.js';
-import { findUnknownKinds, standInCrd } from '../unknown-kinds.js';
+import { findUnknownKinds, standInCrd, type UnknownKind } from '../unknown-kinds.js';
 import { isEmulatedKind } from './pod/certificates.js';
 import { planPod, type PodPlan } from './pod/plan.js';
 import { probeSandbox } from './pod/sandbox.js';
@@ -25,7 +25,7 @@ export interface SetupOptions {
   /** `true`, `DEPLOYMENT` or `NAMESPACE/DEPLOYMENT`, if the command stands in for a container. */
   readonly asPod: string | boolean | undefined;
   readonly fillVolume?: readonly string[];
-  /** Whether all webhooks go to the command, although it does not stand in for a container. */
+  /** Whether --webhooks is set, which sends all webhook calls to the command without --as-pod. */
   readonly hasWebhooks: boolean;
   readonly namespace: string;
   readonly command: readonly string[];
@@ -38,7 +38,10 @@ export interface Setup {
   readonly notes: readonly SweepNote[];
 }
 
-/** The server ignores the namespace of a cluster-scoped object. */
+/**
+ * Fills in a missing namespace. That is harmless if the kind is cluster-scoped: the server ignores
+ * it.
+ */
 export const inNamespace = (object: KubeObject, namespace: string): KubeObject =>
   object.metadata.namespace ? object : { ...object, metadata: { ...object.metadata, namespace } };
 
@@ -47,32 +50,42 @@ export async function loadSetup(options: SetupOptions): Promise<Setup> {
   const { files, kustomization, asPod = false, fillVolume, namespace, command, signal } = options;
   const rendered =
     kustomization === undefined ? [] : await renderKustomization(kustomization, signal);
-  // kubebuilder keeps partial CRDs, which are kustomize patches, next to the complete ones.
-  const loaded = (await loadSources(files)).filter(
-    ({ object }) => !isCrd(object) || getObject(object, 'spec')?.['group'] !== undefined,
-  );
+  const loaded = (await loadSources(files)).filter(({ object }) => !isPartialCrd(object));
   const manifests = [...rendered, ...loaded];
   const objects = manifests.map(({ object }) => inNamespace(object, namespace));
   const pod =
     asPod === false
       ? undefined
       : planPod(asPod, objects, { sandbox: await probeSandbox(), command, fillVolume });
-  // A project's own manifests often use the kinds of other projects, such as a ServiceMonitor. Each
-  // gets a CRD that accepts any object, and a note unless --as-pod does cert-manager's work for it.
-  const isProject = kustomization !== undefined || pod !== undefined;
-  const unknownKinds = isProject ? findUnknownKinds(manifests.map(({ object }) => object)) : [];
+  // With -k or --as-pod, the manifests are a project's whole installation. That often uses the
+  // kinds of other projects, such as a ServiceMonitor. Each of those gets a CRD that accepts any
+  // object.
+  const isWholeInstallation = kustomization !== undefined || pod !== undefined;
+  const unknownKinds = isWholeInstallation
+    ? findUnknownKinds(manifests.map(({ object }) => object))
+    : [];
   const permissiveCrds = unknownKinds.map((it) => ({ object: standInCrd(it), source: it.kind }));
-  const assumedKinds = unknownKinds.filter((it) => pod === undefined || !isEmulatedKind(it));
+  const callsAllWebhooks = options.hasWebhooks && pod === undefined;
   const notes = [
     ...(pod?.notes ?? []),
     ...files.filter((path) => findKustomization(path) !== undefined).map(unrenderedNote),
-    ...assumedKinds.map(({ kind, group }): SweepNote => ({
-      assumption: 'unknown-kind',
-      message: `no manifest defines ${kind}.${group}; assuming that the cluster has its CRD, and that its objects are valid`,
-    })),
-    ...(options.hasWebhooks && pod === undefined ? [] : uncalledWebhookNotes(objects, pod)),
+    ...unknownKindNotes(unknownKinds, pod),
+    ...(callsAllWebhooks ? [] : uncalledWebhookNotes(objects, pod)),
   ];
   return { manifests: [...permissiveCrds, ...manifests], pod, notes };
+}
+
+/** kubebuilder keeps partial CRDs, which are kustomize patches, next to the complete ones. */
+const isPartialCrd = (object: KubeObject): boolean =>
+  isCrd(object) && getObject(object, 'spec')?.['group'] === undefined;
+
+function unknownKindNotes(kinds: readonly UnknownKind[], pod: PodPlan | undefined): SweepNote[] {
+  // --as-pod emulates cert-manager, so a kind such as Certificate then needs no note.
+  const notEmulated = pod === undefined ? kinds : kinds.filter((it) => !isEmulatedKind(it));
+  return notEmulated.map(({ kind, group }) => ({
+    assumption: 'unknown-kind',
+    message: `no manifest defines ${kind}.${group}; assuming that the cluster has its CRD, and that its objects are valid`,
+  }));
 }
 
 const unrenderedNote = (path: string): SweepNote => ({
@@ -100,12 +113,12 @@ export class MissingProgramError extends UsageError {}
 
 /** @throws MissingProgramError if the command's program cannot be run. */
 export function checkProgram([program = '']: readonly string[]): void {
-  // Windows also starts programs from the working directory, so there only the start can tell.
+  // Windows also starts programs from the working directory, so a search of PATH proves nothing.
   if (isWindows || findProgram(program) !== undefined) return;
   const name = JSON.stringify(program);
   if (program.includes('/') && existsSync(program))
     throw new MissingProgramError(`${name} is not an executable file`);
-  const hint = /\s/.test(program) ? '; for a shell command, use sh -c "..."' : '';
-  const build = /^(?:\.\/)?bin\//.test(program) ? '; build it first, as with make build' : '';
-  throw new MissingProgramError(`${name} not found${hint || build}`);
+  const shellHint = /\s/.test(program) ? '; for a shell command, use sh -c "..."' : '';
+  const buildHint = /^(?:\.\/)?bin\//.test(program) ? '; build it first, as with make build' : '';
+  throw new MissingProgramError(`${name} not found${shellHint || buildHint}`);
 }

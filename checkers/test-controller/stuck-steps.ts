@@ -33,7 +33,8 @@ export function findStuckSteps(baseline: Baseline, steps: readonly Step[]): Stuc
   for (const [index, step] of steps.entries()) {
     const signsByRun = baseline.checkpoints(index).map((it) => findSigns(it, baseline));
     const isStuckInEveryRun = signsByRun.every((signs) => signs.length > 0);
-    const sign = signsByRun[0]?.[0];
+    const [signsOfFirstRun = []] = signsByRun;
+    const [sign] = signsOfFirstRun;
     if (!isStuckInEveryRun || sign === undefined) continue;
     const { reason, evidence } = sign;
     const message = `the clean runs look stuck in ${describeStep(step)}: ${evidence}; assuming that this is the intended result`;
@@ -87,13 +88,16 @@ function findUnreachablePods({ log, snapshot }: Checkpoint): Sign[] {
   const services = snapshot.histories
     .filter(({ group, kind }) => group === '' && kind === 'Service')
     .map(({ latest: { metadata } }) => `${metadata.name ?? ''}.${metadata.namespace ?? ''}`);
-  // A host is an IP address that the cluster has assigned, or a name such as `db.default.svc`.
+  // `assigned` maps each value that the cluster has chosen to a placeholder for its type.
+  const isAssignedIp = (host: string): boolean => snapshot.assigned.get(host) === masks.address;
+  // A host is an IP address, or a name such as `db.default.svc` or `db.default`.
   const isInCluster = (host: string): boolean =>
-    snapshot.assigned.get(host) === masks.address ||
+    isAssignedIp(host) ||
     /\.(?:svc|pod)\b/.test(host) ||
     services.some((name) => host.endsWith(name));
+  const wordsOf = (text: string): string[] => text.match(/[\w.-]+/g) ?? [];
   const line = log.findLast(
-    (text) => connectionFailure.test(text) && (text.match(/[\w.-]+/g) ?? []).some(isInCluster),
+    (text) => connectionFailure.test(text) && wordsOf(text).some(isInCluster),
   );
   if (line === undefined) return [];
   const reason = 'the controller cannot connect to its Pods';
@@ -125,6 +129,7 @@ const failingConditions = new Set([
 ]);
 
 function findFailingConditions({ snapshot }: Checkpoint, baseline: Baseline): Sign[] {
+  // An object is "touched" if the controller or a step has written it.
   const live = snapshot.histories.filter(
     ({ exists, isTouched, latest }) => exists && isTouched && !latest.metadata.deletionTimestamp,
   );
@@ -132,8 +137,9 @@ function findFailingConditions({ snapshot }: Checkpoint, baseline: Baseline): Si
     getObjects(history.latest, 'status', 'conditions').flatMap((condition) => {
       const state = `${getString(condition, 'type')}=${getString(condition, 'status')}`;
       if (!failingConditions.has(state)) return [];
-      const cause = getString(condition, 'reason');
-      const text = `${baseline.keyOf(history, snapshot)} has ${state}${cause && ` (${cause})`}`;
+      const conditionReason = getString(condition, 'reason');
+      const suffix = conditionReason === '' ? '' : ` (${conditionReason})`;
+      const text = `${baseline.keyOf(history, snapshot)} has ${state}${suffix}`;
       return [{ reason: text, evidence: text }];
     }),
   );

@@ -9,11 +9,15 @@ import { isCorrectable, type Difference } from './difference.js';
 import { seconds } from './stopwatch.js';
 import type { ControllerFindingType } from './types.js';
 
-/** The time without activity that is enough after a step without a fault, or at the timeout. */
+/**
+ * For how long nothing must happen before a step without a fault is compared. A step that has
+ * reached its timeout also waits for such a pause.
+ */
 export const minQuietMs = 200;
 
 /** The measurements since the step's action. */
 export interface Progress {
+  /** The real time. */
   readonly wallMs: number;
   readonly idleMs: number;
   /** The idle time since the last activity. */
@@ -38,18 +42,21 @@ export interface Limits {
 export type Phase = 'working' | 'quiet' | 'timed-out' | 'write-loop';
 
 export function phaseOf(progress: Progress, limits: Limits): Phase {
-  const isQuiet = progress.quietForMs >= limits.requiredQuietMs;
-  const hasTooManyWrites = progress.writeCount > limits.maxWrites;
-  if (!isQuiet && hasTooManyWrites && progress.wallMs >= limits.timeoutMs) return 'write-loop';
-  if (progress.idleMs >= limits.timeoutMs && progress.quietForMs >= minQuietMs) return 'timed-out';
+  const { wallMs, idleMs, quietForMs, writeCount } = progress;
+  const isQuiet = quietForMs >= limits.requiredQuietMs;
+  const keepsWriting = !isQuiet && writeCount > limits.maxWrites;
+  // Hardly any idle time may pass in a write loop, so its timeout counts real time.
+  if (keepsWriting && wallMs >= limits.timeoutMs) return 'write-loop';
+  if (idleMs >= limits.timeoutMs && quietForMs >= minQuietMs) return 'timed-out';
   return isQuiet ? 'quiet' : 'working';
 }
 
 export interface Observation {
   readonly phase: Exclude<Phase, 'working'>;
   /**
-   * A fault has `fired` once it has affected the controller. A `pending` one still may, and an
-   * `overdue` one has not although the controller has been quiet for the whole --quiet-period.
+   * - `fired`: the fault has affected the controller.
+   * - `pending`: it has not fired yet.
+   * - `overdue`: it has not fired, and the controller has been quiet for the whole --quiet-period.
    */
   readonly fault: 'fired' | 'pending' | 'overdue';
   /** `starting` has yet to open its watches, and so has not had a chance to act. */
@@ -62,17 +69,19 @@ export interface Observation {
 }
 
 export type StepVerdict =
-  | { readonly type: 'wait' | 'passed' | 'warning' }
+  | { readonly type: 'wait' }
+  | { readonly type: 'passed' | 'warning' }
   /** The attempt is inconclusive: the fault, or the controller, never got its chance. */
   | { readonly type: 'never-fired' | 'never-ready' }
   | { readonly type: 'finding'; readonly finding: ControllerFindingType };
 
 /** Pairs each type of difference that cannot be undone with its finding, the most telling first. */
 const permanentFindings = [
-  ['write', 'writes-after-restart'],
-  ['replaced', 'replaced-in-upgrade'],
-  ['surplus', 'extra-creations'],
-  ['changes', 'different-end-state'],
+  { differenceType: 'write', findingType: 'writes-after-restart' },
+  { differenceType: 'replaced', findingType: 'replaced-in-upgrade' },
+  { differenceType: 'surplus', findingType: 'extra-creations' },
+  // A random value, such as a password, was generated again.
+  { differenceType: 'changes', findingType: 'different-end-state' },
 ] as const;
 
 export function judgeStep(observation: Observation): StepVerdict {
@@ -82,20 +91,21 @@ export function judgeStep(observation: Observation): StepVerdict {
     finding: type,
   });
   const hasTimedOut = phase !== 'quiet';
-  const isAsExpected = ![...errors, ...warnings].some(isCorrectable);
+  // A correctable difference is one in the present state, such as a missing ConfigMap.
+  const isStateAsExpected = ![...errors, ...warnings].some(isCorrectable);
   // The state proves nothing until the fault has fired.
   if (fault !== 'fired') {
-    const hasFinishedWithoutFault = isAsExpected && fault === 'overdue';
+    const hasFinishedWithoutFault = isStateAsExpected && fault === 'overdue';
     return { type: hasTimedOut || hasFinishedWithoutFault ? 'never-fired' : 'wait' };
   }
   if (phase === 'write-loop') return finding('never-at-rest');
-  for (const [type, permanent] of permanentFindings)
-    if (errors.some((error) => error.type === type)) return finding(permanent);
-  if (isAsExpected && controller === 'ready') return { type: 'passed' };
+  for (const { differenceType, findingType } of permanentFindings)
+    if (errors.some(({ type }) => type === differenceType)) return finding(findingType);
+  if (isStateAsExpected && controller === 'ready') return { type: 'passed' };
   if (!hasTimedOut) return { type: 'wait' };
   // The timeout has passed, and the state is still wrong or the controller not ready.
   if (controller === 'crash-looping') return finding('no-recovery');
-  if (isAsExpected) return { type: 'never-ready' };
+  if (isStateAsExpected) return { type: 'never-ready' };
   if (errors.length === 0) return { type: 'warning' };
   if (errors.some(({ type }) => type === 'rejected')) return finding('rejected-in-upgrade');
   if (errors.every(({ type }) => type === 'skipped')) return finding('skipped-work');

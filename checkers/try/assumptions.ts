@@ -34,6 +34,7 @@ type Explanation = string | false | undefined;
 /** An assumption has one function for each type of cause that it can excuse. */
 type Explainers = { [Type in Cause['type']]?: (cause: CauseOf<Type>) => Explanation };
 
+/** The outer key is the name of an assumption, and the inner key is a type of cause. */
 const explainersByName: Readonly<Record<string, Explainers>> = {
   'system-object': {
     'missing-object': (cause) => isSystemObject(cause) && 'it is part of your cluster',
@@ -43,6 +44,7 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
   'controller-creates-object': {
     'missing-object': ({ subject, target }) => {
       const predicted = predictObjects(subject, target).find(({ name }) => name === target.name);
+      // `input` is the object from which the controller creates it, such as a Certificate.
       return predicted && `the controller of ${labelOf(predicted.input)} creates it`;
     },
   },
@@ -55,12 +57,12 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
   },
   'operator-creates-object': {
     'missing-object': (cause) => {
-      const input = findOperatorInputForObject(cause);
-      return input && `the operator of ${labelOf(input)} creates it`;
+      const customResource = findOperatorInputForObject(cause);
+      return customResource && `the operator of ${labelOf(customResource)} creates it`;
     },
     'no-matching-pod': (cause) => {
-      const input = findOperatorInputForPods(cause);
-      return input && `the operator of ${labelOf(input)} creates such Pods`;
+      const customResource = findOperatorInputForPods(cause);
+      return customResource && `the operator of ${labelOf(customResource)} creates such Pods`;
     },
   },
   'controller-adds-label': {
@@ -89,8 +91,11 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
       const isAlias = subject.entry.type === 'Service' && namespace !== subject.namespace;
       return (isClustersClass || isAlias) && 'your cluster has it';
     },
+    // A peer selector, as in a NetworkPolicy's `from`, may be meant for the Pods of other software.
     'no-matching-pod': ({ isPeer, isTypo }) => isPeer && !isTypo && 'your cluster has such Pods',
+    // `intended` is an existing value that the unknown one probably misspells.
     'unknown-value': ({ intended }) => intended === undefined && 'your cluster has it',
+    // `try` has added simulated Nodes, so that the project's Pods can be scheduled.
     'added-nodes': ({ isOtherPlatform }) => !isOtherPlatform && 'your cluster has such Nodes',
   },
   'other-platform': {
@@ -119,12 +124,14 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
       hasMatchConditions && 'its matchConditions exclude the request',
   },
   'installer-waits': {
+    // `possibleWait` describes an earlier action of the installer.
     webhook: ({ possibleWait }) => possibleWait && `${possibleWait} waits for the webhook`,
   },
   'webhook-admits': { 'webhook-url': () => 'it admits every request unchanged' },
   // A stand-in is a CRD that `try` has made up for custom resources of an unknown kind.
   'crd-is-installed': { 'stand-in': () => 'your cluster has it, and accepts them' },
   'deprecated-but-harmless': {
+    // Each server warning has this cause, as does an RBAC rule for a resource that is not served.
     'retired-api': ({ isDeprecation }) => isDeprecation && 'nothing depends on it',
   },
   'port-is-not-used': {
@@ -157,8 +164,10 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
   },
   'tool-replaces-object': {
     'immutable-field': ({ object: { metadata } }) => {
-      const marks = { ...metadata.labels, ...metadata.annotations };
-      const isReplaced = knownProjects.some(({ replacesObject }) => replacesObject?.(marks));
+      const labelsAndAnnotations = { ...metadata.labels, ...metadata.annotations };
+      const isReplaced = knownProjects.some(({ replacesObject }) =>
+        replacesObject?.(labelsAndAnnotations),
+      );
       return isReplaced && 'Argo CD or Flux deletes the object first, as its annotation asks';
     },
   },
@@ -175,8 +184,8 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
     'secret-replaced': ({ isRandom }) => !isRandom && 'you meant to change it',
   },
   'value-is-reissued': {
-    'secret-replaced': ({ isReissuable, isStale }) =>
-      isReissuable && !isStale && 'the chart issues a new certificate or salt on purpose',
+    'secret-replaced': ({ isReissuable, isStale: isOldValueInUse }) =>
+      isReissuable && !isOldValueInUse && 'the chart issues a new certificate or salt on purpose',
   },
   'restarted-later': {
     'stale-config': ({ workload, config }) => {
@@ -212,7 +221,8 @@ function toAssumption(name: string, explainers: Explainers): TryAssumption {
 }
 
 /**
- * Reduces the `rulesThatNeedPhases` to notes in a run with only `-f` or a command.
+ * A run of only `-f` or a command has no phases (install, upgrade and so on). Some rules give only
+ * notes in such a run, so that existing CI jobs with --fail-on-warning keep passing.
  */
 export const needsPhasesAssumption: TryAssumption = {
   name: 'rule-needs-phases',

@@ -13,37 +13,51 @@ import {
   type Entry,
 } from './history.js';
 import { podOf } from './pods.js';
+import type { Target } from './problem.js';
 import type { Trial } from './trial.js';
 
+/** From now on, creates the placeholders that each new Pod needs. */
 export function providePlaceholders(trial: Trial): void {
-  const { cluster, client } = trial;
-  const get = (uid: string): Entry | undefined => {
-    const record = cluster.recorder.get(uid);
+  trial.cluster.recorder.onWrite((record, { effect }) => {
+    if (effect !== 'created') return;
+    const entry = toEntry(record);
+    // If this fails, the Pod keeps waiting, and the report gives the missing object as the reason.
+    if (entry.type === 'Pod') provideForPod(trial, entry).catch(() => undefined);
+  });
+}
+
+async function provideForPod(trial: Trial, podEntry: Entry): Promise<void> {
+  const findByUid = (uid: string): Entry | undefined => {
+    const record = trial.cluster.recorder.get(uid);
     return record && toEntry(record);
   };
-  const provide = async (entry: Entry): Promise<void> => {
-    if (entry.type !== 'Pod') return;
-    const pod = podOf(entry);
-    const root = findRoot(entry, get);
-    if (pod === undefined || root === undefined) return;
-    const { namespace } = pod.metadata;
-    for (const { kind, name, keys } of requiredReferences(pod)) {
-      if (kind === 'PersistentVolumeClaim') continue;
-      const rule = kind === 'Secret' ? 'missing-secret' : 'missing-configmap';
-      const problem = { rule, object: nameOf(root), target: { kind, namespace, name } } as const;
-      if (!trial.isIgnored(problem)) continue;
-      const data = Object.fromEntries(keys.map((key) => [key, '']));
-      const metadata = { name, namespace, annotations: { [placeholderAnnotation]: 'true' } };
-      const placeholder = { apiVersion: 'v1', kind, metadata, data };
-      await client.create(placeholder).catch(async (error: unknown) => {
-        if (!(error instanceof ApiError) || error.code !== 409) throw error;
-        // Another Pod has caused a placeholder already, which may lack the keys of this one.
-        if (isPlaceholder(await client.get(placeholder))) await client.patch(placeholder, { data });
-      });
-    }
-  };
-  cluster.recorder.onWrite((record, { effect }) => {
-    // If this fails, the Pod keeps waiting, and the report gives the missing object as the reason.
-    if (effect === 'created') provide(toEntry(record)).catch(() => undefined);
+  const pod = podOf(podEntry);
+  // A problem is reported, and so ignored, under the user's own object, such as the Pod's
+  // Deployment.
+  const workload = findRoot(podEntry, findByUid);
+  if (pod === undefined || workload === undefined) return;
+  const { namespace } = pod.metadata;
+  for (const { kind, name, keys } of requiredReferences(pod)) {
+    if (kind === 'PersistentVolumeClaim') continue;
+    const rule = kind === 'Secret' ? 'missing-secret' : 'missing-configmap';
+    const target = { kind, namespace, name };
+    if (trial.isIgnored({ rule, object: nameOf(workload), target }))
+      await createPlaceholder(trial, target, keys);
+  }
+}
+
+async function createPlaceholder(
+  { client }: Trial,
+  { kind, namespace, name }: Target,
+  keys: readonly string[],
+): Promise<void> {
+  const data = Object.fromEntries(keys.map((key) => [key, '']));
+  const metadata = { name, namespace, annotations: { [placeholderAnnotation]: 'true' } };
+  const placeholder = { apiVersion: 'v1', kind, metadata, data };
+  await client.create(placeholder).catch(async (error: unknown) => {
+    if (!(error instanceof ApiError) || error.code !== 409) throw error;
+    // The object exists. If it is the placeholder for another Pod, it may lack this Pod's keys.
+    const existing = await client.get(placeholder);
+    if (isPlaceholder(existing)) await client.patch(placeholder, { data });
   });
 }

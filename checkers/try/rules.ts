@@ -4,8 +4,9 @@
 /**
  * These rules give only notes when `try` just installs manifests (-f) or runs a command. They give
  * warnings in a run with phases (install, upgrade and so on), as for a chart or with --phases.
- * Releases have reported them in this way, and CI jobs with --fail-on-warning rely on it. A new rule
- * does not belong here.
+ *
+ * The list exists only for compatibility: published versions of frontdesk give these notes, and
+ * warnings would break CI jobs that use --fail-on-warning. Do not add new rules to it.
  */
 export const rulesThatNeedPhases = [
   'custom-reference',

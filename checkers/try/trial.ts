@@ -1,7 +1,8 @@
 // A `Trial` is one run of `frontdesk try`: its temporary cluster, its settings, and the problems
 // that it has found so far. For example, the restart phase patches a Deployment through
 // `trial.client`, calls `trial.waitForWorkloads()`, and passes what its checks find to
-// `trial.report()`.
+// `trial.report()`. A step is one action within a phase, such as applying manifests or running
+// Helm.
 //
 // The checks do not query the cluster. They read a `History`, which is a snapshot of the objects
 // and requests that the cluster's recorder has seen, including deleted objects.
@@ -71,12 +72,16 @@ export class Trial {
   /** The client for frontdesk's own requests, which the checks do not attribute to the user. */
   readonly client: LocalClient;
   readonly versions: VersionCheck;
+  /** Knows the manifest, with its file and line, from which each object came. */
   readonly origins: Origins;
   readonly gitOps = new GitOpsState();
   readonly problems: TryProblem[] = [];
   /** Rejected manifests, and waits that timed out. */
   readonly errors: string[] = [];
-  /** The start time of each step. The run had waited for the cluster before each of them. */
+  /**
+   * The times at which the run had just waited for the cluster, which it does before each step. The
+   * check of webhooks uses them to tell whether a webhook had time to become ready.
+   */
   readonly waitTimesMs: number[] = [];
   /** Checks of a step's files or command, which run when the cluster has settled after it. */
   readonly inputChecks: ((history: History) => TryProblem[] | Promise<TryProblem[]>)[] = [];
@@ -94,10 +99,13 @@ export class Trial {
    * `-f`, belong to the cluster and not to the project.
    */
   projectStartMs = 0;
-  /** The runs that have installed the project in other clusters, which have stopped. */
+  /** Finished runs that have installed the project again, each in a cluster of its own. */
   readonly sideTrials: Trial[] = [];
-  /** Whether a side trial has installed the new version under this run's name, without the old one. */
+  /**
+   * Whether a side trial has installed the new version from scratch, with this run's release name.
+   */
   hasCheckedFreshInstallation = false;
+  /** The user's command with its exit code, once it has ended. */
   command: TryCommand | undefined;
   /**
    * If true, manifests are applied over HTTP and not in process, so that the request log has them.
@@ -141,7 +149,7 @@ export class Trial {
     };
   }
 
-  /** Whether the manifests of `-f`, which accompany the project, have an object of the kind. */
+  /** Whether the user has created an object of the kind before the project, as with `-f`. */
   isDescribedByUser(kind: GroupKind): boolean {
     return this.cluster.recorder
       .list(kind)
@@ -149,6 +157,7 @@ export class Trial {
       .some(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs < this.projectStartMs);
   }
 
+  /** The rules for how simulated Pods behave, such as that a container fails. */
   get behaviors(): BehaviorSources {
     return this.cluster.simulation?.settings.behaviors ?? { rules: [] };
   }
@@ -159,6 +168,7 @@ export class Trial {
       client,
       waitTimesMs,
       resources: cluster.resources(),
+      // The cluster of `frontdesk try PATH` is started with webhook calls turned off.
       skipsWebhooks: settings.hasPath,
       newestMinor: this.versions.newestMinor,
     };
@@ -206,20 +216,20 @@ export class Trial {
   /** Reads the current objects, and returns a snapshot. `workloads` reads only what readiness needs. */
   async observe(scope: 'all' | 'workloads' = 'all'): Promise<History> {
     const { recorder } = this.cluster;
-    const others = recorder.writtenKinds.filter(
+    const otherWrittenKinds = recorder.writtenKinds.filter(
       (it) =>
         !baseKinds.some(({ kind, apiVersion }) => it.kind === kind && it.apiVersion === apiVersion),
     );
     await recorder.refresh(
       this.client,
-      scope === 'all' ? [...baseKinds, ...others] : readinessKinds,
+      scope === 'all' ? [...baseKinds, ...otherWrittenKinds] : readinessKinds,
     );
     return new History(recorder.records, recorder.requests);
   }
 
   /** Resolves to false, and adds an error, if the cluster keeps changing. */
   settle(): Promise<boolean> {
-    return this.#wait(this.cluster.settled({ quietMs, ...this.#waitOptions }));
+    return this.#waitOrAddError(this.cluster.settled({ quietMs, ...this.#waitOptions }));
   }
 
   /** Like `settle`, but waits only for the simulated controllers. */
@@ -230,20 +240,21 @@ export class Trial {
   /** Moves the simulation's clock forward, and lets the controllers act on each timer on the way. */
   advanceTime(ms: number): Promise<boolean> {
     const idle = (): Promise<void> => this.cluster.idle(this.#waitOptions);
-    return this.#wait(this.cluster.simulation?.advanceTime(ms, idle));
+    return this.#waitOrAddError(this.cluster.simulation?.advanceTime(ms, idle));
   }
 
   /**
-   * Skips simulated time, and resolves to the length of the step. That is 0 if no timer is due within
-   * `maxSimulatedMs`, of which this wait has already used `skippedMs`. The steps double in length
-   * (5 s, 10 s, 20 s), so that a long wait needs few snapshots.
+   * Skips simulated time once, and resolves to the length of that skip. Successive skips double
+   * (5 s, 10 s, 20 s), so that a long wait needs few snapshots. The result is 0 if the caller
+   * should stop: no timer is due before `maxSimulatedMs` is used up, or the cluster keeps changing.
+   * @param skippedMs The time that the caller has already skipped in this wait.
    */
   async skipAhead(skippedMs: number): Promise<number> {
     const leftMs = maxSimulatedMs - skippedMs;
     const timers = this.cluster.simulation?.pendingWork(leftMs).timers ?? [];
     if (leftMs <= 0 || timers.length === 0) return 0;
-    const stepMs = Math.min(leftMs, skippedMs + firstSkipMs);
-    return (await this.advanceTime(stepMs)) ? stepMs : 0;
+    const skipLengthMs = Math.min(leftMs, skippedMs + firstSkipMs);
+    return (await this.advanceTime(skipLengthMs)) ? skipLengthMs : 0;
   }
 
   /**
@@ -257,12 +268,12 @@ export class Trial {
     let hasSkipped = false;
     let skippedSinceProgressMs = 0;
     while (hasSettled && !tracker.isAllReady) {
-      const stepMs = await this.skipAhead(skippedSinceProgressMs);
-      if (stepMs === 0) break;
+      const skipLengthMs = await this.skipAhead(skippedSinceProgressMs);
+      if (skipLengthMs === 0) break;
       hasSkipped = true;
       const { hasProgressed } = tracker.update(await this.observe('workloads'));
       // The limit counts from the last progress, because Pods may start one after another.
-      skippedSinceProgressMs = hasProgressed ? 0 : skippedSinceProgressMs + stepMs;
+      skippedSinceProgressMs = hasProgressed ? 0 : skippedSinceProgressMs + skipLengthMs;
     }
     return { history: hasSkipped ? await this.observe() : history, readiness: tracker.byUid };
   }
@@ -272,7 +283,7 @@ export class Trial {
     return { timeoutMs, ...(signal && { signal }) };
   }
 
-  async #wait(waiting: Promise<void> | undefined): Promise<boolean> {
+  async #waitOrAddError(waiting: Promise<void> | undefined): Promise<boolean> {
     try {
       await waiting;
       return true;

@@ -19,37 +19,41 @@ export interface Target {
   readonly filledVolumes: readonly string[];
 }
 
+/** Returns one line for each limitation of running the command in the container's place. */
 export function findLimits(target: Target, sandbox: Sandbox, command: readonly string[]): string[] {
-  const limits = findProcessLimits(target, command);
-  if (sandbox.isAvailable) return [...limits, ...findMountLimits(target, command)];
+  const limitations = findProcessLimitations(target, command);
+  if (sandbox.isAvailable) return [...limitations, ...findMountLimitations(target, command)];
   return [
     `${sandbox.reason}, so the command has no ServiceAccount token, mounts or private network; it gets a kubeconfig, and no flag for leader election or variables for Services`,
-    ...limits,
+    ...limitations,
   ];
 }
 
-function findProcessLimits({ spec, container }: Target, command: readonly string[]): string[] {
+function findProcessLimitations({ spec, container }: Target, command: readonly string[]): string[] {
   const { containers, initContainers = [] } = spec;
-  const limits: string[] = [];
+  const limitations: string[] = [];
   for (const other of [...initContainers, ...containers])
     if (other !== container)
-      limits.push(
+      limitations.push(
         `container ${other.name} does not run; the command stands in for ${container.name}`,
       );
   for (const { name } of container.env ?? [])
     if (isReservedVariable(name))
-      limits.push(`the variable ${name} is never taken from a manifest`);
+      limitations.push(`the variable ${name} is never taken from a manifest`);
   if (container.workingDir)
-    limits.push(`the command starts in your working directory, and not in ${container.workingDir}`);
+    limitations.push(
+      `the command starts in your working directory, and not in ${container.workingDir}`,
+    );
   for (const hook of ['postStart', 'preStop'] as const)
-    if (container.lifecycle?.[hook]) limits.push(`the ${hook} hook does not run`);
+    if (container.lifecycle?.[hook]) limitations.push(`the ${hook} hook does not run`);
   // In `sh -c SCRIPT`, appended arguments reach the script only through "$@".
-  if (isShellScript(command) && !command[2]?.includes('$@'))
-    limits.push(`the script does not get the container's arguments; use sh -c '... "$@"' sh`);
-  return limits;
+  const [, , script] = command;
+  if (isShellScript(command) && !script?.includes('$@'))
+    limitations.push(`the script does not get the container's arguments; use sh -c '... "$@"' sh`);
+  return limitations;
 }
 
-function findMountLimits(target: Target, command: readonly string[]): string[] {
+function findMountLimitations(target: Target, command: readonly string[]): string[] {
   const { spec, container, filledVolumes } = target;
   return (container.volumeMounts ?? []).flatMap(({ name, mountPath }) => {
     const obstacle = findMountObstacle(mountPath, command);
@@ -65,12 +69,15 @@ function findMountLimits(target: Target, command: readonly string[]): string[] {
   });
 }
 
-/** Names the flag for each empty volume that another container of the Pod would have written to. */
+/**
+ * Returns a hint to use --fill-volume for each volume that stays empty because another container
+ * that mounts it, such as an init container, does not run.
+ */
 export function findInitHints({ spec, container, filledVolumes }: Target): string[] {
   const { containers, initContainers = [], volumes = [] } = spec;
   const others = [...initContainers, ...containers].filter((other) => other !== container);
-  const empty = volumes.filter((it) => !isFromApi(it) && !filledVolumes.includes(it.name));
-  return empty.flatMap(({ name }) => {
+  const emptyVolumes = volumes.filter((it) => !isFromApi(it) && !filledVolumes.includes(it.name));
+  return emptyVolumes.flatMap(({ name }) => {
     const mountOf = ({ volumeMounts }: Container) => volumeMounts?.find((it) => it.name === name);
     const mountPath = mountOf(container)?.mountPath;
     const writer = others.find((other) => mountOf(other) !== undefined);

@@ -45,7 +45,14 @@ const maxPodStartMs = 60_000;
 
 const tempDirectoryOf = (directory: string): string => join(rootOf(directory), 'tmp');
 
+/** Whether the sandbox refuses the mount, whichever command it runs. */
+function isNeverMounted({ target }: Mount): boolean {
+  const noCommand: string[] = [];
+  return findMountObstacle(target, noCommand) !== undefined;
+}
+
 export class StandIn {
+  /** Names the Deployment and its container, and says whether a sandbox is available. */
   readonly #plan: PodPlan;
   readonly #directory: string;
   readonly #relays: Relay[] = [];
@@ -55,6 +62,7 @@ export class StandIn {
    * socket has at most 107 bytes, so it is given as /proc/self/fd/FD/NAME.
    */
   readonly #socketsFd: number | undefined;
+  /** The last of the queued updates of the volumes' files, which run one at a time. */
   #syncing = Promise.resolve();
   #isClosed = false;
 
@@ -71,29 +79,30 @@ export class StandIn {
   async expose(port: number): Promise<number> {
     if (this.#socketsFd === undefined) return port;
     this.#exposedPorts.add(port);
-    const relay = await startRelay({ host: '127.0.0.1', port: 0 }, { path: this.#socket(port) });
+    const relay = await startRelay(
+      { host: '127.0.0.1', port: 0 },
+      { path: this.#socketPath(port) },
+    );
     this.#relays.push(relay);
     return relay.port;
   }
 
   /**
-   * Writes the volumes of the Deployment's Pod, and keeps them up to date.
+   * Writes the volumes of the Deployment's Pod, keeps them up to date, and returns how to start the
+   * command.
    * @throws UsageError if the Pod is rejected, or needs an object that does not exist.
    */
   async prepare(cluster: CheckedCluster, client: LocalClient): Promise<Launch> {
-    await cluster.idle({ timeoutMs: maxPodStartMs });
-    const pod = await findPod(client, this.#plan);
-    // Safe because the plan has taken the name from the Pod's template.
-    const container = pod.spec.containers.find(
-      (it) => it.name === this.#plan.container,
-    ) as Container;
+    const { pod, container } = await this.#waitForPod(cluster, client);
     const isSandboxed = this.#plan.sandbox.isAvailable;
     const apiPort = Number(new URL(cluster.url).port);
-    // Outside a sandbox, the simulated address of a Service could belong to a real host.
+    // Service links are variables such as DB_SERVICE_HOST. They are left out without a sandbox,
+    // where the simulated address of a Service could belong to a real host.
     const withLinks = isSandboxed && pod.spec.enableServiceLinks !== false;
-    const services = await readServiceVariables(client, this.#plan, { apiPort, withLinks });
+    const serviceVariables = await readServiceVariables(client, this.#plan, { apiPort, withLinks });
     const context = { pod, container, readData: createDataReader(client, this.#plan.namespace) };
-    const { env, expand } = await resolveVariables(context, services);
+    // `expand` replaces each `$(NAME)` in a text with the variable's value.
+    const { env, expand } = await resolveVariables(context, serviceVariables);
     const volumes = new Volumes({
       ...context,
       directory: this.#directory,
@@ -106,14 +115,24 @@ export class StandIn {
 
     const { mounts } = volumes;
     const input: ContainerInput = {
-      env: isSandboxed ? { ...Object.fromEntries(services), ...env } : env,
+      env: isSandboxed ? { ...Object.fromEntries(serviceVariables), ...env } : env,
       argumentsFor: (command) => containerArguments(container, command).map(expand),
     };
     if (!isSandboxed) return launchOnHost(relocate(input, mounts), this.#directory);
-    // The sandbox mounts no volume at a path such as /usr/share/app. References to that path are
-    // changed too, or the controller would take the host's files for those of its volume.
-    const unmounted = mounts.filter(({ target }) => findMountObstacle(target, []) !== undefined);
+    // Even the sandbox mounts no volume over system files, as at /usr/share/app. References to such
+    // a path are relocated, or the controller would take the host's files for those of its volume.
+    const unmounted = mounts.filter(isNeverMounted);
     return this.#launchInSandbox(relocate(input, unmounted), apiPort, mounts);
+  }
+
+  async #waitForPod(cluster: CheckedCluster, client: LocalClient) {
+    await cluster.idle({ timeoutMs: maxPodStartMs });
+    const pod = await findPod(client, this.#plan);
+    // Safe because the plan has taken the name from the Pod's template.
+    const container = pod.spec.containers.find(
+      (it) => it.name === this.#plan.container,
+    ) as Container;
+    return { pod, container };
   }
 
   #keepInSync(volumes: Volumes, cluster: CheckedCluster): void {
@@ -132,7 +151,7 @@ export class StandIn {
     volumeMounts: readonly Mount[],
   ): Promise<Launch> {
     const relay = await startRelay(
-      { path: this.#socket('api') },
+      { path: this.#socketPath('api') },
       { host: '127.0.0.1', port: apiPort },
     );
     this.#relays.push(relay);
@@ -164,7 +183,7 @@ export class StandIn {
     ];
   }
 
-  #socket(name: string | number): string {
+  #socketPath(name: string | number): string {
     return `/proc/self/fd/${this.#socketsFd ?? ''}/${name}`;
   }
 
@@ -188,11 +207,13 @@ function relocate({ env, argumentsFor }: ContainerInput, mounts: readonly Mount[
     return mount === undefined ? path : mount.source + path.slice(mount.target.length);
   };
   // A path is the whole text, or follows the equals sign of a flag.
-  const inText = (text: string): string => text.replace(/(?<=^|=)\/.*/s, relocatePath);
-  const variables = Object.entries(env).map(([name, value]) => [name, inText(value)] as const);
+  const relocateInText = (text: string): string => text.replace(/(?<=^|=)\/.*/s, relocatePath);
+  const variables = Object.entries(env).map(
+    ([name, value]) => [name, relocateInText(value)] as const,
+  );
   return {
     env: Object.fromEntries(variables),
-    argumentsFor: (command) => argumentsFor(command).map(inText),
+    argumentsFor: (command) => argumentsFor(command).map(relocateInText),
   };
 }
 

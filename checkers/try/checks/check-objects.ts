@@ -32,6 +32,8 @@ import { checkVariables } from './variables.js';
 import { checkMultiAttach, checkSubPaths } from './volumes.js';
 import { checkWebhooks, checkWebhookUrls } from './webhooks.js';
 
+const checkIgnoreAnnotation: Check = ({ object }) => readIgnoreAnnotation(object).problems;
+
 /** The checks that need nothing but their subject. Findings are listed in this order. */
 const checks: readonly Check[] = [
   checkCrd,
@@ -51,7 +53,7 @@ const checks: readonly Check[] = [
   checkServicePorts,
   checkNetworkPolicies,
   checkVariables,
-  ({ object }) => readIgnoreAnnotation(object).problems,
+  checkIgnoreAnnotation,
 ];
 
 /** Admission rejects a Pod that names a missing object of these kinds. */
@@ -62,13 +64,15 @@ export interface CheckContext {
   readonly client: LocalClient;
   /** The resources that the cluster serves. */
   readonly resources: readonly Resource[];
-  /** When `try` had waited for the cluster to settle, and so for its webhooks to be ready. */
+  /**
+   * The times at which `try` had just waited for the cluster to settle, and so for its webhooks.
+   */
   readonly waitTimesMs: readonly number[];
-  /** Whether the cluster calls no webhook at all. */
+  /** Whether the cluster calls no webhooks. Each one with a URL is then reported as not called. */
   readonly skipsWebhooks: boolean;
   /**
-   * The start of the current phase, such as the installation or the upgrade. An older object is
-   * left out if it is gone.
+   * The start of the current phase, such as the installation or the upgrade. An object that was
+   * created before that is checked only if it still exists.
    */
   readonly sinceMs: number;
   /** Checks only the Helm hooks that were created since `sinceMs`. */
@@ -104,7 +108,8 @@ async function checkSubject(subject: Subject, context: CheckContext): Promise<Tr
     ...checkServerWarnings(subject, context.sinceMs),
     ...(context.skipsWebhooks ? checkWebhookUrls(subject) : []),
   ];
-  // If a CronJob's ServiceAccount is missing, for example, a dry run of its Pod would repeat that.
+  // `checkCronJobPod` creates a CronJob's Pod as a dry run. If its ServiceAccount is missing, for
+  // example, that would only report the same mistake again.
   const failsAdmission = problems.some(({ target }) => admissionKinds.includes(target?.kind ?? ''));
   if (!failsAdmission) problems.push(...(await checkCronJobPod(subject, context.client)));
   return problems;

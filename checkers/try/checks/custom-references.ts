@@ -22,7 +22,7 @@ import { unknownValue } from './typos.js';
 
 type Mistake = Omit<TryProblem, 'rule'>;
 
-/** Explains a missing target. Without a `cause`, it is taken for a certain mistake. */
+/** Explains a missing target. Without a `cause`, the reference counts as a definite mistake. */
 type Diagnosis = Pick<TryProblem, 'advice' | 'cause'>;
 
 /**
@@ -34,11 +34,12 @@ export const customReferencesOf = (type: string): CustomReference[] =>
 
 export function* checkCustomReferences(subject: Subject): Iterable<TryProblem> {
   for (const field of customReferencesOf(subject.entry.type)) {
-    const values = objectsInSpec(subject.object, field.path);
+    const references = objectsInSpec(subject.object, field.path);
+    // A ServiceMonitor or a PodMonitor selects its targets by label. All others name them.
     const mistakes =
       field.usesSelector === true
-        ? checkMonitor(subject, field, values)
-        : values.flatMap((value) => [...checkNamedTarget(subject, field, value)]);
+        ? checkMonitor(subject, field, references)
+        : references.flatMap((reference) => [...checkNamedTarget(subject, field, reference)]);
     for (const mistake of mistakes) yield { ...mistake, rule: 'custom-reference' };
   }
 }
@@ -47,43 +48,46 @@ export function* checkCustomReferences(subject: Subject): Iterable<TryProblem> {
 const hasClusterPrefix = (kind: string): boolean => /^Cluster./.test(kind);
 
 /** Returns the type by which to look up the target: `Deployment`, or `Issuer.cert-manager.io`. */
-function targetTypeOf(kind: string, field: CustomReference, value: JsonObject): string {
-  const apiVersion = getString(value, 'apiVersion');
+function targetTypeOf(kind: string, field: CustomReference, reference: JsonObject): string {
+  const apiVersion = getString(reference, 'apiVersion');
   const statedGroup =
-    apiVersion === '' ? getOptionalString(value, 'group') : parseApiVersion(apiVersion).group;
+    apiVersion === '' ? getOptionalString(reference, 'group') : parseApiVersion(apiVersion).group;
   // For the field's usual kind, an empty group is one that was left out, and not the core group.
-  const isDefault = statedGroup === undefined || (statedGroup === '' && kind === field.kind);
-  const group = isDefault ? (field.group ?? '') : statedGroup;
+  const usesDefaultGroup = statedGroup === undefined || (statedGroup === '' && kind === field.kind);
+  const group = usesDefaultGroup ? (field.group ?? '') : statedGroup;
+  // A group without a dot, such as `apps`, is built in. A Service is looked up as the built-in kind
+  // whatever its group, because a route's `parentRefs` may name one, and default to the Gateway
+  // API's group.
   const isCustom = group.includes('.') && kind !== 'Service';
   return isCustom ? `${kind}.${group}` : kind;
 }
 
-/** Checks one reference, such as the `value` `{ name: 'ca' }` of the `field` `issuerRef`. */
+/** Checks one reference, such as `{ name: 'ca' }` in the field `issuerRef`. */
 function* checkNamedTarget(
   subject: Subject,
   field: CustomReference,
-  value: JsonObject,
+  reference: JsonObject,
 ): Iterable<Mistake> {
-  const kind = getString(value, 'kind') || field.kind;
-  const name = getString(value, 'name') || getString(value, 'secretName');
-  if (name === '' || getBool(value, 'optional')) return;
+  const kind = getString(reference, 'kind') || field.kind;
+  const name = getString(reference, 'name') || getString(reference, 'secretName');
+  if (name === '' || getBool(reference, 'optional')) return;
   const namespace = hasClusterPrefix(kind)
     ? undefined
-    : getString(value, 'namespace') || subject.namespace;
+    : getString(reference, 'namespace') || subject.namespace;
   if (kind === 'Secret') {
-    const key = getString(value, 'key');
+    const key = getString(reference, 'key');
     const keys = key === '' ? [] : [key];
     yield* checkReference(subject, { kind, name, namespace, keys, from: field.path });
     return;
   }
-  const type = targetTypeOf(kind, field, value);
+  const type = targetTypeOf(kind, field, reference);
   const target = { kind, namespace, name };
   const found = subject.find(type, namespace, name);
   if (found === undefined) {
     const message = `${kind} "${name}" not found (${field.path})`;
     yield { target, message, ...diagnoseAbsence(subject, field, type, target) };
   } else if (kind === 'Gateway') {
-    for (const mistake of checkListener(found, field, value)) yield { target, ...mistake };
+    for (const mistake of checkListener(found, field, reference)) yield { target, ...mistake };
   }
 }
 
@@ -91,14 +95,19 @@ function* checkNamedTarget(
 function* checkListener(
   gateway: AnyObject,
   field: CustomReference,
-  value: JsonObject,
+  reference: JsonObject,
 ): Iterable<Mistake> {
-  const section = getString(value, 'sectionName');
+  const section = getString(reference, 'sectionName');
   const listeners = getObjects(gateway, 'spec', 'listeners').map((it) => getString(it, 'name'));
   if (section === '' || listeners.includes(section)) return;
   const message = `Gateway "${gateway.metadata.name}" has no listener "${section}" (${field.path})`;
   yield { message, advice: suggest(section, listeners, 'it has') };
 }
+
+/**
+ * With no name to suggest, the problem becomes a note that assumes that the cluster has the target.
+ */
+const mayExistInCluster = (): Diagnosis => unknownValue(undefined);
 
 function diagnoseAbsence(
   subject: Subject,
@@ -142,7 +151,7 @@ function diagnoseExternalTarget(subject: Subject, type: string, target: Target):
   const mayBeMoved = (namespace: string | undefined): boolean =>
     namespace === 'default' && target.namespace !== subject.namespace;
   const misplaced = others.find((it) => it.name === target.name && !mayBeMoved(it.namespace));
-  if (misplaced === undefined) return unknownValue(undefined);
+  if (misplaced === undefined) return mayExistInCluster();
   return {
     advice: `; it is in namespace ${misplaced.namespace ?? ''}, not ${target.namespace ?? ''}`,
   };

@@ -11,15 +11,16 @@ import { findNameToSuggest, findSimilarName, suggest } from './suggest.js';
 
 /** Returns the first reason that fits, or an empty string if none does. */
 export function explainAbsence(subject: Subject, target: Target): string {
-  const names = [
+  // These objects exist, or a well-known controller such as cert-manager would create them.
+  const knownNames = [
     ...candidateNames(subject, target),
     ...predictObjects(subject, target).map(({ name }) => name),
   ];
   return (
     explainWrongTime(subject, target) ??
     explainWrongKind(subject, target) ??
-    explainWrongNamespace(subject, target, names) ??
-    explainWrongName(subject, target, names)
+    explainWrongNamespace(subject, target, knownNames) ??
+    explainWrongName(subject, target, knownNames)
   );
 }
 
@@ -36,18 +37,21 @@ export function candidateNames(subject: Subject, { kind, namespace }: Target): s
 
 /**
  * Explains a target that has existed, but not while the subject needed it. The `history` also has
- * the deleted objects, and `entry` is the subject's own record in it.
+ * the deleted objects.
  */
-function explainWrongTime({ history, entry }: Subject, target: Target): string | undefined {
-  const unusable = history.latest(target.kind, target.namespace, target.name);
-  if (unusable === undefined) return undefined;
-  // An older target can be unusable only because it was deleted.
-  const isOlderThanSubject = unusable.createdAtMs < entry.createdAtMs;
-  const isOutlivedBySubject = unusable.isGone && !entry.isGone;
+function explainWrongTime(
+  { history, entry: subjectEntry }: Subject,
+  target: Target,
+): string | undefined {
+  const targetEntry = history.latest(target.kind, target.namespace, target.name);
+  if (targetEntry === undefined) return undefined;
+  // A target that was created before the subject can be missing only because it was deleted.
+  const isOlderThanSubject = targetEntry.createdAtMs < subjectEntry.createdAtMs;
+  const isOutlivedBySubject = targetEntry.isGone && !subjectEntry.isGone;
   if (isOlderThanSubject || isOutlivedBySubject) return '; it was deleted';
-  return entry.isHook
+  return subjectEntry.isHook
     ? '; it is created only after this hook, for which Helm waits'
-    : `; it was created only after this ${entry.object.kind} was deleted`;
+    : `; it was created only after this ${subjectEntry.object.kind} was deleted`;
 }
 
 const confusableKinds: Partial<Record<string, string>> = {
@@ -68,28 +72,31 @@ function explainWrongKind(subject: Subject, { kind, name }: Target): string | un
 function explainWrongNamespace(
   subject: Subject,
   { kind, namespace, name }: Target,
-  names: readonly string[],
+  knownNames: readonly string[],
 ): string | undefined {
+  const anyNamespace = undefined;
+  // If the reference states another namespace, the subject's own is the likeliest place.
   const inOtherNamespace =
-    subject.find(kind, subject.namespace, name) ?? subject.find(kind, undefined, name);
+    subject.find(kind, subject.namespace, name) ?? subject.find(kind, anyNamespace, name);
   // A similar name in the right namespace is a better hint than the same name in another one.
-  const hasSimilarName = findSimilarName(name, names) !== undefined;
+  const hasSimilarName = findSimilarName(name, knownNames) !== undefined;
   // The name `default` is no hint at all, because every namespace has such a ServiceAccount.
   if (inOtherNamespace !== undefined && !hasSimilarName && name !== 'default')
     return `; it is in namespace ${inOtherNamespace.metadata.namespace ?? ''}`;
-  if (namespace !== undefined && subject.find('Namespace', undefined, namespace) === undefined)
+  if (namespace !== undefined && subject.find('Namespace', anyNamespace, namespace) === undefined)
     return '; that namespace does not exist';
   return undefined;
 }
 
-function explainWrongName(subject: Subject, target: Target, names: readonly string[]): string {
+function explainWrongName(subject: Subject, target: Target, knownNames: readonly string[]): string {
   const { kind, name } = target;
   // A cluster has few StorageClasses, IngressClasses and the like, so all of them are listed.
-  if (kind.endsWith('Class') && names.length > 0) {
-    const suggestion = findSimilarName(name, names) === undefined ? '' : suggest(name, names);
-    return `; the classes are ${names.join(', ')}${suggestion}`;
+  if (kind.endsWith('Class') && knownNames.length > 0) {
+    const suggestion =
+      findSimilarName(name, knownNames) === undefined ? '' : suggest(name, knownNames);
+    return `; the classes are ${knownNames.join(', ')}${suggestion}`;
   }
-  if (findNameToSuggest(name, names) !== undefined) return suggest(name, names);
+  if (findNameToSuggest(name, knownNames) !== undefined) return suggest(name, knownNames);
   return explainByCreators(subject, target);
 }
 

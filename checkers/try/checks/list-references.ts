@@ -1,7 +1,7 @@
 // Lists the objects that one of the user's objects refers to by name, such as the Secrets of a Pod
-// or the Services of an Ingress. Each `from…` function reads one kind of object or field, and may
-// yield references without a name, for fields that are not set. references.ts checks that the
-// others exist.
+// or the Services of an Ingress. Each `from…` function reads one kind of object or field. A field
+// that is not set gives a reference without a name. references.ts skips those, and checks that each
+// named object exists.
 import {
   getObject,
   getObjects,
@@ -147,18 +147,17 @@ const fromWebhooks = (configuration: AnyObject): Reference[] =>
     ),
   );
 
-/** `from` is the field of `spec` that holds the name. */
-const fromField = (object: AnyObject, kind: Reference['kind'], from: string): Reference => ({
+const fromSpecField = (object: AnyObject, kind: Reference['kind'], field: string): Reference => ({
   kind,
-  name: getString(object, 'spec', from),
-  from,
+  name: getString(object, 'spec', field),
+  from: field,
 });
 
 function* fromClaim(claim: AnyObject): Iterable<Reference> {
   // A claim that is bound has found what it names.
   if (getString(claim, 'status', 'phase') === 'Bound') return;
-  yield fromField(claim, 'StorageClass', 'storageClassName');
-  yield fromField(claim, 'PersistentVolume', 'volumeName');
+  yield fromSpecField(claim, 'StorageClass', 'storageClassName');
+  yield fromSpecField(claim, 'PersistentVolume', 'volumeName');
 }
 
 /** Only a name in the cluster's own domain, such as `db.shop.svc.cluster.local`, can be checked. */
@@ -169,9 +168,9 @@ function* fromExternalName(service: AnyObject): Iterable<Reference> {
 }
 
 function* fromTokenSecret({ type, metadata }: AnyObject): Iterable<Reference> {
-  const from = 'kubernetes.io/service-account.name';
+  const annotation = 'kubernetes.io/service-account.name';
   if (type === 'kubernetes.io/service-account-token')
-    yield { kind: 'ServiceAccount', name: metadata.annotations?.[from], from };
+    yield { kind: 'ServiceAccount', name: metadata.annotations?.[annotation], from: annotation };
 }
 
 const referencesByType: Readonly<Record<string, (object: AnyObject) => Iterable<Reference>>> = {
@@ -184,20 +183,23 @@ const referencesByType: Readonly<Record<string, (object: AnyObject) => Iterable<
     ),
   ],
   Ingress: fromIngress,
-  MutatingAdmissionPolicyBinding: (it) => [fromField(it, 'MutatingAdmissionPolicy', 'policyName')],
+  MutatingAdmissionPolicyBinding: (it) => [
+    fromSpecField(it, 'MutatingAdmissionPolicy', 'policyName'),
+  ],
   MutatingWebhookConfiguration: fromWebhooks,
   PersistentVolumeClaim: fromClaim,
   RoleBinding: fromBinding,
   Secret: fromTokenSecret,
   Service: fromExternalName,
   ServiceAccount: fromPullSecrets,
-  StatefulSet: (set) => [fromField(set, 'Service', 'serviceName')],
+  StatefulSet: (set) => [fromSpecField(set, 'Service', 'serviceName')],
   ValidatingAdmissionPolicyBinding: (it) => [
-    fromField(it, 'ValidatingAdmissionPolicy', 'policyName'),
+    fromSpecField(it, 'ValidatingAdmissionPolicy', 'policyName'),
   ],
   ValidatingWebhookConfiguration: fromWebhooks,
 };
 
+/** The Gateway API's routes, such as `HTTPRoute.gateway.networking.k8s.io`. */
 const routeTypes = knownProjects.flatMap((project) => project.routeTypes ?? []);
 
 export function* listReferences(entry: Entry): Iterable<Reference> {

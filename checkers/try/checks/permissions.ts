@@ -15,11 +15,11 @@ import type { Subject } from './subject.js';
 function bindsAccountOf({ metadata, spec }: Pod, binding: AnyObject): boolean {
   const { namespace = '' } = metadata;
   const account = spec.serviceAccountName ?? 'default';
-  return getObjects(binding, 'subjects').some((subject) => {
-    const name = getString(subject, 'name');
-    if (subject['kind'] === 'Group') return serviceAccountGroups(namespace).includes(name);
-    if (subject['kind'] === 'User') return name === `system:serviceaccount:${namespace}:${account}`;
-    return name === account && (subject['namespace'] ?? binding.metadata.namespace) === namespace;
+  return getObjects(binding, 'subjects').some((grantee) => {
+    const name = getString(grantee, 'name');
+    if (grantee['kind'] === 'Group') return serviceAccountGroups(namespace).includes(name);
+    if (grantee['kind'] === 'User') return name === `system:serviceaccount:${namespace}:${account}`;
+    return name === account && (grantee['namespace'] ?? binding.metadata.namespace) === namespace;
   });
 }
 
@@ -42,18 +42,18 @@ export function allowsVerb(rules: readonly PolicyRule[], verb: string, plural: s
 }
 
 /**
- * Looks in the namespace of the object under test for a workload whose Pod passes `test`, and may
- * use one of the verbs on Pods. Returns a text such as `Deployment web`.
+ * Returns a workload, as in `Deployment web`, whose Pod satisfies `isCandidate` and may use one of
+ * the verbs on Pods. It searches the namespace of `subject`, which is the object being checked.
  */
 export function findWorkloadThatManagesPods(
   subject: Subject,
   verbs: readonly string[],
-  test: (pod: Pod) => boolean,
+  isCandidate: (pod: Pod) => boolean,
 ): string | undefined {
   const { history, namespace = '' } = subject;
   const hasPermission = (pod: Pod): boolean =>
     verbs.some((verb) => allowsVerb(rulesOf(pod, namespace, history), verb, 'pods'));
-  const pod = subject.pods(subject.namespace).find((it) => test(it) && hasPermission(it));
+  const pod = subject.pods(subject.namespace).find((it) => isCandidate(it) && hasPermission(it));
   const workload = history.ownerOf(pod);
   return workload && labelOf(workload.object);
 }

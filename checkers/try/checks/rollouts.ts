@@ -39,13 +39,13 @@ const podsOf = ({ object: { metadata } }: Entry, history: History): Pod[] =>
 const isScheduled = ({ spec }: Pod): boolean => spec.nodeName !== undefined;
 
 /** Returns the parts of a workload's template that decide where its Pods fit. */
-function placementOf(workload: Entry) {
+function schedulingNeedsOf(workload: Entry) {
   const pod = podOf(workload);
   if (pod === undefined) return undefined;
   const { affinity, nodeSelector, tolerations, topologySpreadConstraints, containers } = pod.spec;
-  const needs = containers.map(({ resources, ports }) => ({ resources, ports }));
+  const containerNeeds = containers.map(({ resources, ports }) => ({ resources, ports }));
   const claims = claimNamesOf(pod);
-  return { affinity, nodeSelector, tolerations, topologySpreadConstraints, needs, claims };
+  return { affinity, nodeSelector, tolerations, topologySpreadConstraints, containerNeeds, claims };
 }
 
 function waitsForVolume({ metadata, status }: Pod, history: History): boolean {
@@ -61,7 +61,7 @@ export function isBlockedByOldPods(workload: Entry, before: History, after: Hist
   const old = before.get(workload.object.metadata.uid);
   if (old === undefined || !podsOf(old, before).every(isScheduled)) return false;
   // The old Pods were scheduled. If a new one with the same needs is not, they are in its way.
-  const hasSameNeeds = semanticDeepEqual(placementOf(old), placementOf(workload));
+  const hasSameNeeds = semanticDeepEqual(schedulingNeedsOf(old), schedulingNeedsOf(workload));
   return podsOf(workload, after)
     .filter(({ metadata }) => before.get(metadata.uid) === undefined)
     .some((newPod) => (isScheduled(newPod) ? waitsForVolume(newPod, after) : hasSameNeeds));
@@ -93,10 +93,12 @@ function findOnlyNodeName(term: CoreV1.NodeSelectorTerm): string | undefined {
 }
 
 /** Whether the strategy starts a new Pod, and keeps an old one until the new one is ready. */
-function overlapsPods({ spec: { replicas = 1, strategy } }: Objects['Deployment']): boolean {
+function keepsOldPodUntilNewIsReady({
+  spec: { replicas = 1, strategy },
+}: Objects['Deployment']): boolean {
   const { maxSurge = 0, maxUnavailable = 0 } = strategy?.rollingUpdate ?? {};
-  // Each is a count or a text such as `25%`. Kubernetes rounds a percentage up for maxSurge, so any
-  // positive one adds a Pod, and down for maxUnavailable.
+  // Each is a count or a text such as `25%`. Kubernetes rounds a percentage down for
+  // maxUnavailable. It rounds up for maxSurge, so any positive value adds a Pod.
   const surges = parseInt(String(maxSurge)) > 0;
   const unavailableCount =
     typeof maxUnavailable === 'number'
@@ -115,7 +117,7 @@ function findHeldClaim(workload: Entry, history: History): string | undefined {
   if (workload.type !== 'Deployment' || pod === undefined) return undefined;
   // Safe because the type was checked.
   const deployment = workload.object as Objects['Deployment'];
-  if (isPinnedToOneNode(pod) || !overlapsPods(deployment)) return undefined;
+  if (isPinnedToOneNode(pod) || !keepsOldPodUntilNewIsReady(deployment)) return undefined;
   return claimNamesOf(pod).find((name) => {
     const claim = history.latest('PersistentVolumeClaim', pod.metadata.namespace, name);
     return isSingleNodeClaim(claim?.object, history);
@@ -135,12 +137,12 @@ export function* checkRollouts(
   for (const workload of rolledOut) {
     const problem = { rule: 'rollout-stuck', object: nameOf(workload) } as const;
     const claim = findHeldClaim(workload, history);
-    const state = readiness.get(workload.object.metadata.uid);
+    const workloadReadiness = readiness.get(workload.object.metadata.uid);
     if (claim !== undefined) {
       const message = `a rollout hangs if the new Pod lands on another Node, because the old Pod keeps the ReadWriteOnce claim ${claim}`;
       yield { ...problem, message, advice: '; use the strategy Recreate' };
-    } else if (stuck.includes(workload) && state !== undefined) {
-      const message = `the rollout cannot finish: ${describeReadiness(state)}`;
+    } else if (stuck.includes(workload) && workloadReadiness !== undefined) {
+      const message = `the rollout cannot finish: ${describeReadiness(workloadReadiness)}`;
       yield { ...problem, message, advice: adviseOnPlacement(workload, history) };
     }
   }

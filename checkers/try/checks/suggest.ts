@@ -4,7 +4,8 @@
 //   findSimilarName    also `team-b` for `team-a`, `DB` for `db`, and `db` for `shop-db`
 //   findNameToSuggest  also `db` for `db-headless`
 //
-// The first two can decide that a finding is a mistake. The last one is meant for advice.
+// A check may take a match of the first two as evidence of a mistake, and report a finding instead
+// of a note. The last one is meant for the hint "did you mean".
 import { closestTo } from '../../../runtime/suggest.js';
 
 const maxListedNames = 5;
@@ -15,7 +16,7 @@ export const isWithinTypoDistance = (typed: string, intended: string): boolean =
 /** Each digit is a word of its own, so that `db-12` is no typo of `db-13`. */
 const wordsOf = (text: string): string[] => text.toLowerCase().match(/[a-z]+|\d/g) ?? [];
 
-function hasSameWords(typed: readonly string[], intended: readonly string[]): boolean {
+function hasSimilarWords(typed: readonly string[], intended: readonly string[]): boolean {
   const differsOnlyInSeparators = typed.join('') === intended.join('');
   if (differsOnlyInSeparators) return true;
   return (
@@ -30,7 +31,7 @@ function hasSameWords(typed: readonly string[], intended: readonly string[]): bo
  */
 export function correctTypo(typed: string, names: readonly string[]): string | undefined {
   if (names.includes(typed)) return undefined;
-  const candidates = names.filter((name) => hasSameWords(wordsOf(typed), wordsOf(name)));
+  const candidates = names.filter((name) => hasSimilarWords(wordsOf(typed), wordsOf(name)));
   return closestTo(typed, candidates);
 }
 
@@ -40,7 +41,10 @@ export const findSimilarName = (typed: string, names: readonly string[]): string
   closestTo(typed, names) ??
   names.find((name) => name.endsWith(`-${typed}`) || typed.endsWith(`-${name}`));
 
-/** A name with the same start is a weaker sign, so it counts only if there is just one. */
+/**
+ * Returns a similar name, or else one with the same start. That is a weaker sign, so it must be
+ * unique.
+ */
 export function findNameToSuggest(typed: string, names: readonly string[]): string | undefined {
   const withSameStart = [...new Set(names)].filter(
     (name) => name.startsWith(`${typed}-`) || typed.startsWith(`${name}-`),

@@ -80,7 +80,9 @@ function requireSimulatedCluster(application: KubeObject, { trial }: GitOpsConte
     throw new NotRendered(`it is meant for another cluster, ${withoutCredentials(cluster)}`);
 }
 
-/** @throws NotRendered if the options of a tool have a field that may change the manifests. */
+/**
+ * @throws NotRendered if `source.helm` or `source.kustomize` has a field that is not in `known`.
+ */
 function requireKnownOptions(source: JsonObject, tool: string, known: readonly string[]): void {
   const unknown = Object.keys(getObject(source, tool) ?? {}).find((it) => !known.includes(it));
   if (unknown !== undefined) throw new NotRendered(`${tool}.${unknown} is not evaluated`);
@@ -101,7 +103,10 @@ const helmOptions = [
   'version',
 ];
 
-/** A values file is relative to the chart, to the root with `/`, or to another source with `$REF/`. */
+/**
+ * Returns the path of a values file. `a.yaml` is relative to the chart, `/a.yaml` to the
+ * repository's root, and `$values/a.yaml` to the root of the source that has `ref: values`.
+ */
 function resolveValuesFile(
   file: string,
   chart: string,
@@ -132,7 +137,7 @@ async function renderChart(
   const toAssignment = (parameter: JsonObject): string =>
     assignment(getString(parameter, 'name'), getString(parameter, 'value'));
   const valuesObject = getObject(helm, 'valuesObject');
-  const inline =
+  const inlineValues =
     valuesObject === undefined ? getString(helm, 'values') : stringifyJson(valuesObject);
   const flags = [
     getBool(helm, 'skipCrds') && '--skip-crds',
@@ -146,7 +151,7 @@ async function renderChart(
       resolveValuesFile(it, path, application, context),
     ),
     skipsMissingFiles: getBool(helm, 'ignoreMissingValueFiles'),
-    texts: inline === '' ? [] : [inline],
+    texts: inlineValues === '' ? [] : [inlineValues],
     set: parameters.filter((it) => !isForcedString(it)).map(toAssignment),
     setString: parameters.filter(isForcedString).map(toAssignment),
     flags: flags.filter((flag) => flag !== false),
@@ -180,13 +185,15 @@ function renderKustomization(
 ): Promise<Rendering> {
   requireKnownOptions(source, 'kustomize', [...overlayFields, 'images', 'replicas', 'version']);
   const options = getObject(source, 'kustomize') ?? {};
-  const fields: JsonObject = {
+  const kustomizationFields: JsonObject = {
     images: getStrings(options, 'images').map(parseImage),
     replicas: getObjects(options, 'replicas').map((it) => ({ ...it, count: Number(it['count']) })),
   };
-  for (const field of overlayFields) fields[field] = options[field];
+  for (const field of overlayFields) kustomizationFields[field] = options[field];
   const { signal } = context.trial.settings;
-  return renderOverlay({ path, entries: [path], fields }, { ...context, signal });
+  // The overlay is a temporary kustomization with these fields, whose only base is the directory.
+  const overlay = { path, entries: [path], fields: kustomizationFields };
+  return renderOverlay(overlay, { ...context, signal });
 }
 
 /** In the patterns of `include` and `exclude`, `*` also matches a slash, and `{a,b}` is a choice. */
@@ -260,7 +267,7 @@ const syncHook = /\b((Pre|Post)?Sync|(pre|post)-(install|upgrade)|crd-install)\b
 const hookAnnotation = 'argocd.argoproj.io/hook';
 
 /** Returns the manifest as a sync applies it, or nothing for a hook that is not part of a sync. */
-function forSync(manifest: SourceManifest, namespace: string): SourceManifest[] {
+function prepareForSync(manifest: SourceManifest, namespace: string): SourceManifest[] {
   const { metadata } = manifest.object;
   const hook =
     getString(metadata, 'annotations', hookAnnotation) ||
@@ -276,6 +283,7 @@ function forSync(manifest: SourceManifest, namespace: string): SourceManifest[] 
 async function load(application: KubeObject, context: GitOpsContext): Promise<Delivery> {
   requireSimulatedCluster(application, context);
   const renderings = [];
+  // One source that cannot be rendered does not keep the others from being checked.
   const omissions: NotRendered[] = [];
   // A source with only a `ref` provides values files.
   const sources = sourcesOf(application).filter((it) => !isSet(it, 'ref') || isSet(it, 'path'));
@@ -293,7 +301,7 @@ async function load(application: KubeObject, context: GitOpsContext): Promise<De
   const createsNamespace = namespace !== '' && syncOptions.includes('CreateNamespace=true');
   const manifests = renderings
     .flatMap((it) => it.manifests)
-    .flatMap((it) => forSync(it, namespace));
+    .flatMap((it) => prepareForSync(it, namespace));
   return {
     locations: renderings.map(({ location }) => location),
     manifests: [...(createsNamespace ? createNamespace(namespace, context) : []), ...manifests],
@@ -307,6 +315,7 @@ export const argoApplication: GitOpsKind = {
   kind: 'Application',
   load,
   targetNamespaceOf,
+  // The report lists any other field of `spec` as not checked.
   knownFields: ['source', 'sources', 'destination', 'info', 'revisionHistoryLimit'],
 };
 

@@ -34,11 +34,15 @@ import { listEntries, renderOverlay, type RenderContext } from './directories.js
 import { locateInSource } from './flux-sources.js';
 import { readVariables, substitute } from './flux-variables.js';
 
-/** Without a kustomization, Flux takes the YAML files and the kustomizations at every depth. */
+/**
+ * Renders the directory's kustomization. If it has none, Flux takes the YAML files and the
+ * kustomizations at every depth.
+ * @param fields Fields of a kustomization.yaml to apply on top, such as `patches`.
+ */
 async function renderDirectory(
   path: string,
-  fields: JsonObject,
   context: RenderContext,
+  fields: JsonObject = {},
 ): Promise<Rendering> {
   const isKustomization = (directory: string): boolean =>
     findKustomization(directory) === directory;
@@ -58,7 +62,7 @@ export async function readClusterDirectory(
 ): Promise<ManifestSet | undefined> {
   if (!existsSync(join(path, 'flux-system', 'gotk-sync.yaml'))) return undefined;
   try {
-    const { manifests, errors } = await renderDirectory(await realpath(path), {}, context);
+    const { manifests, errors } = await renderDirectory(await realpath(path), context);
     return {
       manifests: inApplyOrder(manifests),
       errors: errors.map(({ message }) => new ManifestError(message)),
@@ -91,24 +95,22 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   const variables = readVariables(object, context);
   const fields: JsonObject = { namespace: getString(spec, 'targetNamespace') };
   for (const field of overlayFields) fields[field] = spec[field];
-  const { signal } = context.trial.settings;
-  const { manifests, errors } = await renderDirectory(location.path, fields, {
-    ...context,
-    signal,
-  });
+  const renderContext = { ...context, signal: context.trial.settings.signal };
+  const { manifests, errors } = await renderDirectory(location.path, renderContext, fields);
+  // Flux never reads the files that .sourceignore lists, so an invalid one may be no mistake.
   if (errors.length > 0 && existsSync(join(context.repository.root, '.sourceignore')))
     throw new NotRendered('it has a file that cannot be read, and .sourceignore is not evaluated');
-  const results = manifests.map((manifest) => substitute(manifest, variables));
+  const substituted = manifests.map((manifest) => substitute(manifest, variables));
   return {
     locations: [location],
-    manifests: results.flatMap((it) => it.manifests).map((it) => withCommonMetadata(it, spec)),
-    errors: [...errors, ...results.flatMap((it) => it.errors)],
-    problems: results.flatMap((it) => it.problems),
+    manifests: substituted.flatMap((it) => it.manifests).map((it) => withCommonMetadata(it, spec)),
+    errors: [...errors, ...substituted.flatMap((it) => it.errors)],
+    problems: substituted.flatMap((it) => it.problems),
   };
 }
 
 /** The placeholder for an encrypted value. It is JSON, because an image pull Secret needs that. */
-const encryptedValue = Buffer.from('{"value":"ENC[]"}').toString('base64');
+const placeholderValue = Buffer.from('{"value":"ENC[]"}').toString('base64');
 
 /**
  * Removes the SOPS metadata. A Secret keeps its keys, so that references to them can be checked.
@@ -120,7 +122,7 @@ function withoutEncryption(manifest: SourceManifest): SourceManifest {
   if (object.kind === 'Secret') {
     const keys = Object.keys({ ...getObject(object, 'data'), ...getObject(object, 'stringData') });
     delete object['stringData'];
-    object['data'] = Object.fromEntries(keys.map((key) => [key, encryptedValue]));
+    object['data'] = Object.fromEntries(keys.map((key) => [key, placeholderValue]));
   }
   return { ...manifest, object };
 }
@@ -143,6 +145,7 @@ export const fluxKustomization: GitOpsKind = {
   kind: 'Kustomization',
   load,
   targetNamespaceOf: (object) => getString(object, 'spec', 'targetNamespace'),
+  // The report lists any other field of `spec` as not checked.
   knownFields: [
     ...overlayFields,
     'sourceRef',

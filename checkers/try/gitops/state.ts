@@ -11,18 +11,25 @@ import { findSimilarName } from '../checks/suggest.js';
 import type { TryProblem } from '../problem.js';
 import type { UnrenderedSource } from '../types.js';
 
+/** A source that was not rendered, with its Flux or Argo CD `object` and the `reason`. */
 interface Omission extends UnrenderedSource {
   /** The namespace of the objects that the source would deliver, or `''` if they may be in any. */
   readonly targetNamespace: string;
 }
 
 export class GitOpsState {
-  /** A line of "Checked" for each source that was followed. */
+  /** A line of "Checked" for each source that was rendered. */
   checked: readonly string[] = [];
   notRendered: readonly Omission[] = [];
-  /** How many sources each object had rendered when it was first applied, by `describeObject`. */
+  /**
+   * Maps a Flux or Argo CD object, such as `Application argocd/shop`, to the number of its sources
+   * that were rendered when it was first applied. If an upgrade renders fewer, the old version of
+   * the others stays installed.
+   */
   readonly appliedCounts = new Map<string, number>();
-  /** The fields of the followed objects that have no effect here, such as `Kustomization.prune`. */
+  /**
+   * The fields of Flux and Argo CD objects that have no effect here, such as `Kustomization.prune`.
+   */
   unusedFields: readonly string[] = [];
 
   get coverage(): Coverage {
@@ -51,21 +58,24 @@ function findProvider(
   { notRendered = [] }: GitOpsFacts,
 ): Omission | undefined {
   // A source that targets this very namespace is preferred to one that only may do so.
-  const findIn = (namespace: string | undefined): Omission | undefined =>
+  const findSourceFor = (namespace: string | undefined): Omission | undefined =>
     notRendered.find(({ targetNamespace }) => targetNamespace === namespace) ??
     notRendered.find(({ targetNamespace }) => targetNamespace === '' || namespace === undefined);
   if (notRendered.length === 0) return undefined;
   if (cause?.type === 'no-matching-pod')
-    return cause.isTypo ? undefined : findIn(cause.subject.namespace);
+    return cause.isTypo ? undefined : findSourceFor(cause.subject.namespace);
   if (cause?.type !== 'missing-object') return undefined;
   const { subject, target } = cause;
   const hasEverExisted =
     subject.history.named(target.kind, target.namespace, target.name).length > 0;
   const isTypo = findSimilarName(target.name, candidateNames(subject, target)) !== undefined;
-  return hasEverExisted || isTypo ? undefined : findIn(target.namespace);
+  return hasEverExisted || isTypo ? undefined : findSourceFor(target.namespace);
 }
 
-/** The rules for missing objects that keep a Pod from starting, even without strict simulation. */
+/**
+ * The rules for missing objects that always keep a simulated Pod from starting. A missing Secret or
+ * ConfigMap does so only with --simulation-strict.
+ */
 const blockingRules = ['missing-service-account', 'missing-claim'];
 
 /**
@@ -77,9 +87,9 @@ export const unrenderedSourceAssumption: Assumption<TryProblem, GitOpsFacts> = {
   explain: (problem, facts) => {
     const isBlocking = ({ rule, object }: TryProblem): boolean =>
       blockingRules.includes(rule) && describeObject(object) === describeObject(problem.object);
-    const causes =
+    const problemsToExcuse =
       problem.rule === 'workload-not-ready' ? (facts.problems ?? []).filter(isBlocking) : [problem];
-    const providers = causes.map((cause) => findProvider(cause, facts));
+    const providers = problemsToExcuse.map((it) => findProvider(it, facts));
     const [first] = providers;
     if (first === undefined || providers.includes(undefined)) return undefined;
     return `${describeObject(first.object)}, which was not rendered, delivers what is missing`;

@@ -12,11 +12,18 @@ process.noDeprecation = true;
 
 const stopping = new AbortController();
 
-async function serve({ options, old }: CaseRequest): Promise<CaseResult> {
+/** An error message names an option as the library does, and not by its flag. */
+const nameOfOption = (option: string): string => option;
+
+/**
+ * Runs one case. If that throws, as for an invalid option, the report holds the error's message.
+ */
+async function serve({ options, old: oldVersion }: CaseRequest): Promise<CaseResult> {
+  // These are the --ignore patterns that have matched a problem of this case.
   let matchedPatterns: string[] = [];
   try {
-    const settings = resolveOptions({ ...options, signal: stopping.signal }, (option) => option);
-    const report = await runCase(settings, old, {
+    const settings = resolveOptions({ ...options, signal: stopping.signal }, nameOfOption);
+    const report = await runCase(settings, oldVersion, {
       onReport: (_, trial) => {
         const { unusedPatterns } = trial.judge();
         const matched = settings.patterns.filter((pattern) => !unusedPatterns.includes(pattern));
@@ -37,8 +44,9 @@ function stop(): void {
 
 process.on('message', (request: CaseRequest) => {
   void serve(request).then((result) => {
-    // The callback receives the error if the pool has just disconnected.
-    if (!stopping.signal.aborted) process.send?.(result, () => undefined);
+    // Sending fails if the pool has just disconnected.
+    const ignoreError = (): void => undefined;
+    if (!stopping.signal.aborted) process.send?.(result, ignoreError);
   });
 });
 process.on('disconnect', stop);

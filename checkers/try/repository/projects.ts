@@ -17,7 +17,7 @@ export type ProjectOptions = TryOptions & Pick<TryRepositoryOptions, 'eachValues
 /** Returns an option's name as the user writes it, such as `--each-values` for `eachValues`. */
 export type Namer = (option: string) => string;
 
-/** Projects that share their settings. */
+/** Projects that share their options, such as one entry of the configuration file. */
 export interface ProjectEntry {
   readonly paths: readonly string[];
   readonly options: ProjectOptions;
@@ -56,7 +56,10 @@ export async function findValuesFiles(project: string, pattern: string): Promise
   return paths.filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
 }
 
-/** A glob such as `charts/*` also matches a README, and charts that Helm cannot install. */
+/**
+ * Returns the reason to skip a path, if there is one. A glob such as `charts/*` also matches a
+ * README, and charts that Helm cannot install.
+ */
 export function findSkipped(path: string): SkippedProject | undefined {
   if (readYamlOrEmpty(join(chartPathOf(path), 'Chart.yaml'))['type'] === 'library')
     return { path, reason: 'a library chart' };
@@ -73,9 +76,9 @@ export async function rejectUnusedChartOptions(
   options: ProjectOptions,
   nameOf: Namer,
 ): Promise<void> {
-  const unused = chartOptions.find((option) => option in onlyGiven(options));
-  if (unused !== undefined && !paths.some(isChart))
-    throw new UsageError(`${nameOf(unused)} needs a chart as ${nameOf('path')}`, unused);
+  const chartOption = chartOptions.find((option) => option in onlyGiven(options));
+  if (chartOption !== undefined && !paths.some(isChart))
+    throw new UsageError(`${nameOf(chartOption)} needs a chart as ${nameOf('path')}`, chartOption);
   for (const pattern of listOf(options.eachValues)) {
     const files = await Promise.all(paths.map((path) => findValuesFiles(path, pattern)));
     if (files.flat().length === 0)
@@ -91,6 +94,14 @@ function withoutChartOptions(options: TryOptions): TryOptions {
   return Object.fromEntries(Object.entries(options).filter(([name]) => !isChartOption(name)));
 }
 
+/**
+ * Resolving throws a UsageError for an invalid option. Its result is not needed until the case
+ * runs.
+ */
+function rejectInvalidOptions(options: TryOptions, nameOf: Namer): void {
+  resolveOptions(options, nameOf);
+}
+
 /** @throws UsageError if the options are invalid for this project. */
 export async function expandProject(
   path: string,
@@ -101,15 +112,15 @@ export async function expandProject(
   const isOtherFormat = existsSync(path) && !isChart(path);
   const applicable = isOtherFormat ? withoutChartOptions(options) : options;
   // A project that is given as `kustomize` must not also be given as `path`.
-  const project = options.kustomize === path ? applicable : { ...applicable, path };
+  const projectOptions = options.kustomize === path ? applicable : { ...applicable, path };
   const matches = await Promise.all(listOf(eachValues).map((it) => findValuesFiles(path, it)));
   const cases = [...new Set(matches.flat())].map((valuesFile): PlannedCase => {
     const name = `${path} (${relative(valuesBaseOf(path), valuesFile)})`;
     const values = [...listOf(options.values), valuesFile];
-    return { name, path, valuesFile, options: { ...project, values } };
+    return { name, path, valuesFile, options: { ...projectOptions, values } };
   });
-  if (cases.length === 0) cases.push({ name: path, path, valuesFile: undefined, options: project });
-  // This only validates the options. They are resolved again when the case runs.
-  for (const planned of cases) resolveOptions(planned.options, nameOf);
+  if (cases.length === 0)
+    cases.push({ name: path, path, valuesFile: undefined, options: projectOptions });
+  for (const planned of cases) rejectInvalidOptions(planned.options, nameOf);
   return cases;
 }

@@ -24,23 +24,26 @@ const wordPattern = (names: readonly string[]): RegExp =>
   new RegExp(`(?<![a-z\\d])(${names.join('|')})(?![a-z\\d])`, 'g');
 
 /**
- * The first release is named after the chart. In a chart from `helm create`, an object's name has the
- * chart's name only if the release name lacks it. So the second name must not contain the first, or
- * the objects would be named in the same way again.
+ * Returns a release name that does not contain the first one, which is the chart's name. A chart
+ * `shop` from `helm create` names its objects `RELEASE` if the release name contains `shop`, and
+ * `RELEASE-shop` otherwise. The second installation is meant to test the latter form.
  */
 const chooseOtherName = (firstName: string): string =>
   otherNames.find((candidate) => !candidate.includes(firstName)) ?? firstName;
 
 export class Renaming {
-  /** Changes nothing, because it is built as if the user had given both the name and the namespace. */
+  /**
+   * For two installations with the same name and namespace. The empty strings count as given by the
+   * user, so nothing is renamed.
+   */
   static readonly none = new Renaming('', { releaseName: '', namespace: '' });
 
   readonly first: ReleaseLocation;
   readonly second: ReleaseLocation;
   readonly changesName: boolean;
   readonly changesNamespace: boolean;
-  readonly #firstReleaseName: RegExp;
-  readonly #changedWords: RegExp;
+  readonly #firstNamePattern: RegExp;
+  readonly #changedWordsPattern: RegExp;
 
   /** A release name or namespace that the user has `given` is the same in both installations. */
   constructor(firstReleaseName: string, given: Pick<TrySettings, 'releaseName' | 'namespace'>) {
@@ -51,8 +54,8 @@ export class Renaming {
       name: given.releaseName ?? chooseOtherName(firstReleaseName),
       namespace: given.namespace ?? otherNamespace,
     };
-    this.#firstReleaseName = wordPattern(this.changesName ? [this.first.name] : []);
-    this.#changedWords = wordPattern([
+    this.#firstNamePattern = wordPattern(this.changesName ? [this.first.name] : []);
+    this.#changedWordsPattern = wordPattern([
       ...(this.changesName ? [this.first.name, this.second.name] : []),
       ...(this.changesNamespace ? [this.first.namespace, this.second.namespace] : []),
     ]);
@@ -61,13 +64,13 @@ export class Renaming {
   /** Leaves out the words that differ, so that `shop-db`, `alt-db` and `alt-shop-db` give `db`. */
   normalize(text: string): string {
     return text
-      .replace(this.#changedWords, '')
+      .replace(this.#changedWordsPattern, '')
       .replace(/[^\w]+/g, ' ')
       .trim();
   }
 
   /** Whether the text has the first installation's release name, which the second one changes. */
   containsFirstReleaseName(text: string): boolean {
-    return this.changesName && text.search(this.#firstReleaseName) >= 0;
+    return this.changesName && text.search(this.#firstNamePattern) >= 0;
   }
 }

@@ -1,4 +1,5 @@
-// Reads a chart's files, and gives an unpacked copy of a chart the versions of a next release.
+// Unpacks a Helm chart, reads its Chart.yaml, and raises versions, as from 1.4.9 to 1.4.10. With
+// the raised versions, `frontdesk try` tests an upgrade to a made-up next release of the chart.
 // https://helm.sh/docs/topics/charts/#the-chartyaml-file
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -16,7 +17,8 @@ export async function unpackChart(archive: string, parent: string): Promise<stri
   const end = await new Command(args, { env: process.env, cwd, output: { type: 'capture' } }).ended;
   const isUnpacked = end.type === 'exited' && end.exitCode === 0;
   if (isUnpacked && existsSync(join(cwd, 'Chart.yaml'))) {
-    // Packaging has applied this file already. In a directory, it would also apply to the subcharts.
+    // `helm package` has applied .helmignore already. If it stayed, Helm would also apply it to the
+    // files of the unpacked subcharts.
     await rm(join(cwd, '.helmignore'), { force: true });
     return cwd;
   }
@@ -55,8 +57,11 @@ const increment = (digits: string): string =>
  */
 export function nextVersion(version: string): string {
   if (version === '') return '';
-  const [numbers, head = '', last = ''] = /^(v?(?:\d+\.){0,2})(\d+)(?![\da-z])/.exec(version) ?? [];
-  if (numbers !== undefined) return head + increment(last) + version.slice(numbers.length);
+  // `v1.4.9-rc1` has the numeric part `v1.4.9`, which splits into `v1.4.` and `9`.
+  const [numericPart, head = '', lastNumber = ''] =
+    /^(v?(?:\d+\.){0,2})(\d+)(?![\da-z])/.exec(version) ?? [];
+  if (numericPart !== undefined)
+    return head + increment(lastNumber) + version.slice(numericPart.length);
   // Templates often shorten a commit, so its first character is the one to change.
   if (/^[\da-f]{7,}$/.test(version))
     return (version.startsWith('0') ? '1' : '0') + version.slice(1);
@@ -89,11 +94,17 @@ export async function raiseSubchartVersions(chart: string): Promise<void> {
   }
   // A chart with apiVersion v1 lists its dependencies in requirements.yaml.
   for (const name of ['Chart.yaml', 'requirements.yaml'])
-    await requireVersions(join(chart, name), newVersions);
+    await updateDependencyVersions(join(chart, name), newVersions);
 }
 
-/** Helm applies a dependency's alias only to a subchart whose version meets its constraint. */
-async function requireVersions(file: string, versions: ReadonlyMap<string, string>): Promise<void> {
+/**
+ * Makes the file's `dependencies` ask for the new versions, because Helm applies a dependency's
+ * alias only to a subchart whose version meets its constraint.
+ */
+async function updateDependencyVersions(
+  file: string,
+  versions: ReadonlyMap<string, string>,
+): Promise<void> {
   if (!existsSync(file)) return;
   const content = await readYamlObject(file);
   const dependencies = getObjects(content, 'dependencies').map((dependency) => ({

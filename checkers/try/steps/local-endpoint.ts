@@ -7,29 +7,33 @@ import type { LocalClient } from '../../../apiserver/apimachinery/local-client-t
 import { ServerError } from '../../../cluster/client/api-client.js';
 import type { ObjectEndpoint, WriteOptions } from '../../../cluster/client/object-endpoint.js';
 
+/**
+ * Returns the operations on one object. `target` only identifies it; each write has its own body.
+ */
 export function localEndpoint(
   client: LocalClient,
-  object: KubeObject,
+  target: KubeObject,
   options: WriteOptions,
 ): ObjectEndpoint {
   const { fieldManager, fieldValidation, onWarning } = options;
-  const write = { fieldManager, fieldValidation, onWarning };
+  const clientOptions = { fieldManager, fieldValidation, onWarning };
   // The casts are safe because the applier sends only objects.
   return {
     options,
-    get: () =>
-      client
-        .get(object)
-        .catch((error: unknown) =>
-          error instanceof ApiError && error.code === 404 ? undefined : throwAsOverHttp(error),
-        ),
-    create: (body) => client.create(body as KubeObject, write).catch(throwAsOverHttp),
+    get: () => client.get(target).catch(ignoreNotFound),
+    create: (body) => client.create(body as KubeObject, clientOptions).catch(throwAsOverHttp),
     patch: (type, body, applyOptions) =>
       (type === 'apply'
-        ? client.apply(body as KubeObject, { ...write, ...applyOptions })
-        : client.patch(object, body as object, { ...write, type })
+        ? client.apply(body as KubeObject, { ...clientOptions, ...applyOptions })
+        : client.patch(target, body as object, { ...clientOptions, type })
       ).catch(throwAsOverHttp),
   };
+}
+
+function ignoreNotFound(error: unknown): undefined {
+  const isNotFound = error instanceof ApiError && error.code === 404;
+  if (!isNotFound) throwAsOverHttp(error);
+  return undefined;
 }
 
 function throwAsOverHttp(error: unknown): never {

@@ -10,6 +10,8 @@ import { UsageError } from '../../../runtime/flag-parser.js';
 import { findKustomization } from '../../kustomize.js';
 import { isUrl } from './values-files.js';
 
+const maxListedProjects = 10;
+
 export const isArchive = (path: string): boolean => /\.(tgz|tar\.gz)$/.test(path);
 
 /** A chart may also be named by its Chart.yaml. */
@@ -24,16 +26,16 @@ export function formatOf(path: string): 'chart' | 'kustomization' | 'manifests' 
 /** @throws UsageError if the path does not exist. For a remote project, it says how to download it. */
 export function requireLocalProject(path: string): void {
   if (existsSync(path)) return;
-  const pull = `run \`helm pull ${quoteArgument(path)}\`, and pass the archive`;
+  const pullAdvice = `run \`helm pull ${quoteArgument(path)}\`, and pass the archive`;
   if (path.startsWith('oci://') || (isUrl(path) && isArchive(path)))
-    throw new UsageError(`${path} does not exist locally, and is not downloaded; ${pull}`);
+    throw new UsageError(`${path} does not exist locally, and is not downloaded; ${pullAdvice}`);
   if (isUrl(path))
     throw new UsageError(
       `${path} does not exist locally, and is not downloaded; clone a project, or pass the URL of manifests to -f`,
     );
   // A path such as `bitnami/redis` may be meant as a chart of a Helm repository.
   const mayBeInRepository = /^[\w-]+\/[\w-]+$/.test(path) && !existsSync(dirname(path));
-  const advice = mayBeInRepository ? `; for a chart of a Helm repository, ${pull}` : '';
+  const advice = mayBeInRepository ? `; for a chart of a Helm repository, ${pullAdvice}` : '';
   throw new UsageError(`${path} does not exist${advice}`);
 }
 
@@ -43,10 +45,13 @@ export async function expandFilename(filename: string): Promise<string[]> {
   return (await Promise.all(patterns.map(expandGlob))).flat();
 }
 
-/** Applying the files of a chart or a kustomization as they are would give untrue findings. */
+/**
+ * @throws ManifestError if a value of `-f` names a chart or a kustomization. Applying its files
+ *   without rendering them would give false findings.
+ */
 export async function rejectRawSources(filename: string, recursive = false): Promise<void> {
   const paths = await expandFilename(filename);
-  // The reader of the manifests reports a path that cannot be read.
+  // A path that cannot be read is reported later, when the manifests are loaded.
   const files = await findManifestFiles(paths, { recursive }).catch(() => []);
   for (const path of [...paths, ...files]) {
     const format = formatOf(path);
@@ -58,7 +63,10 @@ export async function rejectRawSources(filename: string, recursive = false): Pro
   }
 }
 
-/** A directory without manifests of its own may be the root of several charts or overlays. */
+/**
+ * @throws UsageError if the directory has no manifests of its own, but has charts or kustomizations
+ *   below it. The message lists the commands that check them.
+ */
 export async function rejectProjectRoot(path: string): Promise<void> {
   if (!statSync(path).isDirectory()) return;
   if ((await findManifestFiles([path], { recursive: false })).length > 0) return;
@@ -67,7 +75,9 @@ export async function rejectProjectRoot(path: string): Promise<void> {
     (directory) => formatOf(directory) !== 'manifests',
   );
   if (projects.length === 0) return;
-  const commands = projects.slice(0, 10).map((it) => `\n  frontdesk try ${quoteArgument(it)}`);
+  const commands = projects
+    .slice(0, maxListedProjects)
+    .map((it) => `\n  frontdesk try ${quoteArgument(it)}`);
   throw new UsageError(
     `${path} is not a chart or a kustomization; run one of:${commands.join('')}`,
   );

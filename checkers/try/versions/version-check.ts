@@ -32,10 +32,11 @@ export function reportedRelease(release: string | undefined): Release {
   return new Release({ minor, isNominal: minor < defaultMinor });
 }
 
-function writeOf(manifest: KubeObject): Write {
+function writeOfManifest(manifest: KubeObject): Write {
   const { apiVersion, kind, metadata } = manifest;
-  const object = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
-  return { object, uses: findUses(object, manifest), isStrict: true };
+  const objectName = { apiVersion, kind, namespace: metadata.namespace, name: metadata.name ?? '' };
+  // In a strict write, as kubectl sends it, an unknown field is rejected and not just dropped.
+  return { object: objectName, uses: findUses(objectName, manifest), isStrict: true };
 }
 
 /** An unknown field is a 400, or a 500 in a server-side apply. An invalid value is a 422. */
@@ -88,7 +89,10 @@ export class VersionCheck {
     });
   }
 
-  /** The minor version that the server behaves as, such as 36 for Kubernetes 1.36. */
+  /**
+   * The minor version that the server behaves as, such as 36 for Kubernetes 1.36. It is the newer
+   * of the requested release and the default one.
+   */
   get newestMinor(): number {
     return Math.max(reportedRelease(this.#release).minor, defaultMinor);
   }
@@ -101,13 +105,13 @@ export class VersionCheck {
   /** Returns whether the release serves the manifest's kind, and reports a problem if not. */
   checkKind(manifest: KubeObject): boolean {
     if (reportedRelease(this.#release).serves(manifest.apiVersion, manifest.kind)) return true;
-    this.#checkWrite(writeOf(manifest));
+    this.#checkWrite(writeOfManifest(manifest));
     return false;
   }
 
   /** Reports a kind that kubectl or Helm did not find, if a newer release serves it. */
   checkUnknownKind(manifest: KubeObject): void {
-    this.#checkWrite(withOnlyNewerFeatures(writeOf(manifest)));
+    this.#checkWrite(withOnlyNewerFeatures(writeOfManifest(manifest)));
   }
 
   /** Reports what the release would reject or drop, and keeps the write for `lowestRelease`. */
@@ -123,6 +127,8 @@ export class VersionCheck {
         severity: effect === 'rejects' ? 'error' : 'warning',
         object,
         message,
+        // ../assumptions.ts reduces a harmless drop to a note. A rejection gets the same type of
+        // cause, but is never harmless.
         cause: { type: 'dropped-field', isHarmless },
       });
   }
