@@ -28,7 +28,10 @@ export interface CommandOptions {
   readonly env: NodeJS.ProcessEnv;
   readonly cwd?: string | undefined;
   readonly output: CommandOutput;
-  /** Kills the command. A command in the terminal gets the signal of an Interruption instead. */
+  /**
+   * Aborting it kills the command. If the reason is an `Interruption`, as after Ctrl-C, a command
+   * in the terminal is instead sent the same signal that this process got.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -43,6 +46,7 @@ export type CommandEnd =
       readonly stdout: string;
       readonly stderr: string;
     }
+  /** `isMissing` is true if the program was not found. */
   | { readonly type: 'not-started'; readonly isMissing: boolean; readonly description: string };
 
 /** The `reason` of an AbortSignal that was aborted because this process got SIGINT, for example. */
@@ -110,8 +114,8 @@ export class Command {
     const onAbort = (): void => {
       const reason: unknown = signal?.reason;
       // Windows cannot send a signal to another process.
-      if (inTerminal && reason instanceof Interruption && !isWindows)
-        this.#child.kill(reason.signal);
+      const canForwardSignal = inTerminal && !isWindows;
+      if (canForwardSignal && reason instanceof Interruption) this.#child.kill(reason.signal);
       else void this.kill();
     };
     if (signal?.aborted === true) onAbort();
@@ -123,9 +127,9 @@ export class Command {
 
   async #waitForEnd(program: string, output: CommandOutput): Promise<CommandEnd> {
     const child = this.#child;
-    const echoesToStdout = output.type === 'terminal' && output.stdout === 1;
-    const finishStdout = readOutput(child.stdout, output, echoesToStdout ? 'stdout' : 'stderr');
-    const finishStderr = readOutput(child.stderr, output, 'stderr');
+    const echoStdoutTo = output.type === 'terminal' && output.stdout === 1 ? 'stdout' : 'stderr';
+    const finishStdout = startReading(child.stdout, output, { echoTo: echoStdoutTo });
+    const finishStderr = startReading(child.stderr, output, { echoTo: 'stderr' });
     const pipesClosed = new Promise((resolve) => child.once('close', resolve));
     const exit = await waitForExit(child);
     // The program has exited, but its children may still be running.
@@ -205,12 +209,12 @@ type FinishReading = () => string;
 
 /**
  * Starts to read the program's stdout or stderr, which is null unless it is piped.
- * @param echoTo The stream of this process that shows the text, for a command in the terminal.
+ * For a command in the terminal, `echoTo` is the stream of this process that shows the text.
  */
-function readOutput(
+function startReading(
   stream: Readable | null,
   output: CommandOutput,
-  echoTo: 'stdout' | 'stderr',
+  { echoTo }: { readonly echoTo: 'stdout' | 'stderr' },
 ): FinishReading {
   if (stream === null) return () => '';
   stream.setEncoding('utf8');
@@ -256,12 +260,14 @@ function readLines(stream: Readable, onLine?: (line: string) => void): FinishRea
 
 /** Whether a thread of the process or of a descendant is in the state R (running) or D (disk wait). */
 function isTreeRunnable(pid: string): boolean {
-  return fallBackOnError([], () => readdirSync(`/proc/${pid}/task`)).some((thread) => {
+  const threads = fallBackOnError([], () => readdirSync(`/proc/${pid}/task`));
+  return threads.some((thread) => {
     const read = (file: string): string =>
       fallBackOnError('', () => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1'));
     // The state follows the command name, which is in parentheses: see proc_pid_stat(5).
     if (/\) [RD] [^)]*$/.test(read('stat'))) return true;
-    return (read('children').match(/\d+/g) ?? []).some(isTreeRunnable);
+    const childPids = read('children').match(/\d+/g) ?? [];
+    return childPids.some(isTreeRunnable);
   });
 }
 

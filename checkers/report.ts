@@ -19,13 +19,16 @@ export interface ObjectName {
 export interface Source {
   /** Relative to the working directory, with forward slashes. */
   readonly file: string;
-  /** From 1. It is absent unless it is certain, so an object of a template has none. */
+  /** Counted from 1. It is absent if it is uncertain, as for an object from a Helm template. */
   readonly line?: number;
 }
 
-/** Something that the verdict rests on, and that the user may want to verify. */
+/**
+ * An assumption that the verdict rests on, and that the user may want to verify. For example, a
+ * Secret is missing, but an operator is assumed to create it.
+ */
 export interface Note {
-  /** The name under which notes are grouped, such as `operator-creates-object`. */
+  /** The assumption's name, such as `operator-creates-object`. Notes are grouped by it. */
   readonly assumption: string;
   readonly message: string;
   /** Undefined if the note concerns the whole run. */
@@ -60,6 +63,7 @@ export function causesFailure(severity: Severity, options: FailOptions): boolean
   return severity === 'warning' && options.failOnWarning === true;
 }
 
+/** Returns `default/web`, or only the name for a cluster-scoped object. */
 export const pathOf = ({ namespace, name }: ObjectName): string =>
   namespace === undefined ? name : `${namespace}/${name}`;
 

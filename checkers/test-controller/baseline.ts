@@ -20,18 +20,19 @@ import type { Scenario } from './scenario.js';
 import { groupOf, type State } from './state.js';
 import { findConstants, type Constants } from './varying-text.js';
 
+/** What a step took: the time in which the controller was idle, and the number of its writes. */
 type Cost = Pick<Checkpoint, 'idleMs' | 'writeCount'>;
 
 /** Steps are identified by their index in `Scenario.steps`. */
 export class Baseline {
-  /** The checkpoints of the first clean runs, by run and step. */
+  /** The checkpoints of the three clean runs, as `runs[run][step]`. Long runs are not added. */
   readonly runs: readonly (readonly Checkpoint[])[];
   /** The resources that the controller watches once it has started, such as `deployments.apps`. */
   readonly watchedResources: readonly string[];
   /** The objects and fields that the controller writes from time to time, without a cause. */
   readonly periodicWrites: Subject[] = [];
-  readonly #options: NormalizeOptions;
-  /** The normalized states, by step and run. */
+  readonly #normalizeOptions: NormalizeOptions;
+  /** The normalized states of all clean runs, including long runs, as `#states[step][run]`. */
   readonly #states: State[][] = [];
 
   constructor(
@@ -39,16 +40,17 @@ export class Baseline {
     { ignore, steps }: Pick<Scenario, 'ignore' | 'steps'>,
   ) {
     this.runs = runs;
+    // A time or a UID that the scenario itself contains is the same in each run, so it is kept.
     const constants = findConstants(steps);
     // A name that differs among the runs, such as `db-7f3a` and `db-c019`, is reduced to `db-*`.
     const reduceKey = learnRandomSuffixes(runs.map((run) => listObjectKeys(run, constants)));
-    this.#options = { ignore, reduceKey, constants };
+    this.#normalizeOptions = { ignore, reduceKey, constants };
     for (const run of runs) this.#addStates(run);
     // Step 0 starts the controller.
     this.watchedResources = findWatchedInAll(this.checkpoints(0));
   }
 
-  /** Returns the checkpoint of each of the first clean runs after a step. */
+  /** Returns the checkpoint of each of the three clean runs after a step. */
   checkpoints(stepIndex: number): Checkpoint[] {
     return this.runs.flatMap((run) => run[stepIndex] ?? []);
   }
@@ -63,7 +65,7 @@ export class Baseline {
     return this.#states.flatMap((statesOfStep) => statesOfStep.slice(0, 1));
   }
 
-  /** Returns the most time and the most writes that a run took for a step, or a range of steps. */
+  /** Returns the most idle time and the most writes of any run, for a step or a range of steps. */
   maxCost(firstIndex: number, lastIndex = firstIndex): Cost {
     const ranges = this.runs.map((run) => run.slice(firstIndex, lastIndex + 1));
     const maxTotalOf = (measure: keyof Cost): number => {
@@ -79,7 +81,7 @@ export class Baseline {
     return histories.filter(({ stepChanges }) => stepChanges.length > 0);
   }
 
-  /** The controller's requests in all clean runs. */
+  /** The controller's requests in the three clean runs. */
   get requests(): RequestRecord[] {
     return this.runs.flat().flatMap(({ requests }) => requests);
   }
@@ -88,12 +90,12 @@ export class Baseline {
    * Returns the name under which a normalized state lists the object, such as `Pod default/web-*`.
    */
   keyOf(history: ObjectHistory, { timeMs }: Snapshot): string {
-    const { reduceKey, constants } = this.#options;
+    const { reduceKey, constants } = this.#normalizeOptions;
     return reduceKey(keyOf(history, { nowMs: timeMs, constants }));
   }
 
   normalize(snapshot: Snapshot): State {
-    return normalize(snapshot, this.#options);
+    return normalize(snapshot, this.#normalizeOptions);
   }
 
   /** Whether a field is set in all clean runs after some step, but with different values. */
@@ -106,7 +108,7 @@ export class Baseline {
   /** Returns `runs` with digests in place of the values of Secrets. They give the same baseline. */
   runsWithDigests(): Checkpoint[][] {
     return this.runs.map((run) =>
-      run.map((it) => ({ ...it, snapshot: digestSecrets(it.snapshot, this.#options) })),
+      run.map((it) => ({ ...it, snapshot: digestSecrets(it.snapshot, this.#normalizeOptions) })),
     );
   }
 
@@ -116,17 +118,19 @@ export class Baseline {
   }
 
   /**
-   * Adds a clean run that went on waiting after its last step. Returns how the state changed
-   * during that wait. Any such difference means that the clean runs were cut short.
+   * Adds a long run, and records the writes during its wait in `periodicWrites`.
+   * @param afterWait The state at the end of the wait that followed the run's last step.
+   * @returns The work that the controller did only during the wait. If there is any, the clean runs
+   * have ended that step too early.
    */
   addLongRun(run: readonly Checkpoint[], afterWait: State): Difference[] {
     this.#addStates(run);
     const statesOfLastStep = this.#states[run.length - 1] ?? [];
     const beforeWait = statesOfLastStep.at(-1) ?? afterWait;
-    const lateChanges = compare(statesOfLastStep, afterWait).filter(isUnfinishedWork);
+    const unfinishedWork = compare(statesOfLastStep, afterWait).filter(isUnfinishedWork);
     this.periodicWrites.push(...writesBetween(beforeWait, afterWait));
     statesOfLastStep.push(afterWait);
-    return lateChanges;
+    return unfinishedWork;
   }
 }
 
@@ -146,9 +150,10 @@ function findWatchedInAll(checkpoints: readonly Checkpoint[]): string[] {
 }
 
 function isUnfinishedWork({ type, excess = 0 }: Difference): boolean {
-  // A random value, such as a token, has only been generated again.
+  // `changes` only means that a random value, such as a token, has been generated again.
   if (type === 'changes') return false;
-  // More objects were created. `excess` leaves out those whose owner had already been deleted.
+  // `surplus` means that more objects were created. `excess` is their number, without those that
+  // were garbage-collected because their owner had already been deleted.
   if (type === 'surplus') return excess > 0;
   return true;
 }

@@ -4,7 +4,8 @@
 // after a restart, an object that an upgrade replaced, and a write that keeps being rejected.
 //
 // A `State` holds the objects after one step of the scenario, in groups. A group has a key such as
-// `Pod default/web-*`, and is "touched" if the controller or a step has written to it.
+// `Pod default/web-*`, and is "touched" if the controller or a step has written to it. The
+// `object` of a `Difference` is such a key.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import { isMaskedIn } from './compare.js';
@@ -26,12 +27,12 @@ const isTouchedOrPod = (group: ObjectGroup): boolean => group.isTouched || isPod
 
 /** Finds the work of one step that every clean run did, and this run did not. */
 export function compareWork(cleanStates: readonly State[], state: State): Difference[] {
-  const objects = selectKeys(cleanStates, isTouchedOrPod).flatMap((object): Difference[] => {
+  const skippedWork = selectKeys(cleanStates, isTouchedOrPod).flatMap((object): Difference[] => {
     const clean = cleanStates.map((each) => groupOf(each, object));
     const skipped = describeSkippedWork(clean, groupOf(state, object));
     return skipped.map((text) => ({ type: 'skipped', object, message: `${object}: ${text}` }));
   });
-  return [...objects, ...compareCommands(cleanStates, state)];
+  return [...skippedWork, ...compareCommands(cleanStates, state)];
 }
 
 /** Counts the objects that are older than the current step, and still exist. */
@@ -49,22 +50,25 @@ function describeSkippedWork(clean: readonly ObjectGroup[], actual: ObjectGroup)
   if (isTouched && hasOtherCount) return [];
   const hasKeptOldObject = clean.every((group) => countSurvivors(group) < countSurvivors(actual));
   if (hasKeptOldObject) return [clean.some(hasNewObject) ? 'was not replaced' : 'was not deleted'];
-  // The counts are equal, so this is a temporary object, such as a Job that is deleted when done.
+  // All runs end with the same number of objects. So one that only the clean runs have created was
+  // temporary, such as a Job that is deleted when it is done.
   if (isTouched && clean.every(hasNewObject) && !hasNewObject(actual)) return ['was never created'];
   return [];
 }
 
 /** Compares the commands that the controller ran in Pods, as with `kubectl exec`. */
 function compareCommands(cleanStates: readonly State[], state: State): Difference[] {
-  const inAnyRun = [...new Set(cleanStates.flatMap(({ commands }) => [...commands]))];
-  const inAllRuns = inAnyRun.filter((it) => cleanStates.every(({ commands }) => commands.has(it)));
-  const missing = inAllRuns
+  const inAnyCleanRun = [...new Set(cleanStates.flatMap(({ commands }) => [...commands]))];
+  const inAllCleanRuns = inAnyCleanRun.filter((it) =>
+    cleanStates.every(({ commands }) => commands.has(it)),
+  );
+  const missing = inAllCleanRuns
     .filter((command) => !state.commands.has(command))
     .map((object): Difference => ({ type: 'skipped', object, message: `${object} was not run` }));
   // If the commands of the clean runs vary, those of this run can, too.
-  if (inAnyRun.length > inAllRuns.length) return missing;
+  if (inAnyCleanRun.length > inAllCleanRuns.length) return missing;
   const additional = [...state.commands]
-    .filter((command) => !inAnyRun.includes(command))
+    .filter((command) => !inAnyCleanRun.includes(command))
     .map((object): Difference => {
       return { type: 'command', object, message: `${object} ran only in this run` };
     });
@@ -94,7 +98,10 @@ export function writesBetween(before: State, after: State): Difference[] {
   });
 }
 
-/** Lists the Pods and the random values that an upgrade has replaced, and the recreated objects. */
+/**
+ * Lists what an upgrade of the controller has replaced between `before` and `after`: Pods, other
+ * objects that were deleted and created again, and random values such as a generated password.
+ */
 export function findReplaced(
   cleanStates: readonly State[],
   before: State,
@@ -128,16 +135,17 @@ export function findRejected(
   requests: readonly RequestRecord[],
   cleanRequests: readonly RequestRecord[],
 ): Difference[] {
-  // A conflict or a 404 is part of normal work. The map keeps the last other write to each object.
-  const lastWrites = new Map(
-    requests
-      .filter(({ verb, code }) => writeVerbs.includes(verb) && code !== 409 && code !== 404)
-      .map((record) => [formatKey(record.kind, record.namespace, record.name), record]),
+  // A conflict (409) or a 404 is part of normal work, so those attempts are left out.
+  const writes = requests.filter(
+    ({ verb, code }) => writeVerbs.includes(verb) && code !== 409 && code !== 404,
   );
-  const isUsual = ({ path, code }: RequestRecord): boolean =>
+  const lastWriteByObject = new Map(
+    writes.map((record) => [formatKey(record.kind, record.namespace, record.name), record]),
+  );
+  const occursInCleanRun = ({ path, code }: RequestRecord): boolean =>
     cleanRequests.some((record) => record.path === path && record.code === code);
-  return [...lastWrites]
-    .filter(([, record]) => isRejected(record) && !isUsual(record))
+  return [...lastWriteByObject]
+    .filter(([, record]) => isRejected(record) && !occursInCleanRun(record))
     .map(([object, { verb, message = '' }]) => ({
       type: 'rejected',
       object,
@@ -155,8 +163,9 @@ export function isWriteOfNextStep(
   cleanRun: readonly State[],
   index: number,
 ): boolean {
-  const writesOfStep = (at: number): Difference[] => {
-    const [before, after] = cleanRun.slice(at - 1);
+  const writesOfStep = (stepIndex: number): Difference[] => {
+    // A step starts from the state after the previous one.
+    const [before, after] = cleanRun.slice(stepIndex - 1);
     return before && after ? writesBetween(before, after) : [];
   };
   return (

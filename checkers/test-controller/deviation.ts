@@ -34,10 +34,15 @@ export interface Deviation extends Suspicion, Evidence {
   readonly differences: readonly string[];
   /** The objects and fields that differ. */
   readonly subjects: readonly Subject[];
+  /** The differences that are only warnings, in the form in which they are reported. */
   readonly warnings: readonly Remark[];
   /** Whether the controller has had the whole timeout to recover. */
   readonly hasTimedOut: boolean;
-  /** An additional object whose name holds the current time, such as the Job of a CronJob. */
+  /**
+   * An additional object whose name holds the current time, such as the Job of a CronJob. If there
+   * is one, the cause of the deviation may be a schedule that happened to be due, and not the
+   * fault.
+   */
   readonly scheduledObject: string | undefined;
   /** Lines for the finding that say more about the fault, such as what old data was served. */
   readonly faultDetails: readonly string[];
@@ -73,12 +78,15 @@ export function createSuspicion(stepIndex: number, observation: Observation): Su
 export function createDeviation(input: DeviationInput): Deviation {
   const { stepIndex, type, summary, warnings, faultDetails, observation, state } = input;
   const shown = selectShown(observation.errors, observation.warnings);
-  // If the controller keeps writing, the present state is arbitrary, so its writes are shown.
+  // If the controller keeps writing, the correctable differences depend on the moment at which the
+  // wait ended. Its writes are shown in their place.
   const differences =
     type === 'never-at-rest'
       ? [...messagesOf(shown.filter(isPermanent)), ...input.summarizeWrites()]
       : messagesOf(shown);
   const additionalObjects = shown.filter((it) => it.type === 'surplus').map((it) => it.object);
+  // The phase `quiet` means that the controller had stopped working before the timeout.
+  const hasEndedEarly = observation.phase === 'quiet' || observation.errors.some(isPermanent);
   const deviation: Deviation = {
     ...createSuspicion(stepIndex, observation),
     type,
@@ -87,7 +95,7 @@ export function createDeviation(input: DeviationInput): Deviation {
     subjects: shown,
     warnings,
     faultDetails,
-    hasTimedOut: observation.phase !== 'quiet' && !observation.errors.some(isPermanent),
+    hasTimedOut: !hasEndedEarly,
     scheduledObject: additionalObjects.find((object) => groupOf(state, object).isScheduled),
     ...input.collectEvidence(shown.map(({ object }) => object)),
     recheck: () => recheck(deviation, input),
@@ -105,8 +113,10 @@ function recheck(
   const remaining = deviation.type === 'warning' ? warningDifferences : errors;
   // A permanent error ends the wait early. The controller has then had no time to correct the other
   // differences, so those alone prove nothing.
-  const hasEndedEarly = observation.errors.some(isPermanent);
-  const stillDeviates = hasEndedEarly ? remaining.some(isPermanent) : remaining.some(isCorrectable);
+  const hadPermanentError = observation.errors.some(isPermanent);
+  const stillDeviates = hadPermanentError
+    ? remaining.some(isPermanent)
+    : remaining.some(isCorrectable);
   if (!stillDeviates) return undefined;
   const shown = selectShown(errors, warningDifferences);
   return { ...deviation, subjects: shown, differences: messagesOf(shown), warnings };
@@ -118,7 +128,10 @@ const isWrongInAnyCase = ({ phase, controller, errors, warnings }: Observation):
   controller === 'crash-looping' ||
   selectShown(errors, warnings).some(({ type }) => type === 'condition');
 
-/** Returns the most telling differences: the writes after a restart, the errors, or the warnings. */
+/**
+ * Selects the differences for the report: the writes that followed a restart (type `write`) if
+ * there are any, or else all errors, or else the warnings.
+ */
 function selectShown(
   errors: readonly Difference[],
   warnings: readonly Difference[],

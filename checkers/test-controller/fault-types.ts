@@ -1,6 +1,6 @@
 // The names of the faults that test-controller can inject, as --faults takes them.
 // docs/reference/controller-faults.md describes each in full. This file has no imports, so that
-// help does not load the server.
+// printing --help does not load the server.
 
 /** Each of these is applied to one write of the controller, such as the creation of a Secret. */
 export const writeFaultTypes = ['crash', 'lost-response', 'conflict', 'server-error'] as const;
@@ -14,7 +14,7 @@ export const stepFaultTypes = [
   'stale-list',
   'watch-stall',
 ] as const;
-/** The faults that `all` adds to `default`. */
+/** The faults that `--faults all` adds to `--faults default`. */
 export const additionalFaultTypes = [
   'later-writes',
   'kind-lag',
@@ -31,7 +31,9 @@ export type FaultType =
   | (typeof writeFaultTypes)[number]
   | (typeof stepFaultTypes)[number]
   | (typeof additionalFaultTypes)[number]
+  /** --upgrade-from selects this one, because it needs an old version of the controller. */
   | 'upgrade'
+  /** Of many similar writes, only a sample gets faults unless this is selected. */
   | 'every-write';
 
 /**
@@ -40,6 +42,7 @@ export type FaultType =
  */
 export type RunType = Exclude<FaultType, 'later-writes' | 'skipped-work' | 'every-write'>;
 
+/** Every valid name. */
 export const faultTypes: readonly FaultType[] = [
   ...writeFaultTypes,
   ...stepFaultTypes,
@@ -53,4 +56,5 @@ export const defaultFaultTypes: readonly FaultType[] = [
   ...writeFaultTypes,
   ...stepFaultTypes.filter((type) => type !== 'watch-stall'),
 ];
+/** What `--faults all` selects: everything but `watch-stall`, `upgrade` and `every-write`. */
 export const allFaultTypes: readonly FaultType[] = [...defaultFaultTypes, ...additionalFaultTypes];

@@ -31,7 +31,7 @@ export interface ObjectHistory extends GroupKind {
   readonly isCreatedByController: boolean;
   /** Whether it was created after the deletion of its owner. */
   readonly hadDeletedOwner: boolean;
-  /** False if its status belongs to a built-in controller. */
+  /** Whether its status is compared. It is not if only built-in controllers write it. */
   readonly hasOwnStatus: boolean;
   /** How often the controller has changed each field. */
   readonly changes: ReadonlyMap<string, number>;
@@ -81,7 +81,7 @@ const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
   name: latest.metadata.name,
 });
 
-/** A run takes many snapshots, and each would compare all versions of each object again. */
+/** Without this cache, each of a run's many snapshots would compare all versions again. */
 const changedFieldsCache = new WeakMap<ObjectWrite, string[]>();
 
 /** Returns paths such as `spec.replicas`. The first recorded write of an object has none. */
@@ -89,6 +89,7 @@ function fieldsChangedBy({ writes }: ObjectRecord, write: ObjectWrite): string[]
   const cached = changedFieldsCache.get(write);
   if (cached !== undefined) return cached;
   const before = writes[writes.lastIndexOf(write) - 1]?.object ?? write.object;
+  // A write without effect keeps the resourceVersion.
   const isNewer =
     Number(write.object.metadata.resourceVersion) > Number(before.metadata.resourceVersion);
   const paths = isNewer ? changedPaths(flatten([before]), flatten([write.object])) : [];
@@ -103,9 +104,12 @@ export function isChange(
   ignore: readonly IgnoreRule[],
 ): boolean {
   const subject = subjectOf(record);
-  if (write.effect === 'unchanged' || write.request.subresource === 'scale') return false;
+  if (write.effect === 'unchanged') return false;
+  // The response to a scale does not show the object, so it is not known to have changed anything.
+  if (write.request.subresource === 'scale') return false;
   if (isLock(record) || isIgnored(ignore, subject)) return false;
-  if (ignore.length === 0 || write.effect !== 'changed') return true;
+  const isUpdate = write.effect === 'changed';
+  if (!isUpdate || ignore.length === 0) return true;
   const paths = fieldsChangedBy(record, write);
   // A write is left out only if the user ignores each field that it is known to have changed.
   return paths.length === 0 || paths.some((path) => !isIgnored(ignore, subject, path));

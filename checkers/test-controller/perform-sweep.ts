@@ -15,19 +15,22 @@ import { Sweep, type SweepOptions } from './sweep.js';
 import type { TestControllerReport } from './types.js';
 
 export interface SweepHooks {
-  /** Ends the sweep early, with a diagnosis. */
+  /** Ends the sweep early. The report's `diagnosis` then says so. */
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((line: string) => void) | undefined;
-  /** Where to keep the clean runs for a later replay. */
+  /** Where to store the clean runs, so that a later --replay of one fault need not repeat them. */
   readonly cacheDirectory?: string;
   readonly onRunEnd?: SweepOptions['onRunEnd'];
-  /** Is called before `inspectFailedRun`. */
+  /** Receives the report as soon as it is complete, before `inspectFailedRun` is called. */
   readonly onReport?: (report: TestControllerReport) => Promise<void>;
   /** The cluster of the first failed run stays open until this resolves. */
-  readonly inspectFailedRun?: ((kept: KeptRun) => Promise<void>) | undefined;
+  readonly inspectFailedRun?: ((failedRun: KeptRun) => Promise<void>) | undefined;
 }
 
-/** @throws UsageError if an input is invalid. */
+/**
+ * @param invocation The options, and the arguments from which a finding's replay command is built.
+ * @throws UsageError if an input is invalid.
+ */
 export async function performSweep(
   invocation: Invocation,
   hooks: SweepHooks,
@@ -54,19 +57,20 @@ export async function performSweep(
     onProgress: hooks.onProgress ?? (() => undefined),
   };
   const directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));
-  const cleanUp = (): void => {
+  const removeDirectory = (): void => {
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   };
-  process.on('exit', cleanUp);
+  process.on('exit', removeDirectory);
   const sweep = new Sweep({ ...inputs, clock: systemClock, directory, signal }, sweepOptions);
   try {
     const report = await keepProcessAlive(sweep.perform());
     await hooks.onReport?.(report);
-    if (sweep.kept !== undefined) await inspectFailedRun?.(sweep.kept);
+    const failedRun = sweep.kept;
+    if (failedRun !== undefined) await inspectFailedRun?.(failedRun);
     return report;
   } finally {
     await sweep.kept?.environment.close();
-    cleanUp();
-    process.off('exit', cleanUp);
+    removeDirectory();
+    process.off('exit', removeDirectory);
   }
 }

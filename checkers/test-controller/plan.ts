@@ -1,8 +1,12 @@
-// Lists the runs with a fault, from what the controller did in the clean runs (those without one),
-// which the `baseline` records. Each step of the test scenario gets one run for each fault that
-// affects a whole step, such as `2/restart`. Each write that the controller made in it (a
-// `WritePoint`) gets one for each fault at a write, such as
-// `1/crash/create/configmaps/default/web`. The files plan-*.ts plan the other faults.
+// Plans the runs of test-controller, each of which injects one fault. The input is the `baseline`,
+// which records what the controller did in the clean runs (those without a fault).
+//
+// - Each step of the test scenario gets one run for each fault that affects a whole step. For
+//   example, `2/restart` restarts the controller after step 2.
+// - Each write that the controller made in a step (a `WritePoint`) gets one run for each fault at a
+//   write, such as `1/crash/create/configmaps/default/web`.
+//
+// The files plan-*.ts plan most of the other faults.
 import type { Baseline } from './baseline.js';
 import { isWatch, resourcesOf } from './request-records.js';
 import { stepFaultTypes, writeFaultTypes, type FaultType } from './fault-types.js';
@@ -17,8 +21,8 @@ import { findChangesOf, findTargets, findWrites, sample, type WritePoint } from 
 export const watchLagMs = 500;
 /**
  * A controller often writes one object several times in a step, such as its status. Each write
- * after the first is a "later write". Up to this many are all tested; of more, only the first, the
- * middle and the last one are.
+ * after the first is a "later write". If there are more later writes than this, only the first, the
+ * middle and the last one are tested by default. The runs for the others are "sampled out".
  */
 const maxLaterWrites = 4;
 
@@ -76,6 +80,7 @@ function planUpgrade({ step, createRun }: StepContext): PlannedRun[] {
   // A deletion leaves the current version nothing to take over.
   if (step.action.type === 'delete') return [];
   const description = 'upgrade when the old version has finished the step';
+  // `index` is the step at which the fault begins.
   return [createRun('upgrade', { index: 0, description })];
 }
 
@@ -93,7 +98,7 @@ export function isSelected(planned: PlannedRun, faults: readonly FaultType[]): b
 }
 
 /**
- * Orders the runs in rounds, each with one run of every type, so that a sweep whose time budget ends
+ * Orders the runs in rounds, each with one run of every type, so that a test whose time budget ends
  * early has still tried all types.
  */
 export function interleave(runs: readonly PlannedRun[]): PlannedRun[] {
@@ -123,17 +128,20 @@ function planFaultAtWrite(
 ): PlannedRun[] {
   // Only a write with a resourceVersion or another precondition can conflict.
   const match = { ...point.match, ...(type === 'conflict' && { hasPrecondition: true }) };
+  // These two faults occur after the server has stored the write, and the others before.
   const isAfterCommit = type === 'crash' || type === 'lost-response';
   // Each clean run has one checkpoint, which holds its requests during this step.
   const checkpoints = baseline.checkpoints(index);
+  // A target identifies one occurrence of the write, such as the second status update.
   const [first, ...later] = findTargets(checkpoints, match, { isAfterCommit });
+  // Writes to many similar objects, such as `shard-0` to `shard-99`, are sampled too.
   const isSampledOut = writes.sampledOut.has(point);
   const firstRun = createRun(type, {
     idSuffix: point.path,
     description: `${descriptions[type]} ${point.label}`,
     write: point.label,
     target: first,
-    // Every clean run has made the write, so only the condition for a conflict can leave no target.
+    // Every clean run has made the write, so `first` is missing only because of `hasPrecondition`.
     notApplicable: first ? undefined : 'the write has no resourceVersion or precondition',
     isSampledOut,
   });
@@ -168,8 +176,8 @@ function planStepFaults(context: StepContext): PlannedRun[] {
 
 /**
  * Plans one run for each watched resource that the controller writes, in which only that watch
- * lags. `watch-lag` delays all equally, which keeps an order between kinds that a controller must
- * not rely on.
+ * lags. This finds a controller that relies on the order of events of different kinds, which
+ * `watch-lag` cannot, because it delays all watches equally.
  */
 function planKindLag({ baseline, index, createRun }: StepContext): PlannedRun[] {
   // A watch that is open during this step may have started in an earlier one.

@@ -10,17 +10,17 @@ import { isLock, leaseKind } from './leader-lock.js';
 import { isWatch, resourceNameOf } from './request-records.js';
 
 export class RequestTracker {
-  /** The number of finished requests. */
+  /** The number of finished requests, without background requests. */
   finishedCount = 0;
   /** The number of rejected writes that the controller should retry. */
   rejectionCount = 0;
   readonly #environment: Environment;
-  /** All finished requests. The server's request log keeps only the latest. */
+  /** All finished requests, even background ones. The server's log keeps only the latest. */
   readonly #finished: RequestRecord[] = [];
   readonly #finishedWatches: RequestRecord[] = [];
   #lastFinishedId = 0;
-  /** The ID of the last request before the current process started. */
-  #processStartId = 0;
+  /** Request IDs increase, so any higher one belongs to the controller's current process. */
+  #lastIdBeforeStart = 0;
   readonly #distinctRequests = new Set<string>();
 
   constructor(environment: Environment) {
@@ -45,7 +45,7 @@ export class RequestTracker {
 
   /** Attributes all later requests to a new process. */
   markProcessStart(): void {
-    this.#processStartId = this.lastId;
+    this.#lastIdBeforeStart = this.lastId;
     this.#distinctRequests.clear();
   }
 
@@ -56,7 +56,7 @@ export class RequestTracker {
 
   /** The ID of the latest request, or 0 if there has been none. */
   get lastId(): number {
-    return Math.max(this.#lastFinishedId, ...this.#open().map(({ id }) => id));
+    return Math.max(this.#lastFinishedId, ...this.#openRequests().map(({ id }) => id));
   }
 
   /** Whether any of the controller's processes has sent a request. */
@@ -66,17 +66,17 @@ export class RequestTracker {
 
   /** Whether the current process has sent a request. */
   get isConnected(): boolean {
-    return this.lastId > this.#processStartId;
+    return this.lastId > this.#lastIdBeforeStart;
   }
 
   /**
-   * Whether the server is working on a request. Watches, logs and requests that a fault holds only
-   * wait.
+   * Whether the server is working on a request. Watches, log streams and requests that an injected
+   * fault holds back do not count, because they stay open while the server does nothing.
    */
   get isBeingServed(): boolean {
-    return this.#open().some(
+    return this.#openRequests().some(
       ({ id, verb, subresource, fault }) =>
-        id > this.#processStartId &&
+        id > this.#lastIdBeforeStart &&
         verb !== 'watch' &&
         subresource !== 'log' &&
         fault?.type !== 'hold',
@@ -85,12 +85,15 @@ export class RequestTracker {
 
   /** Returns the finished and open requests, in the order of their arrival. */
   all(afterId = 0): RequestRecord[] {
-    return [...this.#finished, ...this.#open()]
+    return [...this.#finished, ...this.#openRequests()]
       .filter(({ id }) => id > afterId)
       .sort((a, b) => a.id - b.id);
   }
 
-  /** Leaves out the background, except for rejections that can keep the controller from leading. */
+  /**
+   * Like `all`, without background requests. Rejected requests of leader election are kept, because
+   * they can explain why the controller has not become the leader.
+   */
   foreground(afterId = 0): RequestRecord[] {
     return this.all(afterId).filter(
       (record) => !this.#isBackground(record) || (isRejected(record) && record.kind !== 'Event'),
@@ -99,13 +102,13 @@ export class RequestTracker {
 
   /** Returns the watches that the current process has started, including those that have ended. */
   watches(): RequestRecord[] {
-    return [...this.#finishedWatches, ...this.#open()].filter(
+    return [...this.#finishedWatches, ...this.#openRequests()].filter(
       (record) =>
-        record.id > this.#processStartId && isWatch(record) && !this.#isBackground(record),
+        record.id > this.#lastIdBeforeStart && isWatch(record) && !this.#isBackground(record),
     );
   }
 
-  /** The resources that the controller reads with streaming lists, by `resourceNameOf`. */
+  /** The resources that the controller reads with streaming lists, such as `deployments.apps`. */
   get streamedResources(): string[] {
     const { cluster, user } = this.#environment;
     const names = cluster.recorder.requests
@@ -115,7 +118,7 @@ export class RequestTracker {
     return [...new Set(names)];
   }
 
-  #open(): RequestRecord[] {
+  #openRequests(): RequestRecord[] {
     return this.#environment.requestLog.findOpen(this.#environment.user);
   }
 

@@ -36,7 +36,9 @@ export interface WaitCondition {
 }
 
 export interface Step {
-  /** The position in the scenario, from 1. Step 0 starts the controller. */
+  /**
+   * The position in the scenario, from 1, counting `wait` entries. Step 0 starts the controller.
+   */
   readonly number: number;
   readonly title: string;
   readonly action: Action;
@@ -59,12 +61,17 @@ export interface IgnoreRule {
 export interface Scenario {
   readonly steps: readonly Step[];
   readonly ignore: readonly IgnoreRule[];
+  /** The built-in controllers to turn off, such as one that the tested controller replaces. */
   readonly disableControllers: readonly string[];
   /** Requests that the controller may be denied, such as `list namespaces`. */
   readonly optionalPermissions: readonly string[];
+  /** If set, the calls of the installed webhook configurations are sent to the controller. */
   readonly webhooks: { readonly port?: number | undefined } | undefined;
+  /** The simulated results of the commands that the controller runs in Pods. */
   readonly exec: readonly ExecRule[];
-  /** The files among the samples that no step applies. */
+  /**
+   * The files in a --sample directory that no step applies, because its kustomization omits them.
+   */
   readonly unlistedFiles?: readonly string[];
 }
 
@@ -88,7 +95,7 @@ const defaults: Omit<Scenario, 'steps'> = {
   exec: [],
 };
 
-/** Splits the value of a repeated flag. The name of an existing file may contain a comma. */
+/** Splits `a.yaml,b.yaml` into its paths, unless a file has that very name. */
 export const splitPaths = (value: string): string[] =>
   existsSync(value) ? [value] : value.split(',');
 
@@ -99,7 +106,7 @@ export function scenarioFromSamples(samples: readonly Sample[]): Scenario {
     steps.push({ number: steps.length, title, action, conditions: [] });
   };
   for (const { path, ...sample } of samples) {
-    const manifests = checkManifests(sample.manifests, path);
+    const manifests = validateAndSort(sample.manifests, path);
     all.push(...manifests);
     add(`apply ${path}`, { type: 'apply', manifests });
   }
@@ -107,7 +114,10 @@ export function scenarioFromSamples(samples: readonly Sample[]): Scenario {
   return { ...defaults, steps, unlistedFiles: samples.flatMap((it) => it.unlistedFiles) };
 }
 
-/** Appends a step that creates the last version of each object that the last step deletes. */
+/**
+ * Appends a step that creates again the objects that the last step deletes. If several samples
+ * define one object, the last definition is used.
+ */
 export function withRecreation(scenario: Scenario): Scenario {
   const { steps } = scenario;
   const deletion = steps.at(-1)?.action;
@@ -126,7 +136,7 @@ export function withRecreation(scenario: Scenario): Scenario {
   return { ...scenario, steps: [...steps, step] };
 }
 
-function checkManifests(manifests: readonly SourceManifest[], path: string): SourceManifest[] {
+function validateAndSort(manifests: readonly SourceManifest[], path: string): SourceManifest[] {
   if (manifests.length === 0) throw new UsageError(`no objects in ${path}`);
   for (const { object, source } of manifests)
     if (typeof object.metadata.name !== 'string' || object.metadata.name === '')
@@ -151,7 +161,7 @@ interface ScenarioFile extends Partial<Omit<Scenario, 'steps'>> {
   readonly steps: readonly StepEntry[];
 }
 
-/** An entry has exactly one field. */
+/** An item of `steps`. It has exactly one field, as in `apply: a.yaml` or `advanceTime: 1h`. */
 interface StepEntry extends Readonly<Record<string, Json | undefined>> {
   readonly run?: string | string[];
   readonly advanceTime?: string;
@@ -161,39 +171,41 @@ async function parseScenario(document: Json | undefined, directory: string): Pro
   const file = validateInput<ScenarioFile>('scenario', document);
   const steps = [startStep()];
   for (const [index, entry] of file.steps.entries())
-    await addStep(steps, entry, index + 1, directory).catch((error: unknown) => {
+    await addEntry(steps, entry, index + 1, directory).catch((error: unknown) => {
       throw new InputError(`steps[${index}]: ${describeFailure(error).line}`);
     });
   if (steps.length === 1) throw new InputError('steps: expected a step other than a wait');
   return { ...defaults, ...file, steps };
 }
 
+const cutAfterFirstLine = (text: string): string => text.trim().replace(/\n.*/s, ' …');
+
 /** Appends the step of an entry or, for a wait, adds its conditions to the last step. */
-async function addStep(
+async function addEntry(
   steps: Step[],
   entry: StepEntry,
   number: number,
   directory: string,
 ): Promise<void> {
   const [type = '', value = null] = Object.entries(entry)[0] ?? [];
-  // A title has the entry's own text if that is a string, such as a path, and otherwise `subject`.
-  const add = (subject: string, action: Action): void => {
-    // A script of several lines is cut after the first.
-    const text = isString(value) ? value.trim().replace(/\n.*/s, ' …') : subject;
+  const addStep = (summary: string, action: Action): void => {
+    // The title quotes a path or a script, and summarizes any other value.
+    const text = isString(value) ? cutAfterFirstLine(value) : summary;
     steps.push({ number, title: `${type} ${text}`, action, conditions: [] });
   };
   const { run, advanceTime } = entry;
   if (run !== undefined) {
     if ([run].flat().every((word) => word === '')) throw new InputError('run: expected a command');
     const command = isString(run) ? inShell(run) : run;
-    add(command.join(' '), { type: 'run', command, directory });
+    addStep(command.join(' '), { type: 'run', command, directory });
   } else if (advanceTime !== undefined) {
-    add(advanceTime, { type: 'advanceTime', ms: parseGoDuration(advanceTime) ?? 0 });
+    addStep(advanceTime, { type: 'advanceTime', ms: parseGoDuration(advanceTime) ?? 0 });
   } else if (type === 'apply' || type === 'patch' || type === 'delete') {
     const manifests = await readManifestsOf(type, value, directory);
     const names = manifests.map(({ object }) => `${object.kind} ${object.metadata.name ?? ''}`);
-    add(names.join(', '), { type, manifests });
+    addStep(names.join(', '), { type, manifests });
   } else {
+    // The remaining types are `wait` and `waitForDeletion`.
     const manifests = await readManifestsOf(type, value, directory);
     const isDeleted = type === 'waitForDeletion';
     steps.at(-1)?.conditions.push(...manifests.map(({ object }) => ({ object, isDeleted })));
@@ -206,9 +218,9 @@ async function readManifestsOf(
   value: Json,
   directory: string,
 ): Promise<SourceManifest[]> {
-  if (!isString(value)) return checkManifests(toManifests(value, field), field);
+  if (!isString(value)) return validateAndSort(toManifests(value, field), field);
   const path = relative('.', resolve(directory, value)) || '.';
-  return checkManifests(await loadSources([path]), path);
+  return validateAndSort(await loadSources([path]), path);
 }
 
 /** Returns true if a rule ignores the field at `path` or, without a path, the whole object. */

@@ -7,7 +7,10 @@ const lacksSh = (): boolean => isWindows && findProgram('sh') === undefined;
 export const inShell = (line: string): string[] =>
   lacksSh() ? inSystemShell(line) : ['sh', '-c', line];
 
-/** As `inShell`, but words that are added to the result become the line's last arguments. */
+/**
+ * Like `inShell`, for a caller that appends arguments: `[...inShellWithArguments('make run'),
+ * '-s']` runs `make run -s`. The last `sh` fills `$0`, so that `"$@"` has all appended arguments.
+ */
 export const inShellWithArguments = (line: string): string[] =>
   lacksSh() ? inSystemShell(line) : ['sh', '-c', `${line} "$@"`, 'sh'];
 
@@ -17,5 +20,7 @@ export const inShellWithArguments = (line: string): string[] =>
  */
 export function needsShell(line: string): boolean {
   const text = isWindows ? line.replaceAll('\\', '/') : line;
-  return /^\S*=|[^\w @%+=:,./{}-]/.test(text);
+  const startsWithAssignment = /^\S*=/.test(text);
+  const hasSpecialCharacter = /[^\w @%+=:,./{}-]/.test(text);
+  return startsWithAssignment || hasSpecialCharacter;
 }

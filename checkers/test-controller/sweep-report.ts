@@ -31,7 +31,8 @@ const noCoverage = (): Coverage => ({ checked: [], notChecked: [] });
 /** @param results The findings, warnings and notes of the runs. This function adds to them. */
 export function assembleReport(results: Results, input: ReportInput): UntimedReport {
   const { baseline, areCleanRunsUnfit, diagnosis, scenario, setupNotes = [] } = input;
-  const plan = [...input.runs.keys()];
+  // `input.runs` maps each planned run to its result.
+  const plannedRuns = [...input.runs.keys()];
   const runs = [...input.runs.values()];
 
   // A step is "stuck" if the controller fails in it even without a fault.
@@ -44,7 +45,7 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
     addSamplingNote(results, runs);
   }
 
-  const findings = areCleanRunsUnfit ? [] : results.findings(plan);
+  const findings = areCleanRunsUnfit ? [] : results.findings(plannedRuns);
   const hasCoverage = baseline !== undefined && !areCleanRunsUnfit;
   return {
     result: decideResult({ findings, diagnosis, runs }, results),

@@ -31,8 +31,9 @@ interface Suspension {
 
 /** Affects the watches that are open now, and not their successors. */
 function stallOpenWatches(context: FaultContext): FaultHandle {
-  const times = Math.max(1, context.run.tracker.watches().filter(({ open }) => open).length);
-  return inject(context, { type: 'watch-stall' }, { times });
+  const openWatches = context.run.tracker.watches().filter(({ open }) => open);
+  // `times` is the number of requests that the rule affects, so the open watches use it up.
+  return inject(context, { type: 'watch-stall' }, { times: Math.max(1, openWatches.length) });
 }
 
 /**
@@ -41,13 +42,13 @@ function stallOpenWatches(context: FaultContext): FaultHandle {
  */
 function suspendWatches(context: FaultContext, type: 'watch-close' | 'watch-expiry'): Suspension {
   const stall = stallOpenWatches(context);
-  let ending: FaultHandle | undefined;
+  let endRule: FaultHandle | undefined;
   return {
     resume: () => {
-      ending ??= inject(context, { type });
+      endRule ??= inject(context, { type });
       stall.remove();
     },
-    hasFired: () => ending !== undefined && ending.count > 0,
+    hasFired: () => endRule !== undefined && endRule.count > 0,
   };
 }
 
@@ -57,27 +58,36 @@ async function suspendProcess({ run: { controller } }: FaultContext): Promise<Su
   return { resume: () => (started ??= controller.start()), hasFired: () => true };
 }
 
-const needsController = (step: Step): NotApplicableError =>
+const needsControllerError = (step: Step): NotApplicableError =>
   new NotApplicableError(`${describeStep(step)} cannot end without the controller`);
 
-/** Performs the steps, and resumes the controller when the built-in controllers have reacted. */
+/**
+ * Performs the fault's steps (one, or several for `hideSteps`), and resumes the controller when the
+ * built-in controllers have reacted.
+ */
 async function performWhileSuspended(
   context: FaultContext,
   { resume, hasFired }: Suspension,
 ): Promise<ActiveFault> {
   const { run, steps } = context;
   for (const [position, step] of steps.entries()) {
-    // A single step that needs the controller, as for a webhook, ends the suspension early.
-    const onBlocked = resume;
-    if (steps.length === 1) await run.perform(step, onBlocked);
-    else await performWithoutController(context, step);
+    if (steps.length === 1) {
+      // If the step needs the controller, as for a webhook, the suspension ends early.
+      const onBlocked = resume;
+      await run.perform(step, onBlocked);
+    } else {
+      // Resuming early would show the controller the state between the steps.
+      await performWithoutController(context, step);
+    }
     await passIdleTime(context, reactionMs);
-    // A finalizer would keep the next step from creating the object again.
+    // An object that is still being deleted waits for the controller to remove its finalizer, so
+    // the next step could not create it again.
     const next = steps[position + 1];
     if (next !== undefined && next.action.type !== 'delete' && (await isDeleting(run, step)))
-      throw needsController(step);
+      throw needsControllerError(step);
   }
   await resume();
+  // The controller could not react until now, so the wait for it to become quiet starts again.
   run.resetQuiet();
   return expectPromptReaction(context, hasFired);
 }
@@ -86,9 +96,10 @@ async function performWhileSuspended(
 function performWithoutController(context: FaultContext, step: Step): Promise<void> {
   // The webhook of a running controller may only be slow to listen, so its request is retried.
   const canRetry = step.action.type !== 'run' && context.run.controller.isRunning;
-  return performEarly(context, step, () => {
-    if (!canRetry) throw needsController(step);
-  });
+  const onBlocked = (): void => {
+    if (!canRetry) throw needsControllerError(step);
+  };
+  return performEarly(context, step, onBlocked);
 }
 
 export const endWatches = (
@@ -115,9 +126,9 @@ export async function stallWatches(context: FaultContext): Promise<ActiveFault> 
 }
 
 /**
- * Delays all events by a fixed real time, which keeps the intervals between them. `deliverInRounds`
- * would send an outdated event together with its successor, and a framework such as kopf then skips
- * the outdated one.
+ * Delays all events by a fixed real time, which keeps the intervals between them. Holding them and
+ * releasing them at once, as `lagKind` does, would send an outdated event together with its
+ * successor. A framework such as kopf then skips the outdated one.
  */
 export async function lagWatches(context: FaultContext): Promise<ActiveFault> {
   const rule = inject(context, { type: 'watch-lag', ms: watchLagMs });

@@ -34,17 +34,19 @@ const blindSpots: readonly BlindSpot[] = [
     appliesTo: ({ entry }) => entry.type === 'NetworkPolicy',
   },
   { phrase: 'the ports that are not given by name in', appliesTo: monitorsUnnamedPort },
-  {
-    phrase: 'the references in',
-    appliesTo: ({ entry }) =>
-      entry.resource?.isCustom === true && customReferencesOf(entry.type).length === 0,
-  },
+  { phrase: 'the references in', appliesTo: isUnfamiliarCustomResource },
 ];
+
+/** The fields that refer to other objects are known only for some kinds, such as a Certificate. */
+function isUnfamiliarCustomResource({ entry }: Subject): boolean {
+  return entry.resource?.isCustom === true && customReferencesOf(entry.type).length === 0;
+}
 
 /**
  * Whether a workload has created no Pod. A CronJob is left out, because a dry run checks its Pod.
  */
 function hasNoPodsYet(subject: Subject): boolean {
+  // For a workload, `pod` is built from its template, and has the workload's UID.
   const { entry, pod } = subject;
   if (pod === undefined || entry.type === 'Pod' || entry.type === 'CronJob') return false;
   return !subject.hasPods(pod.metadata.uid);
@@ -70,12 +72,14 @@ function hasAffinityAcrossNamespaces({ pod }: Subject): boolean {
 function isSharedSingleNodeClaim(subject: Subject): boolean {
   const { entry, object, history, namespace } = subject;
   if (entry.type !== 'PersistentVolumeClaim' || !isSingleNodeClaim(object, history)) return false;
-  const users = subject
+  const podsWithClaim = subject
     .pods(namespace)
     .filter((pod) => claimNamesOf(pod).includes(object.metadata.name));
-  const running = users.filter((pod) => pod.spec.nodeName !== undefined && !isPodFinished(pod));
+  const running = podsWithClaim.filter(
+    (pod) => pod.spec.nodeName !== undefined && !isPodFinished(pod),
+  );
   const nodes = new Set(running.map(({ spec }) => spec.nodeName));
-  const workloads = new Set(users.map((pod) => history.ownerOf(pod)));
+  const workloads = new Set(podsWithClaim.map((pod) => history.ownerOf(pod)));
   return nodes.size < 2 && (workloads.size > 1 || running.length > 1);
 }
 
@@ -86,6 +90,9 @@ function isServiceWithoutSelector(subject: Subject): boolean {
   return type === 'ExternalName' || Object.keys(selector).length === 0;
 }
 
+/**
+ * Whether an endpoint of a ServiceMonitor or a PodMonitor lacks `port`, which holds a port's name.
+ */
 function monitorsUnnamedPort({ entry, object }: Subject): boolean {
   return customReferencesOf(entry.type)
     .filter(({ usesSelector }) => usesSelector)
@@ -93,7 +100,10 @@ function monitorsUnnamedPort({ entry, object }: Subject): boolean {
     .some((endpoint) => getString(endpoint, 'port') === '');
 }
 
-/** `checkWorkloads` reports a workload that is gone only if it had failed. */
+/**
+ * Finds the workloads that were deleted before they were ready. Those that had failed are left out,
+ * because `checkWorkloads` reports them.
+ */
 function findDeletedBeforeReady(history: History): Entry[] {
   const workloads = new Workloads(history);
   const remaining = new Set(history.installed);

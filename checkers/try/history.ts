@@ -51,8 +51,9 @@ const maxListedObjects = 3;
 /** Names objects in one line, as in `Secret a, Secret b, Secret c and 2 more`. */
 export function listObjects(entries: readonly Entry[]): string {
   const labels = [...new Set(entries.map(({ object }) => labelOf(object)))];
-  const omitted = labels.splice(maxListedObjects).length;
-  return labels.join(', ') + (omitted > 0 ? ` and ${omitted} more` : '');
+  const listed = labels.slice(0, maxListedObjects).join(', ');
+  const omittedCount = labels.length - maxListedObjects;
+  return omittedCount > 0 ? `${listed} and ${omittedCount} more` : listed;
 }
 
 /** Whether the object exists, and is not being deleted. */
@@ -63,7 +64,7 @@ export const isLive = (entry: Entry | undefined): entry is Entry =>
 export const isVisibleIn = (namespace: string | undefined, { metadata }: AnyObject): boolean =>
   metadata.namespace === undefined || metadata.namespace === namespace;
 
-/** Marks the Secrets and ConfigMaps that placeholders.ts creates. */
+/** Marks the Secrets and ConfigMaps that placeholders.ts creates in place of missing ones. */
 export const placeholderAnnotation = 'frontdesk.test/placeholder';
 
 export const isPlaceholder = ({ metadata }: Pick<AnyObject, 'metadata'>): boolean =>
@@ -131,7 +132,11 @@ export class History {
   /** The user's reads and writes, in the order of their responses. */
   readonly requests: readonly RecordedRequest[];
   readonly #byUid: ReadonlyMap<string, Entry>;
+  /**
+   * Lists each entry under a key such as `default/Secret`, and under `Secret` for all namespaces.
+   */
   readonly #byType = new Map<string, Entry[]>();
+  /** Has the same keys followed by the name, such as `default/Secret/db` and `Secret/db`. */
   readonly #byName = new Map<string, Entry[]>();
 
   constructor(records: readonly ObjectRecord[], requests: readonly RecordedRequest[]) {
@@ -142,7 +147,7 @@ export class History {
     this.#byUid = new Map(this.entries.map((entry) => [entry.object.metadata.uid, entry]));
     for (const entry of this.entries) {
       const { namespace, name } = entry.object.metadata;
-      // Each entry is listed once for all namespaces, and once for its own.
+      // The two keys are the same for a cluster-scoped object.
       for (const key of new Set([entry.type, keyFor(namespace, entry.type)])) {
         append(this.#byType, key, entry);
         append(this.#byName, `${key}/${name}`, entry);
@@ -192,7 +197,10 @@ export class History {
     return findRoot(entry, (uid) => this.get(uid));
   }
 
-  /** Like `rootOf`, for an object, which may be of another snapshot or be a workload's template. */
+  /**
+   * Like `rootOf`, but takes an object, so a Pod gives its Deployment and not its ReplicaSet. Only
+   * the UID is used, so the object may come from another snapshot, or from `podOf`.
+   */
   ownerOf(object: AnyObject | undefined): Entry | undefined {
     return this.rootOf(this.get(object?.metadata.uid));
   }

@@ -28,7 +28,10 @@ export const workloadKinds: readonly string[] = [...Object.keys(templatePaths), 
 /** The kinds that replace their Pods when their template changes. */
 export const rolloutKinds: readonly string[] = ['DaemonSet', 'Deployment', 'StatefulSet'];
 
-/** Returns the Pod itself, or the Pod that a workload's template describes, under its name. */
+/**
+ * Returns the entry's object if it is a Pod. For a workload, it builds a Pod from the template,
+ * with the workload's own name and UID.
+ */
 export function podOf({ type, object }: Entry): Pod | undefined {
   // Safe because the type was checked.
   if (type === 'Pod') return object as Pod;
@@ -63,7 +66,7 @@ export const livePods = (history: History, namespace?: string): Pod[] =>
     .filter(isLive)
     .flatMap((entry) => podOf(entry) ?? []);
 
-/** Returns the live Pods that have not succeeded or failed. */
+/** Returns the live Pods that have not succeeded or failed, including pending ones. */
 export const runningPods = (history: History): Pod[] =>
   livePods(history).filter((pod) => !isPodFinished(pod));
 

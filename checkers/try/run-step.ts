@@ -14,7 +14,7 @@ import type { Trial } from './trial.js';
 
 /** Helm joins the errors of several objects with this text. */
 const helmSeparator = ' && ';
-const hookText = /\bhooks?\b|\b(pre|post)-(install|upgrade|delete)\b/i;
+const mentionOfHook = /\bhooks?\b|\b(pre|post)-(install|upgrade|delete)\b/i;
 
 /** The findings that may explain why a step has failed. */
 export interface FailureCauses {
@@ -39,7 +39,8 @@ function explainsHelmError(text: string, { failedHooks, rejections }: FailureCau
     marked = marked.replaceAll(serverMessage.trim(), rejectionMarker);
   const isAboutHook = (part: string): boolean =>
     failedHooks.some(
-      ({ object }) => hookText.test(part) || (object !== undefined && part.includes(object.name)),
+      ({ object }) =>
+        mentionOfHook.test(part) || (object !== undefined && part.includes(object.name)),
     );
   return marked
     .split(helmSeparator)
@@ -73,8 +74,8 @@ function findSource(
 }
 
 /**
- * A misspelled rule in an ignore annotation may be why a failure is not accepted. It is reported
- * here, because the usual checks of the objects do not run after a failure.
+ * The user may have tried to accept a failure with the annotation `frontdesk.test/ignore`, and have
+ * misspelled the rule. That is reported here, because the usual checks do not run after a failure.
  */
 function reportInvalidAnnotations(trial: Trial, problems: readonly TryProblem[]): void {
   for (const { object } of problems) {
@@ -84,27 +85,36 @@ function reportInvalidAnnotations(trial: Trial, problems: readonly TryProblem[])
   }
 }
 
-/** `accepted` means that the step failed, but findings explain every error and all are ignored. */
+/**
+ * `accepted` means that the step failed, but only with findings that the user has chosen to ignore.
+ */
 export type StepEnd = 'succeeded' | 'accepted' | 'failed';
 
 export const oldVersionPrefix = 'the old version: ';
 
+function findFailureCauses(trial: Trial, history: History, sinceMs: number): FailureCauses {
+  return {
+    // A run has no phases (install, upgrade and so on) if it only applies -f or runs a command.
+    failedHooks: trial.settings.hasPhases ? [...checkHooks(history, sinceMs)] : [],
+    // In an installation, the tool's error names the file, and says as much as a finding would.
+    rejections: trial.phase === 'upgrade' ? checkRejections(history, sinceMs) : [],
+  };
+}
+
+/** @param version `old` if the step installs the version from which the project is upgraded. */
 export async function runStep(
   trial: Trial,
   step: ProjectStep,
   version: 'old' | 'current' = 'current',
 ): Promise<StepEnd> {
   const sinceMs = trial.clock.monotonic();
+  // The run has waited for the cluster before each step. The checks of webhooks need those times.
   trial.waitTimesMs.push(sinceMs);
   const result = await step(trial);
   if (result.ok) return 'succeeded';
 
   const history = await trial.observe();
-  const causes = {
-    failedHooks: trial.settings.hasPhases ? [...checkHooks(history, sinceMs)] : [],
-    // In an installation, the tool's error names the file, and says as much as a finding would.
-    rejections: trial.phase === 'upgrade' ? checkRejections(history, sinceMs) : [],
-  };
+  const causes = findFailureCauses(trial, history, sinceMs);
   const prefix = version === 'old' ? oldVersionPrefix : '';
   const problems = [...causes.failedHooks, ...causes.rejections].map((problem) => ({
     ...problem,

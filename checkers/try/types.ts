@@ -11,9 +11,9 @@ export interface TryOptions extends FailOptions {
   readonly path?: string | undefined;
   /** Like `path`, but it must be a kustomization. */
   readonly kustomize?: string | undefined;
-  /** Values files of the chart, for both versions. */
+  /** Values files of the chart, for the installation and the upgrade. */
   readonly values?: string | readonly string[] | undefined;
-  /** Values of the chart, such as `image.tag=2`, for both versions. */
+  /** Values of the chart, such as `image.tag=2`, for the installation and the upgrade. */
   readonly set?: string | readonly string[] | undefined;
   /** Like `set`, but each value is a string, even if it looks like a number. */
   readonly setString?: string | readonly string[] | undefined;
@@ -29,7 +29,10 @@ export interface TryOptions extends FailOptions {
   readonly upgradeSetString?: string | readonly string[] | undefined;
   /** A shell command that installs the old version. */
   readonly before?: string | undefined;
-  /** The phases to run. `install` always runs. Default: all with `path`, `kustomize` or `before`. */
+  /**
+   * The phases to run. `install` always runs. Default: all phases if `path`, `kustomize` or
+   * `before` is set, and otherwise only `install`.
+   */
   readonly phases?: readonly TryPhase[] | undefined;
   /** Manifests to apply first, as with `-f`: files, directories, globs or URLs. */
   readonly filename?: string | readonly string[] | undefined;
@@ -43,11 +46,11 @@ export interface TryOptions extends FailOptions {
   readonly ignore?: readonly string[] | undefined;
   /** How long the cluster may take to settle: `30s`, or milliseconds. Default: one minute. */
   readonly timeout?: string | number | undefined;
-  /** Default: 3. */
+  /** The number of Nodes. Default: 3. */
   readonly simulatedNodes?: number | undefined;
   /** Whether a missing Secret or ConfigMap blocks its Pod, and a simulated webhook fails. */
   readonly simulationStrict?: boolean | undefined;
-  /** An older release, such as `1.31`, whose rejections and dropped fields are findings. */
+  /** An older Kubernetes release, such as `1.31`. What it would reject or drop is a finding. */
   readonly kubernetesVersion?: string | undefined;
   /** Further APIs that your cluster has, each as `GROUP/VERSION` or `GROUP/VERSION/KIND`. */
   readonly apiVersions?: string | readonly string[] | undefined;
@@ -79,7 +82,7 @@ export interface TryFinding {
 }
 
 export interface TryNote extends Note {
-  /** As for a finding. */
+  /** Notes with one cause have the same text here. Others have none. */
   readonly group?: string;
   readonly ignoredByAnnotation?: true;
 }
@@ -108,7 +111,10 @@ export interface TryWorkload extends ObjectName, Readiness {
   readonly warnings: readonly string[];
 }
 
-/** The oldest release that rejects and drops no more of the user's writes than the newest does. */
+/**
+ * The oldest Kubernetes release that the project can use: it rejects no write, and drops no field,
+ * that the newest release accepts.
+ */
 export interface LowestRelease {
   readonly release: string;
   /** What the release before it would do. Undefined for the oldest release that is checked. */
@@ -117,7 +123,7 @@ export interface LowestRelease {
 
 export interface TryPhaseResult {
   readonly name: TryPhase;
-  /** A phase is skipped if an earlier one has left nothing to go on from. */
+  /** A phase is skipped if an earlier one prevents it, as a failed installation does an upgrade. */
   readonly result: 'passed' | 'failed' | 'skipped';
 }
 
@@ -132,7 +138,10 @@ export interface TryChanges {
 export interface UnrenderedSource {
   readonly object: ObjectName;
   readonly reason: string;
-  /** Set if the cluster still has what the old version delivered, so the report lists that. */
+  /**
+   * Set if the source was rendered for the old version. Those objects stay installed, so the report
+   * lists them in their old state.
+   */
   readonly keepsOldVersion?: boolean;
 }
 
@@ -147,7 +156,7 @@ export interface TryReport extends CheckerReport {
   /** Absent unless the project was uninstalled. `remaining` has the objects that this left behind. */
   readonly uninstall?: { readonly remaining: readonly ObjectName[] };
   readonly command: TryCommand | undefined;
-  /** Manifests that were rejected, and a cluster that did not settle. */
+  /** Messages about manifests that were rejected, or about a cluster that did not settle. */
   readonly errors: readonly string[];
   /** The source of each entry of `errors`, or null. It is absent if there are no errors. */
   readonly errorSources?: readonly (Source | null)[];
@@ -158,8 +167,11 @@ export interface TryReport extends CheckerReport {
   readonly workloads: readonly TryWorkload[];
   readonly findings: readonly TryFinding[];
   readonly notes: readonly TryNote[];
-  /** It is absent if there is none. */
+  /** The Flux and Argo CD sources that were not checked. It is absent if there are none. */
   readonly notRendered?: readonly UnrenderedSource[];
-  /** Undefined with `kubernetesVersion`, because a chart may have adapted its objects to that. */
+  /**
+   * Undefined if `kubernetesVersion` is set, because a chart may render differently for that
+   * release.
+   */
   readonly lowestRelease: LowestRelease | undefined;
 }

@@ -20,7 +20,7 @@ const noOperatorSuffix = 'and no operator runs here to write it';
  * Follows kstatus, by which Helm 4 and Flux decide whether a custom resource is ready:
  * https://github.com/kubernetes-sigs/cli-utils/blob/master/pkg/kstatus/README.md
  */
-function explainCustomResource({ object }: Entry): string | undefined {
+function explainUnreadyCustomResource({ object }: Entry): string | undefined {
   const { generation } = object.metadata;
   const observed = getOptionalInt(object, 'status', 'observedGeneration') ?? generation;
   if (observed !== generation)
@@ -36,7 +36,7 @@ function showsNotReady({ type, status }: JsonObject): boolean {
 }
 
 /** Returns undefined if nothing would wait for the object. */
-function explain(entry: Entry, workloads: Workloads): string | undefined {
+function findReasonToWait(entry: Entry, workloads: Workloads): string | undefined {
   const { type, object, isGone, resource } = entry;
   const { uid, finalizers = [] } = object.metadata;
   if (!isGone && isTerminating(object) && finalizers.length > 0)
@@ -44,7 +44,7 @@ function explain(entry: Entry, workloads: Workloads): string | undefined {
   // A workload that is gone counts, because Helm removes a failed hook or release before it exits.
   const readiness = workloads.readinessOf(uid);
   if (readiness?.ready === false) return describeReadiness(readiness);
-  if (resource?.isCustom === true) return explainCustomResource(entry);
+  if (resource?.isCustom === true) return explainUnreadyCustomResource(entry);
   if (type === 'PersistentVolumeClaim' && getString(object, 'status', 'phase') === 'Pending')
     return 'the claim is not bound';
   const needsAddress = type === 'Service' && getString(object, 'spec', 'type') === 'LoadBalancer';
@@ -57,11 +57,12 @@ export function findAwaitedObjects(history: History): AwaitedObject[] {
   const workloads = new Workloads(history);
   const userEntries = history.entries.filter(({ isUserCreated }) => isUserCreated);
   const awaited = userEntries.flatMap((entry) => {
-    const reason = explain(entry, workloads);
+    const reason = findReasonToWait(entry, workloads);
     return reason === undefined ? [] : [{ ...nameOf(entry), reason }];
   });
   if (awaited.length > 0) return awaited;
-  // `kubectl wait` can wait for any field, so an absent status is the remaining candidate.
+  // Nothing is visibly unready, but `kubectl wait` can wait for any field. The best guess is then a
+  // custom resource that should have a status, and has none.
   return userEntries
     .filter(
       ({ resource, isGone }) =>
@@ -75,8 +76,10 @@ export function findAwaitedObjects(history: History): AwaitedObject[] {
 export function findUnfinishedHooks(history: History): { entry: Entry; reason: string }[] {
   const workloads = new Workloads(history);
   return [...history.list('Job'), ...history.list('Pod')].flatMap((entry) => {
-    const readiness = entry.isHook ? workloads.readinessOf(entry.object.metadata.uid) : undefined;
+    if (!entry.isHook) return [];
+    const readiness = workloads.readinessOf(entry.object.metadata.uid);
     if (readiness === undefined || hasSucceeded(entry)) return [];
+    // A hook that is ready, but has not succeeded, is still running.
     const reason = readiness.ready ? 'it never ends' : describeReadiness(readiness);
     return { entry, reason };
   });

@@ -23,16 +23,18 @@ export interface PodPlan {
   readonly serviceAccount: string;
   /** The container's port behind each webhook Service that selects the Pod, by `NAMESPACE/NAME`. */
   readonly webhookPorts: Readonly<Record<string, number>>;
+  /** Whether this machine can run the command in a sandbox with the container's mounts. */
   readonly sandbox: Sandbox;
   /** The directories of `--fill-volume`, by the name of their volume. */
   readonly volumeContents: Readonly<Record<string, string>>;
   /** Advice for a controller that does not start. */
   readonly hints: readonly string[];
-  /** What the command does not get, although the container would. */
+  /** How the command's run differs from the container's, as in `the preStop hook does not run`. */
   readonly notes: readonly SweepNote[];
 }
 
 export interface PodOptions {
+  /** Whether this machine can run the command in a sandbox with the container's mounts. */
   readonly sandbox: Sandbox;
   readonly command: readonly string[];
   /** The values of `--fill-volume`, each as `VOLUME=DIRECTORY`. */
@@ -40,7 +42,8 @@ export interface PodOptions {
 }
 
 /**
- * @param selection `true`, `DEPLOYMENT` or `NAMESPACE/DEPLOYMENT`.
+ * @param selection The value of --as-pod: `DEPLOYMENT`, `NAMESPACE/DEPLOYMENT`, or `true` if the
+ * flag has no value, which selects the only Deployment.
  * @param objects The set-up manifests, each with its namespace.
  * @throws UsageError unless the selection leads to one Deployment, and each volume can be filled.
  */
@@ -56,14 +59,19 @@ export function planPod(
   // Safe because only optional fields are read, and the server validates the object before a run.
   const { template } = (deployment as unknown as Objects['Deployment']).spec;
   const spec = template.spec as PodSpec;
-  const preferred = template.metadata?.annotations?.['kubectl.kubernetes.io/default-container'];
-  const container = selectContainer(spec, [preferred, 'manager', basename(command[0] ?? '')]);
-  const object = { apiVersion: 'apps/v1', kind: 'Deployment', namespace, name };
+  const defaultContainer =
+    template.metadata?.annotations?.['kubectl.kubernetes.io/default-container'];
+  const programName = basename(command[0] ?? '');
+  const container = selectContainer(spec, [defaultContainer, 'manager', programName]);
+  const deploymentRef = { apiVersion: 'apps/v1', kind: 'Deployment', namespace, name };
   const volumeContents = Object.fromEntries(
     fillVolume.map((value) => parseFillVolume(value, spec, container)),
   );
-  const target = { spec, container, filledVolumes: Object.keys(volumeContents) };
-  const limits = [...findLimits(target, sandbox, command), ...findCertificateLimits(objects)];
+  const replacedContainer = { spec, container, filledVolumes: Object.keys(volumeContents) };
+  const differencesFromPod = [
+    ...findLimits(replacedContainer, sandbox, command),
+    ...findCertificateLimits(objects),
+  ];
   return {
     namespace,
     deployment: name,
@@ -72,8 +80,12 @@ export function planPod(
     webhookPorts: findWebhookPorts(objects, namespace, template.metadata?.labels ?? {}, container),
     sandbox,
     volumeContents,
-    hints: findInitHints(target),
-    notes: limits.map((message) => ({ assumption: 'not-as-in-pod', object, message })),
+    hints: findInitHints(replacedContainer),
+    notes: differencesFromPod.map((message) => ({
+      assumption: 'not-as-in-pod',
+      object: deploymentRef,
+      message,
+    })),
   };
 }
 
@@ -88,7 +100,9 @@ function selectDeployment(selection: string | true, objects: readonly KubeObject
   const matches = all.filter(
     (it) => selection === true || selection === pathOf(it) || selection === it.metadata.name,
   );
-  if (matches[0] !== undefined && new Set(matches.map(pathOf)).size === 1) return matches[0];
+  // The manifests may define the same Deployment twice.
+  const isUnambiguous = new Set(matches.map(pathOf)).size === 1;
+  if (matches[0] !== undefined && isUnambiguous) return matches[0];
   const problem = matches.length === 0 ? `no Deployment ${selection}` : 'several Deployments';
   const choices = all.map((it) => `--as-pod=${pathOf(it)}`).join(' or ');
   throw new OptionError('asPod', `the manifests have ${problem}; use ${choices}`);
@@ -161,7 +175,10 @@ function resolveTargetPort(
   return container.ports?.find(({ name }) => name === target)?.containerPort;
 }
 
-/** Returns the volume's name and the directory. */
+/**
+ * Splits `VOLUME=DIRECTORY`. The container must mount the volume, and its files must not come from
+ * the API, as those of a Secret do.
+ */
 function parseFillVolume(value: string, spec: PodSpec, container: Container): [string, string] {
   const [, name = '', directory = ''] = /^([^=]+)=(.+)$/s.exec(value) ?? [];
   const isMounted = (volume: string): boolean =>

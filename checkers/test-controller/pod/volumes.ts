@@ -1,7 +1,10 @@
 // Writes the files of a container's volumes, as a kubelet does, for a command that runs in place of
-// the container (--as-pod). They go into a temporary directory. A Secret, ConfigMap, projected or
-// downward API volume at /etc/app is written to root/etc/app, and is updated by `sync`. Any other
-// volume is a directory, volumes/NAME, which starts empty or with the files of --fill-volume.
+// the container (--as-pod). They go into a temporary directory:
+//
+// - The files of a Secret, ConfigMap, projected or downward API volume come from the API
+//   (`isFromApi`). A mount at /etc/app is written to root/etc/app, and is updated by `sync`.
+// - Any other volume is the directory volumes/NAME. It starts empty, or with the files of
+//   --fill-volume.
 import {
   chmodSync,
   cpSync,
@@ -23,6 +26,7 @@ import { readDownward, readRequired, type PodContext } from './container.js';
 import { isFromApi, type Volume } from './pod-spec.js';
 import type { Mount } from './sandbox.js';
 
+/** One part of a projected volume, such as a Secret or a ServiceAccount token. */
 type Projection = NonNullable<NonNullable<Volume['projected']>['sources']>[number];
 type VolumeMount = NonNullable<Pod['spec']['containers'][number]['volumeMounts']>[number];
 
@@ -31,7 +35,7 @@ interface File {
   readonly mode: number;
 }
 
-/** A file as a volume's source gives it. Without a mode, it gets the volume's. */
+/** One file of a `Projection`. Without a mode, it gets the volume's `defaultMode`. */
 interface Item {
   readonly path: string;
   readonly contents: Buffer | string;
@@ -46,11 +50,13 @@ export interface VolumeContext extends PodContext {
   readonly directory: string;
   /** The directories of `--fill-volume`, by the name of their volume. */
   readonly initialContents: Readonly<Record<string, string>>;
+  /** Replaces each `$(NAME)` with the value of the container's environment variable. */
   readonly expand: (text: string) => string;
   /** Returns a ServiceAccount token, which is the same at each call with that audience. */
   readonly tokenFor: (audience: string | undefined) => Promise<string>;
 }
 
+/** As in a bind mount, `source` is the path on this machine, and `target` that in the container. */
 interface MountedVolume extends Mount {
   readonly volume: Volume;
   /** The part of the volume that is mounted. It is empty for the whole volume. */
@@ -64,10 +70,11 @@ export class Volumes {
   /** A directory comes before the paths inside it. */
   readonly mounts: readonly MountedVolume[];
   readonly #context: VolumeContext;
-  /** The contents that each mount has, to skip a write that would change nothing. */
+  /** The files last written to each `source`, as JSON, so that `sync` can skip unchanged ones. */
   readonly #written = new Map<string, string>();
   /** The files that `#writeWithoutLinks` has written, by directory. */
   readonly #plainFiles = new Map<string, Files>();
+  /** Numbers the directories `..1`, `..2` and so on that `#writeWithLinks` creates. */
   #version = 0;
 
   /** @throws OptionError if a `subPathExpr` leads out of its volume. */
@@ -121,19 +128,19 @@ export class Volumes {
 
   async #readVolume({ projected, secret, configMap, downwardAPI }: Volume): Promise<Files> {
     const { defaultMode = 0o644 } = projected ?? secret ?? configMap ?? downwardAPI ?? {};
-    // Any other volume is read as a projected one with a single source.
-    const sources = projected?.sources ?? [
+    // A Secret, ConfigMap or downward API volume is read as a projected volume with one part.
+    const projections = projected?.sources ?? [
       { configMap, downwardAPI, secret: secret && { ...secret, name: secret.secretName ?? '' } },
     ];
     const files: Files = new Map();
-    for (const source of sources)
-      for (const { path, contents, mode = defaultMode } of await this.#readSource(source))
+    for (const projection of projections)
+      for (const { path, contents, mode = defaultMode } of await this.#readProjection(projection))
         files.set(path, { contents, mode });
     return files;
   }
 
-  async #readSource(source: Projection): Promise<Item[]> {
-    const { secret, configMap, downwardAPI, serviceAccountToken: token } = source;
+  async #readProjection(projection: Projection): Promise<Item[]> {
+    const { secret, configMap, downwardAPI, serviceAccountToken: token } = projection;
     const context = this.#context;
     if (token) return [{ path: token.path, contents: await context.tokenFor(token.audience) }];
     if (downwardAPI?.items)
@@ -149,38 +156,46 @@ export class Volumes {
     });
   }
 
+  #writeDirectory(directory: string, files: Files): void {
+    mkdirSync(directory, { recursive: true });
+    if (isWindows) this.#writeWithoutLinks(directory, files);
+    else this.#writeWithLinks(directory, files);
+  }
+
   /**
-   * All files change at once, as under a kubelet's AtomicWriter: each is a link into `..data`, which
-   * is a link to the current version. A certificate is therefore never read with another's key.
+   * Changes all files at once, as a kubelet's AtomicWriter does, so that a certificate is never
+   * read with another's key. For example, `tls.crt` links to `..data/tls.crt`, and `..data` links
+   * to the directory of the current version, such as `..2`.
    */
-  #writeDirectory(target: string, files: Files): void {
-    mkdirSync(target, { recursive: true });
-    if (isWindows) {
-      this.#writeWithoutLinks(target, files);
-      return;
-    }
-    const link = join(target, '..data');
-    const previous = lstatSync(link, { throwIfNoEntry: false }) ? readlinkSync(link) : undefined;
-    if (files.size === 0 && previous === undefined) return;
-    const version = `..${++this.#version}`;
-    mkdirSync(join(target, version));
-    for (const [path, file] of files) writeFile(file, join(target, version, path));
-    replaceWithLink(link, version);
-    const names = readdirSync(join(target, version));
-    const oldNames = previous === undefined ? [] : readdirSync(join(target, previous));
-    for (const name of names.filter((it) => !oldNames.includes(it)))
-      replaceWithLink(join(target, name), `..data/${name}`);
-    for (const name of oldNames.filter((it) => !names.includes(it))) rmSync(join(target, name));
-    if (previous !== undefined) rmSync(join(target, previous), { recursive: true });
+  #writeWithLinks(directory: string, files: Files): void {
+    const dataLink = join(directory, '..data');
+    const oldVersion = lstatSync(dataLink, { throwIfNoEntry: false })
+      ? readlinkSync(dataLink)
+      : undefined;
+    if (files.size === 0 && oldVersion === undefined) return;
+
+    const newVersion = `..${++this.#version}`;
+    mkdirSync(join(directory, newVersion));
+    for (const [path, file] of files) writeFile(join(directory, newVersion, path), file);
+    replaceWithLink(dataLink, newVersion);
+
+    const newNames = readdirSync(join(directory, newVersion));
+    const oldNames = oldVersion === undefined ? [] : readdirSync(join(directory, oldVersion));
+    const added = newNames.filter((name) => !oldNames.includes(name));
+    const removed = oldNames.filter((name) => !newNames.includes(name));
+    for (const name of added) replaceWithLink(join(directory, name), `..data/${name}`);
+    for (const name of removed) rmSync(join(directory, name));
+    if (oldVersion !== undefined) rmSync(join(directory, oldVersion), { recursive: true });
   }
 
   /** Windows lets only administrators create links, so there the files change one after another. */
-  #writeWithoutLinks(target: string, files: Files): void {
-    for (const path of this.#plainFiles.get(target)?.keys() ?? [])
-      if (!files.has(path)) rmSync(join(target, path), { force: true });
-    // A read-only file could not be replaced.
-    for (const [path, file] of files) replaceWithFile(join(target, path), { ...file, mode: 0o600 });
-    this.#plainFiles.set(target, files);
+  #writeWithoutLinks(directory: string, files: Files): void {
+    for (const path of this.#plainFiles.get(directory)?.keys() ?? [])
+      if (!files.has(path)) rmSync(join(directory, path), { force: true });
+    // The files are made writable, because the next update could not replace a read-only one.
+    for (const [path, file] of files)
+      replaceWithFile(join(directory, path), { ...file, mode: 0o600 });
+    this.#plainFiles.set(directory, files);
   }
 }
 
@@ -190,16 +205,17 @@ function filesBelow(files: Files, subPath: string): Files {
   return new Map(entries.map(([path, contents]) => [path.slice(prefix.length), contents]));
 }
 
-function writeFile({ contents, mode }: File, path: string): void {
+function writeFile(path: string, { contents, mode }: File): void {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, contents);
-  // The command owns the file, whereas in a Pod it may read it through the group of `fsGroup`.
+  // The command owns the file here, so the owner needs read access. In a Pod, read access for the
+  // group of `fsGroup` can be enough.
   chmodSync(path, mode | 0o400);
 }
 
 /** A process that has the old file mounted keeps it, as with `subPath` in a Pod. */
 function replaceWithFile(path: string, file: File): void {
-  writeFile(file, `${path}.new`);
+  writeFile(`${path}.new`, file);
   renameSync(`${path}.new`, path);
 }
 

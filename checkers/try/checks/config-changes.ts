@@ -45,6 +45,7 @@ interface ConfigChange {
 interface Histories {
   readonly before: History;
   readonly after: History;
+  /** After a second, identical upgrade. It is the same as `after` if there was none. */
   readonly afterRepeat: History;
 }
 
@@ -68,8 +69,15 @@ function findChange(
   return { config, changedKeys, replacedKeys, isRandom };
 }
 
-/** @param isStale Whether a Pod still runs with the old value. If not, its volume may hold it. */
-function secretReplaced(change: ConfigChange, workload: Entry, isStale: boolean): TryProblem {
+/**
+ * `isStale` is true if a Pod still runs with the old value, and false if the only concern is that
+ * its volume may hold that value.
+ */
+function secretReplaced(
+  change: ConfigChange,
+  workload: Entry,
+  { isStale }: { readonly isStale: boolean },
+): TryProblem {
   const { config, replacedKeys, isRandom } = change;
   const isReissuable = replacedKeys.every((key) =>
     reissuableValue.test(atob(getString(config.object, 'data', key))),
@@ -110,13 +118,14 @@ export function* checkConfigChanges(
     // Another rule reports the old Pods of a rollout that has not finished.
     const isRollingOut = readiness.get(workload.object.metadata.uid)?.ready === false;
     // A database stores its first password on its volume, so even a new Pod expects the old one.
-    const hasVolume = claimNamesOf(pod).length > 0;
+    const hasPersistentVolume = claimNamesOf(pod).length > 0;
     for (const use of configUsesOf(pod)) {
       const change = findChange(use, pod.metadata.namespace, { before, after, afterRepeat });
       if (change === undefined || change.changedKeys.length === 0) continue;
+      // An environment variable, for example, is read only once, when the container starts.
       const isStale = isOldPod && !isRollingOut && use.isReadOnce;
-      if (change.replacedKeys.length > 0 && (isStale || hasVolume))
-        yield secretReplaced(change, workload, isStale);
+      if (change.replacedKeys.length > 0 && (isStale || hasPersistentVolume))
+        yield secretReplaced(change, workload, { isStale });
       // `stale-config` advises a restart, but the fix for a random value is to stop regenerating it.
       if (isStale && !change.isRandom) yield staleConfig(change, workload);
     }

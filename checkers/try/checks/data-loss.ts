@@ -26,10 +26,10 @@ function* checkCrds(before: History, after: History): Iterable<TryProblem> {
 
 /** Maps the namespace and name of each claim that the Pods use to one of those Pods. */
 function podsByClaim(pods: readonly Pod[]): Map<string, Pod> {
-  const users = new Map<string, Pod>();
+  const byClaim = new Map<string, Pod>();
   for (const pod of pods)
-    for (const name of claimNamesOf(pod)) users.set(keyFor(pod.metadata.namespace, name), pod);
-  return users;
+    for (const name of claimNamesOf(pod)) byClaim.set(keyFor(pod.metadata.namespace, name), pod);
+  return byClaim;
 }
 
 const replicasOf = (workload: Entry | undefined): number =>
@@ -39,18 +39,19 @@ function* checkClaims(before: History, after: History): Iterable<TryProblem> {
   // A workload that has no Pods at present, such as a CronJob, still uses the claims of its
   // template.
   const templates = after.installed.flatMap((entry) => podOf(entry) ?? []);
-  const oldUsers = podsByClaim(runningPods(before));
-  const newUsers = podsByClaim([...livePods(after), ...templates]);
+  const oldPodsByClaim = podsByClaim(runningPods(before));
+  const newPodsByClaim = podsByClaim([...livePods(after), ...templates]);
   for (const claim of before.list('PersistentVolumeClaim').filter(isLive)) {
     // The claim of an ephemeral volume is meant to end with its Pod.
     if (controllerOf(claim.object)?.kind === 'Pod') continue;
     const { namespace, name, uid } = claim.object.metadata;
     const key = keyFor(namespace, name);
-    // These are the same workload, that of the Pod which used the claim, before and after the
-    // upgrade.
-    const oldWorkload = before.ownerOf(oldUsers.get(key));
-    const newWorkload = after.ownerOf(oldUsers.get(key));
-    const isScaledDown = isLive(newWorkload) && replicasOf(newWorkload) < replicasOf(oldWorkload);
+    const oldPod = oldPodsByClaim.get(key);
+    const workloadBefore = before.ownerOf(oldPod);
+    // A snapshot also has the deleted objects, so this works even if the Pod is gone.
+    const workloadAfter = after.ownerOf(oldPod);
+    const isScaledDown =
+      isLive(workloadAfter) && replicasOf(workloadAfter) < replicasOf(workloadBefore);
     const problem = {
       rule: 'data-lost',
       object: nameOf(claim),
@@ -60,8 +61,8 @@ function* checkClaims(before: History, after: History): Iterable<TryProblem> {
     if (!isLive(after.get(uid))) {
       const message = 'the upgrade deletes this claim, and with it the data';
       yield { ...problem, message, advice: keepAdvice };
-    } else if (oldWorkload !== undefined && !newUsers.has(key)) {
-      const message = `${labelOf(oldWorkload.object)} used this claim, and after the upgrade nothing does`;
+    } else if (workloadBefore !== undefined && !newPodsByClaim.has(key)) {
+      const message = `${labelOf(workloadBefore.object)} used this claim, and after the upgrade nothing does`;
       const advice = '; the data is left behind: keep the names of the workload and its claims';
       yield { ...problem, message, advice };
     }

@@ -10,12 +10,12 @@ import { findUnfinishedHooks } from '../waiting-for.js';
 export function* checkHooks(history: History, sinceMs: number): Iterable<TryProblem> {
   for (const { entry, reason } of findUnfinishedHooks(history)) {
     if (entry.createdAtMs < sinceMs) continue;
-    const events = entry.object.metadata.annotations?.['helm.sh/hook'] ?? '';
+    const hookTypes = entry.object.metadata.annotations?.['helm.sh/hook'] ?? '';
     yield {
       rule: 'hook-failed',
       severity: 'error',
       object: nameOf(entry),
-      message: `this ${events} hook does not succeed: ${reason}`,
+      message: `this ${hookTypes} hook does not succeed: ${reason}`,
       // The report appends the advice to the message.
       advice:
         '; what a hook needs must exist already, or be a hook with a lower helm.sh/hook-weight',

@@ -21,6 +21,8 @@ import { describeOwnerOf } from './pod-selectors.js';
 import type { Subject } from './subject.js';
 import { suggest } from './suggest.js';
 
+const allNamespaces = undefined;
+
 /** Returns the namespaces in which the monitor looks. The default is its own. */
 function namespacesOf(monitor: AnyObject): 'any' | readonly string[] {
   if (getBool(monitor, 'spec', 'namespaceSelector', 'any')) return 'any';
@@ -54,11 +56,12 @@ export function* checkMonitor(
   // The monitor's CRD requires a selector.
   if (selector === undefined) return;
   const matcher = labelSelectorFrom(selector);
-  const all: AnyObject[] = kind === 'Pod' ? subject.pods(undefined) : subject.list(kind);
-  const inScope = all.filter((target) => isInScope(subject.object, target));
+  const inAnyNamespace: AnyObject[] =
+    kind === 'Pod' ? subject.pods(allNamespaces) : subject.list(kind);
+  const inScope = inAnyNamespace.filter((target) => isInScope(subject.object, target));
   const selected = inScope.filter(({ metadata }) => matcher.matches(metadata.labels));
   if (selected.length === 0) {
-    const elsewhere = all.find(({ metadata }) => matcher.matches(metadata.labels));
+    const elsewhere = inAnyNamespace.find(({ metadata }) => matcher.matches(metadata.labels));
     const message = `selector ${matcher.text} matches no ${kind}`;
     yield { message, ...diagnoseNoMatch(subject, inScope, elsewhere) };
     return;
@@ -84,19 +87,22 @@ function diagnoseNoMatch(
 ): Pick<TryProblem, 'advice' | 'cause'> {
   const { history, object, namespace = '' } = subject;
   const wanted = getStringMap(object, 'spec', 'selector', 'matchLabels');
-  // Only the user's own objects are compared with the selector, and the closest is the near miss.
-  const ownTargets = inScope.filter((target) => history.ownerOf(target) !== undefined);
-  const nearMiss = findNearMiss(wanted, ownTargets);
+  // The near miss is the target whose labels are closest to the selector. Only those that the user
+  // has installed are candidates, and not the cluster's own.
+  const installedTargets = inScope.filter((target) => history.ownerOf(target) !== undefined);
+  const nearMiss = findNearMiss(wanted, installedTargets);
   const isTypo = elsewhere !== undefined || nearMiss?.isTypo === true;
   const namespaces = namespacesOf(object);
-  // A monitor that looks beyond its own namespace, or comes without a target, is for other software.
+  // The monitor may be meant for software that is installed separately (a "peer") if it looks in
+  // other namespaces, or if the user has installed nothing that it could select.
   const isForOtherSoftware =
-    namespaces === 'any' || !namespaces.includes(namespace) || ownTargets.length === 0;
+    namespaces === 'any' || !namespaces.includes(namespace) || installedTargets.length === 0;
   return {
     advice:
       elsewhere === undefined
         ? describeOwnerOf(nearMiss, history)
         : `; it matches one in namespace ${elsewhere.metadata.namespace ?? ''}`,
+    // This type of cause also serves for a selector of Services.
     cause: { type: 'no-matching-pod', subject, wanted, isTypo, isPeer: isForOtherSoftware },
   };
 }

@@ -24,6 +24,8 @@ import { describeDifference, findNearMiss, type NearMiss } from './labels.js';
 import type { Subject } from './subject.js';
 import { suggest } from './suggest.js';
 
+const allNamespaces = undefined;
+
 interface PodSelector {
   readonly selector: JsonObject | undefined;
   /** Names the selector in a message, such as `podSelector`. */
@@ -71,9 +73,10 @@ function selectablePods(subject: Subject): Pod[] {
   const { entry, history } = subject;
   const pods = subject.pods(subject.namespace);
   if (entry.type !== 'Service' || entry.isHook) return pods;
-  const isOfHook = (pod: Pod): boolean =>
+  // A Pod that always restarts, such as that of a Deployment, keeps running even as a hook.
+  const endsWithHook = (pod: Pod): boolean =>
     history.ownerOf(pod)?.isHook === true && pod.spec.restartPolicy !== 'Always';
-  return pods.filter((pod) => !isOfHook(pod));
+  return pods.filter((pod) => !endsWithHook(pod));
 }
 
 export function* checkPodSelectors(subject: Subject): Iterable<TryProblem> {
@@ -115,7 +118,7 @@ function diagnoseNoMatch(
 
   const matcher = labelSelectorFrom(selector);
   const elsewhere = subject
-    .pods(undefined)
+    .pods(allNamespaces)
     .find(
       ({ metadata }) =>
         metadata.namespace !== subject.namespace && matcher.matches(metadata.labels),
@@ -127,7 +130,10 @@ function diagnoseNoMatch(
   return { cause, advice: describeOwnerOf(nearMiss, subject.history) };
 }
 
-/** Returns a message suffix such as `; Deployment web has app=web`, which may be empty. */
+/**
+ * Says which of the user's objects nearly matches a selector, and how its labels differ, as in
+ * `; Deployment web has app=shpo`. Returns `''` if there is none.
+ */
 export function describeOwnerOf(nearMiss: NearMiss<AnyObject> | undefined, history: History) {
   const owner = history.ownerOf(nearMiss?.object);
   if (nearMiss === undefined || owner === undefined) return '';

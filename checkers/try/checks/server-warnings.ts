@@ -17,6 +17,7 @@ export function* checkServerWarnings({ entry }: Subject, sinceMs: number): Itera
     yield {
       rule: 'server-warning',
       message: `the server warned: ${text}`,
+      // Any warning may be about a retired API. `isDeprecation` says whether this one is.
       cause: { type: 'retired-api', isDeprecation: deprecationText.test(text) },
     };
 }

@@ -25,7 +25,8 @@ const labelKeysOf = (objects: readonly AnyObject[]): string[] =>
 
 /**
  * Returns the advice and the cause for a value that matches nothing.
- * @param intended The existing value that it probably misspells. Without one, it is only a note.
+ * @param intended The existing value that it probably misspells. Without one, the problem is only
+ * a note.
  */
 export const unknownValue = (
   intended: string | undefined,
@@ -35,10 +36,13 @@ export const unknownValue = (
 });
 
 /** Returns the key of a Node's label that `key` misspells. */
-export const correctLabelKey = (key: string, keys: readonly string[]): string | undefined =>
-  correctTypo(key, keys) ??
+export const correctLabelKey = (
+  key: string,
+  nodeLabelKeys: readonly string[],
+): string | undefined =>
+  correctTypo(key, nodeLabelKeys) ??
   // `topology.` may be missing, as in `kubernetes.io/zone`, or be added to a key that lacks it.
-  keys.find((other) => other === `topology.${key}` || key === `topology.${other}`);
+  nodeLabelKeys.find((other) => other === `topology.${key}` || key === `topology.${other}`);
 
 export const missingTopologyKey = (key: string, intended: string | undefined): TryProblem => ({
   rule: 'no-matching-node',
@@ -50,10 +54,11 @@ export const missingTopologyKey = (key: string, intended: string | undefined): T
 export function* checkTopologyKeys(subject: Subject): Iterable<TryProblem> {
   const { pod } = subject;
   if (pod === undefined) return;
-  const keys = labelKeysOf(subject.list('Node'));
+  const nodeLabelKeys = labelKeysOf(subject.list('Node'));
   const terms = [...(pod.spec.topologySpreadConstraints ?? []), ...affinityTermsOf(pod)];
   for (const { topologyKey: key } of terms) {
-    if (!keys.includes(key)) yield missingTopologyKey(key, correctLabelKey(key, keys));
+    if (!nodeLabelKeys.includes(key))
+      yield missingTopologyKey(key, correctLabelKey(key, nodeLabelKeys));
   }
 }
 

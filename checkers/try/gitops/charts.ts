@@ -16,24 +16,31 @@ import type { GitOpsContext, Release } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
 
 export interface ChartRequest {
+  /** The name of the release. */
   readonly name: string;
   readonly namespace: string;
+  /** The chart's directory or archive. */
   readonly path: string;
   /** Values files of the repository. */
   readonly files: readonly string[];
   readonly skipsMissingFiles: boolean;
-  /** Values as YAML, which take precedence over the files. */
+  /** Inline values as YAML, which take precedence over the files. */
   readonly texts: readonly string[];
+  /** The arguments of --set and --set-string, such as `image.tag=2`. */
   readonly set: readonly string[];
   readonly setString: readonly string[];
+  /** Further flags for Helm, such as `--skip-crds`. */
   readonly flags: readonly string[];
 }
 
 /**
  * Returns the argument of --set for one value. Commas are escaped, except in a list like `{a,b}`.
  */
-export const assignment = (key: string, value: string): string =>
-  `${key}=${/^\{.*\}$/s.test(value) ? value : value.replace(/(?<!\\),/g, '\\,')}`;
+export function assignment(key: string, value: string): string {
+  const isList = /^\{.*\}$/s.test(value);
+  const unescapedCommas = /(?<!\\),/g;
+  return `${key}=${isList ? value : value.replace(unescapedCommas, '\\,')}`;
+}
 
 /** @throws NotRendered */
 export async function prepareRelease(
@@ -45,19 +52,27 @@ export async function prepareRelease(
   if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
   // Helm would read a name with a leading dash as a flag.
   if (!/^[a-z\d]/i.test(name)) throw new NotRendered(`"${name}" is no name for a release`);
+  // This throws if the chart, or a symbolic link in it, leads out of the repository.
   repository.confineTree(path);
-  const source = portablePath('.', path) || '.';
+  const displayPath = portablePath('.', path) || '.';
   const missing = statSync(path).isDirectory() ? findMissingDependency(path) : undefined;
   if (missing !== undefined)
     throw new NotRendered(
-      `its chart needs ${missing}; run: helm dependency build ${quoteArgument(source)}`,
+      `its chart needs ${missing}; run: helm dependency build ${quoteArgument(displayPath)}`,
     );
 
   const directory = await mkdtemp(join(context.directory, 'values-'));
   const valuesCopies = await writeValuesFiles(request, directory, context);
   const unpacked = isArchive(path) ? await unpackChart(path, directory) : path;
+  // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = await findAskedApis(unpacked, directory);
-  const helm = new HelmRelease(name, source, { directory, valuesCopies }, askedApis, namespace);
+  const helm = new HelmRelease(
+    name,
+    displayPath,
+    { directory, valuesCopies },
+    askedApis,
+    namespace,
+  );
   const values = { files: [...valuesCopies.keys()], set, setString };
   return { name, namespace, helm, chart: path, values, flags };
 }
@@ -72,6 +87,7 @@ async function writeValuesFiles(
   { repository }: GitOpsContext,
 ): Promise<Map<string, string>> {
   const copies = new Map<string, string>();
+  // `confine` returns the real path, and throws if that is outside the repository.
   const files = request.files.map((file) => repository.confine(file));
   for (const [index, file] of files.entries()) {
     const copy = join(directory, `${index}.yaml`);

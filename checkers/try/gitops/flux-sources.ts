@@ -18,13 +18,13 @@ import type { GitOpsContext } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
 import { withoutCredentials, type GitSource, type Location } from './source-resolver.js';
 
-/** A reference to another object. Its namespace defaults to that of the referring object. */
-export function targetOf(reference: JsonObject | undefined, from: KubeObject) {
-  const namespace = getString(reference, 'namespace') || from.metadata.namespace;
+/** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
+export function targetOf(reference: JsonObject | undefined, referrer: KubeObject) {
+  const namespace = getString(reference, 'namespace') || referrer.metadata.namespace;
   return { kind: getString(reference, 'kind'), namespace, name: getString(reference, 'name') };
 }
 
-/** A directory of a Git repository that is the root of a source's artifact. */
+/** Flux calls the files that a source provides its artifact. Here, it is a directory in Git. */
 interface Artifact {
   readonly git: GitSource;
   /** The directory, relative to the root of the repository. */
@@ -33,13 +33,14 @@ interface Artifact {
 
 function findArtifact(
   reference: JsonObject | undefined,
-  from: KubeObject,
+  referrer: KubeObject,
   context: GitOpsContext,
 ): Artifact {
-  const target = targetOf(reference, from);
+  const target = targetOf(reference, referrer);
   const { kind, name } = target;
   if (kind === 'ExternalArtifact') return findGeneratedArtifact(name, target.namespace, context);
   const source = context.trial.origins.findManifest(target);
+  // `flux bootstrap` creates this source in the cluster, so the project need not define it.
   const isBootstrap = kind === 'GitRepository' && name === 'flux-system';
   if (source === undefined && !isBootstrap)
     throw new NotRendered(`its source, ${kind} "${name}", is not in the project`);
@@ -94,18 +95,25 @@ function rootOfCopy(copy: JsonObject): string | undefined {
   return keepsLayout ? from.slice(0, from.length - to.length) : undefined;
 }
 
-/** Returns a path of a source, and the source's root. @throws NotRendered */
+/**
+ * Finds a path of the referenced source, such as a Kustomization's `./apps`, in the user's
+ * repository. `prefix` is the directory of the repository that `path` is relative to.
+ * @throws NotRendered
+ */
 export function locateInSource(
   reference: JsonObject | undefined,
   path: string,
-  from: KubeObject,
+  referrer: KubeObject,
   context: GitOpsContext,
 ): Location & { readonly prefix: string } {
-  const { git, prefix } = findArtifact(reference, from, context);
+  const { git, prefix } = findArtifact(reference, referrer, context);
   return { ...context.repository.locate(git, posix.join(prefix, path)), prefix };
 }
 
-/** Explains a ConfigMap or a Secret that the project lacks. A likely typo also gives a finding. */
+/**
+ * Returns the error to throw for a ConfigMap or a Secret that the project lacks. If the name is a
+ * likely typo, the error also carries a finding.
+ */
 export function describeMissingData(target: Target, { trial }: GitOpsContext): NotRendered {
   const { kind, namespace, name } = target;
   const reason = `it needs ${kind} "${name}", which is not in the project`;
@@ -126,10 +134,10 @@ export function describeMissingData(target: Target, { trial }: GitOpsContext): N
 /** Returns the text of each key of a ConfigMap or a Secret. @throws NotRendered */
 export function readData(
   reference: JsonObject,
-  from: KubeObject,
+  referrer: KubeObject,
   context: GitOpsContext,
 ): Record<string, string> {
-  const target = targetOf(reference, from);
+  const target = targetOf(reference, referrer);
   const object = context.trial.origins.findManifest(target);
   if (object === undefined && !getBool(reference, 'optional'))
     throw describeMissingData(target, context);

@@ -10,16 +10,20 @@ import { listInputs, locationOf, overlaps } from './project-inputs.js';
 import { isGlob, type PlannedCase } from './projects.js';
 import type { Selection } from './select-cases.js';
 
-/** Returns `crds/` for `crds/a*.yaml`. All of it counts, because a match may have been deleted. */
+/**
+ * Returns the directory that a glob searches, such as `crds/` for `crds/a*.yaml`. Any change in it
+ * counts, because expanding the glob would miss a file that was deleted.
+ */
 const searchedPathOf = (path: string): string =>
   isGlob(path) ? path.replace(/[^\\/]*[*?{].*/s, '') : path;
 
 /** Returns the files besides the project that a case (one run on that project) reads. */
-async function pathsOf({ options }: PlannedCase): Promise<string[]> {
+async function pathsReadBy({ options }: PlannedCase): Promise<string[]> {
   const { values, upgradeValues, podBehaviorFile, upgradeFrom, filename } = options;
+  // `valuesFilesOf` only splits options at commas, so it serves for any option with paths.
   const files = valuesFilesOf(values, upgradeValues, podBehaviorFile, upgradeFrom);
   const manifests = valuesFilesOf(filename);
-  // A match can be a link to another directory.
+  // The matches are listed too, because one can be a link that leaves the searched directory.
   const matches = await Promise.all(manifests.map(expandFilename));
   return [...files, ...manifests.map(searchedPathOf), ...matches.flat()];
 }
@@ -44,13 +48,16 @@ export async function findUnchanged(
   const tracked = await git.listTree(base);
   const unchanged: string[] = [];
   for (const project of new Set(cases.flatMap(({ path }) => path ?? []))) {
+    // A project that is named by its Chart.yaml or kustomization.yaml is that whole directory.
     const location = locationOf(project);
     const realLocation = realpathSync.native(location);
     // git knows nothing about the changes of a project that it ignores, or that lies elsewhere.
-    if (!tracked.some(({ path }) => overlaps(path, realLocation))) continue;
+    const isTracked = tracked.some(({ path }) => overlaps(path, realLocation));
+    if (!isTracked) continue;
     const projectCases = cases.filter(({ path }) => path === project);
-    const casePaths = await Promise.all(projectCases.map(pathsOf));
+    const casePaths = await Promise.all(projectCases.map(pathsReadBy));
     const paths = [location, ...casePaths.flat(), ...configuredPathsOf(config, project)];
+    // This adds what the paths refer to, such as the base of an overlay.
     const inputs = await listInputs(paths, git.root);
     const hasChanged = inputs.some((input) => changes.some((path) => overlaps(input, path)));
     if (!hasChanged) unchanged.push(project);

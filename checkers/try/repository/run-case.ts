@@ -36,8 +36,9 @@ function reportMissingVersion(trial: Trial, old: Exclude<OldVersion, FoundVersio
     return;
   }
   const reason = `${old.ref} has no ${old.missing}`;
-  // The summary of several cases only counts notes, and a project that was moved must not look as
-  // if its upgrade had been checked.
+  // The problem below becomes a note, and the summary of several cases shows only the number of
+  // notes. Without this line, a project that was moved would look as if its upgrade had been
+  // checked.
   trial.notChecked.push(`the upgrade from ${old.ref}, because ${reason}`);
   const message = `${reason}, so there is no old version to upgrade from`;
   trial.report([{ rule: 'no-old-version', message, cause: { type: 'no-old-version' } }]);
@@ -96,7 +97,8 @@ async function attemptUpgrade(
     return { type: 'not-installed', error };
   } catch (error) {
     if (progress.hasCluster || settings.signal?.aborted === true) throw error;
-    // An input could not be read. If that is one of the new version, the next run fails too.
+    // The run failed before it had a cluster, so an input could not be read. That is blamed on the
+    // old version. If the input belongs to the new one, the run without the old version fails too.
     return { type: 'not-installed', error: describeFailure(error).line };
   }
 }
@@ -108,15 +110,19 @@ const hasReachedUpgrade = ({ phases }: TryReport): boolean =>
 const toGitPaths = (text: string, { root, ref }: FoundVersion): string =>
   text.split(`${root}${sep}`).join(`${ref}:`).split(root).join(ref);
 
-/** Removes the paths of the old version's temporary files, which are gone when a user reads them. */
+/**
+ * Replaces the paths of the old version's temporary files, which are gone when a user reads them.
+ */
 function withGitPaths(report: TryReport, old: FoundVersion, settings: TrySettings): TryReport {
-  // A directory of manifests has no main file, and any one of its files would mislead.
+  // This is Chart.yaml or kustomization.yaml. It is undefined for a directory of manifests, where
+  // any one file would mislead.
   const mainFile = mainFileOf(settings.path ?? settings.kustomize);
   const convert = (_: string, value: unknown): unknown => {
     if (isString(value)) return toGitPaths(value, old);
     const isOldSource =
       isRecord(value) && isString(value['file']) && isInside(old.root, value['file']);
-    // An object that only the old version has belongs to the project as a whole.
+    // A finding's `source` cannot point to a temporary file, so it points to the project as a
+    // whole.
     return isOldSource ? mainFile : value;
   };
   // Safe because each value is replaced with one of its own type.

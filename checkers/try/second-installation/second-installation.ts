@@ -7,7 +7,7 @@
 //
 // Each installation has its own `Trial` (a cluster, and the problems found in it). A `History` is a
 // snapshot of a cluster's objects. A problem is a "note" if an assumption (../assumptions.ts)
-// excuses its `cause`, and otherwise a "finding".
+// covers its `cause`, and otherwise a "finding".
 import { describeObject } from '../../report.js';
 import type { History } from '../history.js';
 import type { TrySettings } from '../options.js';
@@ -32,16 +32,18 @@ const symptomRules: readonly RuleName[] = [
   'second-installation-fails',
 ];
 
+/** Matches the server's error for a name that is too long. */
+const lengthLimitError = /no more than \d+ (characters|bytes)/;
 /**
- * Matches the server's limits on names, and a name that a template has cut off at 63 characters. An
- * image's digest is as long, but has no hyphen.
+ * Matches a name that a template has cut off at 63 characters, or 62 without a trailing hyphen. The
+ * name must contain a hyphen, which tells it from an image's digest.
  */
-const longName = /no more than \d+ (characters|bytes)|(?=[a-z\d]*-)[a-z\d-]{62}/;
+const truncatedName = /(?=[a-z\d]*-)[a-z\d-]{62}/;
 
 export class SecondInstallation {
   readonly #renaming: Renaming;
   readonly #hasOldVersion: boolean;
-  readonly #side: SideInstallation;
+  readonly #installation: SideInstallation;
 
   /** Starts the installation beside the main run, if the project and the options call for one. */
   static start(plan: Plan, settings: TrySettings): SecondInstallation | undefined {
@@ -58,17 +60,17 @@ export class SecondInstallation {
     this.#renaming = renaming;
     this.#hasOldVersion = plan.installOld !== undefined;
     const { namespace } = renaming.second;
-    this.#side = new SideInstallation(plan, { ...settings, namespace }, step);
+    this.#installation = new SideInstallation(plan, { ...settings, namespace }, step);
   }
 
   /** Resolves when the second cluster has stopped. */
   stop(): Promise<void> {
-    return this.#side.stop();
+    return this.#installation.stop();
   }
 
-  /** Adds the result to the main run. `history` is its cluster with the project installed. */
-  async addTo(main: Trial, history: History): Promise<void> {
-    const result = await this.#side.result;
+  /** Adds the result to the main run. `mainHistory` is its cluster with the project installed. */
+  async addTo(main: Trial, mainHistory: History): Promise<void> {
+    const result = await this.#installation.result;
     main.settings.signal?.throwIfAborted();
     const { name, namespace } = this.#renaming.second;
     const where = `as "${name}" in namespace "${namespace}"`;
@@ -77,9 +79,10 @@ export class SecondInstallation {
       return;
     }
     main.sideTrials.push(result.trial);
-    const problems = this.#listNewProblems(main, history, result);
-    const { reported, excuses } = this.#separateExcused(problems, history, result);
-    // If the main run has only upgraded, the fault may be one of every new installation.
+    const problems = this.#listNewProblems(main, mainHistory, result);
+    const { reported, excuses } = this.#separateExcused(problems, mainHistory, result);
+    // If the main run has only upgraded to this version, any fresh installation may have the
+    // problem, whatever its name. The message then mentions that difference too.
     const isOnlyUpgraded = this.#hasOldVersion && !main.hasCheckedFreshInstallation;
     const verb = isOnlyUpgraded ? 'installed without the old version,' : 'installed';
     const warnings = reported.map((problem) => ({
@@ -98,37 +101,29 @@ export class SecondInstallation {
   }
 
   /** Returns the problems that only the second installation has, without mere symptoms of others. */
-  #listNewProblems(main: Trial, history: History, second: Installed): TryProblem[] {
+  #listNewProblems(main: Trial, mainHistory: History, second: Installed): TryProblem[] {
     // With an old version, the main run checks the current version in its upgrade phase.
     const known = main.problems.filter(({ phase }) => phase === 'install' || this.#hasOldVersion);
     const added = findNewProblems(known, second.trial.problems, this.#renaming);
     const findings = [
       ...added.findings,
-      ...checkAddresses(history, second.history, this.#renaming),
+      ...checkAddresses(mainHistory, second.history, this.#renaming),
       ...second.stepErrors.map(toProblem),
     ];
-    // It is a mistake if only the second installation needs the cluster to provide something. But
-    // if the main run was an upgrade, its different hooks alone may explain that.
+    // `clusterNotes` assume that the user's cluster provides something, such as a Secret. If only
+    // the second installation needs that, it is a mistake. They stay notes if the main run was an
+    // upgrade, because an upgrade runs other hooks, which may need other things.
     const clusterNeeds = this.#hasOldVersion
       ? added.clusterNotes
       : added.clusterNotes.map(promoteToFinding);
-
-    const hasNewRootCause = findings.some((finding) => !isSymptom(finding));
-    const rootCauses = second.trial.problems.filter((problem) => !isSymptom(problem));
-    const objectsWithRootCause = new Set(rootCauses.map(({ object }) => describeObject(object)));
-    const isExplainedSymptom = (problem: TryProblem): boolean =>
-      isSymptom(problem) &&
-      problem.object !== undefined &&
-      (hasNewRootCause || objectsWithRootCause.has(describeObject(problem.object)));
-    return [...findings, ...clusterNeeds, ...added.otherNotes].filter(
-      (problem) => !isExplainedSymptom(problem),
-    );
+    const problems = [...findings, ...clusterNeeds, ...added.otherNotes];
+    return withoutExplainedSymptoms(problems, findings, second);
   }
 
   /** Returns the problems to report, and for each of the others why it is not the chart's fault. */
   #separateExcused(
     problems: readonly TryProblem[],
-    history: History,
+    mainHistory: History,
     second: Installed,
   ): { reported: TryProblem[]; excuses: string[] } {
     const reported: TryProblem[] = [];
@@ -138,7 +133,7 @@ export class SecondInstallation {
     // The manifests of -f are applied before the project.
     const { projectStartMs } = second.trial;
     const fileObjects = second.history.installed.filter((it) => it.createdAtMs < projectStartMs);
-    const userInput = new UserInput(history, fileObjects, this.#renaming);
+    const userInput = new UserInput(mainHistory, fileObjects, this.#renaming);
     for (const problem of problems) {
       const excuse = findExcuse(problem, userInput);
       if (excuse === undefined) reported.push(problem);
@@ -148,10 +143,29 @@ export class SecondInstallation {
   }
 }
 
-/** No assumption excuses a problem without a `cause`. */
+/** A problem without a `cause` is never reduced to a note. */
 const promoteToFinding = (note: TryProblem): TryProblem => ({ ...note, cause: undefined });
 
 const isSymptom = ({ rule }: TryProblem): boolean => symptomRules.includes(rule);
+
+/**
+ * Drops a symptom, such as a Deployment that is not ready, if a likely root cause is known: one
+ * among the new findings, or one that the second installation has found on the same object.
+ */
+function withoutExplainedSymptoms(
+  problems: readonly TryProblem[],
+  newFindings: readonly TryProblem[],
+  second: Installed,
+): TryProblem[] {
+  const hasNewRootCause = newFindings.some((finding) => !isSymptom(finding));
+  const rootCauses = second.trial.problems.filter((problem) => !isSymptom(problem));
+  const objectsWithRootCause = new Set(rootCauses.map(({ object }) => describeObject(object)));
+  const isExplainedSymptom = (problem: TryProblem): boolean =>
+    isSymptom(problem) &&
+    problem.object !== undefined &&
+    (hasNewRootCause || objectsWithRootCause.has(describeObject(problem.object)));
+  return problems.filter((problem) => !isExplainedSymptom(problem));
+}
 
 const toProblem = ({ message, source }: StepError): TryProblem => ({
   rule: 'second-installation-fails',
@@ -163,9 +177,10 @@ const toProblem = ({ message, source }: StepError): TryProblem => ({
 function findExcuse(problem: TryProblem, userInput: UserInput): string | undefined {
   const { rule, object, target, message } = problem;
   if (rule === 'unused-behavior-rule') return '--pod-behavior-file has the first name or namespace';
-  if (longName.test([object?.name, target?.name, message].join(' ')))
-    return 'a name becomes too long';
+  const text = [object?.name, target?.name, message].join(' ');
+  if (lengthLimitError.test(text) || truncatedName.test(text)) return 'a name becomes too long';
   if (message.includes(deliberateFailure)) return 'a template rejects that on purpose';
+  // A symptom does not show its cause, so any mention of the first name or namespace excuses it.
   const isCausedByInput = isSymptom(problem)
     ? userInput.namesFirstInstallation
     : userInput.explains(problem);

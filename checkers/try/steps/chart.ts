@@ -15,7 +15,7 @@ import {
   readChartMetadata,
   unpackChart,
 } from './chart-files.js';
-import { HelmRelease, type Workspace } from './helm.js';
+import { HelmRelease, type ChartValues, type Workspace } from './helm.js';
 import { chartPathOf, isArchive } from './sources.js';
 import type { Project, ProjectStep, StepResult } from './step.js';
 import { listOf, valuesFilesOf } from './values-files.js';
@@ -34,40 +34,32 @@ export async function loadChart(
     : resolve(source);
   const { name } = await readChartMetadata(chart);
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
+  // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = await findAskedApis(chart, workspace.directory);
   const release = new HelmRelease(releaseName, source, workspace, askedApis);
-  const values = {
-    files: valuesFilesOf(settings.values),
-    set: listOf(settings.set),
-    setString: listOf(settings.setString),
-  };
-  const upgradeValues = {
-    files: valuesFilesOf(settings.values, settings.upgradeValues),
-    set: [...values.set, ...listOf(settings.upgradeSet)],
-    setString: [...values.setString, ...listOf(settings.upgradeSetString)],
-  };
+  const { installValues, upgradeValues } = valuesOf(settings);
 
-  // A repeated upgrade must use the same copy as the first one.
-  let newChart = chart;
+  // `upgradeToCopy` points this at its copy, so that a repeated `upgrade` uses the same one.
+  let upgradeChart = chart;
   const upgrade: ProjectStep = (trial) =>
-    release.deploy(trial, { verb: 'upgrade', chart: newChart, values: upgradeValues });
+    release.deploy(trial, { verb: 'upgrade', chart: upgradeChart, values: upgradeValues });
   const upgradeToCopy = async (trial: Trial, changes: VersionChanges): Promise<StepResult> => {
     const destination = await mkdtemp(join(workspace.directory, 'copy-'));
     const versions = [`--version=${changes.version}`, `--app-version=${changes.appVersion}`];
     const packaged = await release.run(trial, ['package', chart, ...versions, '-d', destination]);
     if (!packaged.ok) return packaged;
     const [archive = ''] = await readdir(destination);
-    newChart = join(destination, archive);
+    upgradeChart = join(destination, archive);
     if (changes.changesSubcharts) {
-      newChart = await unpackChart(newChart, workspace.directory);
-      await raiseSubchartVersions(newChart);
+      upgradeChart = await unpackChart(upgradeChart, workspace.directory);
+      await raiseSubchartVersions(upgradeChart);
     }
     return upgrade(trial);
   };
   return {
     releaseName,
     isRepeatable: true,
-    install: (trial) => release.deploy(trial, { verb: 'install', chart, values }),
+    install: (trial) => release.deploy(trial, { verb: 'install', chart, values: installValues }),
     upgrade,
     upgradeSelf: async (trial) =>
       upgradeWithFallbacks(trial, await listVersionChanges(chart), upgradeToCopy),
@@ -75,8 +67,9 @@ export async function loadChart(
       new HelmRelease(otherName, source, workspace, askedApis).deploy(trial, {
         verb: 'install',
         chart,
-        // After an old version, this version is only ever used with the values of the upgrade.
-        values: settings.upgradeFrom === undefined ? values : upgradeValues,
+        // With --upgrade-from, the main run gives this chart only `upgradeValues`, so this does
+        // too.
+        values: settings.upgradeFrom === undefined ? installValues : upgradeValues,
       }),
     checkReusedValues: (trial) =>
       release.checkReusedValues(trial, { verb: 'upgrade', chart, values: upgradeValues }),
@@ -85,12 +78,30 @@ export async function loadChart(
   };
 }
 
+/** An upgrade gets the values of the installation, followed by its own. */
+function valuesOf(settings: TrySettings): {
+  installValues: ChartValues;
+  upgradeValues: ChartValues;
+} {
+  const installValues = {
+    files: valuesFilesOf(settings.values),
+    set: listOf(settings.set),
+    setString: listOf(settings.setString),
+  };
+  const upgradeValues = {
+    files: valuesFilesOf(settings.values, settings.upgradeValues),
+    set: [...installValues.set, ...listOf(settings.upgradeSet)],
+    setString: [...installValues.setString, ...listOf(settings.upgradeSetString)],
+  };
+  return { installValues, upgradeValues };
+}
+
 /** How the copy for an upgrade differs from the chart. */
 interface VersionChanges {
   readonly version: string;
   readonly appVersion: string;
   readonly changesSubcharts: boolean;
-  /** The lines of "Not checked" for what stays the same. */
+  /** Lines for the report's "Not checked" section, which name the versions that stay the same. */
   readonly notChecked: readonly string[];
 }
 
@@ -100,7 +111,7 @@ interface VersionChanges {
  */
 async function listVersionChanges(chart: string): Promise<VersionChanges[]> {
   const old = await readChartMetadata(chart);
-  const all = {
+  const allRaised = {
     version: nextVersion(old.version),
     appVersion: nextVersion(old.appVersion),
     changesSubcharts: await hasSubcharts(chart),
@@ -111,7 +122,7 @@ async function listVersionChanges(chart: string): Promise<VersionChanges[]> {
     appVersion: old.appVersion,
     notChecked: [
       ...changes.notChecked,
-      `a new appVersion, because the chart rejects ${all.appVersion}`,
+      `a new appVersion, because the chart rejects ${allRaised.appVersion}`,
     ],
   });
   const keepSubcharts = (changes: VersionChanges): VersionChanges => ({
@@ -122,9 +133,9 @@ async function listVersionChanges(chart: string): Promise<VersionChanges[]> {
       'new versions of the subcharts, because the chart rejects them',
     ],
   });
-  const choices: VersionChanges[] = [all];
-  if (old.appVersion !== '') choices.push(keepAppVersion(all));
-  return all.changesSubcharts ? [...choices, ...choices.map(keepSubcharts)] : choices;
+  const choices: VersionChanges[] = [allRaised];
+  if (old.appVersion !== '') choices.push(keepAppVersion(allRaised));
+  return allRaised.changesSubcharts ? [...choices, ...choices.map(keepSubcharts)] : choices;
 }
 
 /** Goes on to the next choice as long as an upgrade fails before it has written anything. */
@@ -134,11 +145,13 @@ async function upgradeWithFallbacks(
   upgrade: (trial: Trial, changes: VersionChanges) => Promise<StepResult>,
 ): Promise<StepResult> {
   const { requests } = trial.cluster.recorder;
-  const firstRequest = requests.length;
+  const earlierRequestCount = requests.length;
   let result: StepResult = { ok: true };
   for (const changes of choices) {
     result = await upgrade(trial, changes);
-    const hasWritten = requests.slice(firstRequest).some((it) => isUserRequest(it) && !isRead(it));
+    const hasWritten = requests
+      .slice(earlierRequestCount)
+      .some((it) => isUserRequest(it) && !isRead(it));
     if (result.ok || hasWritten) {
       trial.notChecked.push(...changes.notChecked);
       break;

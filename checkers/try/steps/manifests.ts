@@ -22,7 +22,10 @@ import type { Project, StepError, StepResult } from './step.js';
 export const resultOf = (errors: readonly StepError[]): StepResult =>
   errors.length === 0 ? { ok: true } : { ok: false, errors };
 
-/** `filename` names the files, unless a program has rendered the manifests. */
+/**
+ * @param files The manifests, and the errors of the files that could not be read.
+ * @param filename The path that they were read from. Undefined if a program has rendered them.
+ */
 export function manifestProject(files: ManifestSet, filename?: string): Project {
   const apply = async (trial: Trial): Promise<StepResult> => {
     const { settings } = trial;
@@ -32,11 +35,11 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
         toSource({ file: error.file ?? '', line: error.line }),
       );
     const { accepted, errors } = await applyManifests(trial, files.manifests);
+    const skipsSubdirectories = filename !== undefined && settings.recursive !== true;
+    // These checks run later, when the cluster has settled.
     trial.inputChecks.push(async (history) => [
       ...checkManifests(accepted, history, settings.namespace),
-      ...(filename === undefined || settings.recursive === true
-        ? []
-        : await checkSubdirectories(filename, history)),
+      ...(skipsSubdirectories ? await checkSubdirectories(filename, history) : []),
     ]);
     return files.errors.length > 0 ? { ok: false, errors } : resultOf(errors);
   };
@@ -62,11 +65,14 @@ export async function applyManifests(
   manifests: readonly SourceManifest[],
 ): Promise<ApplyResult> {
   const { hasPath, namespace } = trial.settings;
+  // `frontdesk try PATH` accepts `generateName`. A run of only -f needs names, as `kubectl apply`
+  // does.
   const named = hasPath
-    ? manifests.map((it) => ({ ...it, object: withName(it.object) }))
+    ? manifests.map((it) => ({ ...it, object: withGeneratedName(it.object) }))
     : manifests;
   for (const { object, position } of named) trial.origins.add(object, position, namespace);
   const objects = named.map(({ object }) => object);
+  // The trial must know the Secrets to keep their values out of the report.
   trial.addSecrets(objects);
   await provideStandIns(trial, objects);
   return applyAll(trial, named);
@@ -79,10 +85,11 @@ async function applyAll(
   const client = await openClient(kubeconfigPath);
   const admin = cluster.adminClient(adminName);
   const applier = new Applier(client, {
-    // With phases, the server's warnings are findings.
+    // A run with phases (install, upgrade and so on) reports warnings as findings instead.
     onWarning: (text) => {
       if (!settings.hasPhases) settings.log(`Warning: ${text}`);
     },
+    // Calling the server in process is faster, but only requests over HTTP reach the request log.
     endpointOf: logsRequests
       ? undefined
       : (object, options) => localEndpoint(admin, object, options),
@@ -91,33 +98,38 @@ async function applyAll(
   const errors: StepError[] = [];
   for (const manifest of manifests) {
     if (settings.signal?.aborted === true) break;
-    const { object, position } = manifest;
-    if (!versions.checkKind(object)) continue;
+    // This also reports a kind that the chosen Kubernetes version does not serve.
+    const isServed = versions.checkKind(manifest.object);
+    if (!isServed) continue;
     try {
-      await applier.apply(object);
+      await applier.apply(manifest.object);
       accepted.push(manifest);
     } catch (error) {
-      const message = `${sourceOfError(error, manifest)}: ${describeFailure(error).line}`;
-      const { name = '', namespace = settings.namespace ?? 'default' } = object.metadata;
-      const line = describeManifestError(error, manifest).line ?? position?.line;
-      const source = toSource(position && { file: position.file, line });
-      errors.push({
-        type: 'object',
-        message,
-        source,
-        object: { kind: object.kind, namespace, name },
-      });
+      errors.push(toStepError(error, manifest, settings.namespace ?? 'default'));
     }
   }
   client.close();
   return { accepted, errors };
 }
 
+function toStepError(
+  error: unknown,
+  manifest: SourceManifest,
+  defaultNamespace: string,
+): StepError {
+  const { object, position } = manifest;
+  const message = `${sourceOfError(error, manifest)}: ${describeFailure(error).line}`;
+  const { name = '', namespace = defaultNamespace } = object.metadata;
+  const line = describeManifestError(error, manifest).line ?? position?.line;
+  const source = toSource(position && { file: position.file, line });
+  return { type: 'object', message, source, object: { kind: object.kind, namespace, name } };
+}
+
 /** The API server shortens `generateName` to this length, and adds five characters. */
 const maxPrefixLength = 58;
 
 /** Names an object that has only `generateName`, so each apply creates a new one, as in Argo CD. */
-function withName(object: KubeObject): KubeObject {
+function withGeneratedName(object: KubeObject): KubeObject {
   const { name, generateName } = object.metadata;
   if (name !== undefined || typeof generateName !== 'string') return object;
   const generated = generateName.slice(0, maxPrefixLength) + crypto.randomUUID().slice(0, 5);
@@ -131,6 +143,7 @@ export async function deleteObjects(trial: Trial): Promise<StepResult> {
   const errors: StepError[] = [];
   for (const entry of installed.reverse()) {
     const { object, createdAtMs } = entry;
+    // Older objects, such as those of -f, belong to the cluster and not to the project.
     if (createdAtMs < trial.projectStartMs) continue;
     await client.delete(object, { propagationPolicy: 'Background' }).catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error;

@@ -31,15 +31,16 @@ export async function provideStandIns(
   // Stand-in CRDs do not count as served, because their group may have further unknown kinds.
   const served = cluster.resources().filter((it) => !standIns.some((kind) => isKind(it, kind)));
   let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
-  // Classes and Nodes are added only for the project itself, not for the manifests of -f, which
-  // describe the user's cluster. Strict mode adds none.
+  // Classes, such as a StorageClass, and Nodes are added only for the project itself, not for the
+  // manifests of -f, which describe the user's cluster. With --simulation-strict, the user has
+  // asked that missing objects block Pods, so none are added.
   const hasProjectStarted = trial.projectStartMs > 0;
   if (settings.hasPath && hasProjectStarted && settings.simulationStrict !== true) {
     await provideClasses(trial, objects);
     await provideNodes(trial, objects);
   }
-  for (const unknown of findUnknownKinds(objects, served)) {
-    if (await provideCrd(trial, unknown, objects)) hasAdded = true;
+  for (const unknownKind of findUnknownKinds(objects, served)) {
+    if (await provideCrd(trial, unknownKind, objects)) hasAdded = true;
   }
   return hasAdded;
 }
@@ -47,14 +48,14 @@ export async function provideStandIns(
 /** Reports a kind without a CRD, and resolves to whether it has got a new or extended stand-in. */
 async function provideCrd(
   trial: Trial,
-  unknown: UnknownKind,
+  unknownKind: UnknownKind,
   objects: readonly KubeObject[],
 ): Promise<boolean> {
   const { settings, standIns } = trial;
-  const { group, kind, versions } = unknown;
-  const servedVersions = standIns.findLast((it) => isKind(it, unknown))?.versions ?? [];
+  const { group, kind, versions } = unknownKind;
+  const servedVersions = standIns.findLast((it) => isKind(it, unknownKind))?.versions ?? [];
   if (versions.every((version) => servedVersions.includes(version))) return false;
-  const name = objects.find((it) => isKind(groupKindOf(it), unknown))?.metadata.name ?? '';
+  const name = objects.find((it) => isKind(groupKindOf(it), unknownKind))?.metadata.name ?? '';
   const problem = {
     rule: 'unknown-kind',
     target: { kind, namespace: undefined, name },
@@ -71,11 +72,14 @@ async function provideCrd(
     return false;
   }
   trial.report([{ ...problem, cause: { type: 'stand-in' } }]);
-  await serve(trial, unknown);
+  await installStandInCrd(trial, unknownKind);
   return true;
 }
 
-/** The kind for an API that is declared without one, because discovery omits empty versions. */
+/**
+ * --api-versions may name only `GROUP/VERSION`. Discovery omits a version without kinds, so such an
+ * API gets this one.
+ */
 const placeholderKind = 'Placeholder';
 
 /**
@@ -92,13 +96,12 @@ export async function provideDeclaredApis(
     const available = [...servedCapabilities(trial), ...crds.flatMap(capabilitiesOfCrd)];
     if (available.includes(formatApi(api))) continue;
     const { group, version, kind = placeholderKind } = api;
-    const unknown = { group, kind, versions: [version] };
-    const isServed = cluster.resources().some((it) => isKind(it, unknown));
-    const hasRealCrd =
-      crds.some((crd) => definesKind(crd, unknown)) ||
-      (isServed && !standIns.some((it) => isKind(it, unknown)));
+    const declared = { group, kind, versions: [version] };
+    const isServed = cluster.resources().some((it) => isKind(it, declared));
+    const isStandIn = standIns.some((it) => isKind(it, declared));
+    const hasRealCrd = crds.some((crd) => definesKind(crd, declared)) || (isServed && !isStandIn);
     if (isCustomApi(api) && !hasRealCrd) {
-      await serve(trial, unknown);
+      await installStandInCrd(trial, declared);
       continue;
     }
     const reason = hasRealCrd ? 'its CRD lacks that version' : 'frontdesk does not serve it';
@@ -114,22 +117,23 @@ const discoveryTimeoutMs = 5000;
 const discoveryPollMs = 5;
 
 /** Creates or extends the kind's CRD, and waits until the cluster serves all its versions. */
-async function serve(trial: Trial, wanted: UnknownKind): Promise<void> {
+async function installStandInCrd(trial: Trial, wanted: UnknownKind): Promise<void> {
   const { client, cluster, clock, standIns } = trial;
-  // A CRD can gain a version, but its scope is immutable.
+  // A CRD's scope is immutable, so an earlier stand-in is kept, and only gains the new versions.
   const earlier = standIns.findLast((it) => isKind(it, wanted)) ?? wanted;
-  const unknown = { ...earlier, versions: [...new Set([...earlier.versions, ...wanted.versions])] };
-  standIns.push(unknown);
+  const standIn = { ...earlier, versions: [...new Set([...earlier.versions, ...wanted.versions])] };
+  standIns.push(standIn);
   try {
-    await client.apply(standInCrd(unknown), { fieldManager: 'frontdesk', force: true });
+    await client.apply(standInCrd(standIn), { fieldManager: 'frontdesk', force: true });
   } catch (error) {
-    // No CRD can have this group, kind or version. The step reports the object.
+    // No CRD can have this group, kind or version. Applying the object then fails, and is reported.
     if (error instanceof ApiError) return;
     throw error;
   }
-  const countServed = (): number => cluster.resources().filter((it) => isKind(it, unknown)).length;
+  const countServedVersions = (): number =>
+    cluster.resources().filter((it) => isKind(it, standIn)).length;
   const deadlineMs = clock.monotonic() + discoveryTimeoutMs;
-  while (countServed() < unknown.versions.length && clock.monotonic() < deadlineMs)
+  while (countServedVersions() < standIn.versions.length && clock.monotonic() < deadlineMs)
     await keepProcessAlive(sleep(clock, discoveryPollMs));
 }
 
@@ -155,8 +159,11 @@ async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): 
   const namespaced = objects.filter((object) => !isClusterScoped(object, objects, trial));
   for (const name of new Set(namespaced.map(({ metadata }) => metadata.namespace))) {
     if (typeof name !== 'string' || name === '' || known.includes(name)) continue;
-    // The step reports the objects of a Namespace whose name is invalid.
-    if (!(await trial.client.create({ ...kind, metadata: { name } }).catch(() => false))) continue;
+    const created = await trial.client
+      .create({ ...kind, metadata: { name } })
+      .catch(() => undefined);
+    // If the name is invalid, applying the objects in that namespace fails too, and is reported.
+    if (created === undefined) continue;
     const target = { kind: 'Namespace', namespace: undefined, name };
     const message = `the project has objects in the namespace "${name}", but does not create it`;
     const diagnosis = unknownValue(correctTypo(name, known));
