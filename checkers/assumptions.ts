@@ -20,7 +20,10 @@ export interface Excused<Finding> {
   readonly explanation: string;
 }
 
-/** Splits findings into those that stand and those that an assumption excuses. The first one wins. */
+/**
+ * Splits findings into those that stand and those that an assumption excuses. If several assumptions
+ * excuse a finding, the first in the list is named.
+ */
 export function applyAssumptions<Finding, Context>(
   findings: readonly Finding[],
   assumptions: readonly Assumption<Finding, Context>[],
@@ -34,9 +37,12 @@ export function applyAssumptions<Finding, Context>(
     }
     return undefined;
   };
-  const results = findings.map(excuse);
-  return {
-    standing: findings.filter((_, index) => results[index] === undefined),
-    excused: results.filter((result) => result !== undefined),
-  };
+  const standing: Finding[] = [];
+  const excused: Excused<Finding>[] = [];
+  for (const finding of findings) {
+    const result = excuse(finding);
+    if (result === undefined) standing.push(finding);
+    else excused.push(result);
+  }
+  return { standing, excused };
 }

@@ -24,7 +24,10 @@ const renderers = [
   ['kustomize', 'build'],
 ];
 
-/** The flags that frontdesk never passes, each with the words of the error that asks for it. */
+/**
+ * frontdesk never passes these flags, because they let a kustomization run programs or read any
+ * file. `error` matches what kustomize prints if a kustomization needs them.
+ */
 const unsafeFlags = [
   { flags: '--enable-helm', error: /must specify --enable-helm/ },
   { flags: '--enable-alpha-plugins --enable-exec', error: /external plugins disabled/ },
@@ -34,11 +37,11 @@ const unsafeFlags = [
   },
 ];
 
-/** Returns those of the flags that an error of kustomize asks for. */
+/** Returns the unsafe flags that would avoid a failure. `reason` is kustomize's error message. */
 export const findUnsafeFlags = (reason: string): string | undefined =>
   unsafeFlags.find(({ error }) => error.test(reason))?.flags;
 
-/** Returns a message suffix if the kustomization needs one of those flags. */
+/** Returns a message suffix if the kustomization needs an unsafe flag. */
 function adviseOnFlags(reason: string, renderer: string, directory: string): string {
   const flags = findUnsafeFlags(reason);
   if (flags === undefined) return '';
@@ -46,7 +49,15 @@ function adviseOnFlags(reason: string, renderer: string, directory: string): str
   return `; frontdesk has no such flag, so run \`${command}\`, and check that file`;
 }
 
-/** Returns the directory of the kustomization that `path` names, which may be its file. */
+function extractErrorMessage(stderr: string): string {
+  const lines = stderr.replace(errorLogPrefix, '').split('\n');
+  return lines
+    .filter((line) => !warningOrLogLine.test(line))
+    .join(' ')
+    .trim();
+}
+
+/** Returns a kustomization's directory, given that directory or its kustomization.yaml. */
 export function findKustomization(path: string): string | undefined {
   const directory = fileNames.includes(basename(path)) ? dirname(path) : path;
   return fileNames.some((name) => existsSync(join(directory, name))) ? directory : undefined;
@@ -80,11 +91,7 @@ export async function renderKustomization(
     signal?.throwIfAborted();
     if (end.type === 'not-started') continue;
     if (end.exitCode !== 0) {
-      const lines = end.stderr
-        .replace(errorLogPrefix, '')
-        .split('\n')
-        .filter((line) => !warningOrLogLine.test(line));
-      const reason = lines.join(' ').trim() || end.description;
+      const reason = extractErrorMessage(end.stderr) || end.description;
       const command = renderer.join(' ');
       const advice = adviseOnFlags(reason, command, directory);
       throw new UsageError(`${command} ${directory} failed: ${reason}${advice}`);

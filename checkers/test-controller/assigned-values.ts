@@ -15,7 +15,8 @@ export function findAssignedValues(recorder: ClusterRecorder): Map<string, strin
   const pods = objectsOf('Pod');
   const services = objectsOf('Service');
   const ingresses = objectsOf('Ingress', 'networking.k8s.io');
-  // Which Nodes get a Pod is chance, so all are replaced once any is in use.
+  // Another run may schedule a Pod on another Node. So once any Pod is scheduled, every Node gets a
+  // placeholder, and not only those in use.
   const isAnyPodScheduled = pods.some((pod) => getString(pod, 'spec', 'nodeName') !== '');
   const nodes = isAnyPodScheduled ? objectsOf('Node') : [];
   const zones = nodes.flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? []);

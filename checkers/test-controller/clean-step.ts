@@ -27,9 +27,9 @@ export interface Checkpoint {
   readonly requests: readonly RequestRecord[];
   /** The changes that each of those requests made to an existing object, by the request's ID. */
   readonly changesByRequest: ReadonlyMap<number, readonly string[]>;
-  /** The resources that it has read with streaming lists so far. */
+  /** The resources that the controller has read with streaming lists so far. */
   readonly streamedResources: readonly string[];
-  /** Its latest output. */
+  /** The controller's latest output. */
   readonly log: readonly string[];
   /** The idle time that the step took, and the number of the controller's writes in it. */
   readonly idleMs: number;
@@ -37,12 +37,12 @@ export interface Checkpoint {
 }
 
 const maxConnectMs = 15_000;
-/** A controller that writes this often until the timeout is never idle for long enough. */
+/** A controller that exceeds this many writes and is still active at the timeout is in a loop. */
 const manyWrites = 200;
 /** A field that changes this often in one step is probably updated periodically. */
 const manyChanges = 4;
 
-/** The wait is shorter where little is left to happen, as after the controller has opened its watches. */
+/** A shorter quiet period, for when the controller is expected to have nothing left to do. */
 const shortQuietPeriodMs = (run: Run): number => run.settings.quietMs / 3;
 
 /** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
@@ -54,35 +54,44 @@ export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint
 }
 
 async function waitUntilFinished(run: Run, step: Step, stopwatch: Stopwatch): Promise<void> {
-  const { quietMs: quietPeriodMs, timeoutMs } = run.settings;
   for (;;) {
     await run.tick();
-    checkProcess(run, stopwatch);
-    const hasFinishedStarting = step.action.type === 'start' && run.tracker.watches().length > 0;
-    const requiredQuietMs = hasFinishedStarting ? shortQuietPeriodMs(run) : quietPeriodMs;
-    const isQuiet = run.quietForMs >= requiredQuietMs;
-    // A controller in a write loop is never idle, so real time limits it instead.
-    const isLooping =
-      !isQuiet && stopwatch.wallMs >= timeoutMs && stopwatch.writeCount > manyWrites;
-    const isExpired = isLooping || stopwatch.idleMs >= timeoutMs + quietPeriodMs;
-    if ((isQuiet || isExpired) && run.tracker.isConnected) {
+    throwIfControllerCannotRun(run, stopwatch);
+    const isQuiet = hasQuietPeriodPassed(run, step);
+    const hasTimedOut =
+      isPastIdleTimeout(run, stopwatch) || (!isQuiet && isInWriteLoop(run, stopwatch));
+    if ((isQuiet || hasTimedOut) && run.tracker.isConnected) {
       const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) return;
-      if (isExpired) throw await diagnoseTimeout(run, unmet);
+      if (hasTimedOut) throw await diagnoseTimeout(run, unmet);
     }
-    stopwatch.checkProgress(timeoutMs);
+    stopwatch.checkProgress(run.settings.timeoutMs);
   }
 }
+
+function hasQuietPeriodPassed(run: Run, step: Step): boolean {
+  const hasFinishedStarting = step.action.type === 'start' && run.tracker.watches().length > 0;
+  const quietPeriodMs = hasFinishedStarting ? shortQuietPeriodMs(run) : run.settings.quietMs;
+  return run.quietForMs >= quietPeriodMs;
+}
+
+/** A controller that finishes just at the timeout still gets the quiet period to show that. */
+const isPastIdleTimeout = ({ settings }: Run, stopwatch: Stopwatch): boolean =>
+  stopwatch.idleMs >= settings.timeoutMs + settings.quietMs;
+
+/** No idle time passes during a write loop, so the timeout counts real time for it. */
+const isInWriteLoop = ({ settings }: Run, stopwatch: Stopwatch): boolean =>
+  stopwatch.wallMs >= settings.timeoutMs && stopwatch.writeCount > manyWrites;
 
 async function takeCheckpoint(run: Run, { idleMs, writeCount }: Stopwatch): Promise<Checkpoint> {
   const snapshot = await run.snapshot();
   const requests = run.requests(run.stepStartId);
   const { recorder } = run.environment.cluster;
-  const effective = requests.filter(({ changed }) => changed === true);
+  const effectiveWrites = requests.filter(({ changed }) => changed === true);
   return {
     snapshot,
     requests,
-    changesByRequest: new Map(effective.map((it) => [it.id, describeWrite(it, recorder)])),
+    changesByRequest: new Map(effectiveWrites.map((it) => [it.id, describeWrite(it, recorder)])),
     streamedResources: run.tracker.streamedResources,
     log: [...run.controller.log],
     idleMs,
@@ -91,7 +100,7 @@ async function takeCheckpoint(run: Run, { idleMs, writeCount }: Stopwatch): Prom
 }
 
 /** @throws InconclusiveError if the controller does not start, does not connect, or keeps exiting. */
-function checkProcess(run: Run, stopwatch: Stopwatch): void {
+function throwIfControllerCannotRun(run: Run, stopwatch: Stopwatch): void {
   const { exits, log } = run.controller;
   const exit = exits.at(-1);
   const hasConnected = run.tracker.hasEverConnected;
@@ -103,10 +112,10 @@ function checkProcess(run: Run, stopwatch: Stopwatch): void {
     const suffix = exit.hadStarted ? when : '';
     throw new InconclusiveError(`the controller ${exit.description}${suffix}`, hints());
   }
-  const limitMs = Math.min(run.settings.timeoutMs, maxConnectMs);
-  if (!hasConnected && stopwatch.idleMs >= limitMs)
+  const connectTimeoutMs = Math.min(run.settings.timeoutMs, maxConnectMs);
+  if (!hasConnected && stopwatch.idleMs >= connectTimeoutMs)
     throw new InconclusiveError(
-      `the controller did not connect within ${seconds(limitMs)}`,
+      `the controller did not connect within ${seconds(connectTimeoutMs)}`,
       hints(),
     );
 }
@@ -114,13 +123,13 @@ function checkProcess(run: Run, stopwatch: Stopwatch): void {
 /** Names the fields that the controller keeps changing, with the flags that ignore them. */
 async function adviseOnPeriodicWrites(run: Run): Promise<string[]> {
   const { histories } = await run.snapshot();
-  const subjects = histories.flatMap(({ kindName, latest: { metadata }, changes }) => {
+  const periodicFields = histories.flatMap(({ kindName, latest: { metadata }, changes }) => {
     const object = formatKey(kindName, metadata.namespace, metadata.name ?? '');
     const fields = [...changes].filter(([, count]) => count >= manyChanges);
     return fields.map(([field]) => ({ object, field, name: `${kindName} ${field}` }));
   });
-  if (subjects.length === 0) return [];
-  const shown = subjects.slice(0, 3);
+  if (periodicFields.length === 0) return [];
+  const shown = periodicFields.slice(0, 3);
   const names = [...new Set(shown.map(({ name }) => name))].join(', ');
   return [`If it updates ${names} periodically, pass ${shown.map(ignoreFlagFor).join(' ')}`];
 }
@@ -136,7 +145,8 @@ function isMakingProgress(run: Run): boolean {
 
 async function diagnoseTimeout(run: Run, unmet: readonly Difference[]): Promise<InconclusiveError> {
   const timeout = seconds(run.settings.timeoutMs);
-  const unreadyPods = await describeUnreadyPods(run.environment.client, true);
+  const isSimulated = true;
+  const unreadyPods = await describeUnreadyPods(run.environment.client, isSimulated);
   const details = [
     ...unmet.map(({ message }) => message),
     ...summarizeWrites(run, run.stepStartId),
@@ -174,16 +184,21 @@ export async function describeUnfinishedStep(run: Run, step: Step): Promise<stri
 /** @throws InconclusiveError if the run gives nothing to test. */
 export function checkActivity(run: Run): void {
   if (run.controllerChangeCount > 0) return;
-  const rejections = summarizeWrites(run);
+  const attemptedWrites = summarizeWrites(run);
   throw new InconclusiveError('the controller changed nothing, so there is nothing to test', [
-    ...rejections,
-    rejections.length > 0
+    ...attemptedWrites,
+    attemptedWrites.length > 0
       ? 'If it needs a namespace, a CRD or a role, add the manifest with -f.'
       : 'Check that it watches the namespace of the samples. If it is slow to react, raise --quiet-period.',
   ]);
 }
 
-/** Waits for as long as a run with a fault may, to reveal work that follows a long pause. */
+/**
+ * Keeps watching after a step has seemed finished, to catch a controller that writes again after a
+ * long pause, such as a delayed requeue. It waits for all of `timeoutMs`, because a run with a fault
+ * may wait that long, and would then see those writes too.
+ * @returns The final objects, and the longest quiet time that a change has followed.
+ */
 export async function waitForLateWrites(
   run: Run,
   timeoutMs: number,
@@ -191,7 +206,8 @@ export async function waitForLateWrites(
   const stopwatch = new Stopwatch(run);
   let longestPauseMs = 0;
   while (stopwatch.idleMs < timeoutMs || run.quietForMs < shortQuietPeriodMs(run)) {
-    const { quietForMs: pauseMs, changeCount: earlierChanges } = run;
+    const pauseMs = run.quietForMs;
+    const earlierChanges = run.changeCount;
     await run.tick();
     if (run.changeCount > earlierChanges) longestPauseMs = Math.max(longestPauseMs, pauseMs);
     stopwatch.checkProgress(timeoutMs);

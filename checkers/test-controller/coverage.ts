@@ -29,11 +29,11 @@ export interface CoverageInput {
   readonly runs: ReadonlyMap<PlannedRun, SweepRun>;
   /** The selected faults, or undefined for a replay. */
   readonly faults: readonly FaultType[] | undefined;
-  /** The objects and fields in which some run has differed. */
+  /** The objects and fields in which a run with a fault has differed from the baseline. */
   readonly differing: readonly Subject[];
 }
 
-const busyCountsAsIdle =
+const undetectedComputingLine =
   'whether the controller was still computing when a step ended, which only Linux shows; raise --quiet-period for a slow one';
 
 const joinUnique = (items: readonly string[]): string => [...new Set(items)].join(', ');
@@ -56,19 +56,19 @@ export function describeCoverage(input: CoverageInput): Coverage {
       ...describeMasked(baseline, steps, differing),
       ...lineFor(ignore.map(formatIgnoreRule), (it) => `what is ignored on request: ${it}`),
       ...describePlaceholders(baseline, steps),
-      ...(canSeeBusyProcesses ? [] : [busyCountsAsIdle]),
+      ...(canSeeBusyProcesses ? [] : [undetectedComputingLine]),
     ],
   };
 }
 
-/** A run has a verdict only if its fault has fired, so each of these faults was really applied. */
+/** Lists the faults of the runs that passed or failed, which a run does only if its fault fired. */
 function describeChecked(runs: CoverageInput['runs']): string[] {
-  const typesBySubject = new Map<string, string[]>();
+  const typesByPlace = new Map<string, string[]>();
   for (const [{ step, write, type }, { result }] of runs) {
-    const subject = write === undefined ? describeStep(step) : `${write} in step ${step.number}`;
-    if (result === 'passed' || result === 'failed') append(typesBySubject, subject, type);
+    const place = write === undefined ? describeStep(step) : `${write} in step ${step.number}`;
+    if (result === 'passed' || result === 'failed') append(typesByPlace, place, type);
   }
-  return [...typesBySubject].map(([subject, types]) => `${subject}: ${joinUnique(types)}`);
+  return [...typesByPlace].map(([place, types]) => `${place}: ${joinUnique(types)}`);
 }
 
 function describeUnselected(faults: readonly FaultType[]): string[] {
@@ -79,7 +79,10 @@ function describeUnselected(faults: readonly FaultType[]): string[] {
   ];
 }
 
-/** Lists the runs without a verdict. Those left out as too similar have a note instead. */
+/**
+ * Lists the runs that neither passed nor failed. A run that was skipped because similar writes were
+ * tested (`sampledOut`) is left out, because the report has a note for it.
+ */
 function describeUndecided(runs: CoverageInput['runs']): string[] {
   const typesByReason = new Map<string, string[]>();
   for (const [{ type }, { result, reason, sampledOut }] of runs) {
@@ -94,14 +97,16 @@ function describeUndecided(runs: CoverageInput['runs']): string[] {
 }
 
 /**
- * Lists the steps to which the controller did not react, and the writes too irregular for a fault.
+ * Lists the steps to which the controller did not react, and the writes that got no fault because
+ * only some clean runs sent them.
  */
 function describeUntestedWrites(baseline: Baseline, steps: readonly Step[]): string[] {
   return steps.flatMap((step, index) => {
+    // This step is not the user's. It was appended to create the deleted objects again.
     if (step.isRecreation === true) return [];
-    const { points, unrepeatable } = findWrites(baseline, index);
+    const { points: repeatable, unrepeatable } = findWrites(baseline, index);
     const asksForWork = step.action.type === 'apply' || step.action.type === 'patch';
-    if (asksForWork && points.length + unrepeatable.length === 0)
+    if (asksForWork && repeatable.length + unrepeatable.length === 0)
       return [`a reaction to ${describeStep(step)}, in which the controller changed nothing`];
     return unrepeatable.map(
       (write) => `${write} in step ${step.number}, which only some clean runs sent`,
@@ -135,15 +140,15 @@ function describeMasked(
   differing: readonly Subject[],
 ): string[] {
   const masked = listMaskedFields(baseline, steps);
-  const hasDiffered = ({ object, field }: MaskedField): boolean =>
+  const isReported = ({ object, field }: MaskedField): boolean =>
     differing.some((it) => it.object === object && (field === wholeObject || it.field === field));
   return [
-    ...describeUnchecked(masked.filter((field) => !hasDiffered(field))),
-    ...describePartlyChecked(masked.filter(hasDiffered)),
+    ...describeFullyMasked(masked.filter((field) => !isReported(field))),
+    ...describeMaskedButReported(masked.filter(isReported)),
   ];
 }
 
-function describeUnchecked(masked: readonly MaskedField[]): string[] {
+function describeFullyMasked(masked: readonly MaskedField[]): string[] {
   const fieldsByObject = new Map<string, string[]>();
   for (const { object, field } of masked)
     append(fieldsByObject, object, field === wholeObject ? 'its existence' : field);
@@ -152,7 +157,7 @@ function describeUnchecked(masked: readonly MaskedField[]): string[] {
   );
 }
 
-function describePartlyChecked(masked: readonly MaskedField[]): string[] {
+function describeMaskedButReported(masked: readonly MaskedField[]): string[] {
   const stepsBySubject = new Map<string, string[]>();
   for (const { step, object, field } of masked) {
     const subject =
@@ -172,9 +177,11 @@ const serverTimes = ['metadata.creationTimestamp', 'metadata.deletionTimestamp']
 
 /** Returns lines such as `the times in Secret default/stamp (data.at)`. */
 function describePlaceholders(baseline: Baseline, steps: readonly Step[]): string[] {
+  const objectsInFirstCleanRun = (stepIndex: number) =>
+    baseline.states(stepIndex)[0]?.objects ?? [];
   // Only the objects that the controller or a step has written are compared at all.
   const groups = steps
-    .flatMap((_, index) => [...(baseline.states(index)[0]?.objects ?? [])])
+    .flatMap((_, index) => [...objectsInFirstCleanRun(index)])
     .filter(([, group]) => group.isTouched);
   return [...maskDescriptions].flatMap(([placeholder, description]) => {
     const fieldsByObject = new Map<string, string[]>();
@@ -190,6 +197,7 @@ function describePlaceholders(baseline: Baseline, steps: readonly Step[]): strin
 function findFieldsWith(placeholder: string, group: ObjectGroup): string[] {
   const fields: string[] = [];
   for (const [field, values] of group.fields()) {
+    // A path such as `spec.tolerations[*] as a whole` has the values of the fields below it again.
     const repeatsOtherFields = field.endsWith(wholeItemsSuffix);
     if (repeatsOtherFields || serverTimes.includes(field)) continue;
     if ([field, ...values].some((text) => text.includes(placeholder))) fields.push(field);

@@ -18,12 +18,15 @@ import type { State } from './state.js';
 import { Stopwatch } from './stopwatch.js';
 
 export interface FaultContext {
+  /** The cluster and the controller process that the fault acts on. */
   readonly run: Run;
+  /** Says which fault to inject, in which step, and at which request. */
   readonly planned: PlannedRun;
   /** The steps that the fault performs. */
   readonly steps: readonly Step[];
   /**
-   * The idle time that the controller's start and the first of these steps take without a fault.
+   * How much idle time the controller needs without a fault to start and to finish `steps[0]`. A
+   * fault uses it as a limit when it waits for the controller.
    */
   readonly cleanIdleMs: number;
   /** Performs the planned step without a fault, and waits until it has its usual result. */
@@ -57,7 +60,7 @@ export class NeverFiredError extends InconclusiveError {
 
 /** The idle time in which the built-in controllers and the informers react to a write. */
 export const reactionMs = 100;
-/** A controller that is never idle does not hold a fault for longer than this many requests. */
+/** Ends `passIdleTime` for a controller that keeps sending requests, and so is never idle. */
 const maxRequestsPerWait = 300;
 
 /**
@@ -112,6 +115,7 @@ export const passIdleTime = (context: FaultContext, ms: number): Promise<void> =
 
 /**
  * Performs a step although the controller has not finished the previous one.
+ * @param onBlocked Is called if the step's action seems to be waiting for the controller.
  * @throws NotApplicableError if the step fails for that reason.
  */
 export async function performEarly(
@@ -122,8 +126,9 @@ export async function performEarly(
   try {
     await run.perform(step, onBlocked);
   } catch (error) {
-    if (!(error instanceof InconclusiveError) || run.settings.signal.aborted) throw error;
-    if (error instanceof NotApplicableError) throw error;
+    const hasStepFailed = error instanceof InconclusiveError && !run.settings.signal.aborted;
+    const isAlreadyExplained = error instanceof NotApplicableError;
+    if (!hasStepFailed || isAlreadyExplained) throw error;
     throw new NotApplicableError(`${describeStep(step)} needs the result of an earlier step`);
   }
 }

@@ -2,8 +2,9 @@
 // timeout and quiet period of a run is measured in it. A slow machine therefore makes a run longer,
 // and does not make a busy controller look finished.
 //
-// A run samples its state in ticks. These functions decide how long the next tick lasts, and how much
-// of a finished tick counts. They read no clock and no process state.
+// A run samples its state in ticks. They are short while work may be on its way, and long once the
+// run is "steady", which means that it has been idle for a while. These functions decide how long the
+// next tick lasts, and how much of a finished tick counts. They read no clock and no process state.
 
 export interface IdleTime {
   /** The idle time since the run began. */
@@ -23,7 +24,7 @@ export interface Tick {
   readonly hadSpareTime: boolean;
   /** Whether the server, the simulation or the controller had work to do. */
   readonly isBusy: boolean;
-  /** Whether something happened that a verdict can depend on. */
+  /** Whether something happened that can affect the test's result, such as a change to an object. */
   readonly hadActivity: boolean;
   /** Whether the controller finished a request, apart from leader election and Events. */
   readonly hadRequest: boolean;
@@ -37,6 +38,8 @@ const minLongTickMs = 100;
 const maxLongTickMs = 1000;
 const idleTicksUntilSteady = 8;
 const silenceUntilSteadyMs = 3000;
+/** A tick that ends late counts for at most this multiple of its planned length. */
+const maxOverrun = { shortTick: 1.2, longTick: 2 };
 
 /**
  * A run is steady if nothing suggests that work is on its way. After a long silence it stays steady,
@@ -61,9 +64,10 @@ export function nextTickMs(time: IdleTime): number {
  */
 export function maxIdleMsOfTick(time: IdleTime, hadSpareTime: boolean): number {
   const plannedMs = nextTickMs(time);
-  if (isSteady(time)) return hadSpareTime ? 2 * plannedMs : plannedMs;
-  // While this process has no time to spare, a TLS handshake or an event can be waiting for it.
-  return hadSpareTime ? 1.2 * plannedMs : 0;
+  if (isSteady(time)) return hadSpareTime ? maxOverrun.longTick * plannedMs : plannedMs;
+  // If this process had no spare time, the controller may have been waiting for it to finish a TLS
+  // handshake or to send an event. That is not idle time.
+  return hadSpareTime ? maxOverrun.shortTick * plannedMs : 0;
 }
 
 export function addTick(time: IdleTime, tick: Tick): IdleTime {

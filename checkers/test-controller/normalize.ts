@@ -32,6 +32,7 @@ export interface NormalizeOptions {
   readonly constants: Constants;
 }
 
+/** Makes the replacements that the top of this file lists, in one string. */
 type Rewrite = (text: string) => string;
 
 /** Returns a key such as `Job default/backup-*`, with `*` for a generated suffix, a UID or a time. */
@@ -60,22 +61,24 @@ export function normalize(snapshot: Snapshot, options: NormalizeOptions): State 
   const toGroup = (histories: readonly ObjectHistory[]): ObjectGroup => {
     const objects = histories.filter(({ exists }) => exists).map(({ latest }) => latest);
     // All objects of a group have the same kind, so the first stands for them.
-    const { group = '', kind = '', hasOwnStatus = false, latest } = histories[0] ?? {};
+    const { group: apiGroup = '', kind = '', hasOwnStatus = false, latest } = histories[0] ?? {};
     const name = (objects[0] ?? latest)?.metadata.name ?? '';
+    // A status that a built-in controller writes, such as a Deployment's, is not compared.
     const isCompared = (path: string): boolean =>
       (hasOwnStatus || !isStatusPath(path)) &&
-      !isIgnored(options.ignore, { group, kind, name }, path);
+      !isIgnored(options.ignore, { group: apiGroup, kind, name }, path);
+    const hasCurrentTimeInName = replaceCurrentTimes(name, '', context) !== name;
     return {
       histories,
       uids: objects.map(({ metadata }) => metadata.uid ?? ''),
       isTouched: histories.some(({ isTouched }) => isTouched),
-      // A name that holds the current time, like that of a CronJob's Job, comes from a schedule.
-      isScheduled: replaceCurrentTimes(name, '', context) !== name,
-      fields: once(() => {
+      // Such a name, like that of a CronJob's Job, comes from a schedule.
+      isScheduled: hasCurrentTimeInName,
+      fields: lazy(() => {
         const digested = objects.map((object) => withSecretDigests(object, rewrite));
         return flatten(digested, { rewrite, isCompared });
       }),
-      changes: once(() => sumChanges(histories, rewrite)),
+      changes: lazy(() => sumChanges(histories, rewrite)),
     };
   };
   return {
@@ -102,35 +105,41 @@ function createRewrite(
   context: TimeContext,
 ): Rewrite {
   const keysByUid = new Map<string, string>();
-  /** The replacements of generated names, and of the UIDs of existing objects. */
-  const aliases = new Map<string, string>();
-  for (const [key, histories] of groups) {
-    for (const { latest, exists } of histories) {
-      const { name = '', uid = '' } = latest.metadata;
-      keysByUid.set(uid, key);
-      if (isGeneratedKey(nameInKey(key))) aliases.set(name, nameInKey(key));
-      if (exists) aliases.set(uid, `<uid of ${key}>`);
-    }
-  }
+  for (const [key, histories] of groups)
+    for (const { latest } of histories) keysByUid.set(latest.metadata.uid ?? '', key);
+  const aliases = findAliases(groups);
   const aliasPattern = patternOfAliases([...aliases.keys()]);
-  const describeVersion = (number: string): string => {
-    const target = versions.get(number);
-    if (target === undefined) return number;
+  const describeVersion = (resourceVersion: string): string => {
+    const target = versions.get(resourceVersion);
+    if (target === undefined) return resourceVersion;
     const key = keysByUid.get(target.uid) ?? 'an object that is not compared';
     return `<${target.isCurrent ? 'current' : 'outdated'} version of ${key}>`;
   };
-  const maskAssigned = (value: string): string =>
+  const maskAddressNodeOrZone = (value: string): string =>
     context.constants.has(value) ? value : (assigned.get(value) ?? value);
   return (text) => {
     const withAliases = text.replace(aliasPattern, (match) => aliases.get(match) ?? match);
     return (
       replaceTimes(withAliases, masks.time, context)
         .replace(versionPattern, describeVersion)
-        .replace(assignablePattern, maskAssigned)
+        .replace(assignablePattern, maskAddressNodeOrZone)
         // The ServiceAccount admission plugin gives each Pod a volume with such a name.
         .replace(/\bkube-api-access-\w{5}\b/g, 'kube-api-access-*')
     );
   };
+}
+
+/** Maps generated names to texts such as `web-*`, and UIDs of existing objects to `<uid of …>`. */
+function findAliases(groups: ReadonlyMap<string, readonly ObjectHistory[]>): Map<string, string> {
+  const aliases = new Map<string, string>();
+  for (const [key, histories] of groups) {
+    for (const { latest, exists } of histories) {
+      const { name = '', uid = '' } = latest.metadata;
+      if (isGeneratedKey(nameInKey(key))) aliases.set(name, nameInKey(key));
+      if (exists) aliases.set(uid, `<uid of ${key}>`);
+    }
+  }
+  return aliases;
 }
 
 /** Matches the names, the longest first, and any UID. */
@@ -144,6 +153,7 @@ function patternOfAliases(namesAndUids: readonly string[]): RegExp {
   return new RegExp([...names, uidPattern.source].join('|'), 'g');
 }
 
+/** Counts how often the controller has changed each field, in all objects of a group. */
 function sumChanges(histories: readonly ObjectHistory[], rewrite: Rewrite): Map<string, number> {
   const sums = new Map<string, number>();
   for (const [path, count] of histories.flatMap(({ changes }) => [...changes])) {
@@ -153,7 +163,7 @@ function sumChanges(histories: readonly ObjectHistory[], rewrite: Rewrite): Map<
   return sums;
 }
 
-function once<T>(compute: () => T): () => T {
+function lazy<T>(compute: () => T): () => T {
   let value: T | undefined;
   return () => (value ??= compute());
 }

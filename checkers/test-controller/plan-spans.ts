@@ -15,13 +15,16 @@ import type { PlannedRun, StepContext } from './planned-run.js';
 import type { Step } from './scenario.js';
 import { findTargets } from './write-points.js';
 
-/** Whether a later step changes a field that an earlier one has set, if only by a creation. */
+/**
+ * Whether a later step changes a field that an earlier step has set in the same object. A creation or
+ * a deletion (`wholeObject`) counts as setting every field.
+ */
 const overwrites = (earlier: ObjectHistory, later: ObjectHistory): boolean =>
   earlier.latest.metadata.uid === later.latest.metadata.uid &&
   earlier.stepChanges.some((path) => path === wholeObject || later.stepChanges.includes(path));
 
-/** Describes a step and its successor. Returns undefined if one of them changes no object. */
-function describeSpan(baseline: Baseline, index: number): Span | undefined {
+/** Sums up the changes of a step and the next one. Returns undefined if either has none. */
+function summarizeSpan(baseline: Baseline, index: number): Span | undefined {
   const first = baseline.changedByStep(index);
   const second = baseline.changedByStep(index + 1);
   if (first.length === 0 || second.length === 0) return undefined;
@@ -45,7 +48,7 @@ const replacementDetail =
 export function planSpans(context: StepContext): PlannedRun[] {
   const { baseline, steps, step, index, createRun } = context;
   const next = steps[index + 1];
-  const span = describeSpan(baseline, index);
+  const span = summarizeSpan(baseline, index);
   if (next === undefined || span === undefined) return [];
   const runs: PlannedRun[] = [];
   const bothSteps = { endIndex: index + 1, span };
@@ -60,7 +63,7 @@ export function planSpans(context: StepContext): PlannedRun[] {
     const description = `step ${next.number} creates the objects again as soon as they are gone`;
     runs.push(createRun('recreate', { ...bothSteps, description }));
   }
-  // A step that was appended only to create the deleted objects again gets no `overlap` runs.
+  // Such a step is not the user's. It was appended only to test the return of deleted objects.
   if (next.isRecreation === true) return runs;
   return [...runs, ...planOverlaps(context, next, span)];
 }
@@ -78,17 +81,22 @@ function planOverlaps(context: StepContext, next: Step, span: Span): PlannedRun[
       description: `step ${next.number} starts right after ${write.label}`,
       write: write.label,
       target: firstOccurrence,
+      // By default, only a sample of similar writes is tested.
       isSampledOut: writes.sampledOut.has(write),
     });
   });
 }
 
+/** Step 0 only starts the controller. */
+const firstUserStepIndex = 1;
+
 /**
  * If the step is an update, plans a run in which the controller sees an object for the first time in
- * its updated form. That run spans all steps from step 1, because step 0 only starts the controller.
+ * its updated form. That run spans all of the user's steps up to this one.
  */
 export function planFreshCreation({ baseline, index, createRun }: StepContext): PlannedRun[] {
-  if (index <= 1 || !baseline.changedByStep(index).some(isUpdatedByStep)) return [];
+  if (index <= firstUserStepIndex || !baseline.changedByStep(index).some(isUpdatedByStep))
+    return [];
   const description = 'the controller sees only the result of all steps so far';
-  return [createRun('fresh-creation', { index: 1, description })];
+  return [createRun('fresh-creation', { index: firstUserStepIndex, description })];
 }

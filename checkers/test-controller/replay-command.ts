@@ -28,6 +28,7 @@ interface Argument {
   readonly words: readonly string[];
 }
 
+/** The flags that need no value. */
 const switches = flagOptions.filter(isSwitch).map(flagOf);
 
 /** Groups the words by flag, and turns `--flag=value` into two words, which need less quoting. */
@@ -37,21 +38,28 @@ function groupArguments(args: readonly string[]): Argument[] {
   for (let word = remaining.shift(); word !== undefined; word = remaining.shift()) {
     const isLong = word.startsWith('--');
     const flag = isLong ? word.replace(/=.*/s, '') : word.slice(0, 2);
-    // The cases are, in order: `--as-pod[=web]`, `--timeout 1s`, `--timeout=1s` and `-ojson`.
-    if (switches.includes(flag)) groups.push({ flag, words: [word] });
-    else if (word === flag) groups.push({ flag, words: [flag, ...remaining.splice(0, 1)] });
-    else if (isLong) groups.push({ flag, words: [flag, word.slice(flag.length + 1)] });
-    else groups.push({ flag, words: [word] });
+    const mayTakeSecondWord = !switches.includes(flag);
+    if (mayTakeSecondWord && word === flag) {
+      // The value is the next word, as in `--timeout 1s`.
+      groups.push({ flag, words: [flag, ...remaining.splice(0, 1)] });
+    } else if (mayTakeSecondWord && isLong) {
+      // The value is split off, as for `--timeout=1s`.
+      groups.push({ flag, words: [flag, word.slice(flag.length + 1)] });
+    } else {
+      // `--as-pod`, `--as-pod=web` and `-ojson` stay one word.
+      groups.push({ flag, words: [word] });
+    }
   }
   return groups;
 }
 
-/** These flags select runs or the output. */
+/** A replay leaves out the user's flags that select runs or the output. */
 const droppedFlags = ['--faults', '--replay', '--time-budget', '--output', '-o', '--report'];
 
 /**
- * A replay names its run, so --faults matters only for `skipped-work`, which adds a check to each
- * run. The set `all` includes it, and the set `default` does not.
+ * Returns the --faults flag for a replay. The ID already selects the fault, so the flag decides only
+ * whether `skipped-work` is on, which is an extra check in every run. `--faults all` turns it on, and
+ * `--faults default` does not.
  */
 function faultArguments({ faults, asPod }: ResolvedOptions): string[] {
   if (faults === undefined) return [];
@@ -60,7 +68,10 @@ function faultArguments({ faults, asPod }: ResolvedOptions): string[] {
   return asPod === false ? [] : ['--faults', 'default'];
 }
 
-/** @param usesDefaultTimeout Leaves out --timeout, for a hint that doubts a short one. */
+/**
+ * @param usesDefaultTimeout Leaves out the user's --timeout, so that the replay shows whether a
+ * finding came only from too short a timeout.
+ */
 export function formatReplayCommand(
   { options, args }: Invocation,
   id: string,

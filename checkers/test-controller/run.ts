@@ -28,14 +28,17 @@ import { maxWallMs, seconds, Stopwatch } from './stopwatch.js';
 
 /** A simulated timer, such as a Pod's start, counts as work if it is due this soon. */
 const timerHorizonMs = 1000;
-/** After this much quiet time, a run is only waiting. */
+/** After this much quiet time, a run counts as only waiting, and calls `onWaiting`. */
 const waitingAfterMs = 250;
 const actionRetryMs = 100;
 
-/** client-go's errors for a server that is too slow. No fault delays a leader lock or a handshake. */
+/**
+ * Matches client-go's errors for a server that is too slow. They point to an overloaded machine,
+ * because no injected fault delays a lease renewal or a handshake.
+ */
 const overloadPattern = /failed to renew lease|TLS handshake timeout/i;
 
-/** The controller exited because the machine was too slow. The restart would falsify the run. */
+/** The controller exited because the machine was too slow. Its restart would be an unplanned fault. */
 export class OverloadError extends Error {}
 
 /** Is called at most once, if a step's action seems to be waiting for the controller. */
@@ -56,8 +59,9 @@ export class Run {
   readonly environment: Environment;
   readonly controller: ControllerProcess;
   readonly tracker: RequestTracker;
-  /** The number of changes to compared fields, by any writer and by the controller. */
+  /** The number of writes, by any client, that changed a field which is compared between runs. */
   changeCount = 0;
+  /** The number of those writes that the controller made. */
   controllerChangeCount = 0;
   /** The moments around the action of each step that has been performed. */
   readonly actions = new Map<Step, Record<ActionEdge, Moment>>();
@@ -81,8 +85,10 @@ export class Run {
   onWaiting: (() => void) | undefined;
 
   #time = noIdleTime;
+  /** A tick compares these with the current values, to see whether anything has happened. */
   #atLastTick = { activity: '', requestCount: 0 };
   #stepStart = { timeMs: 0, afterId: 0 };
+  /** Cancels a step's action that is still pending when the run ends. */
   readonly #ended = new AbortController();
 
   /** Calls `use` with a new run, and then ends all of its processes. */
@@ -156,18 +162,22 @@ export class Run {
     const lacksNodes = recorder.list({ group: '', kind: 'Node' }).length === 0;
     const nodes = lacksNodes ? [{ apiVersion: 'v1', kind: 'Node' }] : [];
     await recorder.refresh(client, [...recorder.writtenKinds, ...nodes]);
-    const commands = this.tracker
-      .all(this.#stepStart.afterId)
-      .filter((record) => !isRejected(record))
-      .flatMap(({ name, command }) => (command ? `Pod ${name}: exec "${command.join(' ')}"` : []));
     return takeSnapshot(recorder, {
       controllerUser,
       ignore: this.settings.scenario.ignore,
       resources: cluster.resources(),
       nowMs: this.settings.clock.now(),
       stepStartMs: this.#stepStart.timeMs,
-      commands,
+      commands: this.#execCommandsOfStep(),
     });
+  }
+
+  /** Lists the commands that the controller has run in Pods during the current step. */
+  #execCommandsOfStep(): string[] {
+    return this.tracker
+      .all(this.#stepStart.afterId)
+      .filter((record) => !isRejected(record))
+      .flatMap(({ name, command }) => (command ? `Pod ${name}: exec "${command.join(' ')}"` : []));
   }
 
   /** Lets a short time pass. Rejects if `settings.signal` aborts, or with an OverloadError. */
@@ -177,7 +187,7 @@ export class Run {
     const loopAtStart = performance.eventLoopUtilization();
     await sleep(clock, nextTickMs(this.#time));
     signal.throwIfAborted();
-    this.#checkOverload();
+    this.#throwIfOverloaded();
     await this.onTick?.();
     await this.controller.restartIfDue();
 
@@ -192,14 +202,16 @@ export class Run {
     const hadActivity = current.activity !== this.#atLastTick.activity;
     const hadRequest = current.requestCount !== this.#atLastTick.requestCount;
     this.#atLastTick = current;
-    // Reading the states of the threads is costly, so it is skipped if the tick cannot count anyway.
-    const canCount = maxIdleMsOfTick(this.#time, hadSpareTime) > 0;
-    const isBusy = hadRequest || this.#isClusterBusy() || (canCount && this.controller.isRunnable);
+    // `isRunnable` asks the operating system whether a thread of the controller wants the CPU. That is
+    // costly, so it is skipped if the tick adds no idle time anyway.
+    const canCountAsIdle = maxIdleMsOfTick(this.#time, hadSpareTime) > 0;
+    const isBusy =
+      hadRequest || this.#isClusterBusy() || (canCountAsIdle && this.controller.isRunnable);
     const elapsedMs = this.settings.clock.monotonic() - tickStartMs;
     this.#time = addTick(this.#time, { elapsedMs, hadSpareTime, isBusy, hadActivity, hadRequest });
   }
 
-  #checkOverload(): void {
+  #throwIfOverloaded(): void {
     const lastExit = this.controller.exits.at(-1);
     const line = lastExit?.log.find((text) => overloadPattern.test(text));
     if (line !== undefined) throw new OverloadError(line);
@@ -212,8 +224,9 @@ export class Run {
   }
 
   /**
-   * Performs a step's action, and keeps ticking meanwhile. `onBlocked` is called if a webhook fails,
-   * or if a command takes longer than the quiet period.
+   * Performs a step's action, and keeps ticking meanwhile. `onBlocked` is called if the action
+   * seems to be waiting for the controller: a request is retried because a webhook has failed, or the
+   * command of a `run` step takes longer than the quiet period.
    * @throws InconclusiveError if the action fails or does not end.
    */
   async perform(step: Step, onBlocked?: OnBlocked): Promise<void> {
@@ -222,10 +235,10 @@ export class Run {
     const { action } = step;
     this.#stepStart = { timeMs: clock.monotonic(), afterId: this.tracker.lastId };
     const before = this.#now();
-    const recordAction = (): void => {
+    const recordMoments = (): void => {
       this.actions.set(step, { before, after: this.#now() });
     };
-    if (action.type === 'start') return this.controller.start().then(recordAction);
+    if (action.type === 'start') return this.controller.start().then(recordMoments);
 
     const { signal } = this.#ended;
     let hasRetried = false;
@@ -237,25 +250,25 @@ export class Run {
     const isBlocked = (wallMs: number): boolean =>
       hasRetried || (action.type === 'run' && wallMs >= settings.quietMs);
     const pendingAction = performAction(action, { environment, settings, waitBeforeRetry, signal });
-    await this.#tickUntilSettled(pendingAction.then(recordAction), isBlocked, onBlocked);
+    await this.#tickUntilActionEnds(pendingAction.then(recordMoments), isBlocked, onBlocked);
     this.resetQuiet();
     // If the action has failed, this throws its error.
     return pendingAction;
   }
 
   /** Ticks until the action has succeeded or failed. Calls `onBlocked` when it is first blocked. */
-  async #tickUntilSettled(
+  async #tickUntilActionEnds(
     action: Promise<void>,
     isBlocked: (wallMs: number) => boolean,
     onBlocked: OnBlocked | undefined,
   ): Promise<void> {
     const { clock, timeoutMs } = this.settings;
-    const settled = Promise.allSettled([action]).then(() => true);
-    const settlesSoon = (): Promise<boolean> =>
-      Promise.race([settled, sleep(clock, shortTickMs).then(() => false)]);
+    const actionEnded = Promise.allSettled([action]).then(() => true);
+    const endsWithinTick = (): Promise<boolean> =>
+      Promise.race([actionEnded, sleep(clock, shortTickMs).then(() => false)]);
     const stopwatch = new Stopwatch(this);
     let hasReportedBlock = false;
-    while (!(await settlesSoon())) {
+    while (!(await endsWithinTick())) {
       await this.tick();
       const { wallMs } = stopwatch;
       if (wallMs > maxWallMs(timeoutMs))
@@ -284,6 +297,7 @@ export class Run {
 
   async #prepareStart(): Promise<void> {
     const { client, cluster, user } = this.environment;
+    // The new process would otherwise wait for the old one's leader lock to expire.
     await releaseLocks(client, cluster.recorder.records, user);
     this.tracker.markProcessStart();
     this.resetQuiet();

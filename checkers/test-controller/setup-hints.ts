@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import type { PodPlan } from './pod/plan.js';
 
 /** The fixes for a command that runs without a sandbox. */
-const hints = [
+const knownErrors = [
   {
     pattern: /address already in use|EADDRINUSE/i,
     fix: 'A port is in use. Replace each port in the command with {port}.',
@@ -41,19 +41,19 @@ export function findSetupHints(
   log: readonly string[],
   { pod, hasConnected }: { readonly pod: PodPlan | undefined; readonly hasConnected: boolean },
 ): string[] {
-  const mentions = (pattern: RegExp): boolean => log.some((line) => pattern.test(line));
-  if (mentions(missingKindPattern))
+  const logMatches = (pattern: RegExp): boolean => log.some((line) => pattern.test(line));
+  if (logMatches(missingKindPattern))
     return ['The controller watches a kind that the cluster lacks. Add its CRD with -f.'];
   // `pod.hints` name the volumes that stay empty because another container of the Pod does not run.
-  if (pod !== undefined && pod.hints.length > 0 && mentions(missingFilePattern))
+  if (pod !== undefined && pod.hints.length > 0 && logMatches(missingFilePattern))
     return [...pod.hints];
-  if (pod?.sandbox.isAvailable === true) return mentions(offlinePattern) ? [offlineHint] : [];
-  const fixes = hints.filter(({ pattern }) => mentions(pattern)).map(({ fix }) => fix);
+  if (pod?.sandbox.isAvailable === true) return logMatches(offlinePattern) ? [offlineHint] : [];
+  const fixes = knownErrors.filter(({ pattern }) => logMatches(pattern)).map(({ fix }) => fix);
   if (fixes.length === 0) return hasConnected ? [] : [kubeconfigHint];
-  const sandbox = pod
+  const sandboxHint = pod
     ? `In a sandbox it would work unchanged, but ${pod.sandbox.reason}.`
     : "Or add --as-pod and the controller's own manifests, as in -k config/default --as-pod.";
-  return [...fixes, sandbox];
+  return [...fixes, sandboxHint];
 }
 
 /** Returns the command for a kubebuilder or Operator SDK project in the working directory. */

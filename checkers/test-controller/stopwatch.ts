@@ -16,6 +16,8 @@ interface MeasuredRun {
 }
 
 const exitsOfCrashLoop = 3;
+/** On a slow machine, one second of idle time may take this many seconds of real time. */
+const toleratedSlowdown = 10;
 
 /** The limit in real time, for a controller that is never idle. */
 export const maxWallMs = (timeoutMs: number): number => 2 * timeoutMs + 120_000;
@@ -65,12 +67,13 @@ export class Stopwatch {
   }
 
   /**
-   * Keeps a wait from lasting forever. On a slow machine, some idle time still passes, and each
-   * second of it extends the limit by ten.
+   * Ends a wait for a controller that is never idle, whose timeout would therefore never expire. The
+   * limit grows with the idle time that has passed, so that a merely slow machine does not reach it.
    * @throws InconclusiveError if far more real time than `timeoutMs` has passed.
    */
   checkProgress(timeoutMs: number): void {
-    if (this.wallMs < maxWallMs(timeoutMs) + 10 * this.idleMs) return;
+    const wallLimitMs = maxWallMs(timeoutMs) + toleratedSlowdown * this.idleMs;
+    if (this.wallMs < wallLimitMs) return;
     throw new InconclusiveError(
       `the controller was still busy after ${seconds(this.wallMs)}; it sends requests or computes without a pause, or the machine is overloaded`,
     );

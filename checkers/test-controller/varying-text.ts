@@ -54,7 +54,10 @@ export interface TimeContext {
   readonly constants: Constants;
 }
 
-/** Replaces each Unix time and each date within two days of now. Other numbers may be anything. */
+/**
+ * Replaces Unix times and dates such as `20260102`, but only those within two days of now. Any other
+ * such number may not be a time at all, but a size or an ID.
+ */
 export function replaceCurrentTimes(
   text: string,
   replacement: string,
@@ -72,12 +75,15 @@ export function replaceCurrentTimes(
     });
 }
 
-/** Also replaces what is certainly a time, however far from now it is. */
+/**
+ * Replaces timestamps and times of day, however far from now they are, because their format is
+ * unmistakable. It then applies `replaceCurrentTimes` to the rest.
+ */
 export function replaceTimes(text: string, replacement: string, context: TimeContext): string {
   // The years 1 and 1970 are the zero values of Go and Unix, and mean that a time was never set.
-  const isConstant = (time: string): boolean =>
-    context.constants.has(time) || /^(?:0001|1970)-|^00:00:00$/.test(time);
-  const replace = (time: string): string => (isConstant(time) ? time : replacement);
+  const isZeroTime = (time: string): boolean => /^(?:0001|1970)-|^00:00:00$/.test(time);
+  const replace = (time: string): string =>
+    context.constants.has(time) || isZeroTime(time) ? time : replacement;
   const withoutTimestamps = text
     .replace(timestampPattern, replace)
     .replace(timeOfDayPattern, replace);

@@ -35,7 +35,10 @@ export function capabilitiesOf({ group, version, kind }: Api): string[] {
 }
 
 /** Returns the text that `parseApi` reads. */
-export const formatApi = (api: Api): string => capabilitiesOf(api).at(-1) ?? '';
+export function formatApi({ group, version, kind }: Api): string {
+  const apiVersion = apiVersionOf(group, version);
+  return kind === undefined ? apiVersion : `${apiVersion}/${kind}`;
+}
 
 /** Whether a CRD can provide the API. Its group must contain a dot, and must not be built in. */
 export const isCustomApi = ({ group }: Api): boolean =>

@@ -42,14 +42,19 @@ function describeOtherScenarios(
   { project, installOld }: Plan,
   results: readonly TryPhaseResult[],
 ): string[] {
-  const ran = results.filter(({ result }) => result !== 'skipped').map(({ name }) => name);
-  const omitted = allPhases.filter((name) => !ran.includes(name));
+  const phasesThatRan = results
+    .filter(({ result }) => result !== 'skipped')
+    .map(({ name }) => name);
+  const omittedPhases = allPhases.filter((name) => !phasesThatRan.includes(name));
   const isChart = project.releaseName !== undefined;
-  const lines = omitted.length > 0 ? [omitted.join(', ')] : [];
+  const lines: string[] = [];
+  if (omittedPhases.length > 0) lines.push(omittedPhases.join(', '));
   const hasOldVersion = installOld !== undefined;
   if (hasOldVersion && !hasCheckedFreshInstallation)
     lines.push('a fresh installation of the new version');
-  if (!hasOldVersion && ran.includes('upgrade')) lines.push('an upgrade from an earlier release');
+  if (!hasOldVersion && phasesThatRan.includes('upgrade'))
+    lines.push('an upgrade from an earlier release');
+  // These are the APIs that a chart's templates ask about, and that the cluster does not serve.
   const absentApis = project.listAbsentApis?.() ?? [];
   if (absentApis.length > 0)
     lines.push(
@@ -58,7 +63,8 @@ function describeOtherScenarios(
   if (isChart) lines.push('other values, helm test and helm rollback');
   else if (upgradeFrom !== undefined)
     lines.push('pruning of the objects that the new version lacks');
-  if (ran.includes('drain')) lines.push('whether an evicted Pod can start on another Node');
+  if (phasesThatRan.includes('drain'))
+    lines.push('whether an evicted Pod can start on another Node');
   return lines;
 }
 

@@ -56,12 +56,13 @@ export class Phases {
   installed: Outcome | undefined;
   /** The snapshot in which the project's current version, not an old one, was first checked. */
   checkedProject: History | undefined;
+  /** The workloads that the upgrade has restarted, and the objects that it has deleted. */
   changes: TryChanges | undefined;
   /** The objects that still exist after the uninstallation. */
   leftovers: ObjectName[] | undefined;
   readonly #trial: Trial;
   readonly #plan: Plan;
-  readonly #ends = new Map<TryPhase, 'completed' | 'stopped' | 'skipped'>();
+  readonly #statusByPhase = new Map<TryPhase, 'completed' | 'stopped' | 'skipped'>();
   /** The identities of the problems that the old version had before the upgrade. */
   #oldProblems = new Set<string>();
 
@@ -72,10 +73,10 @@ export class Phases {
 
   get results(): TryPhaseResult[] {
     const trial = this.#trial;
-    return [...this.#ends].map(([name, end]) => {
-      if (end === 'skipped') return { name, result: 'skipped' };
+    return [...this.#statusByPhase].map(([name, status]) => {
+      if (status === 'skipped') return { name, result: 'skipped' };
       const { ok } = trial.judge(trial.problems.filter(({ phase }) => phase === name));
-      return { name, result: end === 'completed' && ok ? 'passed' : 'failed' };
+      return { name, result: status === 'completed' && ok ? 'passed' : 'failed' };
     });
   }
 
@@ -90,12 +91,13 @@ export class Phases {
     };
     const hasFailedPhase = (): boolean => this.results.some(({ result }) => result === 'failed');
     let current = await this.#runPhase('install', () => this.#install());
-    // From here on, a Pod waits for a ReadWriteOnce volume that another Node holds.
+    // From here on, a Pod waits for a ReadWriteOnce volume that another Node holds, which can block a
+    // rollout. In the installation, the rule `volume-multi-attach` reports a shared volume instead.
     if (trial.cluster.simulation) trial.cluster.simulation.settings.attachment.isExclusive = true;
     for (const name of trial.settings.phases.filter((it) => it !== 'install')) {
       const before = current;
       const keepsInstallation = name === 'uninstall' && keepsFailure && hasFailedPhase();
-      if (before === 'stopped' || keepsInstallation) this.#ends.set(name, 'skipped');
+      if (before === 'stopped' || keepsInstallation) this.#statusByPhase.set(name, 'skipped');
       else current = await this.#runPhase(name, () => laterPhases[name](before));
     }
     // Only now is it known which rules of --pod-behavior-file have never matched a Pod.
@@ -106,11 +108,12 @@ export class Phases {
   async #runPhase(name: TryPhase, run: () => Promise<PhaseEnd>): Promise<PhaseEnd> {
     const trial = this.#trial;
     const { phases, hasPhases, log } = trial.settings;
-    if (hasPhases) log(`frontdesk: ${name} (${this.#ends.size + 1} of ${phases.length})`);
+    // `hasPhases` is false for a plain `try -f` or command, whose progress is not shown by phase.
+    if (hasPhases) log(`frontdesk: ${name} (${this.#statusByPhase.size + 1} of ${phases.length})`);
     trial.phase = name;
     const end = await run();
     const isCompleted = end !== 'stopped' && trial.errors.length === 0;
-    this.#ends.set(name, isCompleted ? 'completed' : 'stopped');
+    this.#statusByPhase.set(name, isCompleted ? 'completed' : 'stopped');
     if (isCompleted) return end;
     if (hasPhases) trial.notChecked.push(`the state after ${name}, because that phase failed`);
     // The report lists what a failed installation has created.
@@ -132,11 +135,13 @@ export class Phases {
     const { installOld, project } = this.#plan;
     const isPrepared = await this.#prepare();
     // A command may run Helm, which must find the APIs of --api-versions in discovery.
+    // Its objects are not known in advance, so the list of the project's own CRDs is empty.
     if (trial.settings.command.length > 0) await provideDeclaredApis(trial, []);
     trial.projectStartMs = trial.clock.monotonic();
     if (isPrepared && installOld !== undefined) return this.#installOld(installOld);
     const isIncomplete = !isPrepared || (await runStep(trial, project.install)) === 'failed';
-    // Checking a partly installed project would give false findings.
+    // Checking a partly installed project would give false findings. A run without a project path has
+    // only `-f` or a command, and still checks the objects that those have created.
     if (isIncomplete && trial.settings.hasPath) return this.#stopAtFailure('the installation');
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
@@ -164,16 +169,16 @@ export class Phases {
   async #installOld(step: ProjectStep): Promise<PhaseEnd> {
     const trial = this.#trial;
     const oldVersion = trial.settings.upgradeFrom ?? 'the old version';
-    // Checking the old version empties this queue without reporting the results. The checks of the
-    // `-f` manifests are therefore queued again below, so that the upgrade reports them.
-    const accompanyingChecks = [...trial.inputChecks];
+    // `#prepare` has queued checks of the `-f` manifests. `#checkInstalled` empties that queue, but
+    // its results for the old version are not reported. So they are queued again for the upgrade.
+    const checksOfPreparation = [...trial.inputChecks];
     if ((await runStep(trial, step, 'old')) === 'failed')
       return this.#stopAtFailure(`the installation of ${oldVersion}`);
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
     const oldProblems = await this.#checkInstalled(outcome);
     this.#oldProblems = new Set(oldProblems.map(identityOf));
-    trial.inputChecks.push(...accompanyingChecks);
+    trial.inputChecks.push(...checksOfPreparation);
     const errors = [...checkWorkloads(outcome.history, outcome.readiness)]
       .filter(({ severity }) => severity === 'error')
       .map((problem) => ({ ...problem, message: oldVersionPrefix + problem.message }));
@@ -186,6 +191,7 @@ export class Phases {
     const trial = this.#trial;
     const { installOld, project } = this.#plan;
     const { history: before } = await this.#letTimePass(installed);
+    // This previews `helm upgrade --reuse-values`, so it must run while the old version is installed.
     const reuseProblems = installOld && (await project.checkReusedValues?.(trial));
     const sinceMs = trial.clock.monotonic();
     const step = installOld ? project.upgrade : (project.upgradeSelf ?? project.upgrade);
@@ -215,14 +221,14 @@ export class Phases {
     const replaced = [...checkConfigChanges(before, after)].filter(
       ({ rule }) => rule === 'secret-replaced',
     );
-    let final = after;
+    let lastOutcome = after;
     if (replaced.length > 0 && project.isRepeatable) {
       if ((await runStep(trial, project.upgrade)) === 'failed') return 'stopped';
-      final = await trial.waitForWorkloads();
+      lastOutcome = await trial.waitForWorkloads();
     }
-    trial.report(checkConfigChanges(before, after, final.history));
+    trial.report(checkConfigChanges(before, after, lastOutcome.history));
     trial.notChecked.push(...describeUncheckedSecrets(before, after.history, replaced));
-    return final;
+    return lastOutcome;
   }
 
   /** Whether the project is upgraded to a copy of itself, with the same values. */
@@ -269,7 +275,7 @@ export class Phases {
       .list('Job')
       .filter(({ isGone, object }) => !isGone && isSet(object, 'spec', 'ttlSecondsAfterFinished'))
       .filter(hasSucceeded);
-    // The TTL controller may delete a Job first.
+    // A failure is ignored, because the TTL controller may have deleted the Job first.
     for (const { object } of expiring)
       await trial.client.delete(object, { propagationPolicy: 'Background' }).catch(() => undefined);
     const hasAutoscaler = history.list('HorizontalPodAutoscaler').length > 0;
@@ -330,6 +336,7 @@ export class Phases {
   async #checkInstalled({ history, readiness }: Outcome, sinceMs = 0): Promise<TryProblem[]> {
     const trial = this.#trial;
     const problems: TryProblem[] = [];
+    // The steps have queued checks of their files or commands. Each is removed, so that it runs once.
     const queuedChecks = trial.inputChecks.splice(0);
     for (const check of queuedChecks) problems.push(...(await check(history)));
     return [

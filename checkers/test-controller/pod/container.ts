@@ -25,7 +25,7 @@ interface DataSource {
   readonly optional?: boolean | undefined;
 }
 
-/** @throws UsageError if the object or one of the keys is missing, unless the source is optional. */
+/** @throws OptionError if the object or one of the keys is missing, unless the source is optional. */
 export async function readRequired(
   { pod, readData }: PodContext,
   kind: 'Secret' | 'ConfigMap',
@@ -57,7 +57,8 @@ export function readDownward(context: PodContext, source: DownwardSource): strin
   if (source.resourceFieldRef) return readResource(context, source.resourceFieldRef);
   const { pod } = context;
   const path = source.fieldRef?.fieldPath ?? '';
-  // The Pod's own address is simulated, so the command could not listen on it.
+  // The downward API's status fields are all IP addresses. Those are simulated, so the command could
+  // not listen on them.
   if (path.startsWith('status.')) return '127.0.0.1';
   if (path === 'metadata.labels') return formatMap(pod.metadata.labels);
   if (path === 'metadata.annotations') return formatMap(pod.metadata.annotations);
@@ -82,13 +83,34 @@ function readResource({ pod, container }: PodContext, source: ResourceSource): s
   const { containers, initContainers = [] } = pod.spec;
   const named = [...containers, ...initContainers].find((it) => it.name === source.containerName);
   const { limits, requests } = (named ?? container).resources ?? {};
-  const [list, name = ''] = source.resource.split('.');
-  const amount = list === 'limits' ? (limits?.[name] ?? defaultLimits[name]) : requests?.[name];
+  const [section, name = ''] = source.resource.split('.');
+  const amount = section === 'limits' ? (limits?.[name] ?? defaultLimits[name]) : requests?.[name];
   const nanos = parseQuantity(amount)?.nano ?? 0n;
   // A divisor of 0 means that none is set.
   const divisor = parseQuantity(source.divisor)?.nano || nanosPerUnit;
   const roundedUp = (nanos + divisor - 1n) / divisor;
   return String(roundedUp);
+}
+
+interface ValueSource extends DownwardSource {
+  readonly secretKeyRef?: KeySource | undefined;
+  readonly configMapKeyRef?: KeySource | undefined;
+}
+
+interface KeySource extends DataSource {
+  readonly key: string;
+}
+
+/** Resolves to undefined if an optional key is missing. */
+async function readValueFrom(
+  context: PodContext,
+  valueFrom: ValueSource,
+): Promise<string | undefined> {
+  const source = valueFrom.secretKeyRef ?? valueFrom.configMapKeyRef;
+  if (source === undefined) return readDownward(context, valueFrom);
+  const kind = valueFrom.secretKeyRef ? 'Secret' : 'ConfigMap';
+  const data = await readRequired(context, kind, source, [source.key]);
+  return data.get(source.key)?.toString();
 }
 
 export interface Variables {
@@ -98,7 +120,11 @@ export interface Variables {
   readonly expand: (text: string) => string;
 }
 
-/** @param serviceVariables The variables that a kubelet adds, which `$(NAME)` can refer to. */
+/**
+ * Resolves `envFrom` and `env`. A manifest cannot set a "reserved" variable, such as PATH, KUBECONFIG
+ * or KUBERNETES_SERVICE_HOST, because those choose the code that runs and the cluster that it reaches.
+ * @param serviceVariables The variables that a kubelet adds, which `$(NAME)` can refer to.
+ */
 export async function resolveVariables(
   context: PodContext,
   serviceVariables: ReadonlyMap<string, string> = new Map(),
@@ -116,13 +142,9 @@ export async function resolveVariables(
     for (const [key, value] of data) values.set(prefix + key, value.toString());
   }
   for (const { name, value = '', valueFrom } of env) {
-    const source = valueFrom?.secretKeyRef ?? valueFrom?.configMapKeyRef;
-    if (source !== undefined) {
-      const kind = valueFrom?.secretKeyRef ? 'Secret' : 'ConfigMap';
-      const found = (await readRequired(context, kind, source, [source.key])).get(source.key);
-      if (found !== undefined) values.set(name, found.toString());
-    } else if (valueFrom !== undefined) values.set(name, readDownward(context, valueFrom));
-    else values.set(name, expand(value, lookUp));
+    const resolved =
+      valueFrom === undefined ? expand(value, lookUp) : await readValueFrom(context, valueFrom);
+    if (resolved !== undefined) values.set(name, resolved);
   }
   const allowed = [...values].filter(([name]) => !isReservedVariable(name));
   return {
@@ -148,14 +170,14 @@ export function containerArguments(
   userCommand: readonly string[],
 ): string[] {
   const overridden = userCommand.flatMap((word) => flagNameOf(word) ?? []);
-  return withoutFlags(controllerArguments(command, args), [...clusterFlags, ...overridden]);
+  return withoutFlags(wordsAfterControllerName(command, args), [...clusterFlags, ...overridden]);
 }
 
-function controllerArguments(command: readonly string[], args: readonly string[]): string[] {
+function wordsAfterControllerName(command: readonly string[], args: readonly string[]): string[] {
   const [program, ...rest] = command;
   if (program === undefined) return [...args];
   if (!launcher.test(posix.basename(program))) return [...rest, ...args];
-  // The arguments are somewhere in the text of the script.
+  // In `sh -c SCRIPT`, the arguments are somewhere in the script, and are not extracted.
   if (isShellScript([...command, ...args])) return [];
   // In `python3 -m operator`, the rest of `command` names the controller.
   if (rest.length > 0) return [...args];
@@ -170,12 +192,13 @@ const clusterFlags = ['kubeconfig', 'master'];
 /** Returns `v` for `-v`, `--v` and `--v=2`. Go accepts a flag with one dash or two. */
 const flagNameOf = (word: string): string | undefined => /^--?([a-z][^=]*)/i.exec(word)?.[1];
 
-/** Removes the named flags, each with a value that follows it as a word of its own. */
+/** Removes the named flags with their values, in both forms: `--master=URL` and `--master URL`. */
 export function withoutFlags(words: readonly string[], names: readonly string[]): string[] {
-  const isNamed = (word = ''): boolean => names.includes(flagNameOf(word) ?? '');
+  const isRemovedFlag = (word = ''): boolean => names.includes(flagNameOf(word) ?? '');
   return words.filter((word, index) => {
     const previous = words[index - 1] ?? '';
-    const isValue = !word.startsWith('-') && !previous.includes('=') && isNamed(previous);
-    return !isNamed(word) && !isValue;
+    const isRemovedValue =
+      !word.startsWith('-') && !previous.includes('=') && isRemovedFlag(previous);
+    return !isRemovedFlag(word) && !isRemovedValue;
   });
 }

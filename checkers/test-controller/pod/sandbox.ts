@@ -1,7 +1,7 @@
 // Builds the bubblewrap command that gives a controller a Pod's surroundings: its own mounts,
 // processes and loopback interface. The rest of the host's files stay visible and writable, so this
 // protects against accidents, and not against a hostile program.
-import { existsSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, readlinkSync, realpathSync, type Dirent } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, posix, resolve } from 'node:path';
 import { findProgram } from '../../../runtime/programs.js';
@@ -16,8 +16,11 @@ export interface Mount {
   readonly isReadOnly: boolean;
 }
 
-/** The process ID namespace ends all descendants with bubblewrap, which ends with this process. */
-const isolation = [
+/**
+ * No process outlives frontdesk: --die-with-parent ends bubblewrap when this process exits, and
+ * --unshare-pid then ends everything in the sandbox.
+ */
+const baseCommand = [
   ...['bwrap', '--unshare-user', '--unshare-net', '--unshare-pid', '--die-with-parent'],
   ...['--cap-drop', 'ALL', '--cap-add', 'CAP_NET_BIND_SERVICE'],
 ];
@@ -32,7 +35,7 @@ const systemPaths = /^\/(?:(?:usr|s?bin|lib\w*|proc|sys|dev)(?:\/|$)|etc(?:$|\/l
 export async function probeSandbox(): Promise<Sandbox> {
   const unavailable = (reason: string): Sandbox => ({ isAvailable: false, reason });
   if (process.platform !== 'linux') return unavailable('the sandbox needs Linux');
-  const probe = [...isolation, '--dev-bind', '/', '/', '--proc', '/proc', 'bwrap', '--version'];
+  const probe = [...baseCommand, '--dev-bind', '/', '/', '--proc', '/proc', 'bwrap', '--version'];
   const end = await new Command(probe, { env: process.env, output: { type: 'capture' } }).ended;
   if (end.type === 'not-started')
     return unavailable('bubblewrap is not installed (apt-get install bubblewrap)');
@@ -50,7 +53,10 @@ function resolveLinks(path: string): string {
   return existsSync(path) ? realpathSync(path) : join(resolveLinks(dirname(path)), basename(path));
 }
 
-/** Returns why a manifest may not mount a volume there: it must not change which code runs. */
+/**
+ * Returns why a volume may not be mounted at `mountPath`, or undefined if it may. A manifest must not
+ * change which code runs, as a volume over /usr or inside a directory of PATH could.
+ */
 export function findMountObstacle(
   mountPath: string,
   command: readonly string[],
@@ -61,21 +67,23 @@ export function findMountObstacle(
   const program = findProgram(command[0] ?? '') ?? process.execPath;
   const paths = (process.env['PATH'] ?? '').split(delimiter).map((path) => resolve(path));
   const used = [process.cwd(), homedir(), program, process.execPath, ...paths].map(resolveLinks);
-  const isHidden = (path: string): boolean => contains(target, path);
-  const isAddedTo = (path: string): boolean => contains(path, target) && !isSharedRoot(path);
-  const overlap = used.find((path) => isHidden(path) || isAddedTo(path));
+  const isHiddenByVolume = (path: string): boolean => contains(target, path);
+  const getsFilesFromVolume = (path: string): boolean =>
+    contains(path, target) && !isSharedRoot(path);
+  const overlap = used.find((path) => isHiddenByVolume(path) || getsFilesFromVolume(path));
   return overlap === undefined ? undefined : `it overlaps ${overlap}, which the command uses`;
 }
 
-/** A volume may be below these even if the command starts there. */
+/** A volume may be below these even if one of them is the command's working directory. */
 const isSharedRoot = (path: string): boolean => path === '/' || privateDirectories.includes(path);
 
 export interface SandboxOptions {
   /** In the order in which to mount them. */
   readonly mounts: readonly Mount[];
   /**
-   * The host's entries of /tmp and /run are hidden, unless one of these texts has their path. The
-   * command `/tmp/build/manager`, for example, keeps /tmp/build visible.
+   * Texts that may mention paths which the command needs, such as its arguments and variables. The
+   * host's entries of /tmp and /run are hidden unless they are mentioned. The command
+   * `/tmp/build/manager`, for example, keeps /tmp/build visible.
    */
   readonly mentions: readonly string[];
 }
@@ -86,7 +94,7 @@ export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
   // `rebuildDirectory` mounts /tmp and /run itself, because it puts entries of the host in them.
   const volumes = resolved.filter(({ target }) => !privateDirectories.includes(target));
   return [
-    ...isolation,
+    ...baseCommand,
     ...rebuildDirectory('/', { mounts: resolved, mentions }),
     ...['--proc', '/proc'],
     ...hideKubeconfigs(),
@@ -105,24 +113,31 @@ const bind = ({ source, target }: Mount): string[] => ['--bind', source, target]
  * gets a new /etc, and each entry of the host's /etc is bound into it.
  */
 function rebuildDirectory(directory: string, options: SandboxOptions): string[] {
-  const { mounts, mentions } = options;
   const startsEmpty = privateDirectories.includes(directory) && directory !== process.cwd();
-  return readEntries(directory).flatMap((entry) => {
-    const path = join(directory, entry.name);
-    if (path === '/proc') return [];
-    if (startsEmpty && !mentions.some((text) => text.includes(path))) return [];
-    // The sandbox's /tmp is a directory of the run, in which a link would outlast a restart.
-    if (entry.isSymbolicLink() && directory !== '/tmp')
-      return ['--symlink', readlinkSync(path), path];
-    const mount = mounts.find(({ target }) => target === path);
-    if (privateDirectories.includes(path))
-      return [...(mount ? bind(mount) : ['--dir', path]), ...rebuildDirectory(path, options)];
-    // A volume hides the host's entry.
-    if (mount !== undefined) return [];
-    if (mounts.some(({ target }) => contains(path, target)))
-      return ['--dir', path, ...rebuildDirectory(path, options)];
-    return ['--dev-bind-try', path, path];
-  });
+  const isMentioned = ({ name }: Dirent): boolean =>
+    options.mentions.some((text) => text.includes(join(directory, name)));
+  return readEntries(directory)
+    .filter((entry) => !startsEmpty || isMentioned(entry))
+    .flatMap((entry) => showEntry(directory, entry, options));
+}
+
+/** Returns the arguments that show one file, link or subdirectory of the host in the sandbox. */
+function showEntry(directory: string, entry: Dirent, options: SandboxOptions): string[] {
+  const path = join(directory, entry.name);
+  // The sandbox has its own /proc.
+  if (path === '/proc') return [];
+  // A link in /tmp is bound like a file instead. The sandbox's /tmp is kept when the controller
+  // restarts, so a link that was created there would already exist at the next start.
+  if (entry.isSymbolicLink() && directory !== '/tmp')
+    return ['--symlink', readlinkSync(path), path];
+  const mount = options.mounts.find(({ target }) => target === path);
+  if (privateDirectories.includes(path))
+    return [...(mount ? bind(mount) : ['--dir', path]), ...rebuildDirectory(path, options)];
+  // A volume hides the host's entry.
+  if (mount !== undefined) return [];
+  const hasMountBelow = options.mounts.some(({ target }) => contains(path, target));
+  if (hasMountBelow) return ['--dir', path, ...rebuildDirectory(path, options)];
+  return ['--dev-bind-try', path, path];
 }
 
 /** The command could not read an unreadable directory either, so it counts as empty. */

@@ -30,6 +30,7 @@ const typesWithData = ['PersistentVolumeClaim', 'CustomResourceDefinition'];
  * example, Helm deletes a Secret that the chart renders only `if .Release.IsInstall`.
  */
 export function* checkDeletedObjects(before: History, after: History): Iterable<TryProblem> {
+  // Each upgrade creates a release record, which is Helm's own Secret and replaces no object.
   const possibleSuccessors = after.installed.filter(
     ({ object, isHook }) =>
       !isHook && !isReleaseRecord(object) && before.get(object.metadata.uid) === undefined,
@@ -64,7 +65,7 @@ function isCleanedUpLater({ type, object }: Entry): boolean {
  * @param projectStartMs When its installation began. Older objects belong to the cluster.
  */
 export function listLeftovers(history: History, projectStartMs: number): ObjectName[] {
-  // Claims count too, because the StatefulSet controller creates some that outlive their workload.
+  // A PVC counts even if the user has not created it, because those of a StatefulSet outlive it.
   const belongsToProject = ({ isUserCreated, type, createdAtMs }: Entry): boolean =>
     createdAtMs > projectStartMs && (isUserCreated || type === 'PersistentVolumeClaim');
   return history.entries

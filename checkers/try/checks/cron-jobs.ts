@@ -22,7 +22,7 @@ export async function checkCronJobPod(
   try {
     // Safe because the response is the Pod, with the requests that default from its limits.
     const admitted = (await client.create({ ...pod, metadata }, { dryRun: true })) as Pod;
-    return [...checkRequests(subject, admitted)];
+    return [...checkResourcesFitNodes(subject, admitted)];
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     return [podRejected(error)];
@@ -30,8 +30,9 @@ export async function checkCronJobPod(
 }
 
 function podRejected({ code, message, details }: ApiError): TryProblem {
-  // Only the text of kube-apiserver's ResourceQuota plugin tells this rejection from others.
-  const isTemporary = code >= 500 || message.includes('exceeded quota');
+  // Pod Security and a quota both reject with 403, so only the message tells them apart.
+  const isOverQuota = message.includes('exceeded quota');
+  const isTemporary = code >= 500 || isOverQuota;
   // The Pod's generated name would differ in every run.
   const reason = message.replace(`pods "${details?.name ?? ''}" is forbidden: `, '');
   return {
@@ -45,7 +46,7 @@ function podRejected({ code, message, details }: ApiError): TryProblem {
 const formatAmount = (resource: string, amount: number): string =>
   resource === 'cpu' ? `${amount / 1000}` : `${Number((amount / 2 ** 30).toFixed(2))}Gi`;
 
-function* checkRequests(subject: Subject, pod: Pod): Iterable<TryProblem> {
+function* checkResourcesFitNodes(subject: Subject, pod: Pod): Iterable<TryProblem> {
   const rule = 'no-matching-node';
   // Safe because the list holds Nodes.
   const nodes = subject.list('Node') as Node[];
@@ -53,7 +54,8 @@ function* checkRequests(subject: Subject, pod: Pod): Iterable<TryProblem> {
     const largest = Math.max(0, ...nodes.map((node) => allocatableOf(node).get(resource) ?? 0));
     if (amount <= largest) continue;
     if (largest === 0) {
-      // The user's cluster may have an extended resource, such as a GPU.
+      // The user's cluster may have an extended resource, such as a GPU. This cause makes the problem
+      // a note, because it names no `intended` value of which the resource could be a misspelling.
       const cause = { type: 'unknown-value', intended: undefined } as const;
       yield { rule, message: `its Pods request ${resource}, which no Node has`, cause };
     } else {

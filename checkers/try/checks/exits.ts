@@ -24,9 +24,9 @@ export function* checkExits(
   for (const entry of history.installed) {
     const pod = podOf(entry);
     // The readiness check has seen a Job run to its end, and has reported what is not ready.
-    const isCovered =
+    const isLeftToReadinessCheck =
       entry.type === 'Job' || readiness.get(entry.object.metadata.uid)?.ready === false;
-    if (pod === undefined || isCovered) continue;
+    if (pod === undefined || isLeftToReadinessCheck) continue;
     for (const plan of planPod(pod, behaviors).containers) {
       const message = describeCertainFailure(pod, plan);
       if (message !== undefined)
@@ -38,19 +38,20 @@ export function* checkExits(
 function describeCertainFailure(pod: Pod, plan: ContainerPlan): string | undefined {
   const { container, role, run, startError } = plan;
   const { exitAfterMs, exitCode, events = [] } = run;
-  // A container that never exits is fine, and the rule `container-cannot-start` reports a start
-  // error.
-  if (exitAfterMs === Infinity || startError !== undefined || role === 'ephemeral')
-    return undefined;
+  const runsForever = exitAfterMs === Infinity;
+  const isForDebugging = role === 'ephemeral';
+  if (runsForever || isForDebugging) return undefined;
+  // The rule `container-cannot-start` reports this.
+  if (startError !== undefined) return undefined;
   const isRestarted = role !== 'init' && restartPolicyOf(pod, container, role) === 'Always';
   const effect = isRestarted ? ', so it keeps restarting' : '';
   if (events.some(({ reason }) => reason === 'Killing')) {
-    // The Event starts with its cause, as in `Liveness probe failed: ...`.
+    // The last warning starts with the cause of the kill, as in `Liveness probe failed: ...`.
     const cause = events.findLast(({ type }) => type === 'Warning')?.message.split(':')[0] ?? '';
     return `container ${container.name} is always killed (${cause})${effect}`;
   }
-  // A long run, such as that of `sleep 3600`, is restarted without back-off.
-  const backsOff = isRestarted && exitAfterMs < stableRunMs;
-  if (exitCode === 0 && !backsOff) return undefined;
+  // Even exit code 0 leads to CrashLoopBackOff, unless each run is long, as that of `sleep 3600` is.
+  const entersCrashLoop = isRestarted && exitAfterMs < stableRunMs;
+  if (exitCode === 0 && !entersCrashLoop) return undefined;
   return `container ${container.name} always exits with code ${exitCode} after ${exitAfterMs / 1000} s${effect}`;
 }

@@ -22,6 +22,7 @@ import { correctTypo, findSimilarName } from './suggest.js';
 type MissingObject = CauseOf<'missing-object'>;
 type MissingPods = CauseOf<'no-matching-pod'>;
 
+const allNamespaces = undefined;
 const systemObjects = knownProjects.flatMap((project) => project.systemObjects ?? []);
 const systemPods = knownProjects.flatMap((project) => project.systemPods ?? []);
 const systemRolePrefixes = knownProjects.flatMap((project) => project.clusterRolePrefix ?? []);
@@ -45,15 +46,19 @@ export function selectsSystemPods({ subject, wanted, isTypo }: MissingPods): boo
   const component = wanted['k8s-app'] ?? wanted['component'];
   if (subject.namespace !== 'kube-system' || component === undefined) return false;
   if (systemPods.includes(component)) return !isTypo;
-  // A cluster has further add-ons, so any other name counts, unless it resembles a known one.
+  // Any other name may be an add-on that `systemPods` lacks. That is accepted unless it resembles a
+  // known name, or a Pod here has labels like the wanted ones.
   const isMisspelled = correctTypo(component, systemPods) !== undefined;
-  return !isMisspelled && subject.pods(undefined).every((pod) => hasNoneOf(wanted, pod));
+  return !isMisspelled && subject.pods(allNamespaces).every((pod) => hasNoneOf(wanted, pod));
 }
 
-/** Returns the custom resource whose operator probably creates the missing object. */
+/**
+ * Returns the operator's input, a custom resource, from which it probably creates the missing object.
+ * For a missing Secret `db-app`, that may be the Postgres cluster `db`.
+ */
 export function findOperatorInputForObject({ subject, target }: MissingObject) {
   const { kind, namespace, name } = target;
-  // The history also has an object that the project has deleted, or has created too late.
+  // If the object has ever existed, the project itself has deleted it or has created it too late.
   const isProjectsOwn = subject.history.named(kind, namespace, name).length > 0;
   const isTypo = findSimilarName(name, candidateNames(subject, target)) !== undefined;
   return isProjectsOwn || isTypo ? undefined : findOperatorInput(subject, target);

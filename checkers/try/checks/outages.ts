@@ -48,21 +48,23 @@ export function* checkOutages(
     const oldSelector = formatSelector(before.latest('Service', namespace, name));
     const newSelector = formatSelector(service);
     const hasNewSelector = oldSelector !== newSelector;
+    // `rootOf` follows a Pod's owners up to the user's object, such as its Deployment.
     const workloads = new Set(podUids.flatMap((podUid) => after.rootOf(after.get(podUid)) ?? []));
-    const labels = [...workloads].map(({ object }) => labelOf(object)).join(' and ');
+    const workloadNames = [...workloads].map(({ object }) => labelOf(object)).join(' and ');
     yield {
       rule: 'service-outage',
       object: nameOf(service),
       message: `it falls from ${pluralize(podUids.length, 'ready endpoint')} to none while Pods are replaced`,
       advice: hasNewSelector
         ? `; its selector changes from ${oldSelector} to ${newSelector}: select only labels that stay the same`
-        : `; the rollout of ${labels} must keep a Pod ready: use RollingUpdate with a lower maxUnavailable`,
+        : `; the rollout of ${workloadNames} must keep a Pod ready: use RollingUpdate with a lower maxUnavailable`,
       // The report groups the Services that lose their endpoints because of the same workloads.
-      group: hasNewSelector ? undefined : `${labels} in ${namespace ?? ''} has no ready Pod`,
+      group: hasNewSelector ? undefined : `${workloadNames} in ${namespace ?? ''} has no ready Pod`,
       cause: {
         type: 'outage',
         podCount: podUids.length,
         hasNewSelector,
+        // `try` restarts all workloads at once, whereas the user may restart them one at a time.
         isJointRestart: during === 'restart' && workloads.size > 1,
       },
     };

@@ -36,9 +36,13 @@ const resourcesOf = (rule: JsonObject): string[] =>
   getStrings(rule, 'resources').map((name) => name.replace(/\/.*/s, ''));
 
 /** Whether one of the user's roles has a rule for the resource in its right group. */
-function isGranted({ group, plural }: Resource, { history, entry }: Subject): boolean {
+function isGranted(
+  { group, plural }: Resource,
+  { history, entry: roleUnderTest }: Subject,
+): boolean {
+  // The role under test counts even if it has been deleted since, as that of a Helm hook may be.
   return [...history.list('Role'), ...history.list('ClusterRole')]
-    .filter((role) => role.isUserCreated && (!role.isGone || role === entry))
+    .filter((role) => role.isUserCreated && (!role.isGone || role === roleUnderTest))
     .flatMap(({ object }) => getObjects(object, 'rules'))
     .some(
       (rule) =>
@@ -87,7 +91,8 @@ function* checkResource(
   // A chart that supports several releases lists a resource in its old and in its new group.
   if (intended.some((resource) => isGranted(resource, subject))) return;
   const quotedGroups = groups.map((group) => `"${group}"`).join(' or ');
-  // A rule that was right in an old release is a leftover, which ../assumptions.ts reduces to a note.
+  // An RBAC rule that was right in an old release is only a leftover. ../assumptions.ts reduces the
+  // problem to a note if `isDeprecation` is true. Otherwise the `cause` below has no effect.
   const isDeprecation = groups.includes('extensions') && formerExtensions.includes(name);
   yield {
     rule: 'rule-grants-nothing',

@@ -16,7 +16,7 @@ import {
 import { hasPodTemplate, podOf, workloadKinds } from '../pods.js';
 
 /** The subject can use an object that existed at some time in this period. */
-interface Lifetime {
+interface PeriodOfUse {
   readonly fromMs: number;
   readonly untilMs: number;
 }
@@ -24,7 +24,7 @@ interface Lifetime {
 /** Stands for the time of the snapshot, which is later than every recorded time. */
 const now = Infinity;
 
-function lifetimeOf(entry: Entry, pod: Pod | undefined): Lifetime {
+function findPeriodOfUse(entry: Entry, pod: Pod | undefined): PeriodOfUse {
   const { type, isGone, isHook, createdAtMs, deletedAtMs = now } = entry;
   // Helm creates nothing else until a hook's Job or Pod has finished.
   const blocksHelm = isHook && (type === 'Job' || type === 'Pod');
@@ -46,7 +46,7 @@ export class Subject {
   readonly namespace: string | undefined;
   /** The object itself if it is a Pod, or the Pod that its template describes. */
   readonly pod: Pod | undefined;
-  readonly #lifetime: Lifetime;
+  readonly #periodOfUse: PeriodOfUse;
 
   constructor(history: History, entry: Entry) {
     this.history = history;
@@ -54,27 +54,28 @@ export class Subject {
     this.object = entry.object;
     this.namespace = entry.object.metadata.namespace;
     this.pod = podOf(entry);
-    this.#lifetime = lifetimeOf(entry, this.pod);
+    this.#periodOfUse = findPeriodOfUse(entry, this.pod);
   }
 
   /** Whether the subject needs objects that exist now, as a Deployment does and a Job does not. */
   get #keepsRunning(): boolean {
-    return this.#lifetime.fromMs === now;
+    return this.#periodOfUse.fromMs === now;
   }
 
-  /** Returns the object if it has this kind. */
+  /** Returns the subject's own object if it has this kind. */
   as<K extends Kind>(kind: K): Objects[K] | undefined {
     // Safe because the type was checked.
     return this.entry.type === kind ? (this.object as Objects[K]) : undefined;
   }
 
-  /** Whether the object existed at a time when the subject could use it. */
+  /** Whether another object existed at a time when the subject could use it. */
   canUse({ isGone, createdAtMs, deletedAtMs }: Entry): boolean {
-    const { fromMs, untilMs } = this.#lifetime;
+    const { fromMs, untilMs } = this.#periodOfUse;
     if (createdAtMs > untilMs) return false;
     if (!isGone) return true;
     if (deletedAtMs !== undefined) return deletedAtMs >= fromMs;
-    // A controller has deleted the object, at an unknown time. That is taken to be just before now.
+    // A controller has deleted the object, at an unknown time. That is taken to be just before now,
+    // so only a subject that keeps running misses it.
     return !this.#keepsRunning;
   }
 
@@ -95,15 +96,15 @@ export class Subject {
   #usable(entries: readonly Entry[]): AnyObject[] {
     return entries
       .filter((entry) => this.canUse(entry))
-      .map((entry) => this.#stateInLifetime(entry));
+      .map((entry) => this.#stateInPeriodOfUse(entry));
   }
 
   /**
-   * Returns the object without the changes that the user made after the subject's lifetime. For
+   * Returns the object without the changes that the user made after the period of use. For
    * example, a pre-upgrade hook sees a ConfigMap without the keys that the upgrade then adds.
    */
-  #stateInLifetime({ object, writes }: Entry): AnyObject {
-    const { untilMs } = this.#lifetime;
+  #stateInPeriodOfUse({ object, writes }: Entry): AnyObject {
+    const { untilMs } = this.#periodOfUse;
     if (untilMs === now) return object;
     const laterWriteIndex = writes.findIndex(
       ({ request }) => request.endedAtMs > untilMs && isUserRequest(request),

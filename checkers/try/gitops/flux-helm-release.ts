@@ -22,6 +22,7 @@ import { requireActive } from './flux-kustomization.js';
 import { locateInSource, readData, requirePlainText, targetOf } from './flux-sources.js';
 
 const maxReleaseNameLength = 53;
+const hashLength = 12;
 
 const targetNamespaceOf = (object: KubeObject): string =>
   getString(object, 'spec', 'targetNamespace') || getString(object, 'metadata', 'namespace');
@@ -33,7 +34,8 @@ function releaseNameOf(object: KubeObject): string {
   const parts = [getString(object, 'spec', 'targetNamespace'), object.metadata.name];
   const name = getString(object, 'spec', 'releaseName') || parts.filter(Boolean).join('-');
   if (name.length <= maxReleaseNameLength) return name;
-  return `${name.slice(0, 40)}-${createHash('sha256').update(name).digest('hex').slice(0, 12)}`;
+  const suffix = `-${createHash('sha256').update(name).digest('hex').slice(0, hashLength)}`;
+  return name.slice(0, maxReleaseNameLength - suffix.length) + suffix;
 }
 
 /**
@@ -51,19 +53,24 @@ function findChart(
     chartRef['kind'] === 'HelmChart'
       ? trial.origins.findManifest(targetOf(chartRef, object))
       : undefined;
+  // Without a HelmChart, `chartRef` itself is taken as the source, as for an OCIRepository.
   return {
     spec: getObject(helmChart, 'spec') ?? { sourceRef: chartRef },
     owner: helmChart ?? object,
   };
 }
 
-/** The inline values override those of `valuesFrom`, apart from those with a `targetPath`. */
-function readValues(
-  object: KubeObject,
-  context: GitOpsContext,
-): { texts: string[]; set: string[] } {
+interface Values {
+  /** YAML documents, of which a later one wins: those of `valuesFrom`, and then the inline values. */
+  readonly texts: string[];
+  /** A `PATH=VALUE` for each `valuesFrom` with a `targetPath`. These override all of `texts`. */
+  readonly assignments: string[];
+}
+
+/** @throws NotRendered if a required value is missing, or if a value is encrypted with SOPS. */
+function readValues(object: KubeObject, context: GitOpsContext): Values {
   const texts: string[] = [];
-  const set: string[] = [];
+  const assignments: string[] = [];
   for (const reference of getObjects(object, 'spec', 'valuesFrom')) {
     const key = getString(reference, 'valuesKey') || 'values.yaml';
     const text = readData(reference, object, context)[key];
@@ -74,13 +81,24 @@ function readValues(
     }
     const targetPath = getString(reference, 'targetPath');
     if (targetPath === '') texts.push(text);
-    else set.push(assignment(targetPath, text));
+    else assignments.push(assignment(targetPath, text));
   }
   const inline = getObject(object, 'spec', 'values');
   if (inline !== undefined) texts.push(stringifyJson(inline));
-  return { texts: texts.map(requirePlainText), set: set.map(requirePlainText) };
+  return { texts: texts.map(requirePlainText), assignments: assignments.map(requirePlainText) };
 }
 
+/** Returns Helm's flags for the HelmRelease's `spec.install`. */
+function installFlags(install: JsonObject | undefined): string[] {
+  return [
+    !getBool(install, 'disableTakeOwnership') && '--take-ownership',
+    getBool(install, 'disableHooks') && '--no-hooks',
+    getBool(install, 'disableSchemaValidation') && '--skip-schema-validation',
+    (getBool(install, 'skipCRDs') || getString(install, 'crds') === 'Skip') && '--skip-crds',
+  ].filter((flag) => flag !== false);
+}
+
+/** @throws NotRendered if the release is suspended, for another cluster, or not reproducible. */
 async function load(object: KubeObject, context: GitOpsContext): Promise<Delivery> {
   requireActive(object);
   const { spec, owner } = findChart(object, context);
@@ -94,16 +112,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   if (isSet(object, 'spec', 'postRenderers')) throw new NotRendered('it has postRenderers');
   const install = getObject(object, 'spec', 'install');
   const namespace = targetNamespaceOf(object);
-  const { texts, set } = readValues(object, context);
-  const flags = [
-    // These values may come from a Secret. They are passed as flags, because the `helm template`
-    // command that is suggested after an error shows `request.set`, but not `request.flags`.
-    ...set.map((it) => `--set=${it}`),
-    !getBool(install, 'disableTakeOwnership') && '--take-ownership',
-    getBool(install, 'disableHooks') && '--no-hooks',
-    getBool(install, 'disableSchemaValidation') && '--skip-schema-validation',
-    (getBool(install, 'skipCRDs') || getString(install, 'crds') === 'Skip') && '--skip-crds',
-  ];
+  const { texts, assignments } = readValues(object, context);
   const request = {
     name: releaseNameOf(object),
     namespace,
@@ -113,9 +122,11 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     ),
     skipsMissingFiles: getBool(spec, 'ignoreMissingValuesFiles'),
     texts,
+    // The assignments may come from a Secret, so they go into `flags` and not into `set`. After an
+    // error, the report suggests a `helm template` command that shows `set`, but not `flags`.
     set: [],
     setString: [],
-    flags: flags.filter((flag) => flag !== false),
+    flags: [...assignments.map((it) => `--set=${it}`), ...installFlags(install)],
   };
   const release = await prepareRelease(request, context);
   const manifests = getBool(install, 'createNamespace') ? createNamespace(namespace, context) : [];
@@ -127,6 +138,7 @@ export const fluxHelmRelease: GitOpsKind = {
   kind: 'HelmRelease',
   load,
   targetNamespaceOf,
+  // These fields of `spec` are either honored above, or cannot change the result of a check.
   knownFields: [
     'chart',
     'chartRef',

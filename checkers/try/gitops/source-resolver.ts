@@ -62,7 +62,14 @@ function readRemotes(root: string): string[] {
 }
 
 /** How sure it is that a source is the user's own repository. */
-type Confidence = 'certain' | 'likely' | 'possible' | 'none';
+type Confidence =
+  /** A remote has the same owner and name. */
+  | 'certain'
+  /** A remote has the same name, as a fork does, or `flux bootstrap` has set up the source. */
+  | 'likely'
+  /** There is no remote to compare with. */
+  | 'possible'
+  | 'none';
 
 /** Outside git, the working directory is the root if it has the project. */
 function findRoot(project: string): string {
@@ -75,7 +82,11 @@ export class SourceResolver {
   readonly root: string;
   readonly #remotes: readonly string[];
 
-  /** A copy of an old version has no remotes, so those of the `current` project count. */
+  /**
+   * @param project The path of the manifests whose sources are resolved.
+   * @param current The project's path in the user's checkout, from which the remotes are read. It
+   * differs if `project` is a copy of an old version, which has no remotes.
+   */
   constructor(project: string, current = project) {
     this.root = findRoot(project);
     this.#remotes = readRemotes(findRoot(current));
@@ -86,14 +97,20 @@ export class SourceResolver {
     return portablePath(this.root, path) || '.';
   }
 
-  /** Returns the real path, which may not exist. @throws NotRendered if it is outside. */
+  /**
+   * Resolves the symbolic links in a path, which need not exist.
+   * @throws NotRendered if the result is outside the repository.
+   */
   confine(path: string): string {
     const realPath = fallBackOnError(resolve(path), () => realpathSync.native(path));
     if (isInside(this.root, realPath)) return realPath;
     throw new NotRendered(`${this.describe(path)} leads out of the repository`);
   }
 
-  /** Helm follows the symbolic links of a chart. @throws NotRendered if one leads outside. */
+  /**
+   * Checks every symbolic link below a chart's directory, because Helm follows them.
+   * @throws NotRendered if one leads out of the repository.
+   */
   confineTree(directory: string, visited = new Set<string>()): void {
     const path = this.confine(directory);
     if (visited.has(path) || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
@@ -120,9 +137,13 @@ export class SourceResolver {
     const isThisWorkTree = confidence === 'certain' && !source.isPinned;
     // A missing path is a finding only if it looks like a typo, or if this work tree must have it.
     const isMistake = intended !== undefined || isThisWorkTree;
-    if (!isMistake) throw confidence === 'possible' ? remoteError : new NotRendered(message);
-    const advice = intended === undefined ? '' : `; did you mean "${this.describe(intended)}"?`;
-    throw new NotRendered(message, { rule: 'missing-path', message, advice });
+    if (isMistake) {
+      const advice = intended === undefined ? '' : `; did you mean "${this.describe(intended)}"?`;
+      const finding = { rule: 'missing-path', message, advice } as const;
+      throw new NotRendered(message, finding);
+    }
+    // With neither a remote nor the path, nothing suggests that the source is this repository.
+    throw confidence === 'possible' ? remoteError : new NotRendered(message);
   }
 
   #confidenceIn({ url, isBootstrap }: GitSource, relativePath: string): Confidence {

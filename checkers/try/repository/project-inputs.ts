@@ -50,7 +50,10 @@ export const dependenciesOf = (chart: string): ChartDependency[] =>
       };
     });
 
-/** Only these fields may lead out of a kustomization's directory, and only to other directories. */
+/**
+ * The fields of a kustomization that can name another directory, such as `../../base`. Kustomize
+ * requires every other path to be inside the kustomization's own directory.
+ */
 export const baseFields = [
   'resources',
   'bases',
@@ -67,7 +70,7 @@ function basesOf(directory: string): string[] {
   return baseFields.flatMap((field) => getStrings(kustomization, field));
 }
 
-/** Kustomize clones such a base with git, from any repository of this machine. */
+/** Whether a base is a `file://` URL, with which kustomize can clone any local repository. */
 export const hasFileUrlBase = (directory: string): boolean =>
   basesOf(directory).some((base) => /^(git::)?file:\/\//i.test(base));
 
@@ -83,22 +86,34 @@ function listFiles(
   });
 }
 
-/** Walking node_modules takes seconds. But Helm reads it, and follows the links in it. */
+/**
+ * node_modules is skipped because walking it takes seconds. A chart is the exception, because Helm
+ * reads that directory and follows the links in it.
+ */
 const skippedDirectoriesOf = (path: string): string[] =>
   formatOf(path) === 'chart' ? ['.git'] : ['.git', 'node_modules'];
 
-const fluxSource = /\b(kustomize|helm)\.toolkit\.fluxcd\.io\/v/;
+const fluxApiVersion = /\b(kustomize|helm)\.toolkit\.fluxcd\.io\/v/;
 const argoApplication = /\bkind"?:\s*["']?Application\b/;
 
 function hasGitOpsObject(file: string): boolean {
   if (!/\.(ya?ml|json)$/.test(file)) return false;
   const text = fallBackOnError('', () => readFileSync(file, 'utf8'));
-  return fluxSource.test(text) || (text.includes('argoproj.io/v') && argoApplication.test(text));
+  return (
+    fluxApiVersion.test(text) || (text.includes('argoproj.io/v') && argoApplication.test(text))
+  );
 }
 
+/** Returns the local dependencies of a chart and the bases of a kustomization. */
+const referencedPathsOf = (path: string): string[] => [
+  ...dependenciesOf(path).flatMap(({ directory }) => directory ?? []),
+  ...basesOf(path).map((base) => resolve(path, base)),
+];
+
 /**
- * Resolves to the absolute paths that `paths` consist of. It lists a path outside `root`, but does
- * not look into it. `beforeRead` lets the caller create each path first, as by extracting it from git.
+ * Lists `paths` and all that they refer to, directly or indirectly, as absolute paths.
+ * @param root The root of the repository. A path outside it is listed, but not searched.
+ * @param beforeRead Lets the caller create each path first, as by extracting it from git.
  */
 export async function listInputs(
   paths: readonly string[],
@@ -107,7 +122,7 @@ export async function listInputs(
 ): Promise<string[]> {
   // The loop also visits the paths that it adds.
   const inputs = new Set(paths.map((path) => resolve(path)));
-  let dependsOnRoot = false;
+  let needsWholeRepository = false;
   for (const path of inputs) {
     await beforeRead?.(path);
     if (!existsSync(path)) continue;
@@ -119,13 +134,11 @@ export async function listInputs(
       ? listFiles(path, skippedDirectoriesOf(path))
       : [{ path, isLink: false }];
     for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
-    for (const { directory } of dependenciesOf(path))
-      if (directory !== undefined) inputs.add(directory);
-    for (const base of basesOf(path)) inputs.add(resolve(path, base));
+    for (const referenced of referencedPathsOf(path)) inputs.add(referenced);
     // Flux and Argo CD objects can point to any path, which is known only after rendering.
-    dependsOnRoot ||= files.some((file) => !file.isLink && hasGitOpsObject(file.path));
+    needsWholeRepository ||= files.some((file) => !file.isLink && hasGitOpsObject(file.path));
   }
-  if (!dependsOnRoot) return [...inputs];
+  if (!needsWholeRepository) return [...inputs];
   await beforeRead?.(root);
   return [...inputs, root];
 }

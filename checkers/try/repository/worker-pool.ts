@@ -9,14 +9,15 @@ import type { TryOptions, TryReport } from '../types.js';
 import type { OldVersion } from './old-version.js';
 
 export interface CaseRequest {
-  /** They are sent as JSON, so they have no `signal` and no `onProgress`. */
+  /** The options are sent as JSON, so they have no `signal` and no `onProgress`. */
   readonly options: TryOptions;
+  /** The project's version in an earlier commit, from which the case upgrades. */
   readonly old?: OldVersion | undefined;
 }
 
 export interface CaseResult {
   readonly report: TryReport;
-  /** The values of `ignore` that have accepted a finding or a note. */
+  /** The patterns of --ignore that have matched a finding or a note. */
   readonly matchedPatterns: readonly string[];
 }
 
@@ -29,6 +30,7 @@ class Worker {
     // The build also writes a file of this name beside the bundle (scripts/build-cjs.mjs).
     const script = fileURLToPath(new URL('case-worker.js', import.meta.url));
     const child = fork(script, {
+      // The child must not inherit this process's Node.js flags, such as --inspect.
       execArgv: [],
       // Jest gives its tests a copy of the environment, which fork() does not use by default.
       env: process.env,
@@ -54,7 +56,7 @@ class Worker {
   run({ options, old }: CaseRequest): Promise<CaseResult> {
     return new Promise((resolve) => {
       this.#child.once('message', resolve);
-      // The exit of the process explains a failure to send.
+      // The callback ignores a failure to send, because the exit of the process is reported below.
       this.#child.send({ options, old }, () => undefined);
       void this.#ended.then((end) => {
         const report = reportOfRefusal(`the process of this case ${end}`, options.path);
@@ -75,12 +77,12 @@ export class WorkerPool {
   readonly #idle: Worker[] = [];
   readonly #onErrorLine: (line: string) => void;
 
-  /** The function receives what the processes write to stderr, such as warnings about a file. */
+  /** `onErrorLine` receives what the processes write to stderr, such as warnings about a file. */
   constructor(onErrorLine: (line: string) => void) {
     this.#onErrorLine = onErrorLine;
   }
 
-  /** Starts another process if none is idle, so the caller limits their number. */
+  /** Starts another process if none is idle. The pool has no limit, so the caller must set one. */
   async run(request: CaseRequest): Promise<CaseResult> {
     let worker = this.#idle.pop();
     if (worker?.isConnected !== true) {

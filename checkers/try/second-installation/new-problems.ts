@@ -11,7 +11,9 @@ import type { Renaming } from './renaming.js';
 
 /** The problems of two installations that have no counterpart in the other one so far. */
 interface Unpaired {
+  /** Those of the second installation. */
   readonly problems: TryProblem[];
+  /** Those of the first installation. */
   readonly known: TryProblem[];
 }
 
@@ -30,33 +32,37 @@ function removePairs(unpaired: Unpaired, keyOf: (problem: TryProblem) => string)
 
 /**
  * Returns the problems that are not in `known`. They are compared in three rounds, each less exact
- * than the one before: by their whole text, without the message, and also without the names.
+ * than the one before:
+ *
+ *   1. by rule, kinds, names and message (`keyWithMessage`)
+ *   2. by rule, kinds and names (`keyWithNames`)
+ *   3. by rule and kinds (`keyWithKinds`)
  */
 function subtract(
   problems: readonly TryProblem[],
   known: readonly TryProblem[],
   renaming: Renaming,
 ): TryProblem[] {
-  const kindsOf = ({ rule, object, target }: TryProblem): string =>
+  const keyWithKinds = ({ rule, object, target }: TryProblem): string =>
     [rule, object?.kind, target?.kind].join();
-  const namesOf = (problem: TryProblem): string =>
-    [kindsOf(problem), problem.object?.name ?? '', problem.target?.name ?? '']
+  const keyWithNames = (problem: TryProblem): string =>
+    [keyWithKinds(problem), problem.object?.name ?? '', problem.target?.name ?? '']
       .map((text) => renaming.normalize(text))
       .join();
-  const textOf = (problem: TryProblem): string =>
-    namesOf(problem) + renaming.normalize(problem.message);
+  const keyWithMessage = (problem: TryProblem): string =>
+    keyWithNames(problem) + renaming.normalize(problem.message);
 
-  // A known problem removes every problem with its text, not just one, because a chart may create
-  // the same object both in `default` and in the release's namespace.
-  const texts = new Set(problems.map(textOf));
-  const knownTexts = new Set(known.map(textOf));
-  const withOtherText = {
-    problems: problems.filter((problem) => !knownTexts.has(textOf(problem))),
-    known: known.filter((problem) => !texts.has(textOf(problem))),
+  // Round 1 does not pair one to one: a known problem removes every problem with its text, because a
+  // chart may create the same object both in `default` and in the release's namespace.
+  const texts = new Set(problems.map(keyWithMessage));
+  const knownTexts = new Set(known.map(keyWithMessage));
+  const afterRound1 = {
+    problems: problems.filter((problem) => !knownTexts.has(keyWithMessage(problem))),
+    known: known.filter((problem) => !texts.has(keyWithMessage(problem))),
   };
-  const withOtherNames = removePairs(withOtherText, namesOf);
+  const afterRound2 = removePairs(afterRound1, keyWithNames);
   // A name that a template has truncated or hashed differs even after it is normalized.
-  return removePairs(withOtherNames, kindsOf).problems;
+  return removePairs(afterRound2, keyWithKinds).problems;
 }
 
 export interface NewProblems {
@@ -75,6 +81,7 @@ export function findNewProblems(
   second: readonly TryProblem[],
   renaming: Renaming,
 ): NewProblems {
+  // A chart is always tried in phases. `hasPhases: false` would excuse some rules altogether.
   const classify = (problems: readonly TryProblem[]) =>
     applyAssumptions(distinct(problems), assumptions, { hasPhases: true });
   const { standing, excused } = classify(second);

@@ -14,10 +14,13 @@ export function capabilitiesOfCrd(crd: KubeObject): string[] {
     .flatMap((version) => capabilitiesOf({ group, version: getString(version, 'name'), kind }));
 }
 
+/** Leaves out the APIs that the Kubernetes release of --kubernetes-version does not have. */
 export function servedCapabilities({ cluster, settings }: Trial): string[] {
-  const release = reportedRelease(settings.kubernetesVersion);
+  const kubernetesRelease = reportedRelease(settings.kubernetesVersion);
   return cluster
     .resources()
-    .filter(({ group, version, kind }) => release.serves(apiVersionOf(group, version), kind))
+    .filter(({ group, version, kind }) =>
+      kubernetesRelease.serves(apiVersionOf(group, version), kind),
+    )
     .flatMap(capabilitiesOf);
 }

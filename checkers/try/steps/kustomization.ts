@@ -30,10 +30,11 @@ export async function renderWithPositions(
   temporaryDirectory: string,
   signal: AbortSignal | undefined,
 ): Promise<SourceManifest[]> {
-  // The rendering below reports what is wrong with a kustomization.
-  const pending = findPositions(path, temporaryDirectory, signal).catch(() => undefined);
-  const manifests = await renderKustomization(path, signal).finally(() => pending);
-  const positions = await pending;
+  // An error is ignored here, because the plain rendering reports what is wrong with a kustomization.
+  const pendingPositions = findPositions(path, temporaryDirectory, signal).catch(() => undefined);
+  // The two run in parallel. `finally` waits for the other process even if this rendering fails.
+  const manifests = await renderKustomization(path, signal).finally(() => pendingPositions);
+  const positions = await pendingPositions;
   const fallback = { file: findKustomizationFile(path) ?? path };
   return manifests.map((it) => ({ ...it, position: positions?.get(keyOf(it.object)) ?? fallback }));
 }
@@ -53,9 +54,9 @@ async function findPositions(
   for (const { object } of await renderKustomization(wrapper, signal)) {
     const text = getString(object, 'metadata', 'annotations', originAnnotation);
     const origin = readDocuments(Buffer.from(text))[0]?.value;
-    // The path of an object from a remote base is one in that repository.
+    // An origin with `repo` is in a remote base, so there is no local file to name.
     if (!isJsonObject(origin) || 'repo' in origin) continue;
-    // A generated object has the kustomization that configures its generator.
+    // A generated object has no `path`. `configuredIn` names the file that declares its generator.
     const file = resolve(wrapper, getString(origin, 'path') || getString(origin, 'configuredIn'));
     const documents =
       documentsByFile.get(file) ?? fallBackOnError([], () => readDocuments(readFileSync(file)));

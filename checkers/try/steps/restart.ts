@@ -21,6 +21,7 @@ export function findRestartObstacle(
   if (getBool(object, 'spec', 'paused')) return 'it is paused';
   if (getString(object, 'spec', 'updateStrategy', 'type') === 'OnDelete')
     return 'its strategy is OnDelete';
+  // A DaemonSet has no `spec.replicas`, so its status gives the number of Pods.
   const replicas =
     getOptionalInt(object, 'spec', 'replicas') ??
     getInt(object, 'status', 'desiredNumberScheduled');

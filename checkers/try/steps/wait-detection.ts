@@ -11,14 +11,17 @@ import type { RecordedRequest } from '../../recorder.js';
 import { isHelmRequest, isRead } from '../history.js';
 
 export const pollIntervalMs = 20;
-/** A longer gap between two polls means that the event loop was blocked, not that the client was quiet. */
-const maxGapMs = 2 * pollIntervalMs;
+/**
+ * One poll adds at most this much quiet time. A longer gap since the previous poll means that this
+ * process was busy, and not that the command was quiet.
+ */
+const maxQuietMsPerPoll = 2 * pollIntervalMs;
 /**
  * How long a command must be quiet before an inspection. A client that has just opened a watch is
  * waiting. Any other may only be throttling its requests.
  */
 const minQuietMs = { afterWatch: 40, otherwise: 500 };
-/** This is longer than the two seconds between the polls of Helm 3. */
+/** Helm 3 reads the objects every two seconds, so it gets one more look before it is stopped. */
 const maxBlockedMs = 2500;
 
 type Request = Pick<RecordedRequest, 'verb' | 'userAgent'>;
@@ -31,7 +34,7 @@ interface Wait {
   readonly inspectedAtCount: number | undefined;
   /** Whether that inspection found Helm waiting for something that time does not change. */
   readonly isBlocked: boolean;
-  /** The quiet time while it was blocked. Reads do not reset it, because Helm 3 keeps polling. */
+  /** The quiet time while it was blocked. Reads do not reset it, because Helm 3 keeps reading. */
   readonly blockedMs: number;
 }
 
@@ -43,6 +46,7 @@ export interface WaitState {
   readonly wait: Wait;
 }
 
+/** What drive.ts has observed in one pass of its loop. */
 export interface Poll {
   /** The time of a monotonic clock. */
   readonly nowMs: number;
@@ -81,7 +85,7 @@ export const initialWaitState = (nowMs: number): WaitState => ({
 
 export function afterPoll(previous: WaitState, poll: Poll): WaitState {
   const { nowMs, newRequests, isRunnable } = poll;
-  const elapsedMs = Math.min(nowMs - previous.polledAtMs, maxGapMs);
+  const elapsedMs = Math.min(nowMs - previous.polledAtMs, maxQuietMsPerPoll);
   const lastRequest = newRequests.at(-1) ?? previous.lastRequest;
   // A command that has not used the cluster yet cannot be waiting for it.
   const isQuiet = lastRequest !== undefined && newRequests.length === 0 && !isRunnable;
@@ -94,10 +98,11 @@ export function afterPoll(previous: WaitState, poll: Poll): WaitState {
 
 export function chooseAction({ lastRequest, quietMs, wait }: WaitState, poll: Poll): WaitAction {
   if (wait.blockedMs >= maxBlockedMs) return 'stop';
-  const neededMs = lastRequest?.verb === 'watch' ? minQuietMs.afterWatch : minQuietMs.otherwise;
+  const requiredQuietMs =
+    lastRequest?.verb === 'watch' ? minQuietMs.afterWatch : minQuietMs.otherwise;
   // Until the next request, another inspection would show the same.
-  const isInspected = wait.inspectedAtCount === poll.requestCount;
-  return quietMs >= neededMs && !isInspected ? 'inspect' : 'keep-polling';
+  const isUnchangedSinceInspection = wait.inspectedAtCount === poll.requestCount;
+  return quietMs >= requiredQuietMs && !isUnchangedSinceInspection ? 'inspect' : 'keep-polling';
 }
 
 export function afterInspection(state: WaitState, inspection: Inspection): WaitState {

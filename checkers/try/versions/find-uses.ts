@@ -14,7 +14,7 @@ export interface Use {
   readonly feature: Feature;
   /** The field, such as `spec.containers[0].resizePolicy`. It is empty for a kind. */
   readonly path: string;
-  /** Names the use in a message such as `1.32 drops spec.hostUsers`, after the verb. */
+  /** Names the use in a message: the `spec.hostUsers` of `1.32 drops spec.hostUsers`. */
   readonly subject: string;
   /**
    * `effective` if the value changes behavior, `no-effect` if it asks for what a cluster does
@@ -39,14 +39,17 @@ export function findUses({ apiVersion, kind }: KindRef, object: JsonObject): Use
       content: 'effective',
     });
   // A write to the object itself does not set its status.
-  return uses.concat(finder.find(schemaName, { ...object, status: undefined }).map(describe));
+  return uses.concat(finder.find(schemaName, { ...object, status: undefined }).map(toUse));
 }
 
-function describe({ feature, path, value, description }: FoundUse): Use {
-  // The feature is either something within the field, such as a certain value, or the field itself.
+function toUse({ feature, path, value, description }: FoundUse): Use {
+  // A feature within a field is either a certain value, or CEL with a `description` such as `the CEL
+  // function isIP()`.
   const partOfField = feature.value === undefined ? description : JSON.stringify(value);
   if (partOfField !== undefined)
     return { feature, path, subject: `${partOfField} in ${path}`, content: 'effective' };
+  // The feature is the field itself.
+  if (isEmpty(value)) return { feature, path, subject: path, content: 'empty' };
   const content = value === feature.noEffect ? 'no-effect' : 'effective';
-  return { feature, path, subject: path, content: isEmpty(value) ? 'empty' : content };
+  return { feature, path, subject: path, content };
 }
