@@ -31,8 +31,8 @@ const escapeText = (text: string): string =>
 
 const characterReference = (character: string): string => `&#${character.charCodeAt(0)};`;
 
-/** A parser would read a literal tab or line break in an attribute as a space. */
-const attributes = (values: Record<string, string | number>): string =>
+/** Tabs and line breaks are escaped too, because a parser reads them as spaces in an attribute. */
+const formatAttributes = (values: Record<string, string | number>): string =>
   Object.entries(values)
     .map(([name, value]) => ` ${name}="${escapeText(String(value))}"`)
     .join('')
@@ -40,25 +40,29 @@ const attributes = (values: Record<string, string | number>): string =>
 
 const seconds = (ms = 0): string => (ms / 1000).toFixed(3);
 
-/** Jenkins' schema allows `skipped` on `<testsuite>`, but not on `<testsuites>`. */
-function totals(name: string, cases: readonly JUnitCase[], hasSkipped = true): string {
+/** Returns the start tag of a suite, or of the list of all suites, with the totals of its cases. */
+function formatStartTag(element: 'testsuite' | 'testsuites', { name, cases }: JUnitSuite): string {
   const count = (type: string): number =>
     cases.filter((testCase) => testCase.outcome?.type === type).length;
-  return attributes({
+  const totals = formatAttributes({
     name,
     tests: cases.length,
     failures: count('failure'),
     errors: count('error'),
-    ...(hasSkipped && { skipped: count('skipped') }),
+    // Jenkins' schema does not allow `skipped` on `<testsuites>`.
+    ...(element === 'testsuite' && { skipped: count('skipped') }),
     time: seconds(cases.reduce((sum, { durationMs = 0 }) => sum + durationMs, 0)),
   });
+  return `<${element}${totals}>`;
 }
 
 function formatCase(classname: string, { name, outcome, output, durationMs }: JUnitCase): string[] {
-  const lines = [`    <testcase${attributes({ classname, name, time: seconds(durationMs) })}>`];
+  const lines = [
+    `    <testcase${formatAttributes({ classname, name, time: seconds(durationMs) })}>`,
+  ];
   if (outcome !== undefined) {
     const { type, message, details = message } = outcome;
-    lines.push(`      <${type}${attributes({ message })}>${escapeText(details)}</${type}>`);
+    lines.push(`      <${type}${formatAttributes({ message })}>${escapeText(details)}</${type}>`);
   }
   if (output) lines.push(`      <system-out>${escapeText(output)}</system-out>`);
   return [...lines, '    </testcase>'];
@@ -79,9 +83,9 @@ export function formatJUnit(name: string, suites: readonly JUnitSuite[]): string
   const allCases = suites.flatMap(({ cases }) => cases);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites${totals(name, allCases, false)}>`,
+    formatStartTag('testsuites', { name, cases: allCases }),
     ...suites.flatMap((suite) => [
-      `  <testsuite${totals(suite.name, suite.cases)}>`,
+      `  ${formatStartTag('testsuite', suite)}`,
       ...withUniqueNames(suite.cases).flatMap((each) => formatCase(suite.name, each)),
       '  </testsuite>',
     ]),

@@ -16,7 +16,7 @@ export interface UnknownKind extends GroupKind {
   readonly hasNamespace?: boolean | undefined;
 }
 
-/** Marks the CRDs that frontdesk has made up. */
+/** Marks the objects that frontdesk has made up, such as these CRDs. */
 export const standInAnnotation = 'frontdesk.test/stand-in';
 
 /**
@@ -34,7 +34,7 @@ export function findUnknownKinds(
   const found = new Map<string, UnknownKind>();
   for (const object of objects) {
     const { group, kind } = groupKindOf(object);
-    if (knownGroups.has(group) || isMisspelled({ group, kind }, served)) continue;
+    if (knownGroups.has(group) || hasMisspelledGroup({ group, kind }, served)) continue;
     const key = `${group}/${kind}`;
     const version = object.apiVersion.slice(group.length + 1);
     const earlier = found.get(key);
@@ -46,7 +46,7 @@ export function findUnknownKinds(
 }
 
 /** `rbac.k8s.io` for a Role is a mistake, but `serving.knative.dev` for a Service is not. */
-function isMisspelled({ group, kind }: GroupKind, served: readonly GroupKind[]): boolean {
+function hasMisspelledGroup({ group, kind }: GroupKind, served: readonly GroupKind[]): boolean {
   // The group of a CRD must contain a dot.
   if (!group.includes('.')) return true;
   return served.some((other) => {
@@ -54,13 +54,14 @@ function isMisspelled({ group, kind }: GroupKind, served: readonly GroupKind[]):
     if (closestTo(group, [other.group]) !== undefined) return true;
     // A group is probably a wrong guess at the right one if each of its parts resembles a part of
     // that group or a usual suffix, as in `apps.k8s.io` for `apps`.
-    const labels = [...other.group.split('.'), 'core', 'k8s', 'kubernetes', 'io'];
-    return group.split('.').every((label) => closestTo(label, labels) !== undefined);
+    const plausibleParts = [...other.group.split('.'), 'core', 'k8s', 'kubernetes', 'io'];
+    return group.split('.').every((part) => closestTo(part, plausibleParts) !== undefined);
   });
 }
 
 function scopeOf({ group, kind, hasNamespace }: UnknownKind): 'Cluster' | 'Namespaced' {
-  // The table comes first, because kustomize gives a namespace to every kind that it does not know.
+  // The scope of a well-known kind counts for more than a namespace in its manifest, because
+  // kustomize adds one to every custom resource, even to a cluster-scoped one.
   const [known] = knownProjects.flatMap(({ scopes }) => scopes?.[`${kind}.${group}`] ?? []);
   if (known !== undefined) return known;
   if (hasNamespace === true) return 'Namespaced';

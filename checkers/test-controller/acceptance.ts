@@ -45,8 +45,9 @@ const noteTypes = [
 export type WarningType = (typeof warningTypes)[number];
 export type NoteType = (typeof noteTypes)[number];
 
-/** A note of a sweep. Its type must be in the list above, so that --accept can name it. */
+/** A note in the report of a sweep, which is one invocation of test-controller. */
 export interface SweepNote extends Note {
+  /** The note's type, by which --accept names it. Each note states something that was assumed. */
   readonly assumption: NoteType;
 }
 
@@ -81,7 +82,10 @@ export function parseAcceptRules(text: string): AcceptRule[] {
   return rules.map((rule) => parseAcceptRule(rule.trim()));
 }
 
-/** A user who accepts the exits that repeat also accepts those that do not. */
+/**
+ * A rule covers its own type. One for `controller-exit` also covers the milder `exit-not-repeated`,
+ * in which the controller exited once, but not when the run was repeated.
+ */
 const coversType = (rule: AcceptRule, type: string): boolean =>
   rule.type === type || (rule.type === 'controller-exit' && type === 'exit-not-repeated');
 

@@ -1,11 +1,11 @@
 // Finds what is worth reporting about the clean runs, which perform the test scenario without a
 // fault: objects that remain after the final deletion, watched kinds that the scenario never
 // creates, and steps that ended before a polling controller had seen them. Each run has one
-// checkpoint for each step of the scenario, with the objects and the controller's requests.
+// checkpoint for each step of the scenario, with the objects and the controller's requests. The
+// `Baseline` holds all clean runs, and a "history" is the record of one object in a checkpoint.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../recorder.js';
-import type { SweepNote } from './acceptance.js';
-import type { WarningType } from './acceptance.js';
+import type { SweepNote, WarningType } from './acceptance.js';
 import type { Baseline } from './baseline.js';
 import type { Checkpoint } from './clean-step.js';
 import type { Snapshot } from './journal.js';
@@ -23,6 +23,7 @@ export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warni
   const index = steps.findLastIndex(({ isRecreation }) => isRecreation !== true);
   if (steps[index]?.action.type !== 'delete') return [];
   return baseline.runs.flatMap((run) => {
+    // Step 0 of every scenario only starts the controller.
     const afterStart = run[0]?.snapshot;
     const afterDeletion = run[index]?.snapshot;
     return afterStart && afterDeletion ? leftoversOf(afterStart, afterDeletion, baseline) : [];
@@ -46,7 +47,10 @@ function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Ba
   });
 }
 
-/** A controller that watches a kind has code for it, which a run without such an object never reaches. */
+/**
+ * Returns a note if the controller watches kinds of which no object was created or changed. It has
+ * code for those kinds, which the scenario has probably not reached.
+ */
 export function findUnwrittenKinds(baseline: Baseline): SweepNote[] {
   const written = baseline.runs
     .flat()
@@ -72,11 +76,12 @@ export function findShortSteps(
 ): SweepDiagnosis | undefined {
   for (const run of runs) {
     const requests = run.flatMap((checkpoint) => checkpoint.requests);
-    const missed = steps.find((_, index) => run[index]?.requests.length === 0);
+    const missedStep = steps.find((_, index) => run[index]?.requests.length === 0);
     const pauseMs = longestPauseMs(requests);
-    if (missed === undefined || requests.some(isWatch) || pauseMs <= quietMs) continue;
+    const pollsTooSlowly = !requests.some(isWatch) && pauseMs > quietMs;
+    if (missedStep === undefined || !pollsTooSlowly) continue;
     return {
-      message: `without any fault: ${describeStep(missed)} ended too early, before the controller had looked at it`,
+      message: `without any fault: ${describeStep(missedStep)} ended too early, before the controller had looked at it`,
       details: [
         `The controller does not watch, and pauses for up to ${seconds(pauseMs)} between two requests.`,
         `Raise --quiet-period from ${seconds(quietMs)} to more than that.`,

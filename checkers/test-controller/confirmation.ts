@@ -32,9 +32,9 @@ export type Judgement =
 
 export interface AttemptOptions {
   readonly timeoutMs: number;
-  /** Whether an earlier attempt is waiting for this one. */
+  /** Whether the fault has been attempted before. A repeat goes ahead of other queued runs. */
   readonly isRepeat: boolean;
-  /** The step at which a deviation would confirm an earlier one. */
+  /** In a repeat of an attempt that deviated, the index of the step at which it did. */
   readonly confirmsIndex?: number;
   readonly onSuspicion?: ((suspicion: Suspicion) => void) | undefined;
 }
@@ -44,10 +44,11 @@ export interface ConfirmationDeps {
   readonly attempt: (planned: PlannedRun, options: AttemptOptions) => Promise<Attempt>;
   /** Starts the long run of a step, unless it has been started. */
   readonly startLongRun: (stepIndex: number) => void;
-  /** Resolves when the long run of a step has ended, and counts among the clean runs. */
+  /** Waits for the long run of a step, and adds it to the clean runs. */
   readonly addLongRun: (stepIndex: number) => Promise<void>;
   /** Is called if an attempt is discarded because of an object such as the Job of a CronJob. */
   readonly onScheduledWork: (object: string) => void;
+  /** Is called if the controller exited by itself. `isRepeated` says whether it did so again. */
   readonly onExit: (planned: PlannedRun, exit: Exit, isRepeated: boolean) => void;
   readonly onProgress: (line: string) => void;
   /** Whether the long run and the repeat may start before it is certain that they are needed. */
@@ -61,6 +62,7 @@ interface AttemptContext {
   readonly timeoutMs: number;
   /** The number of attempts before the current one. */
   earlierAttempts: number;
+  /** Defined once an attempt has passed in which the controller exited by itself. */
   firstExit: Exit | undefined;
   /** The reason to report if no attempt decides the result. */
   lastError: InconclusiveError;
@@ -71,22 +73,26 @@ type Decision = Judgement | { readonly result: 'undecided' };
 const undecided: Decision = { result: 'undecided' };
 
 const maxAttempts = 4;
-/** The first attempts aim at exactly the planned request. Later ones use `atFirstRequest`. */
+/** After this many attempts, the fault is aimed less exactly: see `aimAtFirstRequest`. */
 const exactAttempts = 2;
-/** Only the first attempts are discarded if a schedule, as of a CronJob, may explain the result. */
+/**
+ * In this many attempts, a deviation is discarded if a schedule, as of a CronJob, may explain it.
+ */
 const discardableAttempts = 2;
 /** A deviation that none of this many repeats shows again is inconclusive. */
 const maxRepeats = 3;
-/** The timeout for confirming a deviation that has already outlasted the full timeout. */
-const repeatTimeoutMs = 5000;
+/**
+ * If an attempt waits the full timeout for the controller to recover, its repeats wait only this.
+ */
+const shortTimeoutMs = 5000;
 
 export class Confirmation {
   readonly #deps: ConfirmationDeps;
   /**
-   * Whether a repeat has shown a deviation again, by a signature of its step and differences. Other
-   * runs with the same signature share the result.
+   * The result of the first repeat of each deviation. Faults that cause the same differences at the
+   * same step have the same `signature`, and share that repeat.
    */
-  readonly #repeats = new Map<string, Promise<boolean>>();
+  readonly #repeatsBySignature = new Map<string, Promise<boolean>>();
 
   constructor(deps: ConfirmationDeps) {
     this.#deps = deps;
@@ -101,7 +107,7 @@ export class Confirmation {
       lastError: new InconclusiveError('no attempt was decisive'),
     };
     for (; context.earlierAttempts < maxAttempts; context.earlierAttempts++) {
-      if (context.earlierAttempts === exactAttempts) context.planned = atFirstRequest(planned);
+      if (context.earlierAttempts === exactAttempts) context.planned = aimAtFirstRequest(planned);
       const decision = await this.#attempt(context);
       if (decision.result !== 'undecided') return decision;
     }
@@ -116,7 +122,7 @@ export class Confirmation {
     const attempt = await this.#deps.attempt(planned, {
       timeoutMs,
       isRepeat: earlierAttempts > 0,
-      onSuspicion: this.#deps.startsEarly ? this.#createEarlyStart(context) : undefined,
+      onSuspicion: this.#deps.startsEarly ? this.#createSuspicionHandler(context) : undefined,
     });
     switch (attempt.type) {
       case 'passed':
@@ -128,15 +134,15 @@ export class Confirmation {
     }
   }
 
-  /** Starts the runs that a deviation would need, while the attempt still waits for its timeout. */
-  #createEarlyStart({ planned, timeoutMs }: AttemptContext): (suspicion: Suspicion) => void {
+  /** The handler starts the long run and the repeat at an attempt's first suspicion. */
+  #createSuspicionHandler({ planned, timeoutMs }: AttemptContext): (suspicion: Suspicion) => void {
     let hasStarted = false;
     return (suspicion) => {
       if (hasStarted) return;
       hasStarted = true;
       if (needsLongRun(planned)) this.#deps.startLongRun(suspicion.stepIndex);
       if (!suspicion.isWarning)
-        void this.#sharedRepeat(planned, suspicion, Math.min(timeoutMs, repeatTimeoutMs));
+        void this.#startOrJoinRepeat(planned, suspicion, Math.min(timeoutMs, shortTimeoutMs));
     };
   }
 
@@ -172,35 +178,46 @@ export class Confirmation {
     const [firstDifference] = deviation.differences;
     const detail = firstDifference === undefined ? '' : ` (${firstDifference})`;
     onProgress(`Confirming ${planned.id}: ${deviation.summary}${detail}`);
-    const limitMs = deviation.hasTimedOut ? Math.min(timeoutMs, repeatTimeoutMs) : timeoutMs;
+    const repeatTimeoutMs = deviation.hasTimedOut ? Math.min(timeoutMs, shortTimeoutMs) : timeoutMs;
     // The repeat can proceed alongside the long run. `#confirm` picks up its result.
-    if (startsEarly && !deviation.isWarning) void this.#sharedRepeat(planned, deviation, limitMs);
+    if (startsEarly && !deviation.isWarning)
+      void this.#startOrJoinRepeat(planned, deviation, repeatTimeoutMs);
 
     if (needsLongRun(planned)) await addLongRun(deviation.stepIndex);
+    // This compares with the clean runs again, which now include any long run.
     const unexplained = deviation.recheck();
     if (unexplained === undefined) {
       context.lastError = new VariationError('the clean runs vary too much', deviation);
       return undecided;
     }
-    return this.#confirm(planned, unexplained, limitMs);
+    return this.#confirm(planned, unexplained, repeatTimeoutMs);
   }
 
-  /** The run cannot pass any more. It is inconclusive unless it deviates again at the same step. */
-  async #confirm(planned: PlannedRun, deviation: Deviation, limitMs: number): Promise<Judgement> {
+  /** Repeats the attempt until it deviates at the same step. Otherwise it is inconclusive. */
+  async #confirm(
+    planned: PlannedRun,
+    deviation: Deviation,
+    repeatTimeoutMs: number,
+  ): Promise<Judgement> {
     if (deviation.isWarning) return { result: 'confirmed', deviation };
-    let isRepeated = await this.#sharedRepeat(planned, deviation, limitMs);
+    let isRepeated = await this.#startOrJoinRepeat(planned, deviation, repeatTimeoutMs);
     for (let repeats = 1; repeats < maxRepeats && !isRepeated; repeats++)
-      isRepeated = await this.#repeat(planned, deviation, limitMs);
+      isRepeated = await this.#repeat(planned, deviation, repeatTimeoutMs);
     if (isRepeated) return { result: 'confirmed', deviation };
     const reason = `seen once and not again: ${deviation.summary}`;
     return judgementOf('inconclusive', new VariationError(reason, deviation));
   }
 
-  /** Repeats a run, unless a run with the same differences has been repeated. */
-  #sharedRepeat(planned: PlannedRun, suspicion: Suspicion, timeoutMs: number): Promise<boolean> {
+  /** Like `#repeat`, but reuses a repeat that has been started for the same signature. */
+  #startOrJoinRepeat(
+    planned: PlannedRun,
+    suspicion: Suspicion,
+    timeoutMs: number,
+  ): Promise<boolean> {
     const { signature } = suspicion;
-    const repeat = this.#repeats.get(signature) ?? this.#repeat(planned, suspicion, timeoutMs);
-    this.#repeats.set(signature, repeat);
+    const repeat =
+      this.#repeatsBySignature.get(signature) ?? this.#repeat(planned, suspicion, timeoutMs);
+    this.#repeatsBySignature.set(signature, repeat);
     // A repeat that was started early may never be awaited, so its rejection is handled here.
     repeat.catch(() => undefined);
     return repeat;
@@ -222,10 +239,11 @@ export class Confirmation {
 const needsLongRun = ({ type }: PlannedRun): boolean => type !== 'drift';
 
 /**
- * If the clean runs sent two updates without effect before the real one, the fault skips two. That
- * number varies, so the fault can miss its write. The returned variant of the run skips none.
+ * Returns a variant of the run whose fault strikes the first matching request. Normally, if the
+ * clean runs sent two updates without effect before the real one, the fault skips two requests.
+ * That number varies between runs, so the fault can miss its write.
  */
-function atFirstRequest(planned: PlannedRun): PlannedRun {
+function aimAtFirstRequest(planned: PlannedRun): PlannedRun {
   const { target } = planned;
   return target === undefined ? planned : { ...planned, target: { ...target, skip: 0 } };
 }

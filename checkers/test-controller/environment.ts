@@ -30,12 +30,14 @@ import { clientConfigsOf, serviceOf } from './webhooks.js';
 
 export interface Environment {
   readonly cluster: CheckedCluster;
+  /** Injects faults into the cluster's API server. */
   readonly controls: TestControls;
   readonly requestLog: RequestLog;
   /** The client that performs the steps of the test scenario. */
   readonly client: LocalClient;
   /** The controller's user name. */
   readonly user: string;
+  /** The controller's command, with its placeholders filled in. */
   readonly command: readonly string[];
   /** The command of the version to upgrade from. It is empty if there is none. */
   readonly previousCommand: readonly string[];
@@ -53,9 +55,10 @@ const certSubdirectory = 'k8s-webhook-server/serving-certs';
 export async function openEnvironment(settings: Settings): Promise<Environment> {
   const { scenario } = settings;
   const directory = await mkdtemp(join(settings.directory, 'run-'));
-  // The two commands are joined, so that a placeholder such as `{port:metrics}` gets the same port in
-  // the controller and in the old version of --upgrade-from.
-  const ports = await reservePorts([...settings.command, ...(settings.upgradeFrom ?? [])]);
+  // The controller's command and that of --upgrade-from are joined while their placeholders are
+  // filled in, so that one such as `{port:metrics}` gets the same port in both.
+  const joinedCommands = [...settings.command, ...(settings.upgradeFrom ?? [])];
+  const ports = await reservePorts(joinedCommands);
   const standIn = settings.pod && new StandIn(settings.pod, directory);
   let cluster: CheckedCluster | undefined;
   const close = async (): Promise<void> => {
@@ -73,15 +76,16 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     const controls = cluster.testControls;
     assert(controls);
     for (const rule of scenario.exec) controls.scriptExec(rule);
+    // With --as-pod, `launch` adds the container's arguments and variables to a command.
     const launch = await installSetup(cluster, settings, objects, standIn);
     const { user, kubeconfig, stepKubeconfig, certDir } = await saveCredentials(
       cluster,
       settings,
       directory,
     );
-    const bothCommands = fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir });
-    const command = bothCommands.slice(0, settings.command.length);
-    const previousCommand = bothCommands.slice(settings.command.length);
+    const filledCommands = fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir });
+    const command = filledCommands.slice(0, settings.command.length);
+    const previousCommand = filledCommands.slice(settings.command.length);
     return {
       cluster,
       controls,
@@ -156,7 +160,7 @@ async function startCluster(
   });
 }
 
-/** Adds the default namespace to the context. */
+/** Writes the kubeconfig `text` to `path`, with the default namespace added to its context. */
 async function saveKubeconfig(path: string, text: string, { namespace }: Settings): Promise<void> {
   const context = `  context:\n    namespace: ${JSON.stringify(namespace)}\n`;
   const withNamespace = text.replace('  context:\n', () => context);
@@ -175,6 +179,7 @@ async function routeWebhooks(
 ): Promise<string[]> {
   const chosenPort = ports.webhook ?? webhooks?.port;
   const urlFor = async (service: string, port: number): Promise<string> => {
+    // With --as-pod, the controller may have its own network, into which `expose` forwards a port.
     const hostPort = standIn === undefined ? port : await standIn.expose(port);
     return `${service}=https://127.0.0.1:${hostPort}`;
   };

@@ -5,6 +5,7 @@ import type { Subject } from './difference.js';
 import type { RunType } from './fault-types.js';
 import type { ControllerFindingType } from './types.js';
 
+/** The parts of a finding that decide its group. */
 export interface Symptom {
   readonly type: ControllerFindingType;
   /** The objects and fields that differ from the runs without a fault. */
@@ -29,22 +30,23 @@ export function groupByBug(symptoms: readonly Symptom[]): number[] {
 }
 
 function isSameBug(a: Symptom, b: Symptom): boolean {
-  const isAtSameWrite = a.write !== undefined && a.write === b.write;
   // If a controller keeps writing, the fields that differ are arbitrary, so only the type counts.
   if (a.type === 'never-at-rest' || b.type === 'never-at-rest') return a.type === b.type;
-  // One finding shows all the damage of the other.
-  if (covers(a.subjects, b.subjects) || covers(b.subjects, a.subjects)) return true;
+  // Every field that differs in one finding also differs in the other.
+  if (includesAll(a.subjects, b.subjects) || includesAll(b.subjects, a.subjects)) return true;
   const sharesObject = a.subjects.some(({ object }) =>
     b.subjects.some((it) => it.object === object),
   );
+  const isAtSameWrite = a.write !== undefined && a.write === b.write;
   if (isAtSameWrite) return a.type === b.type || sharesObject;
-  // A controller that does not retry the creation of an object does not retry its update either.
+  // One bug can show at several writes of an object. For example, a controller that does not retry
+  // a failed creation does not retry a failed update either.
   return sharesObject && a.type === b.type && a.fault === b.fault;
 }
 
 /** Whether `all` has each of `some`. */
-function covers(all: readonly Subject[], some: readonly Subject[]): boolean {
-  // Otherwise, a finding without subjects would match every other finding.
+function includesAll(all: readonly Subject[], some: readonly Subject[]): boolean {
+  // A finding without subjects matches only others without any, or it would join every group.
   if (some.length === 0) return all.length === 0;
   return some.every(({ object, field }) =>
     all.some((it) => it.object === object && it.field === field),

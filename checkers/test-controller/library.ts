@@ -12,17 +12,19 @@ import type { TestControllerOptions, TestControllerReport } from './types.js';
 export async function testController(
   options: TestControllerOptions,
 ): Promise<TestControllerReport> {
-  checkRequiredInput(options);
+  rejectMissingInput(options);
   const { signal, onProgress } = options;
+  // Errors name an option as it is, whereas those of the command line name its flag.
+  const nameInErrors = (option: string): string => option;
   let resolved;
   try {
-    resolved = resolveOptions(options, (option) => option);
+    resolved = resolveOptions(options, nameInErrors);
   } catch (error) {
     throw toClusterError(error);
   }
-  // The report needs the equivalent arguments for the commands that replay its runs.
+  // The report has a shell command that replays each run, so it needs the options as flags too.
   const invocation = { options: resolved, args: toArguments(options) };
-  // An abort takes precedence over the report or the error of the sweep that it has ended.
+  // After an abort, the call rejects with the signal's reason, however the sweep has ended.
   return performSweep(invocation, { signal, onProgress })
     .catch((error: unknown) => {
       throw toClusterError(error);
@@ -31,7 +33,7 @@ export async function testController(
 }
 
 /** A JavaScript caller can omit what the types require. */
-function checkRequiredInput(options: unknown): void {
+function rejectMissingInput(options: unknown): void {
   if (typeof options !== 'object' || options === null)
     throw new ClusterError(`testController expects an object, not ${formatOptionValue(options)}`);
   if (Reflect.get(options, 'command') === undefined) {

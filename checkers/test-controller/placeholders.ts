@@ -14,8 +14,9 @@ export const hasPortPlaceholder = (command: readonly string[]): boolean =>
 const reserved = new Set<number>();
 
 export interface Ports {
-  /** The command with each `{port}` replaced by a new port, and each `{port:NAME}` by one port. */
+  /** The command with its ports. Each `{port}` has its own, and equal `{port:NAME}`s share one. */
   readonly command: readonly string[];
+  /** The port of `{port:webhook}`, if the command has that placeholder. */
   readonly webhook: number | undefined;
   release(): void;
 }
@@ -35,8 +36,9 @@ export async function reservePorts(command: readonly string[]): Promise<Ports> {
     if (!named.has(placeholder)) named.set(placeholder, unused.pop());
     return String(named.get(placeholder));
   };
+  const filledCommand = command.map((word) => word.replace(portPattern, replace));
   return {
-    command: command.map((word) => word.replace(portPattern, replace)),
+    command: filledCommand,
     webhook: named.get(webhookPortPlaceholder),
     release: () => {
       for (const port of ports) reserved.delete(port);

@@ -20,11 +20,13 @@ import { defaultTimeoutMs, type Inputs } from './settings.js';
 import { checkProgram, loadSetup } from './setup.js';
 import { inShellWithArguments, needsShell } from './shell-commands.js';
 
-/** client-go renews a watch within 10 minutes. */
+/**
+ * A controller recovers from a stalled watch by renewing it, as client-go does within 10 minutes.
+ */
 const defaultStallTimeoutMs = 11 * 60_000;
 const maxDefaultParallelism = 8;
 
-/** @throws UsageError */
+/** @throws UsageError for an invalid file, conflicting options, or a program that cannot be run. */
 export async function readInputs(options: ResolvedOptions, signal?: AbortSignal): Promise<Inputs> {
   const { command, namespace, nameOf } = options;
   if (command.length === 0 || command[0] === '')
@@ -97,7 +99,8 @@ async function readScenario(
   scenario = withRulesOf(options, scenario);
   if (options.webhooks)
     scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
-  if (sample !== undefined && needsRecreation(options, scenario.steps.length))
+  const nextStepNumber = scenario.steps.length;
+  if (sample !== undefined && needsRecreation(options, nextStepNumber))
     scenario = withRecreation(scenario);
   return { scenario, samples };
 }
@@ -118,6 +121,7 @@ function chooseServiceAccount(
   if (account !== undefined)
     return { namespace: account.namespace ?? options.namespace, name: account.name };
   if (optionalPermissions.length === 0) return undefined;
+  // An optional permission is one that RBAC may deny, and it denies nothing to an administrator.
   const setting =
     options.optionalPermission.length > 0
       ? nameOf('optionalPermission')
@@ -128,22 +132,25 @@ function chooseServiceAccount(
 export function selectFaults(options: ResolvedOptions): readonly FaultType[] {
   const isPod = options.asPod !== false;
   const faults = options.faults ?? (isPod ? allFaultTypes : defaultFaultTypes);
-  // These two only extend the runs of other faults, so alone they imply the default faults.
-  const isOnlyExtension = faults.every((type) => type === 'skipped-work' || type === 'every-write');
+  // `skipped-work` and `every-write` have no runs of their own, and only extend those of other
+  // faults. If nothing else is selected, they extend the default faults.
+  const hasOnlyExtensions = faults.every(
+    (type) => type === 'skipped-work' || type === 'every-write',
+  );
   return [
     ...faults,
-    ...(isOnlyExtension ? defaultFaultTypes : []),
+    ...(hasOnlyExtensions ? defaultFaultTypes : []),
     ...(options.upgradeFrom === undefined ? [] : (['upgrade'] as const)),
   ];
 }
 
 /**
  * Whether to append a step that creates the deleted samples again. It makes the runs longer, so it
- * is added only for the faults that need it, or if --replay names it, as `3/stale-list` names step
- * 3.
- * @param stepNumber The number that the step would have.
+ * is added only for the faults that need it, or if --replay asks for a run at that step.
+ * @param stepNumber The number that the appended step would have.
  */
 function needsRecreation(options: ResolvedOptions, stepNumber: number): boolean {
+  // The ID of a run starts with its step and its fault, as in `3/stale-list`.
   const [replayedStep, replayedType] = options.replay?.split('/') ?? [];
   const types = [...selectFaults(options), replayedType];
   const isNeeded = ['recreate', 'stale-view', 'skipped-step'].some((type) => types.includes(type));
@@ -156,7 +163,7 @@ function readUpgradeCommand(options: ResolvedOptions): string[] | undefined {
     if (options.faults?.includes('upgrade') !== true) return undefined;
     throw new UsageError(`the fault upgrade needs ${options.nameOf('upgradeFrom')}`, 'upgradeFrom');
   }
-  // --as-pod appends the container's arguments to the command.
+  // The shell must pass arguments on, because --as-pod appends those of the container.
   if (needsShell(text)) return inShellWithArguments(text);
   const words = text.split(/ +/);
   checkProgram(words);
@@ -167,6 +174,7 @@ function readUpgradeCommand(options: ResolvedOptions): string[] | undefined {
  * Returns how many runs may be active at once. Concurrent controllers would compete for a fixed
  * port, so the default is 1 unless each has its own network (the sandbox of --as-pod) or the
  * command has a placeholder such as `{port}`.
+ * @throws UsageError if the webhook settings conflict with the placeholders or with --parallel.
  */
 export function chooseParallelism(
   { parallel, nameOf }: ResolvedOptions,
@@ -179,17 +187,18 @@ export function chooseParallelism(
       `{cert-dir} needs ${nameOf('webhooks')}, or a scenario with "webhooks: {}"`,
       'webhooks',
     );
-  const hasWebhooks = webhooks !== undefined || Object.keys(pod?.webhookPorts ?? {}).length > 0;
   if (webhooks?.port !== undefined && uses(webhookPortPlaceholder))
     throw new UsageError(`webhooks.port and ${webhookPortPlaceholder} cannot be combined`);
+
+  const hasWebhooks = webhooks !== undefined || Object.keys(pod?.webhookPorts ?? {}).length > 0;
   const hasFixedWebhookPort = hasWebhooks && !uses(webhookPortPlaceholder);
-  if (!hasFixedWebhookPort) {
-    const fitsMachine = Math.min(maxDefaultParallelism, 2 * availableParallelism());
-    return parallel ?? (hasPortPlaceholder(command) ? fitsMachine : 1);
+  if (hasFixedWebhookPort) {
+    if ((parallel ?? 1) === 1) return 1;
+    throw new UsageError(
+      `${nameOf('parallel')} with webhooks needs ${webhookPortPlaceholder} in the command`,
+      'parallel',
+    );
   }
-  if ((parallel ?? 1) === 1) return 1;
-  throw new UsageError(
-    `${nameOf('parallel')} with webhooks needs ${webhookPortPlaceholder} in the command`,
-    'parallel',
-  );
+  const machineLimit = Math.min(maxDefaultParallelism, 2 * availableParallelism());
+  return parallel ?? (hasPortPlaceholder(command) ? machineLimit : 1);
 }

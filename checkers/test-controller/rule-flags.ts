@@ -27,9 +27,10 @@ export function formatIgnoreRule({ kind = '*', name, field }: IgnoreRule): strin
 export function ignoreFlagFor({ object, field }: Subject): string {
   const rule = {
     kind: object.replace(/ .*/, ''),
-    // The names of some RBAC objects have colons, and a wildcard matches those too.
+    // A colon would start the FIELD, so one in a name such as `system:viewer` becomes a wildcard.
     name: nameInKey(object).replaceAll(':', '*'),
-    // A path such as `spec.rules[*] as a whole` stands for its list.
+    // A difference in a list's items is reported as `spec.rules[*] as a whole`. The rule for it
+    // names the list, `spec.rules`.
     field: field?.replace(/\[\*\] .*/, ''),
   };
   return `--ignore ${quoteArgument(formatIgnoreRule(rule))}`;
@@ -37,7 +38,9 @@ export function ignoreFlagFor({ object, field }: Subject): string {
 
 /** Parses one rule in YAML or JSON, such as `{match: {command: "pg_isready*"}, stdout: ok}`. */
 export function parseExecRule(text: string): ExecRule {
-  const documents = readDocuments(Buffer.from(text), 'the rule', () => undefined);
+  const sourceName = 'the rule';
+  const ignoreWarning = (): void => undefined;
+  const documents = readDocuments(Buffer.from(text), sourceName, ignoreWarning);
   if (documents.length !== 1) throw new Error('expected one rule, such as {stdout: ok}');
   return validateInput<ExecRule>('test-rules#execRule', documents[0]?.value);
 }

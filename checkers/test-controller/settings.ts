@@ -1,7 +1,9 @@
 // The settings of a sweep, and the errors that end one of its runs or all of it. A sweep is one
 // invocation of test-controller. It runs the controller through the steps of a scenario, first
-// without a fault (the clean runs), and then once for each fault. Its waits count idle time, in
-// which the controller could act but does not.
+// without a fault (the clean runs), and then once for each fault.
+//
+// Durations are measured in "idle time", which passes only while the controller could act but does
+// not. A slow machine therefore does not use up a timeout.
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { SweepNote } from './acceptance.js';
@@ -9,7 +11,9 @@ import type { PodPlan } from './pod/plan.js';
 import type { Scenario } from './scenario.js';
 import type { SweepDiagnosis } from './types.js';
 
-/** kopf retries a failed handler after 60 s. */
+/**
+ * This outlasts the 60 s after which kopf, a Python operator framework, retries a failed handler.
+ */
 export const defaultTimeoutMs = 70_000;
 
 export interface ServiceAccountRef {
@@ -35,11 +39,11 @@ export interface Inputs {
   readonly kubernetesVersion: string | undefined;
   readonly simulatedNodes: number;
   readonly podBehaviorFile: string | undefined;
-  /** The idle time without activity after which a step of a clean run is finished. */
+  /** A step of a clean run is finished once nothing has changed for this long (--quiet-period). */
   readonly quietMs: number;
   /** The idle time that the controller has to finish a step. */
   readonly timeoutMs: number;
-  /** The timeout after a stalled watch. */
+  /** Replaces `timeoutMs` for the fault `watch-stall`, from which recovery can take minutes. */
   readonly stallTimeoutMs: number;
 }
 
@@ -51,7 +55,7 @@ export interface Settings extends Inputs {
   readonly signal: AbortSignal;
 }
 
-/** The run cannot decide anything. In a clean run, this ends the sweep. */
+/** A run has neither passed nor failed. If it is a clean run, this ends the sweep. */
 export class InconclusiveError extends Error {
   readonly details: readonly string[];
 
@@ -71,7 +75,7 @@ export class DiagnosisError extends Error {
   }
 }
 
-/** Rethrows an error that is not a result of the sweep. */
+/** Turns either error above into the report's reason for ending early. Rethrows any other error. */
 export function diagnosisOf(error: unknown): SweepDiagnosis {
   if (error instanceof DiagnosisError) return error.diagnosis;
   if (!(error instanceof InconclusiveError)) throw error;

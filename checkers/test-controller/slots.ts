@@ -4,7 +4,7 @@
 
 /** Each parked run keeps a cluster and a controller in memory. */
 const maxParked = 32;
-const minFreeBytes = 1024 ** 3;
+const minFreeBytesToPark = 1024 ** 3;
 /**
  * No run is parked while the event loop is busier than this. Parked controllers still renew their
  * Leases, and too many would leave no time for the active runs.
@@ -13,8 +13,8 @@ const maxUtilization = 0.75;
 const utilizationWindowMs = 500;
 
 /** Only Linux is checked, because other systems do not count the file cache as available memory. */
-const hasMemory = (): boolean =>
-  process.platform !== 'linux' || process.availableMemory() > minFreeBytes;
+const hasSpareMemory = (): boolean =>
+  process.platform !== 'linux' || process.availableMemory() > minFreeBytesToPark;
 
 export class Slots {
   readonly #allowsParking: boolean;
@@ -24,7 +24,7 @@ export class Slots {
   #windowStart = performance.eventLoopUtilization();
   #isSaturated = false;
 
-  /** With one slot, runs never overlap, because they may share ports or other state. */
+  /** A count of 1 turns parking off, because the runs may then share ports and must not overlap. */
   constructor(count: number) {
     this.#freeCount = count;
     this.#allowsParking = count > 1;
@@ -58,7 +58,7 @@ export class Slots {
 
   #canPark(): boolean {
     if (!this.#allowsParking || this.#parkedCount >= maxParked) return false;
-    return this.#hasSpareTime() && hasMemory();
+    return this.#hasSpareTime() && hasSpareMemory();
   }
 
   /** Whether this process's event loop had time to spare in the last complete window. */

@@ -17,7 +17,9 @@ export interface TestControllerOptions extends FailOptions {
   readonly filename?: string | readonly string[] | undefined;
   /** A kustomization to render and install, such as `config/default`. */
   readonly kustomize?: string | undefined;
-  /** Runs the command in place of a Deployment's container. With several, give `NAMESPACE/NAME`. */
+  /**
+   * Runs the command in place of a Deployment's container. `NAMESPACE/NAME` picks the Deployment.
+   */
   readonly asPod?: boolean | string | undefined;
   /** With `asPod`, the files that an empty volume starts with, each as `VOLUME=DIRECTORY`. */
   readonly fillVolume?: string | readonly string[] | undefined;
@@ -31,7 +33,10 @@ export interface TestControllerOptions extends FailOptions {
   readonly namespace?: string | undefined;
   /** The controller's ServiceAccount, as `NAME` or `NAMESPACE/NAME`. Default: an administrator. */
   readonly serviceAccount?: string | undefined;
-  /** Default: `all` with `asPod`, and otherwise `default`. */
+  /**
+   * The faults to inject, such as `crash`, or one of the sets `default` and `all`. If omitted, it
+   * is `all` with `asPod`, and `default` without.
+   */
   readonly faults?: FaultName | readonly FaultName[] | undefined;
   /** The shell command of an older version, from which the controller takes over after each step. */
   readonly upgradeFrom?: string | undefined;
@@ -55,10 +60,11 @@ export interface TestControllerOptions extends FailOptions {
   readonly quietPeriod?: string | number | undefined;
   /** The release to serve, such as `1.32`. Default: FRONTDESK_KUBERNETES_VERSION, or else 1.36. */
   readonly kubernetesVersion?: string | undefined;
-  /** Default: 3. */
+  /** The number of Nodes in each run's cluster. Default: 3. */
   readonly simulatedNodes?: number | undefined;
+  /** A file of rules for the simulated Pods, for example that those with a certain image crash. */
   readonly podBehaviorFile?: string | undefined;
-  /** Receives each line that the command prints on stderr. */
+  /** Receives each line that `frontdesk test-controller` would print on stderr. */
   readonly onProgress?: ((line: string) => void) | undefined;
   /** Ends all runs. The call then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
@@ -80,7 +86,7 @@ export type ControllerFindingType =
 export interface Evidence {
   /** The writes and rejected requests that explain the result, oldest first. */
   readonly requests: readonly string[];
-  /** An excerpt of the controller's output. That of a finding starts with the fault. */
+  /** An excerpt of the controller's output. In a finding, it starts at the time of the fault. */
   readonly log: readonly string[];
 }
 
@@ -104,13 +110,14 @@ export interface ControllerFinding extends Evidence {
 }
 
 export interface ControllerWarning {
-  /** The name for the option `accept`, such as `drift`. */
+  /** The name by which the option `accept` refers to it, such as `drift`. */
   readonly type: string;
   readonly message: string;
+  /** The IDs of the runs in which it occurred. */
   readonly runs: readonly string[];
-  /** For an exit, the controller's last error. */
+  /** If the warning is that the controller has exited, the last error in its output. */
   readonly lastError?: string | undefined;
-  /** Whether the user has accepted it. */
+  /** Whether the option `accept` covers it. */
   readonly ignored?: boolean;
 }
 
@@ -133,14 +140,19 @@ export interface SweepRun {
 }
 
 export interface TestControllerReport extends CheckerReport {
-  /** It is also `failed` for a warning or a note, if the options say so. */
+  /**
+   * A finding makes it `failed`. So can a warning with `failOnWarning`, or a note with
+   * `failOnNote`.
+   */
   readonly result: 'passed' | 'failed' | 'inconclusive';
   readonly diagnosis: SweepDiagnosis | undefined;
   /** Why the clean runs look stuck, such as `the controller cannot connect to its Pods`. */
   readonly stuckReason?: string | undefined;
   readonly findings: readonly ControllerFinding[];
   readonly warnings: readonly ControllerWarning[];
-  /** Defined for a complete sweep with a ServiceAccount. */
+  /**
+   * What RBAC grants, but no run has used. Defined only for a complete sweep with a ServiceAccount.
+   */
   readonly unusedPermissions: readonly string[] | undefined;
   readonly runs: readonly SweepRun[];
   readonly cleanRunsDurationMs: number;

@@ -2,9 +2,12 @@
 // test scenario early. For example, `crash` lets the API server commit `create Secret default/db`,
 // holds the response, and restarts the controller.
 //
-// Each fault injects a rule into the server, performs its step, and returns. The result tells the
-// caller whether the fault has affected the controller (`hasFired`), and how long to wait before it
-// compares the state.
+// A fault injects a rule into the server, performs its step, and returns an `ActiveFault`, which
+// `expectPromptReaction` or `expectDelayedReaction` builds. It tells the caller whether the fault
+// has affected the controller (`hasFired`), and how long to wait before it compares the state.
+//
+// Waits count idle time, in which the controller could act but does not. `cleanIdleMs` is the idle
+// time that the controller's start and the step take without a fault.
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type {
   FaultAction,
@@ -30,13 +33,12 @@ import { InconclusiveError } from './settings.js';
 import { Stopwatch } from './stopwatch.js';
 
 /**
- * Injects a rule for the planned write. For the third update of a status, for example, it does so
- * once two have happened. The returned function gives undefined until the rule has affected the
- * write, and the rule from then on.
+ * Injects a rule that applies `action` to the planned write. Returns a getter for that rule, which
+ * gives undefined until the rule has fired.
  */
 function injectAtWrite(context: FaultContext, action: FaultAction): () => FaultHandle | undefined {
-  // The target is the matching request after `earlierWrites` that changed the object, and then
-  // `skip` that did not.
+  // To strike the third update of a status, the rule is injected after two `earlierWrites`. It then
+  // lets `skip` requests pass, which changed nothing in the runs without a fault.
   const { match = {}, skip = 0, earlierWrites = 0 } = context.planned.target ?? {};
   const { requestLog, user } = context.run.environment;
   const injectRule = (): FaultHandle => inject(context, action, { match, skip, times: 1 });
@@ -52,9 +54,9 @@ function injectAtWrite(context: FaultContext, action: FaultAction): () => FaultH
 
 /** Answers the write with an error, before or after it is committed. */
 export async function failWrite(context: FaultContext, action: FaultAction): Promise<ActiveFault> {
-  const appliedRule = injectAtWrite(context, action);
+  const getFiredRule = injectAtWrite(context, action);
   await context.run.perform(context.planned.step);
-  return expectDelayedReaction(context, () => appliedRule() !== undefined);
+  return expectDelayedReaction(context, () => getFiredRule() !== undefined);
 }
 
 /** Performs the step, and calls `onHeld` once, while the write is held. Returns `hasFired`. */
@@ -64,10 +66,10 @@ async function holdWrite(
   onHeld: (rule: FaultHandle) => Promise<void>,
 ): Promise<() => boolean> {
   const { run, planned } = context;
-  const appliedRule = injectAtWrite(context, { type: 'hold', at });
+  const getFiredRule = injectAtWrite(context, { type: 'hold', at });
   let hasFired = false;
   run.onTick = async (): Promise<void> => {
-    const rule = appliedRule();
+    const rule = getFiredRule();
     if (hasFired || rule === undefined) return;
     hasFired = true;
     await onHeld(rule);
@@ -127,39 +129,48 @@ async function changeResourceVersion({ environment }: Run, record: RequestRecord
 /** Starts the next step while the controller waits for the response to the write. */
 export async function overlap(context: FaultContext): Promise<ActiveFault> {
   const { run, planned, cleanIdleMs } = context;
-  const appliedRule = injectAtWrite(context, { type: 'hold', at: 'after-commit' });
-  const release = (): void => appliedRule()?.release();
-  await run.perform(planned.step, release);
-  await waitWhile(context, ({ idleMs }) => appliedRule() === undefined && idleMs < cleanIdleMs);
-  if (appliedRule() === undefined) throw new NeverFiredError();
-  await performSecondStep(context, release);
+  const getFiredRule = injectAtWrite(context, { type: 'hold', at: 'after-commit' });
+  const releaseResponse = (): void => getFiredRule()?.release();
+  // `perform` releases the response if the step is blocked, as by the controller's webhook.
+  await run.perform(planned.step, releaseResponse);
+  await waitWhile(context, ({ idleMs }) => getFiredRule() === undefined && idleMs < cleanIdleMs);
+  if (getFiredRule() === undefined) throw new NeverFiredError();
+
+  await performSecondStep(context, releaseResponse);
+  // The controller's informers get time to see the second step before the response arrives.
   await passIdleTime(context, reactionMs);
-  release();
+  releaseResponse();
+  // The controller was silent because it was held, so the wait for it to settle starts again.
   run.resetQuiet();
   return expectPromptReaction(context);
 }
 
-/** Creates the objects of a deletion again as soon as they are gone. */
+/** Performs a step that deletes objects, and creates them again as soon as they are gone. */
 export async function recreate(context: FaultContext): Promise<ActiveFault> {
   await context.run.perform(context.planned.step);
-  await performSecondStep(context, () => undefined);
+  await performSecondStep(context);
   return expectPromptReaction(context);
 }
 
 /**
- * Starts the second step as soon as the objects that the first has deleted are gone. `release` lets
- * the controller go on, if a finalizer or a webhook needs it.
+ * Performs the second of a fault's two steps. If the first was a deletion and the second is not, it
+ * waits until the objects are gone. It calls `releaseResponse` if a finalizer or a webhook needs
+ * the controller to go on.
  */
-async function performSecondStep(context: FaultContext, release: () => void): Promise<void> {
+async function performSecondStep(
+  context: FaultContext,
+  releaseResponse = (): void => undefined,
+): Promise<void> {
   const { run, planned, steps, cleanIdleMs } = context;
-  const next = steps.at(-1) ?? planned.step;
+  const secondStep = steps.at(-1) ?? planned.step;
   const stopwatch = new Stopwatch(run);
-  while (next.action.type !== 'delete' && (await isDeleting(run, planned.step))) {
+  while (secondStep.action.type !== 'delete' && (await isDeleting(run, planned.step))) {
     // A deletion that hangs shows as a difference after the second step.
     if (stopwatch.idleMs > cleanIdleMs + run.settings.timeoutMs) break;
-    release();
+    releaseResponse();
     await run.tick();
+    // A controller that is never idle would not reach the limit above. This throws in that case.
     stopwatch.checkProgress(run.settings.timeoutMs);
   }
-  await performEarly(context, next, release);
+  await performEarly(context, secondStep, releaseResponse);
 }

@@ -38,12 +38,19 @@ export interface TrySettings extends TryOptions {
   readonly command: readonly string[];
   /** Whether the project is given as `path` or `kustomize`. */
   readonly hasPath: boolean;
-  /** False if the run only installs `-f` or runs a command, without `phases` or `before`. */
+  /**
+   * Whether the run goes through phases such as `upgrade` and `drain`. It does if it has a path,
+   * `phases` or `before`. Otherwise, it only installs `-f` or runs a command.
+   */
   readonly hasPhases: boolean;
   readonly phases: readonly TryPhase[];
-  /** If set, a command may share the terminal, and writes its output to this descriptor. */
+  /**
+   * If set, the user's command may share the terminal. Its output goes to stdout (1) or stderr (2).
+   */
   readonly terminal?: 1 | 2;
-  /** Receives the output of a command in the terminal, which then writes to pipes. */
+  /**
+   * With `terminal`, receives each line of the command's output, which is piped for that purpose.
+   */
   readonly onTerminalLine?: ((line: string) => void) | undefined;
   /** The values files of `upgradeFrom`, if they are not those of `values`. */
   readonly oldValues?: readonly string[];
@@ -96,7 +103,7 @@ const optionTypes: Readonly<Record<keyof TryOptions, OptionType>> = {
 
 /** @throws UsageError for an unknown, invalid or conflicting option. */
 export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySettings {
-  checkTypes(options);
+  rejectWrongTypes(options);
   const parse = <T>(option: keyof TryOptions, text: string, parser: (text: string) => T): T => {
     try {
       return parser(text);
@@ -113,9 +120,10 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
       `nothing to try: give ${nameOf('path')}, ${nameOf('filename')} or ${nameOf('command')}`,
     );
   const hasPhases = hasPath || (options.before ?? options.phases) !== undefined;
-  const chosen = options.phases?.map((name) => parse('phases', name, oneOf(...allPhases)));
-  const phases = choosePhases(options, chosen ?? (hasPhases ? 'all' : []), nameOf);
-  checkCombinations(options, phases, nameOf);
+  const givenPhases = options.phases?.map((name) => parse('phases', name, oneOf(...allPhases)));
+  const defaultPhases = hasPhases ? 'all' : [];
+  const phases = choosePhases(options, givenPhases ?? defaultPhases, nameOf);
+  rejectInvalidCombinations(options, phases, nameOf);
   const duration = typeof timeout === 'number' ? `${timeout}ms` : timeout;
   return {
     ...options,
@@ -144,7 +152,8 @@ function choosePhases(
   wanted: readonly TryPhase[] | 'all',
   nameOf: OptionNamer,
 ): TryPhase[] {
-  // Only the user knows how to upgrade or remove what a command has installed.
+  // Only the user knows how to upgrade or remove what a command has installed. With `before`, which
+  // installs the old version, the command itself is the upgrade.
   const impossible: TryPhase[] = [];
   if (command.length > 0) impossible.push('uninstall');
   if (command.length > 0 && before === undefined) impossible.push('upgrade');
@@ -181,7 +190,7 @@ export const chartOptions: readonly OptionName[] = [
 ];
 
 /** Rejects the options that would have no effect, and paths that do not exist. */
-function checkCombinations(
+function rejectInvalidCombinations(
   options: TryOptions,
   phases: readonly TryPhase[],
   nameOf: OptionNamer,
@@ -207,14 +216,14 @@ function checkCombinations(
   const isOldVersionChart = upgradeFrom !== undefined && formatOf(upgradeFrom) === 'chart';
   if (isChart !== isOldVersionChart)
     rejectIfGiven(['upgradeFrom'], `must be a chart if ${nameOf('path')} is one, and only then`);
-  checkValues(options, nameOf);
+  rejectInvalidHelmValues(options, nameOf);
 }
 
 /** Returns `a.b` and `c` for `a.b=1,c=2`. */
 const keysOf = (assignments: TryOptions['set']): string[] =>
   listOf(assignments).flatMap((list) => list.match(/(?<=^|,)[^,=]+(?==)/g) ?? []);
 
-function checkValues(options: TryOptions, nameOf: OptionNamer): void {
+function rejectInvalidHelmValues(options: TryOptions, nameOf: OptionNamer): void {
   const files = valuesFilesOf(options.values, options.upgradeValues);
   const missing = files.find((file) => !isUrl(file) && !isStandardInput(file) && !existsSync(file));
   if (missing !== undefined) throw new UsageError(`${missing} does not exist`);
@@ -232,7 +241,7 @@ function checkValues(options: TryOptions, nameOf: OptionNamer): void {
     );
 }
 
-function checkTypes(options: unknown): void {
+function rejectWrongTypes(options: unknown): void {
   if (typeof options !== 'object' || options === null)
     throw new UsageError(`tryInstall expects an options object, not ${formatOptionValue(options)}`);
   checkOptionTypes(options, optionTypes);

@@ -81,7 +81,7 @@ export const hasSucceeded = ({ object }: Entry): boolean =>
 export const hasFailed = ({ object }: Entry): boolean =>
   hasCondition(object, 'Failed') || getString(object, 'status', 'phase') === 'Failed';
 
-/** The types that `Workloads` reads. */
+/** The kinds of object that a snapshot must have for the class `Workloads` below. */
 export const readinessTypes = [...Object.keys(progressByKind), 'Event'];
 
 function progressOf({ type, object }: Entry): Progress | undefined {
@@ -93,17 +93,17 @@ function progressOf({ type, object }: Entry): Progress | undefined {
 /** The workloads, Pods and Warning Events of a cluster. */
 export class Workloads {
   readonly #history: History;
-  readonly #dependents = new Map<string, Entry[]>();
-  readonly #events = new Map<string, Event[]>();
+  readonly #dependentsByOwnerUid = new Map<string, Entry[]>();
+  readonly #warningsByUid = new Map<string, Event[]>();
 
   constructor(history: History) {
     this.#history = history;
     for (const entry of Object.keys(progressByKind).flatMap((kind) => history.list(kind)))
-      append(this.#dependents, controllerOf(entry.object)?.uid, entry);
+      append(this.#dependentsByOwnerUid, controllerOf(entry.object)?.uid, entry);
     for (const { object } of history.list('Event')) {
       // Safe because the list holds Events.
       const event = object as Event;
-      if (event.type === 'Warning') append(this.#events, event.involvedObject.uid, event);
+      if (event.type === 'Warning') append(this.#warningsByUid, event.involvedObject.uid, event);
     }
   }
 
@@ -116,9 +116,13 @@ export class Workloads {
     return { ...progress, reasons: [...new Set(related.flatMap((each) => this.#explain(each)))] };
   }
 
-  /** Adds what the entry controls, at any depth. A deleted object counts only if its owner is gone. */
+  /**
+   * Returns the entry and all that it controls, such as a Deployment, its ReplicaSets and their
+   * Pods. Deleted dependents are left out, unless the owner is gone too and they explain its last
+   * state.
+   */
   #withDependents(entry: Entry): Entry[] {
-    const dependents = (this.#dependents.get(entry.object.metadata.uid) ?? []).filter(
+    const dependents = (this.#dependentsByOwnerUid.get(entry.object.metadata.uid) ?? []).filter(
       ({ isGone }) => entry.isGone || !isGone,
     );
     return [entry, ...dependents.flatMap((each) => this.#withDependents(each))];
@@ -137,7 +141,7 @@ export class Workloads {
   }
 
   #latestWarningOf({ metadata }: AnyObject): string | undefined {
-    const latest = (this.#events.get(metadata.uid) ?? [])
+    const latest = (this.#warningsByUid.get(metadata.uid) ?? [])
       // The simulated kubelet's MissingReference Event is about a Pod that starts anyway.
       .filter(({ reason }) => reason !== 'MissingReference')
       .sort((a, b) => (a.lastTimestamp ?? '').localeCompare(b.lastTimestamp ?? ''))
@@ -155,7 +159,10 @@ export class ReadinessTracker {
     return [...this.byUid.values()].every(({ ready }) => ready);
   }
 
-  /** Progress is a status that a workload has not had before, so a crash loop does not count. */
+  /**
+   * Updates `byUid` from a new snapshot. `hasProgressed` is true if a workload has a status that it
+   * has not had before, so a crash loop does not count.
+   */
   update(history: History): { hasProgressed: boolean } {
     const workloads = new Workloads(history);
     const seenCount = this.#seenStates.size;

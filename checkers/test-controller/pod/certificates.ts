@@ -2,7 +2,7 @@
 // install a controller. Each Certificate becomes a Secret
 // (https://cert-manager.io/docs/usage/certificate), and the CA goes to the webhooks that ask for it
 // (https://cert-manager.io/docs/concepts/ca-injector).
-import { generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';
+import { generateKeyPairSync, type KeyObject, type KeyPairKeyObjectResult } from 'node:crypto';
 import {
   getObject,
   getOrCreateObject,
@@ -34,7 +34,7 @@ const ignoredFields = [
   'secretTemplate',
 ];
 
-/** One CA takes the place of all issuers. */
+/** Whether this file does the work for a kind. A single CA takes the place of all issuers. */
 export const isEmulatedKind = ({ group, kind }: { group: string; kind: string }): boolean =>
   group === 'cert-manager.io' && ['Certificate', 'Issuer', 'ClusterIssuer'].includes(kind);
 
@@ -42,8 +42,9 @@ const isCertificate = ({ apiVersion, kind }: KubeObject): boolean =>
   kind === 'Certificate' && apiVersion.startsWith('cert-manager.io/');
 
 /**
- * Returns the Secrets that the objects lack. In the objects themselves, it sets the CA bundles and
- * fills the Secrets that are only placeholders. A Secret that has a certificate stays as it is.
+ * Issues each Certificate among `objects`, and returns the new Secrets. It also changes `objects`:
+ * webhooks get their CA bundle, and a Secret that is already there gets the certificate, unless it
+ * has one.
  */
 export function issueCertificates(objects: readonly KubeObject[]): KubeObject[] {
   const newSecrets: KubeObject[] = [];
@@ -62,7 +63,7 @@ export function issueCertificates(objects: readonly KubeObject[]): KubeObject[] 
       newSecrets.push(secret);
     }
     ca ??= createCa(caName, validity(systemTimeMs(), validDays));
-    Object.assign(getOrCreateObject(secret, 'stringData'), issue(certificate, ca));
+    Object.assign(getOrCreateObject(secret, 'stringData'), createSecretData(certificate, ca));
     for (const object of objects.filter((it) => asksForCa(it, certificate)))
       for (const config of clientConfigsOf(object))
         config['caBundle'] = Buffer.from(ca.certificate).toString('base64');
@@ -85,22 +86,21 @@ function asksForCa(
   );
 }
 
-/** Returns the data of the Certificate's Secret. */
-function issue(certificate: KubeObject, ca: KeyPair): Record<string, string> {
+/**
+ * cert-manager's default encoding, which it calls PKCS1, is the traditional one of each key type.
+ */
+function chooseKeyEncoding(spec: JsonObject, key: KeyObject): 'pkcs1' | 'sec1' | 'pkcs8' {
+  if (getString(spec, 'privateKey', 'encoding') === 'PKCS8') return 'pkcs8';
+  if (key.asymmetricKeyType === 'rsa') return 'pkcs1';
+  return key.asymmetricKeyType === 'ec' ? 'sec1' : 'pkcs8';
+}
+
+function createSecretData(certificate: KubeObject, ca: KeyPair): Record<string, string> {
   const spec = getObject(certificate, 'spec') ?? {};
   const commonName = getString(spec, 'commonName') || (certificate.metadata.name ?? '');
   const usages = getStrings(spec, 'usages');
   const { publicKey, privateKey } = keyPairOf(certificate);
-  // cert-manager's default encoding, which it calls PKCS1, is the traditional one of each key type.
-  const traditional = { rsa: 'pkcs1', ec: 'sec1' } as const;
-  const { asymmetricKeyType: keyType } = privateKey;
-  const isTraditional =
-    getString(spec, 'privateKey', 'encoding') !== 'PKCS8' &&
-    (keyType === 'rsa' || keyType === 'ec');
-  const key = privateKey.export({
-    format: 'pem',
-    type: isTraditional ? traditional[keyType] : 'pkcs8',
-  });
+  const key = privateKey.export({ format: 'pem', type: chooseKeyEncoding(spec, privateKey) });
   const signed = signPublicKey(ca, caName, {
     subject: { commonName, organizations: getStrings(spec, 'subject', 'organizations') },
     hosts: [...getStrings(spec, 'dnsNames'), ...getStrings(spec, 'ipAddresses'), commonName],
@@ -144,10 +144,12 @@ function generateKeyPair(options: JsonObject): KeyPairKeyObjectResult {
 export function findCertificateLimits(objects: readonly KubeObject[]): string[] {
   return objects.filter(isCertificate).flatMap((certificate) => {
     const spec = getObject(certificate, 'spec') ?? {};
-    const usages = getStrings(spec, 'usages').filter((usage) => !isSupportedUsage(usage));
+    const unsupportedUsages = getStrings(spec, 'usages').filter(
+      (usage) => !isSupportedUsage(usage),
+    );
     const ignored = [
       ...ignoredFields.filter((field) => spec[field] !== undefined),
-      ...usages.map((usage) => `the usage "${usage}"`),
+      ...unsupportedUsages.map((usage) => `the usage "${usage}"`),
     ];
     if (ignored.length === 0) return [];
     return `Certificate ${certificate.metadata.name ?? ''} is issued without ${ignored.join(', ')}`;

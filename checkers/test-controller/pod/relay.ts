@@ -1,15 +1,18 @@
-// Copies connections from one socket to another. Unix sockets carry them across a network namespace.
+// A relay listens on one address, and forwards each connection to another. With --as-pod, the
+// controller can have its own network namespace, which only a Unix socket can cross. It then
+// reaches the API server through two relays: from TCP to a Unix socket, and from there to TCP.
 import { once, setMaxListeners } from 'node:events';
 import { connect, createServer, type ListenOptions, type NetConnectOpts } from 'node:net';
 
 export interface Relay {
-  /** Zero for a Unix socket. */
+  /** The TCP port on which it listens, or 0 if it listens on a Unix socket. */
   readonly port: number;
   close(): void;
 }
 
 export async function startRelay(from: ListenOptions, to: NetConnectOpts): Promise<Relay> {
   const closed = new AbortController();
+  // Each open connection adds a listener, so their number has no limit.
   setMaxListeners(0, closed.signal);
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
     const upstream = connect({ ...to, allowHalfOpen: true, noDelay: true });

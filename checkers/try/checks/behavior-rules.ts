@@ -16,6 +16,7 @@ export function* checkBehaviorRules(
   rules: readonly Rule[],
   history: History,
 ): Iterable<TryProblem> {
+  // A CronJob may not have started a Pod yet, so `podOf` gives its template.
   const entries = [...history.list('Pod'), ...history.list('CronJob')];
   const pods = entries.flatMap((entry) => podOf(entry) ?? []);
   for (const [index, rule] of rules.entries()) {
@@ -40,11 +41,11 @@ function explainUnusedRule(rule: Rule, pods: readonly Pod[]): string | undefined
     .flatMap((pod) => allContainersOf(pod).filter((it) => matchesRule(rule, pod, it)))
     .map(({ name }) => name);
   if (matchedNames.length === 0) return `matched no Pod${explainNoMatch(rule, pods)}`;
-  const unknown = rule.behaviors
+  const unmatchedName = rule.behaviors
     .flatMap(({ container }) => container ?? [])
     .find((name) => !matchedNames.includes(name));
-  if (unknown === undefined) return undefined;
-  return `matched no container named "${unknown}"${suggest(unknown, matchedNames, 'there are')}`;
+  if (unmatchedName === undefined) return undefined;
+  return `matched no container named "${unmatchedName}"${suggest(unmatchedName, matchedNames, 'there are')}`;
 }
 
 /** Returns a message suffix with the likely mistake in the rule's namespace or image. */
@@ -57,5 +58,9 @@ function explainNoMatch({ namespace, image }: Rule, pods: readonly Pod[]): strin
   return suggestIfAbsent(namespace, namespaces) || suggestIfAbsent(image, images);
 }
 
+/**
+ * Returns a suffix such as `; did you mean "web"?` if `values` has only a similar value, or else
+ * ''.
+ */
 const suggestIfAbsent = (value: string | undefined, values: readonly string[]): string =>
   value === undefined || values.includes(value) ? '' : suggest(value, values);

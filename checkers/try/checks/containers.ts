@@ -48,13 +48,14 @@ function explainImage(container: Container): string | undefined {
 
 function explainConfig(pod: Pod, container: Container): string | undefined {
   const { runAsNonRoot, runAsUser } = { ...pod.spec.securityContext, ...container.securityContext };
-  // The kubelet's own message for this names a single Pod.
+  // `checkConfig` finds this too, but its message names one Pod, and `pod` may be only a template.
   if (runAsNonRoot === true && runAsUser === 0) return 'runAsUser is 0, but runAsNonRoot is true';
   return checkConfig(pod, container, environmentOf(pod, container));
 }
 
 function explainMemoryLimit({ name, resources }: Container): string | undefined {
-  // The kubelet's check covers several fields, so it gets only the one in question.
+  // `checkStart` covers both the memory limit and `workingDir`, so it gets only the one in
+  // question.
   if (checkStart({ name, resources }) === undefined) return undefined;
   const memory = resources?.limits?.['memory'] ?? '';
   // `512` means bytes, and `512m` means thousandths of a byte.
@@ -95,9 +96,10 @@ export function* checkHandlers({ pod }: Subject): Iterable<TryProblem> {
 }
 
 /** See https://kubernetes.io/docs/tasks/administer-cluster/sysctl-cluster/#safe-and-unsafe-sysctls. */
-export function* checkSysctls({ pod }: Subject, minor: number): Iterable<TryProblem> {
+export function* checkSysctls({ pod }: Subject, kubernetesMinor: number): Iterable<TryProblem> {
   for (const { name } of pod?.spec.securityContext?.sysctls ?? []) {
-    if (safeSysctlsOf(minor).has(name.replaceAll('/', '.'))) continue;
+    // A name may be written with slashes, as in `net/ipv4/tcp_syncookies`.
+    if (safeSysctlsOf(kubernetesMinor).has(name.replaceAll('/', '.'))) continue;
     const message = `a kubelet rejects the Pod with SysctlForbidden unless --allowed-unsafe-sysctls includes ${name}`;
     yield { rule: 'unsafe-sysctl', message };
   }

@@ -15,37 +15,42 @@ const hasFalseCondition = (object: AnyObject, event: AnyObject): boolean =>
     ({ status, reason }) => status === 'False' && reason === event['reason'],
   );
 
-/** Marks the kinds whose Events this rule never reports. */
-const coveredByReadiness = (): boolean => false;
-
 /**
- * Decides from an object's state whether a Warning Event still applies. The Events of workloads and
- * their Pods are left to the readiness check: they explain a failure, and are otherwise resolved.
+ * The Events of workloads are left to the readiness check. It quotes them if the workload is not
+ * ready, and otherwise their problem has been resolved.
  */
-const appliesByType: Readonly<Record<string, (object: AnyObject, event: AnyObject) => boolean>> = {
-  DaemonSet: coveredByReadiness,
-  Deployment: coveredByReadiness,
+const neverReported = (): boolean => false;
+
+/** Decides from an object's state whether a Warning Event about it still applies. */
+const stillAppliesByKind: Readonly<
+  Record<string, (object: AnyObject, event: AnyObject) => boolean>
+> = {
+  DaemonSet: neverReported,
+  Deployment: neverReported,
   HorizontalPodAutoscaler: hasFalseCondition,
-  Job: coveredByReadiness,
+  Job: neverReported,
   PersistentVolume: (volume) => getString(volume, 'status', 'phase') === 'Failed',
   PersistentVolumeClaim: (claim) => getString(claim, 'status', 'phase') !== 'Bound',
+  // The readiness check covers Pods too, but a Pod that cannot be resized stays ready.
   Pod: (pod, { reason }) =>
     conditionsOf(pod).some(({ type }) => type === 'PodResizePending') &&
     reason === 'ResizeInfeasible',
   PodDisruptionBudget: (budget, { reason }) =>
     reason === 'UnmanagedPods' ||
     conditionsOf(budget).some((each) => each['reason'] === 'SyncFailed'),
-  ReplicaSet: coveredByReadiness,
-  ReplicationController: coveredByReadiness,
+  ReplicaSet: neverReported,
+  ReplicationController: neverReported,
   Service: (service, { reason }) =>
     reason === 'SyncLoadBalancerFailed' &&
     getObjects(service, 'status', 'loadBalancer', 'ingress').length === 0,
-  StatefulSet: coveredByReadiness,
+  StatefulSet: neverReported,
 };
 
 const isWarning = (event: AnyObject): boolean => event['type'] === 'Warning';
 
-/** For a kind that `appliesByType` lacks, a later Normal Event is the only sign of recovery. */
+/**
+ * For a kind that `stillAppliesByKind` lacks, a later Normal Event is the only sign of recovery.
+ */
 function warningsAfterLastNormal(oldestFirst: readonly AnyObject[]): AnyObject[] {
   const lastNormalIndex = oldestFirst.findLastIndex((event) => !isWarning(event));
   return oldestFirst.slice(lastNormalIndex + 1);
@@ -56,7 +61,7 @@ function currentWarnings({ type, object }: Entry, events: readonly AnyObject[]):
   const oldestFirst = events.toSorted(
     (a, b) => Number(a.metadata.resourceVersion) - Number(b.metadata.resourceVersion),
   );
-  const applies = appliesByType[type];
+  const applies = stillAppliesByKind[type];
   const current =
     applies === undefined
       ? warningsAfterLastNormal(oldestFirst)
@@ -101,8 +106,8 @@ export function* checkEvents(history: History): Iterable<TryProblem> {
         rule: 'warning-event',
         object: nameOf(reported),
         message: `${prefix}${reason}: ${getString(event, 'message')}`,
-        // ../assumptions.ts may reduce this to a note, because the user's cluster can have the
-        // metric.
+        // The user's real cluster may have the metric. Given this `cause`, ../assumptions.ts can
+        // reduce the problem to a note.
         cause: isAboutMetrics ? { type: 'no-metrics', subject, event } : undefined,
       };
     }

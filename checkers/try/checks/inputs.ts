@@ -23,20 +23,20 @@ function findCreated(manifest: KubeObject, history: History, defaultNamespace: s
   // A history lists a custom resource under `Kind.group`, and a built-in one under `Kind`.
   const customType = `${kind}.${parseApiVersion(apiVersion).group}`;
   const type = history.list(customType).length > 0 ? customType : kind;
-  return history
-    .named(type, undefined, metadata.name ?? '')
-    .find(({ object }) => isVisibleIn(metadata.namespace || defaultNamespace, object));
+  // The kind may be cluster-scoped, so the lookup names no namespace.
+  const sameName = history.named(type, undefined, metadata.name ?? '');
+  return sameName.find(({ object }) => isVisibleIn(metadata.namespace || defaultNamespace, object));
 }
 
-/** `manifests` are those that were accepted, and `namespace` is their default. */
+/** Reports duplicate and oversized objects among the manifests that the server has accepted. */
 export function* checkManifests(
   manifests: readonly SourceManifest[],
   history: History,
-  namespace = 'default',
+  defaultNamespace = 'default',
 ): Iterable<TryProblem> {
   const manifestByEntry = new Map<Entry, SourceManifest>();
   for (const manifest of manifests) {
-    const entry = findCreated(manifest.object, history, namespace);
+    const entry = findCreated(manifest.object, history, defaultNamespace);
     if (entry === undefined) continue;
     const object = nameOf(entry);
     const earlier = manifestByEntry.get(entry);
@@ -54,15 +54,15 @@ export function* checkManifests(
   }
 }
 
-/** Reads the manifests that only -R would include. */
+/** Reads the manifests that only -R (--recursive) would include. `filename` is the value of -f. */
 async function readSkippedManifests(filename: string) {
   const paths = await expandFilename(filename);
   const topFiles = await findManifestFiles(paths, { recursive: false });
-  const wasRead = new Set(topFiles.map((file) => resolve(file)));
+  const alreadyRead = new Set(topFiles.map((file) => resolve(file)));
   // A directory that cannot be read is no reason to fail, because the user did not ask for it.
   const allFiles = await findManifestFiles(paths, { recursive: true }).catch(() => []);
   const skipped: { directory: string; kind: string }[] = [];
-  for (const file of allFiles.filter((it) => !wasRead.has(resolve(it)))) {
+  for (const file of allFiles.filter((it) => !alreadyRead.has(resolve(it)))) {
     const manifests = await readFile(file)
       .then((bytes) => readManifests(bytes, file))
       .catch(() => []);
@@ -89,13 +89,17 @@ export async function checkSubdirectories(
   return [{ rule: 'skipped-directory', severity, message }];
 }
 
-/** A command that only reads may be deliberate. One that sends no request has checked nothing. */
+/**
+ * Reports that the user's command created nothing. That is a warning if it sent requests, because
+ * it may be meant only to read, and an error if it never used the cluster.
+ */
 export function nothingCreatedProblem(
   args: readonly string[],
   hasSentRequests: boolean,
 ): TryProblem {
+  const mayPrintManifests = /\b(template|kustomize)\b/.test(args.join(' '));
   const advice =
-    !hasSentRequests && /\b(template|kustomize)\b/.test(args.join(' '))
+    !hasSentRequests && mayPrintManifests
       ? '; if it prints manifests, pipe them to `frontdesk try -f -`'
       : '';
   const outcome = hasSentRequests ? 'created no objects' : 'did not use the cluster';

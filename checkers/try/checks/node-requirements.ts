@@ -68,7 +68,10 @@ export function nodeTermsOf(object: KubeObject): Term[] {
   return terms.length === 0 ? [selector] : terms.map((term) => [...selector, ...term]);
 }
 
-/** Returns the topology keys that a Node must have as labels. Anti-affinity works without them. */
+/**
+ * Returns the topology keys that a Node must have as labels. Those of anti-affinity are left out,
+ * because a Node without the label satisfies it.
+ */
 export function requiredTopologyKeysOf(object: KubeObject): string[] {
   const spec = podSpecOfManifest(object);
   const constraints = getObjects(spec, 'topologySpreadConstraints').filter(
@@ -91,7 +94,10 @@ export const fitsTerm = (term: Term, labels: Labels): boolean =>
 const valuesOf = (key: string, labelSets: readonly Labels[]): string[] =>
   labelSets.flatMap((labels) => ownValue(labels, key) ?? []);
 
-/** Whether the label states a Node's operating system or architecture. */
+/**
+ * Whether the label states a Node's operating system or architecture. `otherPlatforms` has these
+ * labels for platforms such as `windows` and `arm64`.
+ */
 export const isPlatformLabel = (key: string): boolean => valuesOf(key, otherPlatforms).length > 0;
 
 /** Whether a real Node could have the label. It is false for what looks like a typo. */
@@ -145,12 +151,13 @@ export function labelsThatFit(
   for (const requirement of term) {
     const { key } = requirement;
     if (meetsRequirement(requirement, labels.get(key))) continue;
-    const sameKey = term.filter((other) => other.key === key);
+    const requirementsOfKey = term.filter((other) => other.key === key);
     const values = valuesThatMeet(requirement)
-      .filter((value) => sameKey.every((other) => meetsRequirement(other, value)))
+      .filter((value) => requirementsOfKey.every((other) => meetsRequirement(other, value)))
       .filter((value) => isPlausible(key, value, existingNodes));
     const value = values[node.position % values.length];
-    // Removing the label meets `NotIn` and `DoesNotExist`. Other operators then fail `fitsTerm`.
+    // `NotIn` and `DoesNotExist` give no value, and removing the label meets them. If another
+    // operator is left without a value, `fitsTerm` fails below.
     if (value === undefined) labels.delete(key);
     else labels.set(key, value);
   }

@@ -42,18 +42,28 @@ export function* checkReferences(subject: Subject): Iterable<TryProblem> {
   for (const reference of listReferences(subject.entry)) yield* checkReference(subject, reference);
 }
 
+/** For example, `secret "db"`. */
+const labelOf = ({ kind, name }: Target): string => `${kind.toLowerCase()} "${name}"`;
+
+/** For example, `Secret shop/db`. */
+const fullNameOf = ({ kind, namespace, name }: Target): string =>
+  `${kind} ${keyFor(namespace, name)}`;
+
 /** Checks that the target exists, and then that it has the type, keys and port that are needed. */
 export function* checkReference(subject: Subject, reference: Reference): Iterable<TryProblem> {
+  // `from` says where the reference is, such as `environment of container web`.
   const { kind, name = '', from, keys = [], port } = reference;
   if (name === '') return;
   const { rule, isNamespaced } = targetKinds[kind];
   const namespace = isNamespaced ? (reference.namespace ?? subject.namespace) : undefined;
   const target = { kind, namespace, name };
   const found = subject.find(kind, namespace, name);
-  const label = `${kind.toLowerCase()} "${name}"`;
-  const fullName = `${kind} ${keyFor(namespace, name)}`;
+
+  const label = labelOf(target);
+  const fullName = fullNameOf(target);
   const isElsewhere = namespace !== undefined && namespace !== subject.namespace;
   const inNamespace = isElsewhere ? ` in namespace ${namespace}` : '';
+
   // A controller that does not run here may add keys, as cert-manager adds `tls.crt`.
   const predictedKeys = predictKeys(subject, target);
   if (found === undefined) {
@@ -66,7 +76,7 @@ export function* checkReference(subject: Subject, reference: Reference): Iterabl
     if (predictedKeys.length === 0) return;
   }
 
-  // Keys are predicted only for cert-manager, which creates Secrets of this type.
+  // A missing target gets this far only if cert-manager would create it, as a TLS Secret.
   const secretType = found === undefined ? 'kubernetes.io/tls' : getString(found, 'type');
   if (reference.isPullSecret === true && !pullSecretTypes.includes(secretType)) {
     const message = `${label} has type ${secretType} (${from}), so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
@@ -102,12 +112,15 @@ function suggestPort(service: AnyObject | undefined, wanted: string | number): s
 }
 
 function worksWithoutTarget(subject: Subject, { kind, namespace, name }: Target): boolean {
-  // Static volumes bind by the name of a class that need not exist.
+  // A claim binds to a PersistentVolume with the same class name, even if no such class exists.
   if (kind === 'StorageClass')
     return subject
       .list('PersistentVolume')
       .some((volume) => getString(volume, 'spec', 'storageClassName') === name);
-  // A binding may name the ServiceAccount of a Helm hook, which exists only while the hook runs.
-  const isBinding = kind === 'ServiceAccount' && subject.pod === undefined;
-  return isBinding && subject.history.named(kind, namespace, name).some(({ isHook }) => isHook);
+  // A RoleBinding, unlike a Pod, may name the ServiceAccount of a Helm hook, which exists only
+  // while the hook runs.
+  const isNamedByBinding = kind === 'ServiceAccount' && subject.pod === undefined;
+  return (
+    isNamedByBinding && subject.history.named(kind, namespace, name).some(({ isHook }) => isHook)
+  );
 }

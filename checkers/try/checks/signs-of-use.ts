@@ -53,12 +53,15 @@ function isReferenced({ history, object }: Subject, { name, port }: CoreV1.Servi
 /** Whether a ServiceMonitor, or the conventional annotation, has Prometheus scrape the port. */
 function isScraped({ history, object }: Subject, servicePort: CoreV1.ServicePort): boolean {
   const { labels, annotations } = object.metadata;
-  const numbers = [servicePort.port, targetOf(servicePort).port].map(String);
-  if (numbers.includes(annotations?.['prometheus.io/port'] ?? '')) return true;
+  const portAndTargetPort = [servicePort.port, targetOf(servicePort).port].map(String);
+  if (portAndTargetPort.includes(annotations?.['prometheus.io/port'] ?? '')) return true;
   return history.customResources.some(({ type, object: monitor, isGone }) => {
-    const field = customReferencesOf(type).find((it) => it.usesSelector && it.kind === 'Service');
-    if (field === undefined || isGone || !isInScope(monitor, object)) return false;
-    const portNames = objectsInSpec(monitor, field.path).flatMap(({ port }) => port ?? []);
+    // A monitor is a well-known kind with a field that names ports of the Services that it selects.
+    const endpointsField = customReferencesOf(type).find(
+      (it) => it.usesSelector && it.kind === 'Service',
+    );
+    if (endpointsField === undefined || isGone || !isInScope(monitor, object)) return false;
+    const portNames = objectsInSpec(monitor, endpointsField.path).flatMap(({ port }) => port ?? []);
     const selector = labelSelectorFrom(getObject(monitor, 'spec', 'selector'));
     return selector.matches(labels) && portNames.some((name) => name === servicePort.name);
   });
@@ -99,10 +102,10 @@ export function isPortUsed(subject: Subject, port: CoreV1.ServicePort): boolean 
  */
 export function isGoverningServiceUsed(subject: Subject, name: string): boolean {
   const { history, namespace = '', pod } = subject;
-  const existsElsewhere = history.named('Service', undefined, name).length > 0;
+  const existsInOtherNamespace = history.named('Service', undefined, name).length > 0;
   // A name such as `db-headless` is chosen for a Service that is meant to exist.
   const isNamedForDns = /(^|-)(headless|hl|discovery|peers?)$/.test(name);
-  if (existsElsewhere || isNamedForDns || meansOtherService(subject, name)) return true;
+  if (existsInOtherNamespace || isNamedForDns || meansOtherService(subject, name)) return true;
 
   const ownSettings = allContainersOf(pod).flatMap(textsOf);
   const usesOwnFqdn = ownSettings.some((text) => /\bhostname (-f|--fqdn)\b/.test(text));

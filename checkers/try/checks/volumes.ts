@@ -28,6 +28,7 @@ function filesOfSource(subject: Subject, source: JsonObject): string[] | undefin
   const reference = configMap ?? getObject(source, 'secret') ?? getObject(source, 'downwardAPI');
   // The files of any other kind of volume are written at run time.
   if (reference === undefined) return undefined;
+  // `items` lists the files. Without it, each key of the ConfigMap or Secret becomes a file.
   const items = getObjects(reference, 'items');
   if (items.length > 0) return items.map((item) => getString(item, 'path'));
   // An optional ConfigMap or Secret may lack the file on purpose.
@@ -48,8 +49,10 @@ function filesOfVolume(subject: Subject, name: string): string[] | undefined {
   const volume = subject.pod?.spec.volumes?.find((it) => it.name === name);
   // The volume of a StatefulSet's claim template is not in the Pod template.
   if (volume === undefined) return undefined;
-  const lists = (volume.projected?.sources ?? [volume]).map((it) => filesOfSource(subject, it));
-  return lists.every((files) => files !== undefined) ? lists.flat() : undefined;
+  const filesPerSource = (volume.projected?.sources ?? [volume]).map((it) =>
+    filesOfSource(subject, it),
+  );
+  return filesPerSource.every((files) => files !== undefined) ? filesPerSource.flat() : undefined;
 }
 
 /** See https://kubernetes.io/docs/concepts/storage/volumes/#using-subpath. */
@@ -86,7 +89,7 @@ export function* checkMultiAttach(subject: Subject): Iterable<TryProblem> {
   const nodes = new Set(pods.flatMap(({ spec }) => spec.nodeName ?? []));
   if (nodes.size < 2) return;
   const workloads = [...new Set(pods.flatMap((pod) => history.ownerOf(pod)?.object ?? []))];
-  // A single replica has two Pods only during a rollout, which `rollout-stuck` covers.
+  // A single replica has two Pods only during a rollout, which the rule `rollout-stuck` covers.
   if (workloads.length === 1 && getInt(workloads[0], 'spec', 'replicas') === 1) return;
   const message =
     `the claim is ReadWriteOnce, but ${workloads.map(labelOf).join(' and ')} would use it on ` +

@@ -14,20 +14,23 @@ import type { Location, SourceResolver } from './source-resolver.js';
 export interface GitOpsContext {
   /** The current run of `frontdesk try`, with its cluster. */
   readonly trial: Trial;
+  /** Finds the files of an object's source in the user's repository. */
   readonly repository: SourceResolver;
-  /** For temporary files. */
+  /** A directory for temporary files. */
   readonly directory: string;
 }
 
+/** The result of turning a source, such as a kustomization or a chart, into manifests. */
 export interface Rendering {
   readonly manifests: readonly SourceManifest[];
   readonly errors: readonly StepError[];
 }
 
-/** A chart that Helm itself installs. */
+/** A chart that is installed by running Helm, as opposed to one that is rendered and applied. */
 export interface Release extends Omit<HelmOperation, 'verb'> {
   readonly name: string;
   readonly namespace: string;
+  /** Runs the Helm commands for this release. */
   readonly helm: HelmRelease;
 }
 
@@ -41,15 +44,15 @@ export interface Delivery extends Rendering {
   readonly problems?: readonly TryProblem[];
 }
 
-/** Reads one kind of Flux or Argo CD object. Such an object always has its namespace. */
+/** Reads one kind of Flux or Argo CD object. Its functions get objects whose namespace is set. */
 export interface GitOpsKind {
   readonly group: string;
   readonly kind: string;
-  /** @throws NotRendered */
+  /** @throws NotRendered if the source cannot be rendered here, as for a remote chart. */
   readonly load: (object: KubeObject, context: GitOpsContext) => Promise<Delivery>;
   /** The namespace of the delivered objects, or `''` if they may be in any. */
   readonly targetNamespaceOf: (object: KubeObject) => string;
-  /** The fields of `spec` that `load` honors, or that cannot change a verdict. */
+  /** The fields of `spec` that `load` honors or can safely ignore. The report lists the others. */
   readonly knownFields: readonly string[];
 }
 
@@ -61,10 +64,14 @@ export function withMetadata(manifest: SourceManifest, fields: JsonObject): Sour
   return { ...manifest, object: { ...object, metadata: { ...object.metadata, ...fields } } };
 }
 
-/** Returns the Namespace that an option asks the tool to create, unless the cluster has it. */
+/**
+ * Implements the option `createNamespace` of Flux, and `CreateNamespace` of Argo CD. Returns the
+ * manifest to add to the delivery, or none if the cluster has the Namespace.
+ */
 export function createNamespace(name: string, { trial }: GitOpsContext): SourceManifest[] {
   const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
-  const exists = trial.cluster.recorder.named({ group: '', kind: 'Namespace' }, undefined, name);
+  const isCreated =
+    trial.cluster.recorder.named({ group: '', kind: 'Namespace' }, undefined, name).length > 0;
   const isBuiltIn = systemNamespaces.some(({ metadata }) => metadata.name === name);
-  return exists.length > 0 || isBuiltIn ? [] : [{ object, source: `Namespace ${name}` }];
+  return isCreated || isBuiltIn ? [] : [{ object, source: `Namespace ${name}` }];
 }

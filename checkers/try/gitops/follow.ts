@@ -3,7 +3,8 @@
 // it installs that chart with the release's values. Nothing is downloaded. collect.ts finds and
 // renders the sources, and this file applies them to the cluster of the run, the `Trial`.
 //
-// An object "delivers" the manifests or the Helm release that its controller would apply.
+// An object "delivers" the manifests or the Helm release that its controller would apply. A
+// `FollowedObject` is one Flux or Argo CD object, together with what it delivers.
 // `trial.origins` lists every manifest that the run has seen, in order.
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -30,43 +31,50 @@ function releasesOf(trial: Trial): Map<string, Release> {
   return releases;
 }
 
+/** `gitOps.checked` has a line of the report for each source that was applied. */
 const hasDelivered = ({ gitOps }: Trial): boolean => gitOps.checked.length > 0;
 
 const errorsOf = (result: StepResult): readonly StepError[] => (result.ok ? [] : result.errors);
 
-/** Wraps each step of the project, so that it also applies what its GitOps objects deliver. */
+/** Wraps a step, so that it also applies what the GitOps objects among its manifests deliver. */
+function wrapStep(
+  step: ProjectStep,
+  { repository, directory }: Omit<GitOpsContext, 'trial'>,
+  { isUpgradeToSameVersion = false } = {},
+): ProjectStep {
+  return async (trial) => {
+    const firstIndexOfStep = trial.origins.count;
+    const result = await step(trial);
+    const gitOpsObjects = trial.origins.listManifests(firstIndexOfStep).filter(gitOpsKindOf);
+    if (!result.ok || gitOpsObjects.length === 0) return result;
+    const earlier = trial.origins.listManifests(0, firstIndexOfStep);
+    // Neither Flux nor Argo CD acts if its objects and the repository stay the same.
+    if (isUpgradeToSameVersion && gitOpsObjects.every((it) => isUnchanged(it, earlier))) {
+      if (hasDelivered(trial)) trial.notChecked.push('an upgrade of what Flux or Argo CD delivers');
+      return result;
+    }
+    return deliverAndReport({ trial, repository, directory }, firstIndexOfStep);
+  };
+}
+
+/** Returns the project with steps that also do the work of Flux and Argo CD. */
 export function followGitOps(
   project: Project,
   repository: SourceResolver,
   directory: string,
 ): Project {
-  const withDeliveries =
-    (step: ProjectStep, { isSameVersion = false } = {}): ProjectStep =>
-    async (trial) => {
-      const firstIndex = trial.origins.count;
-      const result = await step(trial);
-      const gitOpsObjects = trial.origins.listManifests(firstIndex).filter(gitOpsKindOf);
-      if (!result.ok || gitOpsObjects.length === 0) return result;
-      const earlier = trial.origins.listManifests(0, firstIndex);
-      if (isSameVersion && gitOpsObjects.every((it) => isUnchanged(it, earlier))) {
-        if (hasDelivered(trial))
-          trial.notChecked.push('an upgrade of what Flux or Argo CD delivers');
-        return result;
-      }
-      return deliverAndReport({ trial, repository, directory }, firstIndex);
-    };
-  const { installAs, uninstall } = project;
+  const context = { repository, directory };
+  const { install, upgrade, upgradeSelf = upgrade, installAs, uninstall } = project;
   return {
     ...project,
-    install: withDeliveries(project.install),
-    upgrade: withDeliveries(project.upgrade),
-    upgradeSelf: withDeliveries(project.upgradeSelf ?? project.upgrade, { isSameVersion: true }),
-    ...(installAs && { installAs: (name) => withDeliveries(installAs(name)) }),
+    install: wrapStep(install, context),
+    upgrade: wrapStep(upgrade, context),
+    upgradeSelf: wrapStep(upgradeSelf, context, { isUpgradeToSameVersion: true }),
+    ...(installAs && { installAs: (name) => wrapStep(installAs(name), context) }),
     ...(uninstall && { uninstall: (trial) => uninstallAll(trial, uninstall) }),
   };
 }
 
-/** Neither tool acts if its object and the repository stay the same. */
 const isUnchanged = (object: KubeObject, earlier: readonly KubeObject[]): boolean =>
   earlier.some(
     (it) =>
@@ -76,31 +84,38 @@ const isUnchanged = (object: KubeObject, earlier: readonly KubeObject[]): boolea
       equalJson(it['spec'], object['spec']),
   );
 
-/** Follows the GitOps objects among the run's manifests from `firstIndex` on. */
-async function deliverAndReport(context: GitOpsContext, firstIndex: number): Promise<StepResult> {
+/** Applies what the step's GitOps objects deliver, and adds the results to the report. */
+async function deliverAndReport(
+  context: GitOpsContext,
+  firstIndexOfStep: number,
+): Promise<StepResult> {
   const { trial } = context;
-  const collector = new Collector(context, firstIndex);
-  const { errors, applied } = await deliverAll(collector, trial);
+  const collector = new Collector(context, firstIndexOfStep);
+  const { errors, applied } = await collectAndApply(collector, trial);
   recordCoverage(collector.outcomes, applied, context);
   const problems = collector.outcomes.flatMap(problemsOf);
-  // Queued checks do not run after a failure. The problems may explain it, so they cannot wait.
+  // `inputChecks` run once the cluster has settled, but not after a failed step. The problems may
+  // explain the failure, so they are then reported at once.
   if (errors.length > 0) trial.report(problems);
   else trial.inputChecks.push(() => problems);
   return resultOf(errors);
 }
 
-/** A chart can deliver further GitOps objects, which are known only once it is installed. */
-async function deliverAll(
+/**
+ * Collects and applies deliveries until none is new, or one fails. It takes several rounds if a
+ * chart delivers further GitOps objects, which are known only once it is installed.
+ */
+async function collectAndApply(
   collector: Collector,
   trial: Trial,
 ): Promise<{ errors: StepError[]; applied: FollowedObject[] }> {
   const applied: FollowedObject[] = [];
   for (;;) {
-    const outcomes = await collector.collect();
-    const errors = outcomes.flatMap((it) => attributeErrors(it.errors, it, trial));
-    if (outcomes.length === 0 || errors.length > 0) return { errors, applied };
-    applied.push(...outcomes);
-    errors.push(...(await deliver(outcomes, trial)));
+    const deliveries = await collector.collect();
+    const errors = deliveries.flatMap((it) => attributeErrors(it.errors, it, trial));
+    if (deliveries.length === 0 || errors.length > 0) return { errors, applied };
+    applied.push(...deliveries);
+    errors.push(...(await applyDeliveries(deliveries, trial)));
     if (errors.length > 0) return { errors, applied };
   }
 }
@@ -110,21 +125,25 @@ async function deliverAll(
  * applies in an order that works: Namespaces and CRDs, other objects, charts, and last the objects
  * that may depend on a chart.
  */
-async function deliver(outcomes: readonly FollowedObject[], trial: Trial): Promise<StepError[]> {
-  const manifests = inApplyOrder(outcomes.flatMap((it) => it.manifests));
+async function applyDeliveries(
+  deliveries: readonly FollowedObject[],
+  trial: Trial,
+): Promise<StepError[]> {
+  const manifests = inApplyOrder(deliveries.flatMap((it) => it.manifests));
   const unknownKinds = findUnknownKinds(
     manifests.map(({ object }) => object),
     trial.cluster.resources(),
   );
-  // Unlike a workload, a Pod is rejected for good if its ServiceAccount is missing.
+  // A chart may bring the CRD of an unknown kind, or the ServiceAccount of a bare Pod. A workload
+  // need not wait for its ServiceAccount, because its controller retries.
   const mayNeedChart = ({ object }: SourceManifest): boolean =>
     object.kind === 'Pod' || unknownKinds.some((kind) => isKind(kind, groupKindOf(object)));
   const early = manifests.filter((it) => !mayNeedChart(it));
   const { errors } = await applyManifests(trial, early);
-  for (const outcome of outcomes) {
-    if (outcome.release === undefined) continue;
-    const result = await deploy(outcome.release, trial);
-    errors.push(...attributeErrors(errorsOf(result), outcome, trial));
+  for (const delivery of deliveries) {
+    if (delivery.release === undefined) continue;
+    const result = await installOrUpgrade(delivery.release, trial);
+    errors.push(...attributeErrors(errorsOf(result), delivery, trial));
   }
   const lateResult = await applyManifests(trial, manifests.filter(mayNeedChart));
   return [...errors, ...lateResult.errors];
@@ -142,14 +161,13 @@ const attributeErrors = (
     source: error.source ?? trial.origins.sourceOf({ object }),
   }));
 
-async function deploy(release: Release, trial: Trial): Promise<StepResult> {
+async function installOrUpgrade(release: Release, trial: Trial): Promise<StepResult> {
   const { name, namespace, helm } = release;
   const key = `${namespace}/${name}`;
   const releases = releasesOf(trial);
-  // Helm stores the release in a Secret, which needs its Namespace.
-  await provideStandIns(trial, [
-    { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } },
-  ]);
+  // Helm will store the release in a Secret. If its Namespace is missing, that needs a stand-in.
+  const releaseSecret = { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } };
+  await provideStandIns(trial, [releaseSecret]);
   const result = await helm.deploy(trial, {
     ...release,
     verb: releases.has(key) ? 'upgrade' : 'install',
@@ -165,40 +183,52 @@ function problemsOf({ object, problems = [], omissions = [] }: FollowedObject): 
 
 /** Stores what the report lists under "Checked" and "Not checked" for these objects. */
 function recordCoverage(
-  outcomes: readonly FollowedObject[],
+  all: readonly FollowedObject[],
   applied: readonly FollowedObject[],
   { trial, repository }: GitOpsContext,
 ): void {
   const { gitOps } = trial;
-  gitOps.checked = applied.flatMap(({ object, locations }) =>
-    locations.map(({ path, assumedUrl }) => {
-      const assumption =
-        assumedUrl === undefined ? '' : `, assuming that ${assumedUrl} is this repository`;
-      return `${describeObject(object)}, with ${repository.describe(path)}${assumption}`;
-    }),
-  );
-  gitOps.notRendered = outcomes.flatMap(
-    ({ object, locations, targetNamespace, omissions = [] }) => {
-      // Nothing is pruned, so a source that was rendered only for the old version stays installed.
-      const oldSourceCount = gitOps.appliedCounts.get(describeObject(object)) ?? 0;
-      const keepsOldVersion = locations.length < oldSourceCount;
-      return omissions.map(({ message }) => ({
-        object,
-        reason: message,
-        ...(keepsOldVersion && { keepsOldVersion }),
-        targetNamespace,
-      }));
-    },
-  );
-  for (const { object, locations } of applied)
-    if (!gitOps.appliedCounts.has(describeObject(object)))
-      gitOps.appliedCounts.set(describeObject(object), locations.length);
-  const fields = outcomes.flatMap(({ object, unusedFields }) =>
+  gitOps.checked = applied.flatMap((it) => describeSources(it, repository));
+  gitOps.notRendered = all.flatMap((it) => listUnrenderedSources(it, trial));
+  // An object's number of sources at its installation is kept, for comparison after an upgrade.
+  for (const { object, locations } of applied) {
+    const key = describeObject(object);
+    if (!gitOps.appliedCounts.has(key)) gitOps.appliedCounts.set(key, locations.length);
+  }
+  const fields = all.flatMap(({ object, unusedFields }) =>
     unusedFields.map((field) => `${object.kind}.${field}`),
   );
   gitOps.unusedFields = [...new Set(fields)].sort();
 }
 
+function describeSources(
+  { object, locations }: FollowedObject,
+  repository: SourceResolver,
+): string[] {
+  return locations.map(({ path, assumedUrl }) => {
+    const assumption =
+      assumedUrl === undefined ? '' : `, assuming that ${assumedUrl} is this repository`;
+    return `${describeObject(object)}, with ${repository.describe(path)}${assumption}`;
+  });
+}
+
+function listUnrenderedSources(
+  { object, locations, targetNamespace, omissions = [] }: FollowedObject,
+  { gitOps }: Trial,
+) {
+  // An upgrade deletes nothing here. If it renders fewer sources than the installation did, the
+  // objects of the others stay in the cluster in their old version.
+  const installedSourceCount = gitOps.appliedCounts.get(describeObject(object)) ?? 0;
+  const keepsOldVersion = locations.length < installedSourceCount;
+  return omissions.map(({ message }) => ({
+    object,
+    reason: message,
+    ...(keepsOldVersion && { keepsOldVersion }),
+    targetNamespace,
+  }));
+}
+
+/** Removes the delivered Helm releases, then the project, and then the other delivered objects. */
 async function uninstallAll(trial: Trial, uninstallProject: ProjectStep): Promise<StepResult> {
   if (!hasDelivered(trial)) return uninstallProject(trial);
   const errors: StepError[] = [];

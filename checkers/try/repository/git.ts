@@ -25,25 +25,26 @@ const typesByMode: Readonly<Record<string, TreeEntry['type']>> = {
 interface GitOptions {
   readonly input?: string;
   /** Overrides keys of the git configuration. */
-  readonly settings?: Readonly<Record<string, string>>;
+  readonly config?: Readonly<Record<string, string>>;
 }
 
 /** git has run, and has exited with a code other than 0. */
 class GitFailure extends Error {}
 
-function environmentFor(settings: GitOptions['settings']): NodeJS.ProcessEnv {
+function environmentFor(config: GitOptions['config']): NodeJS.ProcessEnv {
   const env: NodeJS.ProcessEnv = {
     ...process.env,
     GIT_OPTIONAL_LOCKS: '0',
-    // A partial clone would download the objects that it lacks.
+    // No protocol is allowed, because a partial clone would download the objects that it lacks.
     GIT_ALLOW_PROTOCOL: '',
   };
   // A git hook that runs frontdesk sets these, relative to its own working directory.
   delete env['GIT_DIR'];
   delete env['GIT_INDEX_FILE'];
-  // Unlike `-c`, these variables can hold any key. The user's own entries stay.
+  // The overrides go into GIT_CONFIG_KEY_n and GIT_CONFIG_VALUE_n, after any that the user has set.
+  // Unlike `git -c KEY=VALUE`, these variables can hold any key.
   let count = Number(env['GIT_CONFIG_COUNT'] ?? 0);
-  const overrides = { 'core.hooksPath': devNull, 'core.fsmonitor': '', ...settings };
+  const overrides = { 'core.hooksPath': devNull, 'core.fsmonitor': '', ...config };
   for (const [key, value] of Object.entries(overrides)) {
     env[`GIT_CONFIG_KEY_${count}`] = key;
     env[`GIT_CONFIG_VALUE_${count}`] = value;
@@ -55,11 +56,11 @@ function environmentFor(settings: GitOptions['settings']): NodeJS.ProcessEnv {
 /** Runs git. It does not use `Command` (../../command.ts), which lacks stdin and binary output. */
 const runGit = (cwd: string, args: readonly string[], options: GitOptions = {}): Promise<Buffer> =>
   new Promise((onOutput, onFailure) => {
-    const env = environmentFor(options.settings);
-    const settings = { cwd, env, encoding: 'buffer', maxBuffer: Infinity } as const;
+    const env = environmentFor(options.config);
+    const execOptions = { cwd, env, encoding: 'buffer', maxBuffer: Infinity } as const;
     // Given only a name, Windows would prefer a git.exe in the repository.
     const git = findProgram('git') ?? 'git';
-    const child = execFile(git, args, settings, (error, stdout, stderr) => {
+    const child = execFile(git, args, execOptions, (error, stdout, stderr) => {
       if (error === null) onOutput(stdout);
       else if (error.code === 'ENOENT') onFailure(new Error('git is not on PATH'));
       else onFailure(new GitFailure(`git ${args[0] ?? ''} failed: ${stderr.toString().trim()}`));
@@ -68,7 +69,7 @@ const runGit = (cwd: string, args: readonly string[], options: GitOptions = {}):
     child.stdin?.on('error', () => undefined).end(options.input);
   });
 
-const recordsOf = (output: Buffer): string[] => output.toString().split('\0').filter(Boolean);
+const splitAtNul = (output: Buffer): string[] => output.toString().split('\0').filter(Boolean);
 
 export class GitRepository {
   /** The real path of the work tree. */
@@ -84,7 +85,7 @@ export class GitRepository {
     return new GitRepository(resolve(output.toString().replace(/\n$/, '')));
   }
 
-  /** Resolves to the first line of the output, or to undefined if git has no answer. */
+  /** Resolves to the first line of the output, or to undefined if git exits with an error. */
   async #query(...args: string[]): Promise<string | undefined> {
     try {
       return (await runGit(this.root, args)).toString().split('\n')[0];
@@ -119,7 +120,7 @@ export class GitRepository {
 
   async listTree(commit: string): Promise<TreeEntry[]> {
     const output = await runGit(this.root, ['ls-tree', '-r', '-z', commit]);
-    return recordsOf(output).map((record) => {
+    return splitAtNul(output).map((record) => {
       // A record is `MODE TYPE ID`, a tab, and the path.
       const [, mode = '', id = '', path = ''] = /^(\d+) \w+ (\w+)\t(.*)$/s.exec(record) ?? [];
       return { type: typesByMode[mode] ?? 'file', id, path: resolve(this.root, path) };
@@ -152,19 +153,21 @@ export class GitRepository {
   async listChanges(commit: string): Promise<string[]> {
     const format = ['-z', '--no-renames'];
     const diff = ['diff-tree', '-r', '--name-only', ...format, commit, 'HEAD', '--'];
-    const committed = recordsOf(await runGit(this.root, diff));
-    // `git diff` would write the index. A submodule's status would use that submodule's filters.
+    const committed = splitAtNul(await runGit(this.root, diff));
+    // Uncommitted changes come from `git status`, because `git diff` would write the index. The
+    // work trees of submodules are skipped, because reading them would run their own filters.
     const scope = ['--untracked-files=all', '--ignore-submodules=dirty'];
     const status = await runGit(this.root, ['status', '--porcelain', ...format, ...scope], {
-      settings: await this.#settingsWithoutFilters(),
+      config: await this.#configWithoutFilters(),
     });
-    const uncommitted = recordsOf(status).map((record) => record.slice('XY '.length));
+    // A record is two status letters, a space, and the path.
+    const uncommitted = splitAtNul(status).map((record) => record.slice('XY '.length));
     return [...committed, ...uncommitted].map((path) => resolve(this.root, path));
   }
 
   /** git has no switch for all filters, so each one that is configured gets empty commands. */
-  async #settingsWithoutFilters(): Promise<Record<string, string>> {
-    const keys = recordsOf(await runGit(this.root, ['config', '--list', '--name-only', '-z']));
+  async #configWithoutFilters(): Promise<Record<string, string>> {
+    const keys = splitAtNul(await runGit(this.root, ['config', '--list', '--name-only', '-z']));
     return Object.fromEntries(keys.filter((it) => it.startsWith('filter.')).map((it) => [it, '']));
   }
 }
@@ -174,7 +177,8 @@ function adviseFetch(ref: string, remote: string, isShallow: boolean): string {
   // An expression such as `HEAD~3` cannot be fetched by name.
   if (/[~^@:]/.test(ref)) return isShallow ? '; run: git fetch --unshallow' : '';
   const fetch = `git fetch ${isShallow ? '--depth=1 ' : ''}${quoteArgument(remote)}`;
-  if (/^[\da-f]{40,}$/.test(ref)) return `; run: ${fetch} ${ref}`;
+  const isCommitHash = /^[\da-f]{40,}$/.test(ref);
+  if (isCommitHash) return `; run: ${fetch} ${ref}`;
   if (ref.startsWith(`${remote}/`)) {
     const branch = ref.slice(remote.length + 1);
     return `; run: ${fetch} ${quoteArgument(`${branch}:refs/remotes/${ref}`)}`;

@@ -31,25 +31,28 @@ import type { SkippedProject, TryRepositoryOptions } from './types.js';
 export type RepositoryRequest = TryRepositoryOptions & Pick<TryOptions, 'kustomize' | 'command'>;
 
 export interface Selection {
-  /** Whether the request is for one run, whose report is then that of `tryInstall`. */
+  /** Whether the request is for one case, whose report is then shown without a list of cases. */
   readonly isSingle: boolean;
   readonly cases: readonly PlannedCase[];
   readonly skipped: readonly SkippedProject[];
   readonly config: Config | undefined;
+  /** The git ref that has the old version of each project, from which it is upgraded. */
   readonly upgradeFromRef: string | undefined;
+  /** If set, only the projects that have changed since this git ref are run. */
   readonly changedSince: string | undefined;
+  /** The maximum number of cases that run at once. */
   readonly parallel: number;
 }
 
 /** Each case takes about 300 MiB. */
 const maxDefaultParallel = 8;
 
-const namesProject = ({ paths, kustomize, command }: RepositoryRequest): boolean =>
+const hasPathOrCommand = ({ paths, kustomize, command }: RepositoryRequest): boolean =>
   listOf(paths).length > 0 || kustomize !== undefined || listOf(command).length > 0;
 
 function configFileOf(request: RepositoryRequest): string | undefined {
   if (request.config !== undefined) return request.config;
-  const hasInput = namesProject(request) || listOf(request.filename).length > 0;
+  const hasInput = hasPathOrCommand(request) || listOf(request.filename).length > 0;
   return !hasInput && existsSync(defaultConfigFile) ? defaultConfigFile : undefined;
 }
 
@@ -57,43 +60,65 @@ function configFileOf(request: RepositoryRequest): string | undefined {
 export function asksForSeveral(request: RepositoryRequest): boolean {
   const paths = listOf(request.paths);
   if (paths.length > 1 || paths.some(isGlob) || listOf(request.eachValues).length > 0) return true;
-  return !namesProject(request) && configFileOf(request) !== undefined;
+  return !hasPathOrCommand(request) && configFileOf(request) !== undefined;
 }
+
+/** These options choose and schedule the cases, and are not passed on to each case. */
+const selectionOptions = ['paths', 'config', 'upgradeFromRef', 'changedSince', 'parallel'];
+
+const caseOptionsOf = (options: RepositoryRequest = {}): ProjectOptions =>
+  Object.fromEntries(Object.entries(options).filter(([name]) => !selectionOptions.includes(name)));
 
 /** @throws UsageError for an invalid option or configuration file. */
 export async function selectCases(request: RepositoryRequest, nameOf: Namer): Promise<Selection> {
-  const { paths, config: namedFile, upgradeFromRef, changedSince, parallel, ...rest } = request;
-  const given: ProjectOptions = onlyGiven(rest);
-  const configFile = namedFile ?? configFileOf(request);
+  const configFile = configFileOf(request);
   const config = configFile === undefined ? undefined : await loadConfig(configFile);
-  const {
-    upgradeFromRef: configuredUpgradeRef,
-    changedSince: configuredChangedSince,
-    ...defaults
-  } = config?.options ?? {};
-  const maxParallel = parallel ?? Math.min(maxDefaultParallel, availableParallelism());
+  const parallel = request.parallel ?? Math.min(maxDefaultParallel, availableParallelism());
 
-  const patterns = listOf(paths).length > 0 ? paths : request.kustomize;
-  const entries = namesProject(request)
+  const patterns = listOf(request.paths).length > 0 ? request.paths : request.kustomize;
+  const entries = hasPathOrCommand(request)
     ? await findEntries(listOf(patterns), config)
     : (config?.projects ?? []);
   if (entries.length === 0) {
     return {
       isSingle: true,
-      cases: [planWithoutProject(request, { ...defaults, ...given }, nameOf)],
+      cases: [planWithoutProject(request, config, nameOf)],
       skipped: [],
       config,
       upgradeFromRef: undefined,
       changedSince: undefined,
-      parallel: maxParallel,
+      parallel,
     };
   }
 
+  // An old version that the caller names replaces the file's `upgradeFromRef`.
+  const hasOldVersion = (request.upgradeFrom ?? request.before) !== undefined;
+  const defaultUpgradeRef = hasOldVersion ? undefined : config?.options.upgradeFromRef;
+  return {
+    ...(await planProjects(entries, request, config, nameOf)),
+    config,
+    upgradeFromRef: request.upgradeFromRef ?? defaultUpgradeRef,
+    changedSince: request.changedSince ?? config?.options.changedSince,
+    parallel,
+  };
+}
+
+/** Turns the entries into validated cases. */
+async function planProjects(
+  entries: readonly ProjectEntry[],
+  request: RepositoryRequest,
+  config: Config | undefined,
+  nameOf: Namer,
+): Promise<Pick<Selection, 'isSingle' | 'cases' | 'skipped'>> {
   // The file can turn one path into several cases: by listing it twice, or with `eachValues`.
   const hasVariants = entries.length > 1 || entries.some(({ options }) => options.eachValues);
   const isSingle = !asksForSeveral(request) && !hasVariants;
   const allPaths = entries.flatMap((entry) => entry.paths);
+  // A glob can match what cannot be installed, such as a README. A single path is always tried.
   const skipped = isSingle ? [] : [...new Set(allPaths)].flatMap((it) => findSkipped(it) ?? []);
+
+  const given = onlyGiven(caseOptionsOf(request));
+  const defaults = caseOptionsOf(config?.options);
   const cases: PlannedCase[] = [];
   for (const entry of entries) {
     const kept = entry.paths.filter((path) => !skipped.some((it) => it.path === path));
@@ -102,18 +127,8 @@ export async function selectCases(request: RepositoryRequest, nameOf: Namer): Pr
 
   await rejectUnusedChartOptions(allPaths, given, nameOf);
   if (!isSingle) rejectPipes(given);
-  checkOldVersion(request, cases, nameOf);
-  // An old version that the caller names replaces the file's `upgradeFromRef`.
-  const hasOldVersion = (request.upgradeFrom ?? request.before) !== undefined;
-  return {
-    isSingle,
-    cases: withUniqueNames(cases),
-    skipped,
-    config,
-    upgradeFromRef: upgradeFromRef ?? (hasOldVersion ? undefined : configuredUpgradeRef),
-    changedSince: changedSince ?? configuredChangedSince,
-    parallel: maxParallel,
-  };
+  rejectOldVersionConflicts(request, cases, nameOf);
+  return { isSingle, cases: withUniqueNames(cases), skipped };
 }
 
 /** Expands the given paths. One that the configuration file also lists gets its settings there. */
@@ -121,14 +136,14 @@ async function findEntries(
   patterns: readonly string[],
   config: Config | undefined,
 ): Promise<ProjectEntry[]> {
-  const paths = new Map<string, string>();
+  const pathsByAbsolute = new Map<string, string>();
   for (const pattern of patterns) {
     const matches = isGlob(pattern) ? await expandGlob(pattern) : [];
     // A pattern without a match is reported as a path that does not exist.
     for (const path of matches.length > 0 ? matches.map(normalize) : [pattern])
-      paths.set(resolve(path), path);
+      pathsByAbsolute.set(resolve(path), path);
   }
-  return [...paths].flatMap(([absolute, path]): ProjectEntry[] => {
+  return [...pathsByAbsolute].flatMap(([absolute, path]): ProjectEntry[] => {
     const listed = (config?.projects ?? []).filter((entry) =>
       entry.paths.some((it) => resolve(it) === absolute),
     );
@@ -146,10 +161,15 @@ function mentionUnreadConfig(nameOf: Namer): string {
   return file === undefined ? '' : `; to read ${file}, give it as ${nameOf('config')}`;
 }
 
+/** Resolving throws for an invalid option. Its result is not needed until the case runs. */
+function rejectInvalidOptions(options: TryOptions, nameOf: Namer): void {
+  resolveOptions(options, nameOf);
+}
+
 /** Plans the run of a command, or of only the manifests of `-f`. */
 function planWithoutProject(
   request: RepositoryRequest,
-  options: TryOptions,
+  config: Config | undefined,
   nameOf: Namer,
 ): PlannedCase {
   const hasInput = listOf(request.filename).length > 0 || listOf(request.command).length > 0;
@@ -163,11 +183,12 @@ function planWithoutProject(
   for (const option of ['eachValues', 'upgradeFromRef', 'changedSince'] as const)
     if (option in onlyGiven(request))
       throw new UsageError(`${nameOf(option)} needs ${nameOf('path')}`, option);
-  resolveOptions(options, nameOf);
+  const options = { ...caseOptionsOf(config?.options), ...onlyGiven(caseOptionsOf(request)) };
+  rejectInvalidOptions(options, nameOf);
   return { name: listOf(options.filename).join(), path: undefined, valuesFile: undefined, options };
 }
 
-/** Options take precedence in this order: `given`, the project's entry, the file's `defaults`. */
+/** The options `given` by the caller override the entry's, which override the file's `defaults`. */
 async function expandEntry(
   { paths, options }: ProjectEntry,
   defaults: TryOptions,
@@ -175,6 +196,7 @@ async function expandEntry(
   nameOf: Namer,
 ): Promise<PlannedCase[]> {
   const merged = { ...defaults, ...options, ...given };
+  // The entry's `ignore` accepts findings of that one project, so it adds to the general list.
   const ignore = [...(given.ignore ?? defaults.ignore ?? []), ...(options.ignore ?? [])];
   const cases: PlannedCase[] = [];
   for (const path of paths)
@@ -191,7 +213,7 @@ function rejectPipes({ values, upgradeValues, filename, podBehaviorFile }: TryOp
     throw new UsageError(`several cases cannot all read ${pipe}; save its content in a file`);
 }
 
-function checkOldVersion(
+function rejectOldVersionConflicts(
   request: RepositoryRequest,
   cases: readonly PlannedCase[],
   nameOf: Namer,

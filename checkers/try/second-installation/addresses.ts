@@ -70,7 +70,10 @@ interface Address {
   readonly name: string;
   readonly namespace: string;
   readonly resolves: boolean;
-  /** The same address of the same object has this key in both installations. */
+  /**
+   * Identifies the object and the address across both installations: `renaming.normalize` removes
+   * the differences that come from their release names and namespaces.
+   */
   readonly key: string;
 }
 
@@ -95,11 +98,12 @@ function listAddresses(history: History, renaming: Renaming): Address[] {
 
 export function checkAddresses(first: History, second: History, renaming: Renaming): TryProblem[] {
   const inFirst = listAddresses(first, renaming);
-  const workingKeys = new Set(inFirst.map(({ key }) => key));
-  // Several addresses can share a key. It counts as working only if all of them resolve.
-  for (const { resolves, key } of inFirst) if (!resolves) workingKeys.delete(key);
+  const resolvedKeys = new Set(inFirst.filter((it) => it.resolves).map(({ key }) => key));
+  const unresolvedKeys = new Set(inFirst.filter((it) => !it.resolves).map(({ key }) => key));
+  // Several addresses can share a key, and then all of them must resolve.
+  const worksInFirst = (key: string): boolean => resolvedKeys.has(key) && !unresolvedKeys.has(key);
   return listAddresses(second, renaming)
-    .filter(({ resolves, key }) => !resolves && workingKeys.has(key))
+    .filter(({ resolves, key }) => !resolves && worksInFirst(key))
     .map(({ entry, name, namespace }) => ({
       rule: 'missing-service',
       object: nameOf(entry),

@@ -3,7 +3,9 @@
 // that they cause in the second one, which are not the chart's fault. For example,
 // `--set db.host=shop-db` names a Service that exists only if the release is called `shop`.
 //
-// A `History` is a snapshot of a cluster's objects, and an `Entry` is one of them.
+// A `History` is a snapshot of a cluster's objects, and an `Entry` is one of them. A `Renaming` has
+// the names of both installations. A problem's `target` is the object that a broken reference
+// names.
 import { gunzipSync } from 'node:zlib';
 import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -32,14 +34,14 @@ function readUserValues(history: History, releaseName: string): JsonObject | und
 const wordsOf = (text: string): string[] => text.split(/[^a-z\d-]+/);
 
 /** Matches `rbac.namespace=default`, `db.default.svc`, `db.default:5432` and `default/cert`. */
-const namesDefaultNamespace =
+const defaultNamespacePattern =
   /namespace.*\bdefault\b|\w\.default(\.svc|:\d|\/|$)|[=\s"]default\//im;
 
 /**
  * Returns the texts in a `path=value` setting that have the first release's name. For the release
  * `shop`, those of `.db.url=postgres://shop-db:5432` include `shop-db`.
  */
-function findReleaseNames(setting: string, renaming: Renaming): string[] {
+function findNamesMadeFromRelease(setting: string, renaming: Renaming): string[] {
   const value = setting.slice(setting.indexOf('=') + 1);
   // Within a longer text, such as the image `shop/web`, the release's name alone is a coincidence.
   const words = wordsOf(value).filter((word) => word !== renaming.first.name);
@@ -49,14 +51,14 @@ function findReleaseNames(setting: string, renaming: Renaming): string[] {
 
 export class UserInput {
   readonly #renaming: Renaming;
+  /** The objects of -f, as they are in the second cluster. */
   readonly #fileObjects: readonly Entry[];
   /** The objects of -f that have the first release's name, or that stay in its namespace. */
   readonly #objectsTiedToFirst: readonly Entry[];
   /** The names in the values that are made from the first release's name, such as `shop-db`. */
   readonly #namesInValues: readonly string[];
-  readonly #isNamespaceInValues: boolean;
+  readonly #isFirstNamespaceInValues: boolean;
 
-  /** `fileObjects` has the objects of -f, as they are in the second cluster. */
   constructor(first: History, fileObjects: readonly Entry[], renaming: Renaming) {
     this.#renaming = renaming;
     this.#fileObjects = fileObjects;
@@ -66,9 +68,12 @@ export class UserInput {
         this.#isFirstNamespace(metadata.namespace),
     );
     const settings = listSettings(readUserValues(first, renaming.first.name));
-    this.#namesInValues = settings.flatMap((setting) => findReleaseNames(setting, renaming));
-    this.#isNamespaceInValues =
-      renaming.changesNamespace && settings.some((it) => namesDefaultNamespace.test(it));
+    this.#namesInValues = settings.flatMap((setting) =>
+      findNamesMadeFromRelease(setting, renaming),
+    );
+    // The namespace changes only if the user has chosen none, so the first one is then `default`.
+    this.#isFirstNamespaceInValues =
+      renaming.changesNamespace && settings.some((it) => defaultNamespacePattern.test(it));
   }
 
   /** Whether the values or the objects of -f have the first release name or namespace anywhere. */
@@ -76,7 +81,7 @@ export class UserInput {
     return (
       this.#objectsTiedToFirst.length > 0 ||
       this.#namesInValues.length > 0 ||
-      this.#isNamespaceInValues
+      this.#isFirstNamespaceInValues
     );
   }
 
@@ -89,9 +94,9 @@ export class UserInput {
     if (isAboutFileObject) return true;
     if (target === undefined) return this.#explainsSelector(message);
     const namespaces = [target.namespace, object?.namespace];
-    if (this.#isNamespaceInValues && namespaces.some((it) => this.#isFirstNamespace(it)))
+    if (this.#isFirstNamespaceInValues && namespaces.some((it) => this.#isFirstNamespace(it)))
       return true;
-    return this.#namesTarget(target);
+    return this.#hasTargetUnderFirstName(target);
   }
 
   #isFirstNamespace(namespace: string | undefined): boolean {
@@ -102,14 +107,16 @@ export class UserInput {
    * Whether the input has the missing object under its name in the first installation. For example,
    * the chart now looks for the Secret `alt-tls`, but -f has `shop-tls`.
    */
-  #namesTarget({ kind, name }: Target): boolean {
-    // The controller of a custom resource may create the target, as cert-manager does.
+  #hasTargetUnderFirstName({ kind, name }: Target): boolean {
+    // The words in a `spec` count too, because a custom resource may name an object for its
+    // controller to create, as a cert-manager Certificate does in `secretName`.
     const objectNames = this.#objectsTiedToFirst
       .filter(({ object, resource }) => object.kind === kind || resource?.isCustom === true)
       .flatMap(({ object }) => [
         object.metadata.name,
         ...listSettings(object['spec']).flatMap(wordsOf),
       ]);
+    // `normalize` gives the same text for `shop-tls` and `alt-tls`.
     const wanted = this.#renaming.normalize(name);
     return [...objectNames, ...this.#namesInValues].some(
       (it) => it !== '' && this.#renaming.normalize(it) === wanted,
@@ -130,6 +137,6 @@ export class UserInput {
         Object.values(labels).some((value) => this.#renaming.containsFirstReleaseName(value)),
     );
     const quotesValue = wordsOf(message).some((word) => this.#namesInValues.includes(word));
-    return isAnyTiedToFirst || quotesValue || this.#isNamespaceInValues;
+    return isAnyTiedToFirst || quotesValue || this.#isFirstNamespaceInValues;
   }
 }

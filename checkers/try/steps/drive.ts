@@ -31,7 +31,9 @@ export function commandEnvironment({ kubeconfigPath, settings }: Trial): NodeJS.
   return Object.fromEntries(Object.entries(env).filter(([name]) => !/^HELM_DRIVER/i.test(name)));
 }
 
-/** `isStuck` means that the program was ended, because what it waited for could never happen. */
+/**
+ * Runs the program to its end. `isStuck` means that it was killed, because its wait could not end.
+ */
 export async function drive(
   trial: Trial,
   args: readonly string[],
@@ -44,6 +46,7 @@ export async function drive(
     try {
       isStuck = (await skipWaits(trial, command)) === 'stuck';
     } finally {
+      // The command is still running if it is stuck, or if `skipWaits` has thrown.
       await command.kill();
     }
   }
@@ -64,6 +67,7 @@ async function skipWaits(trial: Trial, command: Command): Promise<'ended' | 'stu
       nowMs: clock.monotonic(),
       newRequests: requests.slice(seenCount).filter(isUserRequest),
       requestCount: requests.length,
+      // A runnable process is busy with the CPU or the disk, so it is not waiting for the cluster.
       isRunnable: command.isRunnable,
     };
     seenCount = requests.length;
@@ -71,24 +75,30 @@ async function skipWaits(trial: Trial, command: Command): Promise<'ended' | 'stu
     const action = chooseAction(state, poll);
     if (action === 'stop') return 'stuck';
     if (action === 'keep-polling') continue;
-    const isIdle = await trial.idle();
-    // The controllers have not come to rest within the timeout, which is an error of the run.
-    if (!isIdle) return 'stuck';
-    state = afterInspection(state, await inspect(trial, state.wait.skippedMs));
+
+    // The command seems to be waiting. The cluster's controllers must finish their work before time
+    // is skipped. If they do not within the timeout, `idle` records an error for the run.
+    const isClusterIdle = await trial.idle();
+    if (!isClusterIdle) return 'stuck';
+    state = afterInspection(state, await inspectAndSkipTime(trial, state.wait.skippedMs));
   }
   return 'ended';
 }
 
-const busyCountsAsWaiting =
+/** A line for the report's "Not checked" section. */
+const busyCommandCaveat =
   'whether the command was computing, not waiting, when time was skipped, which only Linux shows';
 
-async function inspect(trial: Trial, alreadySkippedMs: number): Promise<Inspection> {
+/** Moves the simulation's clock forward if an object is pending, such as a Pod that is starting. */
+async function inspectAndSkipTime(trial: Trial, alreadySkippedMs: number): Promise<Inspection> {
   const history = await trial.observe('workloads');
   const isPending = hasPendingObjects(history);
   const skippedMs = isPending ? await trial.skipAhead(alreadySkippedMs) : 0;
-  if (skippedMs > 0 && !canSeeBusyProcesses && !trial.notChecked.includes(busyCountsAsWaiting))
-    trial.notChecked.push(busyCountsAsWaiting);
-  if (skippedMs > 0) return { type: 'skipped-time', skippedMs };
+  if (skippedMs > 0) {
+    if (!canSeeBusyProcesses && !trial.notChecked.includes(busyCommandCaveat))
+      trial.notChecked.push(busyCommandCaveat);
+    return { type: 'skipped-time', skippedMs };
+  }
   return {
     type: 'nothing-to-skip',
     requestCount: trial.cluster.recorder.requests.length,

@@ -77,8 +77,8 @@ const listDefinedNames = (
   objects: readonly KubeObject[],
 ): string[] => objects.filter((it) => isKind(groupKindOf(it), groupKindOf(type))).map(nameOf);
 
-/** The `group` of the problems about one missing class. */
-const groupOf = (kind: string, name: string): string => `${kind} ${name} is missing`;
+/** The report joins problems with the same `group`, here all those about one missing class. */
+const problemGroupOf = (kind: string, name: string): string => `${kind} ${name} is missing`;
 
 /** `objects` are the manifests that are about to be applied. */
 export async function provideClasses(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
@@ -87,11 +87,11 @@ export async function provideClasses(trial: Trial, objects: readonly KubeObject[
     const uses = objects.flatMap((object) => listUses(classKind, object));
     // If -f has classes of this kind, they are taken to be all that the user's cluster has.
     if (uses.length === 0 || trial.isDescribedByUser(groupKindOf(classKind))) continue;
-    const { own, all } = await listClassNames(trial, classKind, objects);
+    const { definedNames, knownNames } = await listClassNames(trial, classKind, objects);
     for (const use of uses) {
-      if (all.includes(use.name)) continue;
+      if (knownNames.includes(use.name)) continue;
       // The checks report a likely typo later, with the name that was probably meant.
-      const intended = correctTypo(use.name, all) ?? findSimilarName(use.name, own);
+      const intended = correctTypo(use.name, knownNames) ?? findSimilarName(use.name, definedNames);
       if (intended === undefined) await createStandIn(trial, classKind, use);
     }
   }
@@ -128,7 +128,8 @@ async function createStandIn(
       object: trial.nameOfManifest(object),
       target: { kind, namespace: undefined, name },
       message: `${kind.toLowerCase()} "${name}" not found (${field})`,
-      group: groupOf(kind, name),
+      group: problemGroupOf(kind, name),
+      // There is no similar name to suggest, which makes the problem only a note.
       ...unknownValue(undefined),
     },
   ]);
@@ -144,19 +145,19 @@ async function reviseStandIns(
   { apiVersion, kind }: ClassKind,
   objects: readonly KubeObject[],
 ): Promise<void> {
-  const own = listDefinedNames({ apiVersion, kind }, objects);
-  if (own.length === 0) return;
+  const definedNames = listDefinedNames({ apiVersion, kind }, objects);
+  if (definedNames.length === 0) return;
   const { items } = await client.list({ apiVersion, kind });
   for (const standIn of items.filter(isStandIn)) {
     const name = nameOf(standIn);
     const reported = problems.filter(
-      (it) => it.phase === phase && it.group === groupOf(kind, name),
+      (it) => it.phase === phase && it.group === problemGroupOf(kind, name),
     );
     // A stand-in from an earlier phase stays. The old version relied on that class, so a real
     // upgrade would also find it in the cluster.
     if (reported.length === 0) continue;
-    const intended = correctTypo(name, own);
-    if (own.includes(name)) {
+    const intended = correctTypo(name, definedNames);
+    if (definedNames.includes(name)) {
       await client.delete(standIn);
       for (const problem of reported) problems.splice(problems.indexOf(problem), 1);
     } else if (intended !== undefined) {
@@ -166,26 +167,28 @@ async function reviseStandIns(
   }
 }
 
-/** `own` has the classes that the project defines. `all` adds the cluster's, except stand-ins. */
+/**
+ * `definedNames` are the classes in `objects`. `knownNames` adds the cluster's, except stand-ins.
+ */
 async function listClassNames(
   { client }: Trial,
   { apiVersion, kind }: ClassKind,
   objects: readonly KubeObject[],
-): Promise<{ own: string[]; all: string[] }> {
-  const own = listDefinedNames({ apiVersion, kind }, objects);
+): Promise<{ definedNames: string[]; knownNames: string[] }> {
+  const definedNames = listDefinedNames({ apiVersion, kind }, objects);
   const stored = (await client.list({ apiVersion, kind })).items
     .filter((it) => !isStandIn(it))
     .map(nameOf);
-  if (kind !== 'StorageClass') return { own, all: [...own, ...stored] };
+  if (kind !== 'StorageClass') return { definedNames, knownNames: [...definedNames, ...stored] };
   // A claim binds to a static PersistentVolume with the same class name, even without a
   // StorageClass.
   const { items } = await client.list({ apiVersion: 'v1', kind: 'PersistentVolume' });
-  const volumes = [
+  const staticVolumes = [
     ...objects.filter((object) => isCoreKind(object, 'PersistentVolume')),
     ...items.filter(
       ({ metadata }) => metadata.annotations?.[provisionedByAnnotation] === undefined,
     ),
   ];
-  const ofVolumes = volumes.map((volume) => getString(volume, 'spec', 'storageClassName'));
-  return { own, all: [...own, ...stored, ...ofVolumes] };
+  const ofVolumes = staticVolumes.map((volume) => getString(volume, 'spec', 'storageClassName'));
+  return { definedNames, knownNames: [...definedNames, ...stored, ...ofVolumes] };
 }

@@ -31,13 +31,14 @@ function findInCharts(chart: string, name: string): string | undefined {
 export const findMissingDependency = (chart: string): string | undefined =>
   dependenciesOf(chart).find(({ name }) => findInCharts(chart, name) === undefined)?.name;
 
+/** Returns the path of a subchart. `alias` is its alias in Chart.yaml, or else its name. */
 function findSubchart(chart: string, alias: string): string | undefined {
-  const { name = alias, directory } =
-    dependenciesOf(chart).find((it) => (it.alias || it.name) === alias) ?? {};
-  const found = findInCharts(chart, name);
-  const isPacked = found === undefined || isArchive(found);
-  // `helm dependency build` packs a local dependency, but its directory is what the user edits.
-  return isPacked && directory !== undefined && existsSync(directory) ? directory : found;
+  const dependency = dependenciesOf(chart).find((it) => (it.alias || it.name) === alias);
+  const inCharts = findInCharts(chart, dependency?.name ?? alias);
+  if (inCharts !== undefined && !isArchive(inCharts)) return inCharts;
+  // `helm dependency build` packs a `file://` dependency, but its directory is what the user edits.
+  const localDirectory = dependency?.directory;
+  return localDirectory !== undefined && existsSync(localDirectory) ? localDirectory : inCharts;
 }
 
 export class TemplateFiles {
@@ -49,7 +50,7 @@ export class TemplateFiles {
     this.#chart = chart;
   }
 
-  /** A template in an archive has the position of the archive. */
+  /** Returns the template's file, or the archive that contains it. */
   locate(template: string): FilePosition | undefined {
     if (!this.#positions.has(template)) this.#positions.set(template, this.#search(template));
     return this.#positions.get(template);

@@ -51,6 +51,7 @@ const isWithin = (path: string, parent: string): boolean =>
 /** Returns the uses of the fields that contain this use, as `spec.a` contains `spec.a.b`. */
 function enclosingFieldsOf(use: Use, write: Write): Use[] {
   return write.uses.filter((other) => {
+    // A feature with a `value` is about certain values of a field, and so encloses nothing.
     const isAboutValue = other.feature.value !== undefined;
     const containsUse = other.path === use.path || isWithin(use.path, other.path);
     return other !== use && !isAboutValue && containsUse;
@@ -70,7 +71,7 @@ function effectInWrite(use: Use, write: Write, release: Release): Effect {
   const isInUnknownField = enclosingEffects.includes('unknown');
   // Strict validation rejects the outermost unknown field, even if it is empty.
   if (ownEffect === 'unknown' && write.isStrict && !isInUnknownField) return 'rejects';
-  // Otherwise, nothing is lost with an empty value.
+  // Dropping an empty value loses nothing, so it counts as kept.
   if (use.content === 'empty') return 'keeps';
   // A field that is removed takes its contents with it, so they are never validated.
   if (isInUnknownField || enclosingEffects.includes('drops')) return 'drops';
@@ -104,7 +105,10 @@ function findAffectedUses(write: Write, release: Release): AffectedUse[] {
   return unservedKinds.length > 0 ? unservedKinds : affected;
 }
 
-/** Whether `parent` is an enclosing field with the same fate, so that reporting it is enough. */
+/**
+ * Whether reporting `parent` is enough: it encloses `use`, needs the same release, and has an
+ * effect that is at least as severe.
+ */
 const isCoveredBy = (use: AffectedUse, parent: AffectedUse): boolean =>
   (use.effect === parent.effect || parent.effect === 'rejects') &&
   use.neededRelease === parent.neededRelease &&
@@ -113,6 +117,7 @@ const isCoveredBy = (use: AffectedUse, parent: AffectedUse): boolean =>
 /** Returns the words that follow "it needs", such as `1.33` or `a feature gate`. */
 function describeRequirement({ neededRelease, feature }: AffectedUse, release: Release): string {
   if (neededRelease !== undefined) return neededRelease;
+  // No release has the feature by default. `since` is the first one that has it behind a gate.
   const firstMinor = feature.since ?? 0;
   const needsNewerRelease = firstMinor > Math.max(release.minor, defaultMinor);
   return needsNewerRelease ? `1.${firstMinor} and a feature gate` : 'a feature gate';
@@ -152,6 +157,8 @@ export function findDifferences(write: Write, releaseName: string): Difference[]
 /** Returns the first harmful difference between the release and the newest one, if there is any. */
 function findIncompatibility(writes: readonly Write[], release: Release): Difference | undefined {
   for (const write of writes) {
+    // A use that the newest release drops or rejects in the same way is no reason to need a newer
+    // one.
     const differingUses = write.uses.filter(
       (use) => effectInWrite(use, write, release) !== effectInWrite(use, write, newestRelease),
     );
@@ -170,9 +177,12 @@ export function findLowestRelease(writes: readonly Write[]): LowestRelease {
   const olderReleases = releases.filter(({ minor }) => minor < newestMinor).reverse();
   let lowest = newestRelease.name;
   for (const release of olderReleases) {
-    const cause = findIncompatibility(writes, release);
-    if (cause !== undefined)
-      return { release: lowest, reason: `${describeObject(cause.object)}: ${cause.message}` };
+    const incompatibility = findIncompatibility(writes, release);
+    if (incompatibility !== undefined)
+      return {
+        release: lowest,
+        reason: `${describeObject(incompatibility.object)}: ${incompatibility.message}`,
+      };
     lowest = release.name;
   }
   return { release: lowest, reason: undefined };
