@@ -14,6 +14,7 @@ import { decodeUtf8 } from '../runtime/utf8.js';
  * @throws ApiError if the body cannot be decoded.
  */
 export function readSentFields(request: RestRequest): JsonObject[] {
+  // An in-process request carries its body as `value`, which needs no decoding.
   const body = request.value ?? decode(request);
   const parts = Array.isArray(body) ? body.map(toPartialObject) : [body];
   return parts.filter(isJsonObject);
@@ -41,6 +42,7 @@ function toPartialObject(operation: Json): Json {
 function wrapInParent(value: Json, key: string): Json {
   // This key appends to a list: see RFC 6902, section 4.1.
   if (key === '-') return [value];
+  // The list is padded up to the index, so the limit of three digits keeps it small.
   const isIndex = /^\d{1,3}$/.test(key);
   return isIndex ? [...Array<Json>(Number(key)).fill(null), value] : { [key]: value };
 }

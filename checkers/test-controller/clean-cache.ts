@@ -25,7 +25,7 @@ const volatileVariables = ['_', 'OLDPWD', 'SHLVL'];
  * Returns the name of the entry: a hash of the inputs, the environment and the files that the
  * command names. It does not cover what those files import.
  */
-function keyOf(settings: Inputs): string {
+function entryNameOf(settings: Inputs): string {
   const files = listInputPaths(settings).map(fingerprintOf);
   const env = Object.entries(process.env).filter(([name]) => !volatileVariables.includes(name));
   const inputs = { ...settings, directory: process.cwd(), files, env: env.sort() };
@@ -38,7 +38,7 @@ function keyOf(settings: Inputs): string {
 /** Returns everything that may be the path of a file on which the runs depend. */
 function listInputPaths({ command, pod, podBehaviorFile = '' }: Inputs): string[] {
   const program = findProgram(command[0] ?? '') ?? '';
-  // Each build of frontdesk writes this file, so another build has other keys.
+  // Each build of frontdesk writes this file, so another build uses other entries.
   const buildMarker = bundlePath('commit.txt');
   const volumeFiles = Object.values(pod?.volumeContents ?? {}).flatMap((directory) => {
     const names = fs.readdirSync(directory, { recursive: true, encoding: 'utf8' });
@@ -60,18 +60,22 @@ function fingerprintOf(path: string): number[] {
 /** A shorter value would occur in other text by chance. */
 const minSecretLength = 6;
 
-/** Returns the values of all Secrets, in their common encodings. Names and certificates are public. */
+const isPublicCertificate = (text: string): boolean =>
+  text.startsWith('-----BEGIN CERTIFICATE') && !text.includes('PRIVATE KEY');
+
+/** Returns the confidential values of all Secrets, each in its common encodings, such as base64. */
 function findSecretValues({ runs }: Baseline): string[] {
   const objects = runs.flat().flatMap(({ snapshot }) => snapshot.histories.map((it) => it.latest));
+  // A value that only repeats the name or the namespace of an object is not confidential.
   const names = new Set(objects.flatMap(({ metadata }) => [metadata.namespace, metadata.name]));
   return [...new Set(objects.flatMap(secretTextsOf))]
     .filter((text) => text.trim().length >= minSecretLength && !names.has(text.trim()))
-    .filter((text) => !text.startsWith('-----BEGIN CERTIFICATE') || text.includes('PRIVATE KEY'))
+    .filter((text) => !isPublicCertificate(text))
     .map((text) => Buffer.from(text, 'latin1'))
     .flatMap((bytes) => [bytes.toString('base64'), ...encodingsOf(bytes.toString('utf8').trim())]);
 }
 
-/** Searches all strings in plain data. */
+/** Whether a string at any depth of `data` contains one of the texts. */
 function containsAny(data: unknown, texts: readonly string[]): boolean {
   if (typeof data === 'string') return texts.some((text) => data.includes(text));
   if (typeof data !== 'object' || data === null) return false;
@@ -88,9 +92,10 @@ export class CleanRunCache {
   constructor(directory: string, settings: Inputs, clock: Clock) {
     this.#clock = clock;
     this.#directory = directory;
-    this.#path = join(directory, keyOf(settings));
+    this.#path = join(directory, entryNameOf(settings));
   }
 
+  /** Returns the checkpoints of each clean run, or undefined if there is no valid entry. */
   read(): Checkpoint[][] | undefined {
     return fallBackOnError(undefined, () => {
       if (this.#isExpired(this.#path)) return undefined;

@@ -27,6 +27,7 @@ import {
 
 /** The objects with one key, in each clean run and in the run that is compared with them. */
 interface Comparison {
+  /** The key, such as `Pod default/web-*`. */
   readonly object: string;
   readonly clean: readonly ObjectGroup[];
   readonly actual: ObjectGroup;
@@ -37,6 +38,7 @@ const minCleanRuns = 3;
 
 const isTouched = (group: ObjectGroup): boolean => group.isTouched;
 
+/** Returns how `state` differs from `cleanStates`. A `State` has the groups of one run. */
 export function compare(cleanStates: readonly State[], state: State): Difference[] {
   const differences = selectKeys([...cleanStates, state], isTouched).flatMap((object) => {
     const clean = cleanStates.map((each) => groupOf(each, object));
@@ -73,24 +75,27 @@ function compareExisting({ object, clean, actual }: Comparison): Difference[] {
   if (count >= Math.min(...counts) && count <= Math.max(...counts)) return [];
   const side = count < Math.min(...counts) ? 'missing' : 'extra';
   const expected = formatRange(counts);
-  const namedText = side === 'missing' ? 'is missing' : 'exists, but should not';
-  const text = isGeneratedKey(object) ? `${count} exist, expected ${expected}` : namedText;
+  const textForFixedName = side === 'missing' ? 'is missing' : 'exists, but should not';
+  const text = isGeneratedKey(object) ? `${count} exist, expected ${expected}` : textForFixedName;
   const message = `${object}: ${text}`;
   return [{ type: 'count', object, side, actual: String(count), expected, message }];
 }
 
 /** No more objects may have been created than in a clean run, even if they are gone again. */
 function compareCreated({ object, clean, actual }: Comparison): Difference[] {
-  const totalOf = ({ histories }: ObjectGroup): number => histories.length;
-  const deletionsOf = (group: ObjectGroup): number => totalOf(group) - countExisting(group);
-  const totals = clean.map(totalOf);
-  // Unlike `totalOf`, `countCreated` leaves out objects that were garbage-collected because their
-  // owner was already gone. If only those are additional, the difference later becomes a note.
+  // A group has one history for each object that has ever existed.
+  const countAll = ({ histories }: ObjectGroup): number => histories.length;
+  const countDeleted = (group: ObjectGroup): number => countAll(group) - countExisting(group);
+  const cleanTotals = clean.map(countAll);
+  const hasHigherTotal = countAll(actual) > Math.max(...cleanTotals);
+  // A controller with a stale cache may create an object for a deleted owner, and the garbage
+  // collector removes it again. `countCreated` leaves those out, so they do not add to `excess`.
+  // A difference without an excess later becomes a note.
   const excess = countCreated(actual) - Math.max(...clean.map(countCreated));
-  if (excess <= 0 && totalOf(actual) <= Math.max(...totals)) return [];
+  if (!hasHigherTotal && excess <= 0) return [];
   const message =
-    `${object}: ${totalOf(actual)} created and ${deletionsOf(actual)} deleted, ` +
-    `expected ${formatRange(totals)} and ${formatRange(clean.map(deletionsOf))}`;
+    `${object}: ${countAll(actual)} created and ${countDeleted(actual)} deleted, ` +
+    `expected ${formatRange(cleanTotals)} and ${formatRange(clean.map(countDeleted))}`;
   return [{ type: 'surplus', object, message, excess }];
 }
 
@@ -101,9 +106,10 @@ function compareFields(comparison: Comparison): Difference[] {
   const cleanPaths = comparison.clean.map(pathsOf);
   const paths = [...new Set([...cleanPaths.flat(), ...pathsOf(comparison.actual)])];
   // A path with a random part, such as a generated map key, has no counterpart in other runs.
-  const reducePath = learnRandomSuffixes(cleanPaths);
+  const maskRandomSuffix = learnRandomSuffixes(cleanPaths);
+  const isConstantPath = (path: string): boolean => maskRandomSuffix(path) === path;
   const differences = paths
-    .filter((path) => reducePath(path) === path)
+    .filter(isConstantPath)
     .flatMap((field) => compareField(comparison, field));
   return differences.filter((difference) => !isImplied(difference, differences, paths));
 }
@@ -126,7 +132,7 @@ function compareField(comparison: Comparison, field: string): Difference[] {
   const isMasked = isMaskedIn(clean, field);
   // A masked field may have any value, but it must have one if it does in every clean run.
   const isLost = isBlank(value) && !cleanValues.some(isBlank);
-  if (isMasked && !isLost) return compareChanges(comparison, field);
+  if (isMasked && !isLost) return compareChangeCounts(comparison, field);
   if (value === cleanValue) return [];
   const isHidden = isMasked || (isSecret(comparison.actual) && mayHoldSecretValues(field));
   const { actual, expected } = isHidden
@@ -163,12 +169,13 @@ function isImplied(
     return all.some((other) => other !== difference && other.field?.startsWith(`${list}[`));
   }
   const isInside = (path: string) => path.startsWith(`${field}.`) || path.startsWith(`${field}[`);
+  // All unnamed items share the path `list[*]`, so the paths inside it say nothing of an empty item.
   const isListItem = field.endsWith('[*]');
   return isEmptyAgainstUnset(difference) && !isListItem && paths.some(isInside);
 }
 
 /** A masked value, such as a password, should not be generated more often than in the clean runs. */
-function compareChanges({ object, clean, actual }: Comparison, field: string): Difference[] {
+function compareChangeCounts({ object, clean, actual }: Comparison, field: string): Difference[] {
   const changesIn = (group: ObjectGroup): number => group.changes().get(field) ?? 0;
   const count = changesIn(actual);
   const cleanCounts = clean.map(changesIn);
@@ -201,6 +208,6 @@ function findMaskedFields(clean: readonly ObjectGroup[]): string[] {
     .flat()
     .filter((path) => isMaskedIn(clean, path) && !path.endsWith(wholeItemsSuffix));
   // Paths such as `data.key-7f3a` and `data.key-c019` are listed once, as `data.key-*`.
-  const reducePath = learnRandomSuffixes(paths);
-  return [...new Set(masked.map(reducePath))];
+  const maskRandomSuffix = learnRandomSuffixes(paths);
+  return [...new Set(masked.map(maskRandomSuffix))];
 }

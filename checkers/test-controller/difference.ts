@@ -11,7 +11,7 @@ const correctableTypes = [
   'field',
   /** A wait condition of the scenario does not hold. */
   'condition',
-  /** An object was not replaced, deleted or created, or a command was not run. */
+  /** The clean runs replaced, deleted or created an object, or ran a command, but this run did not. */
   'skipped',
   /** The last write to an object was rejected. */
   'rejected',
@@ -23,7 +23,7 @@ type PermanentType =
   | 'surplus'
   /** A field with a random value, such as a password, has been generated more often. */
   | 'changes'
-  /** A write followed a restart. */
+  /** The controller changed an object merely because it was restarted. */
   | 'write'
   /** An upgrade replaced an object. */
   | 'replaced'

@@ -1,6 +1,8 @@
 // Maps the name of each fault to its implementation. An implementation performs its steps of the
 // test scenario while it disturbs the controller, and returns as soon as the controller is free to
 // recover. `FaultRun` then waits for the result.
+//
+// Some faults share an implementation, which takes their details from `context.planned`.
 import type { ActiveFault, FaultContext } from './fault-context.js';
 import type { RunType } from './fault-types.js';
 import { drift, restart, restartOntoStaleData, upgrade } from './settled-faults.js';

@@ -10,12 +10,14 @@ const leaderAnnotation = 'control-plane.alpha.kubernetes.io/leader';
 
 /** Whether an object is a leader lock. Locks are renewed all the time, so tests ignore them. */
 export function isLock(record: ObjectRecord): boolean {
-  const isHeld = ({ metadata, spec }: KubeObject): boolean =>
+  const hasLeaderRecord = ({ metadata, spec }: KubeObject): boolean =>
     isKind(record, leaseKind)
       ? isJsonObject(spec) && ('holderIdentity' in spec || 'renewTime' in spec)
       : record.group === '' && metadata.annotations?.[leaderAnnotation] !== undefined;
-  // `releaseLocks` removes the annotation, but one of the first writes has it.
-  return isHeld(record.latest) || record.writes.slice(0, 3).some(({ object }) => isHeld(object));
+  // `releaseLocks` may have removed the annotation from the latest version of the object. A lock
+  // gets it early, so it is enough to look at the first few versions as well.
+  const firstVersions = record.writes.slice(0, 3).map(({ object }) => object);
+  return hasLeaderRecord(record.latest) || firstVersions.some(hasLeaderRecord);
 }
 
 /** Releases the locks that `user` has written, which would otherwise take 15 s to expire. */
@@ -26,10 +28,10 @@ export async function releaseLocks(
 ): Promise<void> {
   for (const record of records.filter(isLock)) {
     if (!record.writes.some(({ request }) => request.user === user)) continue;
-    const release = isKind(record, leaseKind)
+    const releasePatch = isKind(record, leaseKind)
       ? { spec: { holderIdentity: '' } }
       : { metadata: { annotations: { [leaderAnnotation]: null } } };
-    await client.patch(record.latest, release).catch((error: unknown) => {
+    await client.patch(record.latest, releasePatch).catch((error: unknown) => {
       // A lock that has been deleted needs no release.
       if (!(error instanceof ApiError)) throw error;
     });

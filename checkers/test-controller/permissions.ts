@@ -21,6 +21,7 @@ interface Binding {
   readonly roleRef: { readonly kind: string; readonly name: string };
 }
 
+/** One rule of a role that is bound to the controller's ServiceAccount. */
 interface Grant {
   /** The role, such as `ClusterRole manager`. */
   readonly role: string;
@@ -31,9 +32,11 @@ interface Grant {
 
 const apiVersion = 'rbac.authorization.k8s.io/v1';
 
-const resourceOf = ({ resource, subresource }: RequestRecord): string =>
+/** Returns the request's resource as an RBAC rule names it, such as `pods` or `pods/status`. */
+const rbacResourceOf = ({ resource, subresource }: RequestRecord): string =>
   subresource === '' ? resource : `${resource}/${subresource}`;
 
+/** What to report about a request. A finding fails the test, and a note by default does not. */
 export type Denial =
   | { readonly type: 'none' }
   | { readonly type: 'finding'; readonly permission: string }
@@ -41,6 +44,7 @@ export type Denial =
 
 /**
  * Decides whether a request shows that the controller lacks a permission.
+ * @param recorder Has the requests of all users, and so shows who has deleted an object.
  * @param optionalPermissions The permissions that the user expects to be denied.
  */
 export function judgeDenial(
@@ -50,35 +54,38 @@ export function judgeDenial(
 ): Denial {
   const { deniedPermission: permission, verb, group, resource, subresource, path } = record;
   if (permission === undefined) return { type: 'none' };
-  // The user may name the request, such as a patch, in place of the `create` that it needed.
+  // An apply of a missing Secret is a patch that needs `create secrets`. The user may list either
+  // that or `patch secrets` as optional.
   const target = resource === '' ? path : { group, plural: resource, subresource };
-  const names = [permission, formatPermission(verb, target)];
-  if (names.some((name) => optionalPermissions.includes(name))) return { type: 'none' };
+  const spellings = [permission, formatPermission(verb, target)];
+  const isOptional = spellings.some((spelling) => optionalPermissions.includes(spelling));
+  if (isOptional) return { type: 'none' };
   if (!wouldRestoreDeletedObject(record, recorder)) return { type: 'finding', permission };
   const message = `RBAC denied "${permission}" to a ${verb} of ${record.kind} ${record.name} after its deletion; assuming that the controller must not create it again`;
   return { type: 'note', note: { assumption: 'object-stays-deleted', message } };
 }
 
 /**
- * An apply or an update of a missing object needs `create`. If the controller first lacks that after
- * another user has deleted the object, the write has only lost a race with the deletion.
+ * Whether a write was denied only because it lost a race with a deletion. For example, the
+ * controller may apply changes to a Secret but not create one. Once another user has deleted the
+ * Secret, an apply needs `create`. A denial that also occurred before the deletion is no such race.
  */
 function wouldRestoreDeletedObject(record: RequestRecord, recorder: ClusterRecorder): boolean {
   const isImplicitCreate =
     ['patch', 'update'].includes(record.verb) && record.deniedPermission?.startsWith('create ');
   if (isImplicitCreate !== true) return false;
-  const requests = recorder.requests.filter(
+  const requestsForObject = recorder.requests.filter(
     ({ resource, namespace = '', name }) =>
       resource.group === record.group &&
       resource.plural === record.resource &&
       namespace === record.namespace &&
       name === record.name,
   );
-  const firstDenied = requests.find(
+  const firstDenied = requestsForObject.find(
     ({ error }) => error !== undefined && deniedPermissionOf(error) === record.deniedPermission,
   );
   if (firstDenied === undefined) return false;
-  return requests.some(
+  return requestsForObject.some(
     ({ verb, user, error, startedAtMs }) =>
       verb === 'delete' &&
       user !== record.user &&
@@ -120,7 +127,7 @@ export class PermissionUse {
     if (record.deniedPermission !== undefined) return;
     // An update or an apply that creates its object also needs `create`, as does a WebSocket exec.
     const needsCreate = record.code === 201 || record.subresource === 'exec';
-    // A client falls back to a list if a server cannot stream it.
+    // A streaming list is sent as a watch, but needs `list` on a server that cannot stream.
     const needsList = record.verb === 'watch' && streamedResources.includes(resourceNameOf(record));
     const verbs = [record.verb, ...(needsCreate ? ['create'] : []), ...(needsList ? ['list'] : [])];
     for (const verb of verbs) this.#used.set(`${verb} ${record.path}`, { ...record, verb });
@@ -152,7 +159,7 @@ export class PermissionUse {
         record.resource !== '' &&
         matchesPattern(verb, record.verb) &&
         matchesPattern(group, record.group) &&
-        matchesPattern(resource, resourceOf(record)) &&
+        matchesPattern(resource, rbacResourceOf(record)) &&
         matchesPattern(namespace, record.namespace) &&
         (rule.resourceNames.length === 0 || rule.resourceNames.includes(record.name)),
     );

@@ -16,8 +16,9 @@ export interface PlannedRun {
   readonly type: RunType;
   /** The step that the ID names. */
   readonly step: Step;
-  /** The indexes in `Scenario.steps` of the first and the last step that the fault performs. */
+  /** The index in `Scenario.steps` of the first step that is performed under the fault. */
   readonly index: number;
+  /** The index of the last such step. */
   readonly endIndex: number;
   readonly description: string;
   /** Further lines for a finding, such as what a write changes. */
@@ -30,9 +31,9 @@ export interface PlannedRun {
   readonly laggingKind?: RequestMatch;
   /** For `stale-list` and `stale-view`, the old data that the restarted controller reads. */
   readonly staleView?: StaleView;
-  /** For a stale view, whether it shows an older spec of objects that were only updated since. */
+  /** Whether `staleView` shows objects with the spec that they had before the step updated them. */
   readonly hidesUpdate?: boolean;
-  /** Defined if the fault performs two steps. */
+  /** For a fault that lasts for two steps, facts about them, such as whether the second deletes. */
   readonly span?: Span;
   /**
    * For `drift`, the object that another client changes, and how. Without a patch, it is deleted.
@@ -40,7 +41,7 @@ export interface PlannedRun {
   readonly drift?: { readonly key: string; readonly patch?: JsonObject };
   /** Why the fault cannot affect this controller. */
   readonly notApplicable?: string | undefined;
-  /** True if a sweep skips this run by default, because it tests similar writes instead. */
+  /** True if the run is skipped by default, because similar writes are tested instead. */
   readonly isSampledOut?: boolean;
 }
 
@@ -52,6 +53,7 @@ export const targetsLaterWrite = ({ target }: PlannedRun): boolean =>
 interface StaleView {
   readonly matches: readonly RequestMatch[];
   readonly step: Step;
+  /** Whether the data is from just before the action of `step`, or from just after it. */
   readonly edge: ActionEdge;
 }
 

@@ -10,10 +10,10 @@
 export function learnRandomSuffixes(
   runs: readonly (readonly string[])[],
 ): (text: string) => string {
-  const runCounts = new Map<string, number>();
+  const runCountByText = new Map<string, number>();
   for (const run of runs)
-    for (const text of new Set(run)) runCounts.set(text, (runCounts.get(text) ?? 0) + 1);
-  const isConstant = (text: string): boolean => (runCounts.get(text) ?? 0) > 1;
+    for (const text of new Set(run)) runCountByText.set(text, (runCountByText.get(text) ?? 0) + 1);
+  const isConstant = (text: string): boolean => (runCountByText.get(text) ?? 0) > 1;
   const varyingByRun = runs.map((run) => run.filter((text) => !isConstant(text)));
   const [firstRun = [], ...otherRuns] = varyingByRun;
   // The longest prefix comes first, so that `db-replica-` wins over `db-`.
@@ -28,10 +28,10 @@ export function learnRandomSuffixes(
 
 /** Returns the longest prefix of `text` that ends in a separator and occurs in each of the runs. */
 function findSharedPrefix(text: string, runs: readonly (readonly string[])[]): string {
-  const lengths = runs.map((run) =>
+  const longestMatchByRun = runs.map((run) =>
     run.reduce((longest, other) => Math.max(longest, commonPrefixLength(text, other)), 0),
   );
-  const shared = text.slice(0, Math.min(...lengths));
+  const shared = text.slice(0, Math.min(...longestMatchByRun));
   // The separators are - . / [ and ". Cutting after the last one drops random characters that agree
   // by chance, such as the 7 of `db-7f3a` and `db-7c01`.
   return /^.*[-./["]/.exec(shared)?.[0] ?? '';

@@ -20,7 +20,7 @@ export const describeFault = ({ description, step }: PlannedRun): string =>
 
 /** A finding, before it is tied to its run. */
 export interface Failure extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
-  /** Whether the controller might have recovered with the default timeout. */
+  /** Whether a shortened --timeout ran out, so that the controller may only be waiting to retry. */
   readonly mayBeWaiting?: boolean;
   /** The objects and fields that differ, without their values. */
   readonly subjects: readonly Subject[];
@@ -35,7 +35,7 @@ export interface ResultOptions extends FailOptions {
 export class Results {
   readonly #options: ResultOptions;
   readonly #failures: { planned: PlannedRun | undefined; failure: Failure }[] = [];
-  /** Both are by message, because many runs can have the same one. */
+  /** Warnings and notes are keyed by their message, because many runs can have the same one. */
   readonly #warnings = new Map<string, ControllerWarning>();
   readonly #notes = new Map<string, Note>();
 
@@ -78,10 +78,14 @@ export class Results {
       message,
       runs,
       lastError,
-      ...this.#acceptance(type, message),
+      ...this.#ignoredIfAccepted(type, message),
     });
   }
 
+  /**
+   * Warns that the controller's process exited by itself, in a run that otherwise passed.
+   * @param isRepeated Whether it exited again in a second attempt at the run.
+   */
   readonly addExit = (
     { id }: PlannedRun,
     { description, log }: Exit,
@@ -97,28 +101,34 @@ export class Results {
     }
   };
 
+  /** Adds a note about an object that a schedule creates, such as the Job of a CronJob. */
   readonly addScheduledWork = (object: string): void => {
     const message = `${object} was created in only some runs; assuming that its schedule was due in those`;
     this.addNote({ assumption: 'scheduled-work', message });
   };
 
   addNote(note: Note): void {
-    this.#notes.set(note.message, { ...note, ...this.#acceptance(note.assumption, note.message) });
+    this.#notes.set(note.message, {
+      ...note,
+      ...this.#ignoredIfAccepted(note.assumption, note.message),
+    });
   }
 
   isAcceptedNote({ assumption, message }: Note): boolean {
     return isAccepted(this.#options.accept, assumption, message);
   }
 
-  #acceptance(type: string, message: string): { ignored?: true } {
+  #ignoredIfAccepted(type: string, message: string): { ignored?: true } {
     return isAccepted(this.#options.accept, type, message) ? { ignored: true } : {};
   }
 
   /** Returns the findings in the order of the plan, with those of the clean runs first. */
   findings(plan: readonly PlannedRun[]): ControllerFinding[] {
+    // A clean run is not in the plan, so its rank is -1.
     const rankOf = (planned?: PlannedRun): number => plan.findIndex(({ id }) => id === planned?.id);
     const sorted = this.#failures.toSorted((a, b) => rankOf(a.planned) - rankOf(b.planned));
-    const groups = groupByBug(
+    // Failures that seem to come from the same bug get the same number.
+    const groupNumbers = groupByBug(
       sorted.map(({ planned, failure: { type, subjects } }) => ({
         type,
         subjects,
@@ -141,13 +151,14 @@ export class Results {
         log,
         ...(hint !== undefined && { hint }),
         replay: this.#options.replayCommand(run),
-        group: groups[index] ?? 0,
+        group: groupNumbers[index] ?? 0,
       };
     });
   }
 
   #adviseDefaultTimeout(id: string): string {
-    const command = this.#options.replayCommand(id, true);
+    const usesDefaultTimeout = true;
+    const command = this.#options.replayCommand(id, usesDefaultTimeout);
     return `With so short a --timeout, the controller may only be waiting to retry. To rule that out, run: ${command}`;
   }
 }

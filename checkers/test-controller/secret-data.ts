@@ -31,17 +31,17 @@ export const secretTextsOf = (object: KubeObject): string[] =>
 
 /**
  * Replaces each value of a Secret with a digest. Empty values and other kinds stay as they are.
- * @param rewrite Replaces what varies between runs with placeholders such as `<time>`.
+ * @param normalize Replaces what varies between runs with placeholders such as `<time>`.
  */
 export function withSecretDigests(
   object: KubeObject,
-  rewrite: (text: string) => string,
+  normalize: (text: string) => string,
 ): KubeObject {
   const entries = dataOf(object);
   if (entries.length === 0) return object;
   const digestOf = (value: string): string => {
     if (value === '' || value.startsWith(digestPrefix)) return value;
-    const text = rewrite(decode(value));
+    const text = normalize(decode(value));
     const digest = createHash('sha256').update(text).digest('base64url');
     // The placeholders stay visible, so that the report can list what was not compared.
     return [digestPrefix + digest, ...placeholdersIn(text)].join(' ');

@@ -4,7 +4,10 @@ import { commonPrefixLength } from './random-suffixes.js';
 
 type ShownValues = Readonly<{ actual: string; expected: string }>;
 
-/** Shows only whether a secret or random value is set or empty. */
+/**
+ * Shows only whether a secret or random value is set or empty, as in
+ * `data.password is different, expected a value (not shown)`.
+ */
 export function hideValues(actual: string | undefined, expected: string | undefined): ShownValues {
   const hidden = 'a value (not shown)';
   const show = (text: string | undefined, replacement: string): string => {
@@ -27,7 +30,8 @@ export function shortenValues(
   expected: string | undefined,
 ): ShownValues {
   const equalLength = commonPrefixLength(actual ?? '', expected ?? '');
-  const start = equalLength < maxValueLength - contextLength ? 0 : equalLength - contextLength;
+  const differsEarly = equalLength < maxValueLength - contextLength;
+  const start = differsEarly ? 0 : equalLength - contextLength;
   const end = start + maxValueLength;
   const show = (text: string | undefined): string => {
     if (text === undefined) return 'unset';

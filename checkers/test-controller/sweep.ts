@@ -58,12 +58,14 @@ export class Sweep {
   /** Aborting it stops all runs. Its reason is the first error that ended the sweep. */
   readonly #ended = new AbortController();
   readonly #results: Results;
+  /** Gives each attempt a new cluster, and limits how many run at once. */
   readonly #pool: RunPool;
   readonly #cleanRuns: CleanRuns;
+  /** The permissions whose denial has been reported, so that each gives only one finding. */
   readonly #deniedPermissions = new Set<string>();
-  readonly #permissions = new PermissionUse();
+  readonly #permissionUse = new PermissionUse();
   /** The objects and fields in which some attempt has differed from the clean runs. */
-  readonly #differing: Subject[] = [];
+  readonly #differingSubjects: Subject[] = [];
   /** These three are by run ID. A run lasts from its first attempt until it is judged. */
   readonly #outcomes = new Map<string, Outcome>();
   readonly #startTimesMs = new Map<string, number>();
@@ -72,13 +74,15 @@ export class Sweep {
 
   constructor(settings: Settings, options: SweepOptions) {
     const signal = AbortSignal.any([settings.signal, this.#ended.signal]);
+    // All runs listen to this signal, so Node's warning about too many listeners is turned off.
     setMaxListeners(0, signal);
     this.#settings = { ...settings, signal };
     this.#options = options;
     this.#results = new Results(options);
-    this.#pool = new RunPool(this.#settings, options, (run, planned) => {
+    const inspectEndedRun = (run: Run, planned: PlannedRun | undefined): void => {
       if (settings.serviceAccount) this.#recordPermissions(run, planned);
-    });
+    };
+    this.#pool = new RunPool(this.#settings, options, inspectEndedRun);
     this.#cleanRuns = new CleanRuns({
       settings: this.#settings,
       pool: this.#pool,
@@ -88,7 +92,7 @@ export class Sweep {
     });
   }
 
-  /** The first failed run, if the options keep it. The caller must close its environment. */
+  /** The first failed run, if its cluster is kept open for inspection. The caller must close it. */
   get kept(): KeptRun | undefined {
     return this.#pool.kept;
   }
@@ -102,13 +106,14 @@ export class Sweep {
     let baseline: Baseline | undefined;
     let plan: PlannedRun[] = [];
     try {
-      const cached = await this.#replayFromCache();
-      baseline = cached ?? (await this.#createBaseline());
+      const cachedBaseline = await this.#replayFromCache();
+      const hasReplayPassed = cachedBaseline !== undefined;
+      baseline = cachedBaseline ?? (await this.#createBaseline());
       this.#cleanRunsDurationMs = elapsedMs();
       plan = this.#selectRuns(baseline);
-      // With a cached baseline, the only selected run has already passed.
-      if (cached === undefined) await this.#performFaultRuns(baseline, plan);
+      if (!hasReplayPassed) await this.#performFaultRuns(baseline, plan);
     } catch (error) {
+      // The error becomes the signal's reason, from which `#whyEndedEarly` reads it.
       if (!signal.aborted) this.#ended.abort(error);
     }
     cancelBudget();
@@ -131,15 +136,16 @@ export class Sweep {
   /** Returns the error that has ended the sweep, or undefined if it has run to its end. */
   #whyEndedEarly(): unknown {
     const reason: unknown = this.#settings.signal.reason;
-    // The signal combines the caller's with `#ended`, so any other reason is the caller's.
+    // This signal aborts with `#ended` or with the caller's signal, as on Ctrl+C. While neither has
+    // aborted, both reasons are undefined.
     const isInterrupted = reason !== this.#ended.signal.reason;
     return isInterrupted ? new InconclusiveError(`the sweep was ${errorMessage(reason)}`) : reason;
   }
 
   /**
-   * For --replay, returns the cached baseline if the replayed run passes with it, and a quick run
-   * without a fault still matches it. Any other result needs new clean runs, because the program
-   * may have changed.
+   * Performs the run of --replay against the cached baseline, beside one run without a fault. If
+   * both pass, it records the pass and returns that baseline. Otherwise it returns undefined: the
+   * program may have changed since, so only new clean runs can tell whether it has a bug.
    */
   async #replayFromCache(): Promise<Baseline | undefined> {
     const { cache, replay, onProgress } = this.#options;
@@ -150,11 +156,11 @@ export class Sweep {
     const planned = planRuns(baseline, scenario.steps).find(({ id }) => id === replay);
     if (planned === undefined || planned.notApplicable !== undefined) return undefined;
     onProgress('Using the cached clean runs of the same command and inputs');
+    // A short timeout is safe here, because a failure only leads to new clean runs.
     const options = { timeoutMs: Math.min(timeoutMs, quietMs), isRepeat: false };
-    const attempts = await Promise.all([
-      this.#attempt(baseline, planned, options),
-      this.#attempt(baseline, undefined, options),
-    ]);
+    const withFault = this.#attempt(baseline, planned, options);
+    const withoutFault = this.#attempt(baseline, undefined, options);
+    const attempts = await Promise.all([withFault, withoutFault]);
     if (attempts.some((attempt) => attempt.type !== 'passed' || attempt.exit !== undefined)) {
       onProgress('The result differs from the cached clean runs, so they are repeated');
       return undefined;
@@ -166,7 +172,7 @@ export class Sweep {
   async #createBaseline(): Promise<Baseline> {
     const { scenario, serviceAccount } = this.#settings;
     const runs = await this.#cleanRuns.performAll(async ({ environment }) => {
-      if (serviceAccount) await this.#permissions.readGrants(environment.client, serviceAccount);
+      if (serviceAccount) await this.#permissionUse.readGrants(environment.client, serviceAccount);
     });
     const baseline = new Baseline(runs, scenario);
     // A replay from the cache would not report the denials of the clean runs.
@@ -188,7 +194,7 @@ export class Sweep {
   }
 
   /** Returns the outcome of a run that is listed, but not performed. */
-  #whyOmitted({ notApplicable, isSampledOut }: PlannedRun): Outcome | undefined {
+  #outcomeIfOmitted({ notApplicable, isSampledOut }: PlannedRun): Outcome | undefined {
     const { faults, replay } = this.#options;
     if (notApplicable !== undefined) return { result: 'not-applicable', reason: notApplicable };
     const usesSampling = replay === undefined && !faults.includes('every-write');
@@ -201,7 +207,9 @@ export class Sweep {
     const { onProgress, parallel, replay } = this.#options;
     const { timeoutMs, stallTimeoutMs } = this.#settings;
     if (replay === cleanRunId) return;
-    const selected = interleave(plan.filter((planned) => this.#whyOmitted(planned) === undefined));
+    const selected = interleave(
+      plan.filter((planned) => this.#outcomeIfOmitted(planned) === undefined),
+    );
     if (selected.length === 0) throw new InconclusiveError(noFaultApplies);
     const omitted = plan.length - selected.length;
     const others = omitted === 0 ? '' : ` (and ${omitted} that are not applicable or sampled out)`;
@@ -213,13 +221,18 @@ export class Sweep {
       const { result } = this.#recordJudgement(planned, judgement);
       onProgress(`[${this.#outcomes.size}/${selected.length}] ${result.padEnd(6)} ${planned.id}`);
     };
-    // With one slot, a run is judged before the next starts, so that a time budget ends with verdicts.
+    // Without parallelism, each run is judged before the next starts. Otherwise the time budget
+    // could end with many runs started and few judged.
     if (parallel === 1) for (const planned of selected) await perform(planned);
     else await Promise.all(selected.map(perform));
     if ([...this.#outcomes.values()].every(({ result }) => result === 'not-applicable'))
       throw new InconclusiveError(noFaultApplies);
   }
 
+  /**
+   * `Confirmation` checks a deviation in two ways. It repeats the attempt, and it adds a "long run"
+   * to the baseline: a clean run that waits for the whole timeout at the step that deviated.
+   */
   #createConfirmation(baseline: Baseline): Confirmation {
     const { onProgress, parallel, keepsFailedRun } = this.#options;
     return new Confirmation({
@@ -256,11 +269,15 @@ export class Sweep {
         this.#addWarningsAndNotes(faultRun, planned);
         if (deviation === undefined) {
           const [exit] = run.controller.exits;
-          if (exit !== undefined || faultRun.warnings.length > 0) this.#pool.markFailed(run);
+          // The attempt passes despite a warning, but the pool reports its run as not passed.
+          const hasWarning = exit !== undefined || faultRun.warnings.length > 0;
+          if (hasWarning) this.#pool.markFailed(run);
           return { type: 'passed', exit };
         }
+        // In a repeat, `confirmsIndex` is the step at which the earlier attempt deviated.
         const confirmsFinding =
           deviation.type !== 'warning' && deviation.stepIndex === confirmsIndex;
+        // Both calls mark the run as failed. `keepFailed` may also keep its cluster open.
         if (confirmsFinding) this.#pool.keepFailed(run, planned);
         else this.#pool.markFailed(run);
         return { type: 'deviated', deviation };
@@ -269,7 +286,7 @@ export class Sweep {
         this.#pool.markFailed(run);
         return { type: 'inconclusive', error };
       } finally {
-        this.#differing.push(...faultRun.subjects);
+        this.#differingSubjects.push(...faultRun.subjects);
       }
     });
   }
@@ -289,7 +306,7 @@ export class Sweep {
     const { streamedResources } = run.tracker;
     const { recorder } = run.environment.cluster;
     for (const record of run.tracker.all(run.lastIdBeforeUpgrade)) {
-      this.#permissions.recordUse(record, streamedResources);
+      this.#permissionUse.recordUse(record, streamedResources);
       const denial = judgeDenial(record, recorder, this.#settings.scenario.optionalPermissions);
       if (denial.type === 'note') this.#results.addNote(denial.note);
       if (denial.type !== 'finding' || this.#deniedPermissions.has(denial.permission)) continue;
@@ -311,7 +328,7 @@ export class Sweep {
   #recordJudgement(planned: PlannedRun, judgement: Judgement): Outcome {
     const outcome =
       judgement.result === 'confirmed'
-        ? this.#addDeviation(planned, judgement.deviation)
+        ? this.#recordConfirmedDeviation(planned, judgement.deviation)
         : judgement;
     const nowMs = this.#settings.clock.monotonic();
     const startMs = this.#startTimesMs.get(planned.id) ?? nowMs;
@@ -320,13 +337,14 @@ export class Sweep {
     return outcome;
   }
 
-  #addDeviation(planned: PlannedRun, deviation: Deviation): Outcome {
+  #recordConfirmedDeviation(planned: PlannedRun, deviation: Deviation): Outcome {
     const { type, summary, hasTimedOut } = deviation;
     if (type === 'warning') {
       for (const warning of deviation.warnings) this.#results.addWarning(warning, planned.id);
       return { result: 'passed' };
     }
-    // With a shortened --timeout, a correct controller may still be waiting to retry.
+    // With a shortened --timeout, a correct controller may still be waiting to retry. One that is
+    // `never-at-rest` is still active, so it is not waiting.
     const mayBeWaiting =
       hasTimedOut && type !== 'never-at-rest' && this.#settings.timeoutMs < defaultTimeoutMs;
     this.#results.addFailure(planned, { ...deviation, type, mayBeWaiting });
@@ -351,8 +369,8 @@ export class Sweep {
       setupNotes,
       runs: new Map(plan.map((planned) => [planned, this.#describeRun(planned)])),
       faults: isReplay ? undefined : this.#options.faults,
-      differing: this.#differing,
-      unusedPermissions: knowsAllUses ? this.#permissions.unused() : undefined,
+      differing: this.#differingSubjects,
+      unusedPermissions: knowsAllUses ? this.#permissionUse.unused() : undefined,
     });
     return { ...report, cleanRunsDurationMs: this.#cleanRunsDurationMs };
   }
@@ -367,7 +385,8 @@ export class Sweep {
 
   #describeRun(planned: PlannedRun): SweepRun {
     const { id } = planned;
-    const outcome = this.#outcomes.get(id) ?? this.#whyOmitted(planned) ?? { result: 'not-run' };
+    const outcome = this.#outcomes.get(id) ??
+      this.#outcomeIfOmitted(planned) ?? { result: 'not-run' };
     return {
       id,
       fault: describeFault(planned),

@@ -6,7 +6,10 @@ import { isCrd } from '../../cluster/server/initial-objects/apply-order.js';
 export const isWebhookConfiguration = ({ apiVersion, kind }: KubeObject): boolean =>
   apiVersion.startsWith('admissionregistration.k8s.io/') && kind.endsWith('WebhookConfiguration');
 
-/** Returns the object's own `clientConfig` fields that refer to a Service. */
+/**
+ * Returns the object's `clientConfig` fields that refer to a Service. They are not copies, so a
+ * change to one changes the object.
+ */
 export function clientConfigsOf(object: KubeObject): JsonObject[] {
   const webhooks = isWebhookConfiguration(object) ? getObjects(object, 'webhooks') : [];
   const conversion = isCrd(object) ? getObject(object, 'spec', 'conversion', 'webhook') : undefined;

@@ -1,6 +1,7 @@
 // Parses and matches the patterns of --ignore, which accept the findings of a rule or the notes of
 // an assumption. For example, `missing-secret:deploy/web-*` accepts each missing Secret of the
-// Deployments whose names start with `web-`.
+// Deployments whose names start with `web-`. An assumption, such as `change-is-intended`, is a
+// reason to report a problem only as a note.
 import { didYouMean } from '../../runtime/suggest.js';
 import { assumptions } from './assumptions.js';
 import type { Target, TryProblem } from './problem.js';
@@ -22,23 +23,27 @@ export interface IgnorePattern {
 
 /** Parses `RULE`, `RULE:KIND/NAME` or `RULE:KIND/NAMESPACE/NAME`. @throws Error with the reason. */
 export function parseIgnorePattern(text: string): IgnorePattern {
+  // The text is split at its first colon, as into `missing-secret` and `deploy/web-*`.
   const [, name = '', path] = /^([^:]*)(?::(.*))?$/s.exec(text) ?? [];
   const names = [...ruleNames, ...assumptions.map((it) => it.name)];
   if (!names.includes(name)) {
     const advice = didYouMean(name, names) || `; the rules are ${ruleNames.join(', ')}`;
     throw new Error(`unknown rule ${JSON.stringify(name)}${advice}`);
   }
-  const hasName = ({ rule, assumption }: Candidate): boolean => [rule, assumption].includes(name);
-  if (path === undefined) return { text, name, matches: hasName };
-  if (!/^[^/]+(\/[^/]+){1,2}$/.test(path))
+  const matchesName = ({ rule, assumption }: Candidate): boolean =>
+    [rule, assumption].includes(name);
+  if (path === undefined) return { text, name, matches: matchesName };
+  const hasTwoOrThreeSegments = /^[^/]+(\/[^/]+){1,2}$/.test(path);
+  if (!hasTwoOrThreeSegments)
     throw new Error('expected RULE, RULE:KIND/NAME or RULE:KIND/NAMESPACE/NAME');
-  const pattern = compileWildcards(path);
+  const pathRegExp = compileWildcards(path);
+  // The path may name the object with the problem (the Deployment) or its target (the Secret).
   const matches: IgnorePattern['matches'] = (candidate, aliasesOf) =>
-    hasName(candidate) &&
+    matchesName(candidate) &&
     [candidate.object, candidate.target]
       .filter((object) => object !== undefined)
       .flatMap((object) => pathsOf(object, aliasesOf(object.kind)))
-      .some((objectPath) => pattern.test(objectPath));
+      .some((objectPath) => pathRegExp.test(objectPath));
   return { text, name, matches };
 }
 

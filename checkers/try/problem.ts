@@ -22,18 +22,24 @@ export type Cause =
       readonly wanted: Labels;
       /** Whether some Pod's labels differ from the wanted ones only by typing mistakes. */
       readonly isTypo: boolean;
-      /** Whether the selector names the subject's peers, which may belong to anything. */
+      /** Whether other software may install the Pods, as with the peers of a NetworkPolicy. */
       readonly isPeer: boolean;
     }
   | { readonly type: 'no-matching-node'; readonly subject: Subject }
   /** The run has added Nodes, which may differ only in their operating system or architecture. */
   | { readonly type: 'added-nodes'; readonly isOtherPlatform: boolean }
-  /** The value is one that a cluster can provide, and `intended` is an existing one close to it. */
+  /**
+   * An object asks for something that this cluster lacks but the user's may have, such as a GPU.
+   * `intended` is an existing value that it probably misspells.
+   */
   | { readonly type: 'unknown-value'; readonly intended: string | undefined }
-  /** An older release drops a field. That is harmless if its value asks for the default. */
+  /** An older Kubernetes drops a field. That is harmless if its value asks for the default. */
   | { readonly type: 'dropped-field'; readonly isHarmless: boolean }
+  /** A CronJob's Pod is rejected. A server error or an exceeded quota counts as temporary. */
   | { readonly type: 'pod-rejected'; readonly isTemporary: boolean }
+  /** A warning Event says that a metric is not available. */
   | { readonly type: 'no-metrics'; readonly subject: Subject; readonly event: AnyObject }
+  /** A webhook may intercept a request before its own Pods are ready. */
   | {
       readonly type: 'webhook';
       readonly hasMatchConditions: boolean;
@@ -42,9 +48,16 @@ export type Cause =
     }
   /** The run has generated a stand-in CRD for a kind that the project uses but does not define. */
   | { readonly type: 'stand-in' }
+  /** The git ref to upgrade from does not have the project. */
   | { readonly type: 'no-old-version' }
+  /** A webhook that has a URL was not called. */
   | { readonly type: 'webhook-url' }
+  /**
+   * The server has sent a warning, or an RBAC rule names a resource in the wrong API group. Only if
+   * `isDeprecation` is true is a deprecated or removed API the reason.
+   */
   | { readonly type: 'retired-api'; readonly isDeprecation: boolean }
+  /** A Service selects Pods that do not declare its port, though they may still listen on it. */
   | { readonly type: 'undeclared-port'; readonly mayListen: boolean; readonly getsTraffic: boolean }
   | {
       readonly type: 'blocked-port';
@@ -52,10 +65,11 @@ export type Cause =
       /** Whether the project gives a sign that the Service's port is meant to get traffic. */
       readonly isUsed: boolean;
     }
-  /** `isMistake` means that the variable is defined later, or that an earlier one is close to it. */
   | {
       readonly type: 'unset-variable';
+      /** Whether the variable is defined too late, or an earlier one has a similar name. */
       readonly isMistake: boolean;
+      /** Whether `envFrom` names a missing ConfigMap or Secret, which may define the variable. */
       readonly hasUnknownSource: boolean;
     }
   | { readonly type: 'immutable-field'; readonly object: AnyObject }
@@ -67,6 +81,7 @@ export type Cause =
       /** Whether the run has restarted several workloads of the Service at once. */
       readonly isJointRestart: boolean;
     }
+  /** After the upgrade, a workload no longer uses one of its PersistentVolumeClaims. */
   | { readonly type: 'claim-released'; readonly isScaledDown: boolean }
   | {
       readonly type: 'secret-replaced';
@@ -77,7 +92,9 @@ export type Cause =
       /** Whether a Pod still runs with the old value. */
       readonly isStale: boolean;
     }
+  /** Pods keep an old value of a ConfigMap or Secret, because nothing restarts them. */
   | { readonly type: 'stale-config'; readonly workload: AnyObject; readonly config: AnyObject }
+  /** `helm upgrade --reuse-values` fails. */
   | { readonly type: 'reused-values' }
   /** An operator, which does not run here, may add a finalizer. */
   | { readonly type: 'possible-finalizer' }

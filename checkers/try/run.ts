@@ -25,7 +25,7 @@ import type { Outcome, Trial } from './trial.js';
 import type { TryFinding, TryOptions, TryReport, TryWorkload } from './types.js';
 import { withTrial } from './with-trial.js';
 
-const note = 'No container ran: the Pods were simulated.';
+const simulationNotice = 'No container ran: the Pods were simulated.';
 
 /** Lets the command line, or the runner of several projects, extend a run. */
 export interface TryHooks {
@@ -39,7 +39,8 @@ export interface TryHooks {
 
 export async function tryInstall(options: TryOptions): Promise<TryReport> {
   try {
-    return await runTry(resolveOptions(options, (option) => option));
+    const nameInErrors = (option: string): string => option;
+    return await runTry(resolveOptions(options, nameInErrors));
   } catch (error) {
     throw asClusterError(error);
   }
@@ -58,16 +59,17 @@ export async function runTry(settings: TrySettings, hooks: TryHooks = {}): Promi
 function runPlan(plan: Plan, settings: TrySettings, hooks: TryHooks): Promise<TryReport> {
   const run = async (trial: Trial): Promise<TryReport> => {
     const phases = new Phases(trial, plan);
-    // Up to two more installations run meanwhile, each in its own cluster: one under another
-    // release name and namespace, and one of the new version without the old one.
+    // Up to two more installations run meanwhile, each in its own cluster. `second` uses another
+    // release name and namespace, and `fresh` installs the new version without the old one.
     const second = SecondInstallation.start(plan, settings);
     const fresh = startFreshInstallation(plan, settings);
     try {
       await phases.run(hooks.keepsFailure ?? false);
-      // There is nothing to compare with if the project could not be installed here.
+      // The problems that only those two installations have are added to `trial`. The comparison
+      // needs `checkedProject`, which is undefined if the project could not be installed here.
       if (phases.checkedProject !== undefined) {
-        const isInstallable = fresh === undefined || (await addFreshInstallation(trial, fresh));
-        if (isInstallable) await second?.addTo(trial, phases.checkedProject);
+        const hasFreshPassed = fresh === undefined || (await addFreshInstallation(trial, fresh));
+        if (hasFreshPassed) await second?.addTo(trial, phases.checkedProject);
       }
     } finally {
       await Promise.all([second?.stop(), fresh?.stop()]);
@@ -101,7 +103,7 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
   const { ok, findings, notes, unusedPatterns } = trial.judge();
   for (const { text } of unusedPatterns)
     settings.log(`frontdesk: --ignore ${text} matches no finding`);
-  const installed = history?.installed ?? [];
+  const installedEntries = history?.installed ?? [];
   const errorSources = errors.map((message) => trial.origins.errorSources.get(message) ?? null);
   const source = mainFileOf(settings.path ?? settings.kustomize) ?? plan.project.firstFile;
   const notRendered = trial.gitOps.notRendered.map(({ object, reason, keepsOldVersion }) => ({
@@ -111,7 +113,7 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
   }));
   return {
     ok: ok && phases.results.every(({ result }) => result !== 'failed'),
-    note,
+    note: simulationNotice,
     phases: phases.results,
     upgrade: phases.changes,
     ...(phases.leftovers && { uninstall: { remaining: phases.leftovers } }),
@@ -119,7 +121,7 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
     errors,
     ...(errors.length > 0 && { errorSources }),
     ...(source && { source }),
-    objects: installed.map(nameOf),
+    objects: installedEntries.map(nameOf),
     workloads: phases.installed ? listWorkloads(phases.installed, findings) : [],
     findings,
     notes,
@@ -135,7 +137,7 @@ export function reportOfRefusal(error: string, path?: string): TryReport {
   const source = mainFileOf(path);
   return {
     ok: false,
-    note,
+    note: simulationNotice,
     phases: [],
     upgrade: undefined,
     command: undefined,

@@ -11,7 +11,9 @@ import type { TryProblem } from './problem.js';
 import type { TryFinding, TryNote } from './types.js';
 
 export interface VerdictOptions extends FailOptions, Pick<GitOpsFacts, 'notRendered'> {
+  /** Whether the run has phases (install, upgrade and so on), and not just -f or a command. */
   readonly hasPhases: boolean;
+  /** The patterns of --ignore. */
   readonly patterns: readonly IgnorePattern[];
   /** Returns the other names that kubectl accepts for a kind. */
   readonly aliasesOf: (kind: string) => string[];
@@ -33,21 +35,24 @@ type CommonFields = Pick<TryFinding, 'ignored' | 'ignoredByAnnotation' | 'group'
 export function judge(problems: readonly TryProblem[], options: VerdictOptions): TryVerdict {
   const unique = distinct(problems);
   const sharedGroups = findSharedGroups(unique);
-  const { standing, excused } = applyAssumptions(unique, assumptions, { ...options, problems });
+  const { standing: unexcused, excused } = applyAssumptions(unique, assumptions, {
+    ...options,
+    problems,
+  });
   const excusedProblems = excused.map(({ finding, assumption, explanation }) => ({
     ...finding,
     assumption,
     explanation,
   }));
 
-  const findings = standing.map((problem) => toFinding(problem, sharedGroups, options));
+  const findings = unexcused.map((problem) => toFinding(problem, sharedGroups, options));
   const notes = excusedProblems.map((problem) => toNote(problem, sharedGroups, options));
   const hasFailingFinding = findings.some(
     ({ severity, ignored }) => !ignored && causesFailure(severity, options),
   );
   const hasFailingNote = causesFailure('note', options) && notes.some(({ ignored }) => !ignored);
 
-  const candidates = [...standing, ...excusedProblems];
+  const candidates = [...unexcused, ...excusedProblems];
   const unusedPatterns = options.patterns.filter(
     (pattern) => !candidates.some((candidate) => pattern.matches(candidate, options.aliasesOf)),
   );
@@ -77,8 +82,8 @@ function toNote(
   options: VerdictOptions,
 ): TryNote {
   const { assumption, explanation, object, message } = problem;
-  // Only a note of `rule-needs-phases` keeps its advice. Every other assumption says that there is
-  // no mistake, so advice would contradict it.
+  // An assumption says that there is no mistake, so advice would contradict it. The exception is
+  // `rule-needs-phases`, whose notes are likely mistakes: a run with phases warns about them.
   const advice = assumption === needsPhasesAssumption.name ? (problem.advice ?? '') : '';
   return {
     assumption,
@@ -119,7 +124,7 @@ function findSharedGroups(problems: readonly TryProblem[]): Set<string> {
 
 /** Equal problems have the same key, also in different phases. */
 export function identityOf({ rule, object, message }: TryProblem): string {
-  // The reasons of a workload name its Pods, which differ from phase to phase.
+  // The messages of these rules name Pods, which differ from phase to phase.
   const isOnePerObject = rule === 'workload-not-ready' || rule === 'rollout-stuck';
   return JSON.stringify(isOnePerObject ? [rule, object] : [rule, object, message]);
 }

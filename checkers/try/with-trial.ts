@@ -26,7 +26,9 @@ export async function withTrial<T>(
       serviceClusterIpRange: ['10.0.0.0/16'],
     },
     {
+      // This is the version of Kubernetes that clients such as Helm see.
       reportedRelease: reportedRelease(settings.kubernetesVersion),
+      // `frontdesk try PATH` promises to call no webhook, unlike a run of only -f or a command.
       skipsWebhooks: settings.hasPath,
     },
   );
@@ -34,6 +36,8 @@ export async function withTrial<T>(
   try {
     const trial = new Trial(cluster, settings, kubeconfig.path);
     await onStart?.(trial);
+    // With --simulation-strict, a Pod waits for its Secrets and ConfigMaps. Those whose absence
+    // --ignore accepts get an empty placeholder, so that the Pod can start.
     if (simulationStrict === true) providePlaceholders(trial);
     if (namespace !== undefined) await ensureNamespace(trial, namespace);
     return await use(trial);
@@ -48,6 +52,7 @@ async function ensureNamespace({ cluster }: Trial, name: string): Promise<void> 
     const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
     await cluster.adminClient('frontdesk').create(namespace);
   } catch (error) {
-    if (!(error instanceof ApiError) || error.code !== 409) throw error;
+    const alreadyExists = error instanceof ApiError && error.code === 409;
+    if (!alreadyExists) throw error;
   }
 }

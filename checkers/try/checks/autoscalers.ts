@@ -14,21 +14,25 @@ import { suggest } from './suggest.js';
 type Autoscaler = Objects['HorizontalPodAutoscaler'];
 
 /** The API group of each built-in kind that has a scale subresource. */
-const scalableKinds: Readonly<Record<string, string>> = {
+const groupByScalableKind: Readonly<Record<string, string>> = {
   Deployment: 'apps',
   ReplicaSet: 'apps',
   ReplicationController: '',
   StatefulSet: 'apps',
 };
 
+function hasBuiltInTarget({ spec }: Autoscaler): boolean {
+  const { apiVersion = '', kind } = spec.scaleTargetRef;
+  return groupByScalableKind[kind] === parseApiVersion(apiVersion).group;
+}
+
 /**
  * Returns the type by which to look up the target: `Deployment` for a built-in kind, and otherwise
  * the kind with its group, such as `Rollout.argoproj.io`.
  */
-function targetTypeOf({ spec }: Autoscaler): string {
-  const { apiVersion = '', kind } = spec.scaleTargetRef;
-  const { group } = parseApiVersion(apiVersion);
-  return scalableKinds[kind] === group ? kind : `${kind}.${group}`;
+function targetTypeOf(autoscaler: Autoscaler): string {
+  const { apiVersion = '', kind } = autoscaler.spec.scaleTargetRef;
+  return hasBuiltInTarget(autoscaler) ? kind : `${kind}.${parseApiVersion(apiVersion).group}`;
 }
 
 /** Returns undefined if the target does not exist, or if the subject is not an autoscaler. */
@@ -48,7 +52,7 @@ export function* checkScaleTarget(subject: Subject): Iterable<TryProblem> {
     return;
   }
   const { apiVersion = '', kind, name } = autoscaler.spec.scaleTargetRef;
-  const isBuiltIn = targetTypeOf(autoscaler) === kind;
+  const isBuiltIn = hasBuiltInTarget(autoscaler);
   const label = `${kind} "${name}"${isBuiltIn ? '' : ` with apiVersion "${apiVersion}"`}`;
   yield {
     rule: 'missing-scale-target',
@@ -60,7 +64,7 @@ export function* checkScaleTarget(subject: Subject): Iterable<TryProblem> {
 /** Returns a message suffix with the likely mistake: a wrong kind, or a wrong name. */
 function suggestTarget(subject: Subject, autoscaler: Autoscaler): string {
   const { kind, name } = autoscaler.spec.scaleTargetRef;
-  for (const [otherKind, group] of Object.entries(scalableKinds))
+  for (const [otherKind, group] of Object.entries(groupByScalableKind))
     if (subject.find(otherKind, subject.namespace, name) !== undefined)
       return `; did you mean kind ${otherKind} with apiVersion ${apiVersionOf(group, 'v1')}?`;
   if (kind === 'DaemonSet') return '; a DaemonSet cannot be scaled';
@@ -81,7 +85,9 @@ function* checkMetricContainers(autoscaler: Autoscaler, workload: AnyObject): It
     const name = containerResource?.container;
     if (name === undefined || names.includes(name)) continue;
     const label = `${workload.kind} "${workload.metadata.name}"`;
-    const message = `${label} has no container "${name}" (metrics)${suggest(name, names, 'it has')}`;
+    const listIntro = 'it has';
+    const suggestion = suggest(name, names, listIntro);
+    const message = `${label} has no container "${name}" (metrics)${suggestion}`;
     yield { rule: 'missing-scale-target', message };
   }
 }

@@ -35,13 +35,13 @@ const kindByField = {
   secretKeyRef: 'Secret',
 } as const;
 
-interface ConfigTarget extends Pick<ConfigUse, 'kind' | 'name'> {
+interface ReferencedConfig extends Pick<ConfigUse, 'kind' | 'name'> {
   /** The value of the field, such as `{ name: 'db', key: 'password' }`. */
   readonly reference: JsonObject;
 }
 
 /** Returns the ConfigMap or Secret of a variable, an `envFrom` item, a volume or a projection. */
-function targetOf(source: JsonObject | undefined): ConfigTarget | undefined {
+function findReferencedConfig(source: JsonObject | undefined): ReferencedConfig | undefined {
   for (const [field, kind] of Object.entries(kindByField)) {
     const reference = source?.[field];
     if (!isJsonObject(reference)) continue;
@@ -53,15 +53,18 @@ function targetOf(source: JsonObject | undefined): ConfigTarget | undefined {
 
 function* variableUsesOf({ env = [], envFrom = [] }: Container): Iterable<ConfigUse> {
   for (const source of [...env.map(({ valueFrom }) => valueFrom), ...envFrom]) {
-    const target = targetOf(source);
-    if (target === undefined) continue;
-    const key = getOptionalString(target.reference, 'key');
+    const config = findReferencedConfig(source);
+    if (config === undefined) continue;
+    const key = getOptionalString(config.reference, 'key');
     const keys = key === undefined ? 'all' : [key];
-    yield { kind: target.kind, name: target.name, keys, isReadOnce: true };
+    yield { kind: config.kind, name: config.name, keys, isReadOnce: true };
   }
 }
 
-/** Without `items`, each key is a file of its own name. An empty `subPath` mounts the whole volume. */
+/**
+ * Returns the keys that a mount makes visible. `items` maps keys to file paths. Without any, each
+ * key is a file of its own name, so a `subPath` is itself a key.
+ */
 function mountedKeys(items: readonly JsonObject[], subPath: string): ConfigUse['keys'] {
   const isWholeVolume = subPath === '';
   if (items.length === 0) return isWholeVolume ? 'all' : [subPath];
@@ -79,10 +82,10 @@ function* volumeUsesOf(pod: Pod, { volumeMounts = [] }: Container): Iterable<Con
     const volume = pod.spec.volumes?.find((it) => it.name === name);
     const hasSubPath = subPath !== '';
     for (const source of volume?.projected?.sources ?? [volume]) {
-      const target = targetOf(source);
-      if (target === undefined) continue;
-      const keys = mountedKeys(getObjects(target.reference, 'items'), subPath);
-      yield { kind: target.kind, name: target.name, keys, isReadOnce: hasSubPath };
+      const config = findReferencedConfig(source);
+      if (config === undefined) continue;
+      const keys = mountedKeys(getObjects(config.reference, 'items'), subPath);
+      yield { kind: config.kind, name: config.name, keys, isReadOnce: hasSubPath };
     }
   }
 }

@@ -22,8 +22,9 @@ const garbageCollectorFinalizers = ['foregroundDeletion', 'orphan'];
 const kubernetesFinalizer = /(^|\.)(kubernetes|k8s)\.io(\/|$)/;
 
 /**
+ * Reports the objects that are still terminating after the uninstallation.
  * @param projectStartMs When the installation of the project under test began. Older objects come
- * from -f, and describe what the user's cluster already has.
+ * from the manifests of the flag -f, which describe what the user's cluster already has.
  */
 export function* checkDeletions(history: History, projectStartMs = 0): Iterable<TryProblem> {
   for (const entry of history.installed) {
@@ -39,11 +40,11 @@ function* checkClaimInUse(claim: Entry, history: History): Iterable<TryProblem> 
   const { name, namespace } = claim.object.metadata;
   const pod = livePods(history, namespace).find((it) => claimNamesOf(it).includes(name));
   if (pod === undefined) return;
-  const user = history.ownerOf(pod)?.object ?? pod;
+  const workload = history.ownerOf(pod)?.object ?? pod;
   yield {
     rule: 'deletion-hangs',
     object: nameOf(claim),
-    message: `its deletion hangs, because ${labelOf(user)} remains and still uses it`,
+    message: `its deletion hangs, because ${labelOf(workload)} remains and still uses it`,
     advice: '; delete that too, as with a helm.sh/hook-delete-policy',
   };
 }
@@ -60,6 +61,7 @@ function* checkVolumeInUse(volume: Entry, history: History): Iterable<TryProblem
   };
 }
 
+/** Reports the finalizers that Kubernetes does not remove by itself, and that need an operator. */
 function* checkFinalizers(
   entry: Entry,
   history: History,
@@ -71,9 +73,11 @@ function* checkFinalizers(
     .filter((name) => isCustom || !kubernetesFinalizer.test(name));
   if (finalizers.length === 0) return;
   // An operator names its finalizers after its API group, as in `example.com/cleanup`.
-  const groups = finalizers.map((name) => name.replace(/\/.*/s, ''));
-  if (isCustom) groups.push(entry.resource.group);
-  const isOperatorRemoved = groups.some((it) => removesOperatorOf(it, history, projectStartMs));
+  const possibleOperatorGroups = finalizers.map((name) => name.replace(/\/.*/s, ''));
+  if (isCustom) possibleOperatorGroups.push(entry.resource.group);
+  const isOperatorRemoved = possibleOperatorGroups.some((it) =>
+    removesOperatorOf(it, history, projectStartMs),
+  );
   // Unless the operator is removed, ../assumptions.ts reduces this to a note without the advice.
   yield {
     rule: 'deletion-hangs',
@@ -98,7 +102,11 @@ const projectHasCrdOf = (group: string, history: History, projectStartMs: number
     .filter(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs > projectStartMs)
     .some(({ object }) => getString(object, 'spec', 'group') === group);
 
-/** Whether the uninstallation has removed a workload that is likely the operator of an API group. */
+/**
+ * Whether the uninstallation has removed a workload that is likely the operator of an API group.
+ * If the project brings a CRD of the group, any long-running workload counts. Otherwise the workload
+ * must have the permission to update that group.
+ */
 function removesOperatorOf(group: string, history: History, projectStartMs: number): boolean {
   const projectHasCrd = projectHasCrdOf(group, history, projectStartMs);
   const mayUpdateGroup = (pod: Pod): boolean =>
@@ -137,7 +145,8 @@ function findOperatorOf(
   return pods.find((pod) => {
     const updateRules = rulesAllowing(pod, ['update', 'patch'], entry, history);
     if (projectHasCrd) return updateRules.length > 0;
-    // The rule must name the group. Argo CD may update `*`, but is not the operator of every kind.
+    // For a CRD from elsewhere, a wildcard is not enough: Argo CD may update `*`, but is not the
+    // operator of every kind.
     return updateRules.some(({ apiGroups }) => apiGroups.includes(group));
   });
 }
@@ -150,19 +159,18 @@ function isPreDeleteHook({ isHook, object }: Entry): boolean {
 /**
  * Finds the custom resources that are deleted together with their operator. Their deletion succeeds
  * here, where no operator runs, but would hang if the real operator added a finalizer.
- * @param sinceMs The start of the uninstallation.
  */
 export function* checkOperatorsResources(
   history: History,
   projectStartMs: number,
-  sinceMs: number,
+  uninstallStartMs: number,
 ): Iterable<TryProblem> {
   const preDeleteHooks = history.entries
     .filter(isPreDeleteHook)
     .flatMap((entry) => podOf(entry) ?? []);
   const removedPods = removedLongRunningPods(history);
   for (const entry of history.customResources) {
-    const isUninstalled = (entry.deletedAtMs ?? 0) >= sinceMs;
+    const isUninstalled = (entry.deletedAtMs ?? 0) >= uninstallStartMs;
     // `checkDeletions` covers an object that already has a finalizer.
     const hasFinalizer = (entry.object.metadata.finalizers ?? []).length > 0;
     if (!isUninstalled || hasFinalizer) continue;

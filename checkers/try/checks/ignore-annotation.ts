@@ -8,7 +8,10 @@ import { ignoreAnnotation } from '../../../simulation/behaviors/admission.js';
 import { parseIgnorePattern, type IgnorePattern } from '../ignore.js';
 import type { TryProblem } from '../problem.js';
 
-/** Many charts let their users annotate only the Pod template. */
+/**
+ * The annotation may be on the object itself, on its Pod template, or on that of a CronJob. Many
+ * charts let their users annotate only the template.
+ */
 const annotatedPaths = [[], ['spec', 'template'], ['spec', 'jobTemplate', 'spec', 'template']];
 
 export function readIgnoreAnnotation(object: KubeObject | undefined): {
@@ -20,11 +23,12 @@ export function readIgnoreAnnotation(object: KubeObject | undefined): {
     .filter((value) => typeof value === 'string');
   const patterns: IgnorePattern[] = [];
   const problems: TryProblem[] = [];
-  for (const text of values.join(',').match(/[^\s,]+/g) ?? []) {
+  const patternTexts = values.join(',').match(/[^\s,]+/g) ?? [];
+  for (const text of patternTexts) {
     try {
       patterns.push(parseIgnorePattern(text));
     } catch (error) {
-      // It is only a warning, because a later release of frontdesk may have that rule.
+      // The severity stays at its default, a warning, because a later release may know the rule.
       const message = `the annotation ${ignoreAnnotation} cannot accept "${text}": ${errorMessage(error)}`;
       problems.push({ rule: 'invalid-ignore', message });
     }

@@ -27,15 +27,15 @@ import type { Subject } from './subject.js';
 type PolicyPort = NetworkingV1.NetworkPolicyPort;
 
 /** Returns undefined for a name that the Pod does not declare. */
-const numberOf = (pod: Pod, port: Port): number | undefined =>
+const portNumberOf = (pod: Pod, port: Port): number | undefined =>
   typeof port.port === 'number' ? port.port : findDeclaredPort(pod, port)?.containerPort;
 
 /** Whether a policy's port, or its range of ports, includes the Pod's port `target`. */
 function allows({ port, endPort, protocol = 'TCP' }: PolicyPort, pod: Pod, target: Port): boolean {
   if (protocol !== target.protocol) return false;
   if (port === undefined) return true;
-  const wanted = numberOf(pod, target);
-  const first = numberOf(pod, { port, protocol });
+  const wanted = portNumberOf(pod, target);
+  const first = portNumberOf(pod, { port, protocol });
   if (wanted === undefined || first === undefined) return false;
   return wanted >= first && wanted <= (endPort ?? first);
 }
@@ -65,6 +65,14 @@ const formatAllowed = (allowed: readonly PolicyPort[]): string =>
     })),
   );
 
+/** Names the policies and their effect, such as `allows only 80/TCP`. */
+function describePolicies(policies: readonly AnyObject[], allowed: readonly PolicyPort[]): string {
+  const names = policies.map(labelOf).join(' and ');
+  const effect =
+    allowed.length === 0 ? 'allows no ingress' : `allows only ${formatAllowed(allowed)}`;
+  return `${names} ${effect}`;
+}
+
 export function* checkNetworkPolicies(subject: Subject): Iterable<TryProblem> {
   const service = subject.as('Service');
   if (service === undefined) return;
@@ -84,7 +92,7 @@ function isBlocked(
 ): boolean {
   const target = targetOf(servicePort);
   // The rule `missing-port` reports a name that the Pod does not declare.
-  if (numberOf(pod, target) === undefined) return false;
+  if (portNumberOf(pod, target) === undefined) return false;
   return !allowed.some((port) => allows(port, pod, target));
 }
 
@@ -112,20 +120,20 @@ function* checkPortsOfPod(
   if (policies.length === 0 || allowed === 'all') return;
   const blocked = servicePorts.filter((port) => isBlocked(port, allowed, pod));
   const unserved = findUnservedPorts(allowed, servicePorts, pod);
+  // A blocked port is a warning only if it seems to be used: a policy has tried to allow it, or the
+  // project shows another sign of use. Otherwise it may be closed on purpose, and ../assumptions.ts
+  // reduces the problem to a note.
   const allowsOnlyUnserved = allowed.length > 0 && unserved.length === allowed.length;
-  // A blocked port is a warning only with a sign that it should get traffic. Otherwise it may be
-  // closed on purpose, and ../assumptions.ts reduces the problem to a note.
-  const shouldGetTraffic = (port: CoreV1.ServicePort): boolean =>
-    allowsOnlyUnserved || unserved.some((it) => isMeantFor(it, port)) || isPortUsed(subject, port);
+  const seemsUsed = (port: CoreV1.ServicePort): boolean =>
+    allowsOnlyUnserved ||
+    unserved.some((it) => isFailedAttemptToAllow(it, port)) ||
+    isPortUsed(subject, port);
 
-  const policyNames = policies.map(labelOf).join(' and ');
-  const effect =
-    allowed.length === 0 ? 'allows no ingress' : `allows only ${formatAllowed(allowed)}`;
   const advice =
     unserved.length > 0
       ? "; a policy must name the Pod's port and protocol, and not the Service's"
       : '; add an ingress rule for that port';
-  const used = blocked.filter(shouldGetTraffic);
+  const used = blocked.filter(seemsUsed);
   const unused = blocked.filter((port) => !used.includes(port));
   const groups = [
     { ports: used, isUsed: true },
@@ -135,7 +143,7 @@ function* checkPortsOfPod(
     if (ports.length === 0) continue;
     yield {
       rule: 'policy-blocks-service',
-      message: `it targets ${formatPorts(ports.map(targetOf))}, but ${policyNames} ${effect}`,
+      message: `it targets ${formatPorts(ports.map(targetOf))}, but ${describePolicies(policies, allowed)}`,
       advice,
       cause: { type: 'blocked-port', subject, isUsed },
     };
@@ -146,5 +154,5 @@ function* checkPortsOfPod(
  * Whether a policy's port looks like a failed attempt to allow this one: it has the Service's own
  * number or name, or the Pod's port with the wrong protocol.
  */
-const isMeantFor = ({ port }: PolicyPort, servicePort: CoreV1.ServicePort): boolean =>
+const isFailedAttemptToAllow = ({ port }: PolicyPort, servicePort: CoreV1.ServicePort): boolean =>
   port !== undefined && [servicePort.port, servicePort.name, servicePort.targetPort].includes(port);

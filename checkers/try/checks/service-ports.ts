@@ -38,14 +38,15 @@ function* checkUnintendedBackends(
 ): Iterable<TryProblem> {
   const intended = backends.find(({ declaresTarget }) => declaresTarget);
   if (intended === undefined) return;
-  // A Pod is an endpoint of a named port only if it declares that name, and a headless Service
-  // forwards nothing itself.
+  // The other backends get traffic only through a numbered port, because a named port leads only to
+  // the Pods that declare it. A headless Service forwards no traffic at all.
   const getsTraffic =
     service.spec.clusterIP !== 'None' && targets.some(({ port }) => typeof port === 'number');
   for (const { workload, pod, declaresTarget } of backends) {
     if (declaresTarget) continue;
     const hasSameImage = pod.spec.containers[0]?.image === intended.pod.spec.containers[0]?.image;
     const keepsRunning = (pod.spec.restartPolicy ?? 'Always') === 'Always';
+    // The same server may run here too, in a workload that just does not declare its ports.
     const mayListen = hasSameImage && keepsRunning && declaredPortsOf(pod).length === 0;
     yield {
       rule: 'service-selects-too-much',
@@ -56,7 +57,10 @@ function* checkUnintendedBackends(
   }
 }
 
-/** `missing-port` covers named ports. Pods that declare no port give nothing to compare with. */
+/**
+ * Reports the numbered target ports that no backend declares. The rule `missing-port` covers named
+ * ones. If the Pods declare no ports at all, nothing suggests a mistake.
+ */
 function* checkUndeclaredPorts(
   targets: readonly Port[],
   backends: readonly Backend[],

@@ -74,9 +74,10 @@ function mayBeShellCommand(
   similarName: string | undefined,
 ): boolean {
   if (!isArgument || upperCaseName.test(name)) return false;
-  // A command is unlikely to resemble a variable of several words, such as `db_host`, by chance.
-  const resemblesLongName = similarName?.includes('_') === true;
-  return !resemblesLongName;
+  // `$(db_hots)` beside a variable `db_host` is a typo. A command would hardly resemble a name of
+  // several words by chance.
+  const resemblesMultiWordVariable = similarName?.includes('_') === true;
+  return !resemblesMultiWordVariable;
 }
 
 function adviseOn(name: string, isDefinedLater: boolean, similarName: string | undefined): string {
@@ -94,6 +95,7 @@ function* checkContainer(subject: Subject, container: Container): Iterable<TryPr
     const { name, place, earlierNames } = use;
     const definedNames = [...importedNames, ...earlierNames];
     if (definedNames.includes(name) || isServiceVariable(name, subject)) continue;
+    // No earlier variable has this name, so one that has it comes too late.
     const isDefinedLater = (container.env ?? []).some((variable) => variable.name === name);
     const similarName = correctTypo(name, definedNames);
     if (!isDefinedLater && mayBeShellCommand(use, similarName)) continue;

@@ -1,7 +1,7 @@
 // Finds the Flux and Argo CD objects among a project's manifests, and renders what each one
 // delivers: the manifests or the Helm release that its controller would apply. That is recursive.
 // For example, a Flux Kustomization may deliver a HelmRelease, which delivers a chart. follow.ts
-// applies the results.
+// applies the results. To "follow" an object is to try to render it, which may fail.
 //
 // The manifests are read from `trial.origins`, which lists every manifest of the run in order.
 import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -15,12 +15,12 @@ import { fluxHelmRelease } from './flux-helm-release.js';
 import { fluxKustomization } from './flux-kustomization.js';
 import { targetOf } from './flux-sources.js';
 
-const kinds = [fluxKustomization, fluxHelmRelease, argoApplication, argoApplicationSet];
+const gitOpsKinds = [fluxKustomization, fluxHelmRelease, argoApplication, argoApplicationSet];
 
 export const gitOpsKindOf = (object: KubeObject): GitOpsKind | undefined =>
-  kinds.find((kind) => isKind(kind, groupKindOf(object)));
+  gitOpsKinds.find((kind) => isKind(kind, groupKindOf(object)));
 
-/** The result of following one Flux or Argo CD object. */
+/** The outcome for one Flux or Argo CD object: what it delivers, or why it was not rendered. */
 export interface FollowedObject extends Delivery {
   readonly object: ObjectName;
   readonly targetNamespace: string;
@@ -38,30 +38,30 @@ interface Pass {
 export class Collector {
   /** A key has the object's kind, namespace and name. A retry replaces the earlier outcome. */
   readonly #outcomes = new Map<string, FollowedObject>();
-  /** The objects that are loaded or being loaded. Skipping them breaks dependency cycles. */
-  readonly #visited = new Set<string>();
+  /** The objects that are rendered or being rendered. Skipping them breaks dependency cycles. */
+  readonly #visitedKeys = new Set<string>();
   readonly #context: GitOpsContext;
-  readonly #firstIndex: number;
+  readonly #projectStartIndex: number;
 
-  /** `firstIndex` is the index in `trial.origins` of the project's first manifest. */
-  constructor(context: GitOpsContext, firstIndex: number) {
+  /** `projectStartIndex` is the index in `trial.origins` of the project's first manifest. */
+  constructor(context: GitOpsContext, projectStartIndex: number) {
     this.#context = context;
-    this.#firstIndex = firstIndex;
+    this.#projectStartIndex = projectStartIndex;
   }
 
   get outcomes(): FollowedObject[] {
     return [...this.#outcomes.values()];
   }
 
-  /** Resolves to the deliveries that are new since the last call, each after its dependencies. */
+  /** Renders the objects not yet rendered, and returns them, each after its dependencies. */
   async collect(): Promise<FollowedObject[]> {
     const rendered: FollowedObject[] = [];
     // An object may need a source or values that a later one delivers, so the passes repeat until
     // one renders nothing new.
     for (;;) {
       const pass: Pass = { rendered: [], failedKeys: new Set() };
-      await this.#visitFrom(this.#firstIndex, pass);
-      for (const key of pass.failedKeys) this.#visited.delete(key);
+      await this.#visitFrom(this.#projectStartIndex, pass);
+      for (const key of pass.failedKeys) this.#visitedKeys.delete(key);
       if (pass.rendered.length === 0) return rendered;
       rendered.push(...pass.rendered);
     }
@@ -74,34 +74,42 @@ export class Collector {
 
   /** Renders the object's dependencies, then the object, and then the objects that it delivers. */
   async #visit(object: KubeObject, pass: Pass): Promise<void> {
-    const reader = gitOpsKindOf(object);
-    if (reader === undefined) return;
+    const gitOpsKind = gitOpsKindOf(object);
+    if (gitOpsKind === undefined) return;
     const { trial } = this.#context;
     const { namespace, name = '' } = object.metadata;
     const objectName = { apiVersion: object.apiVersion, kind: object.kind, namespace, name };
     const key = describeObject(objectName);
-    if (this.#visited.has(key)) return;
-    this.#visited.add(key);
+    if (this.#visitedKeys.has(key)) return;
+    this.#visitedKeys.add(key);
     await this.#visitDependencies(object, pass);
 
     // A Kustomization may have delivered a patched version of the object in the meantime.
     const latest = trial.origins.findManifest(objectName) ?? object;
-    const delivery = await reader.load(latest, this.#context).catch((error: unknown): Delivery => {
-      if (!(error instanceof NotRendered)) throw error;
-      pass.failedKeys.add(key);
-      return { locations: [], manifests: [], errors: [], omissions: [error] };
-    });
+    const delivery = await gitOpsKind
+      .load(latest, this.#context)
+      .catch((error: unknown): Delivery => {
+        if (!(error instanceof NotRendered)) throw error;
+        pass.failedKeys.add(key);
+        return { locations: [], manifests: [], errors: [], omissions: [error] };
+      });
+    // `locations` are the paths in the repository that were rendered.
     const hasRenderedSource = delivery.locations.length > 0;
     const outcome = {
       ...delivery,
       object: objectName,
-      targetNamespace: reader.targetNamespaceOf(latest),
-      unusedFields: hasRenderedSource ? listUnusedFields(latest, reader) : [],
+      targetNamespace: gitOpsKind.targetNamespaceOf(latest),
+      unusedFields: hasRenderedSource ? listUnusedFields(latest, gitOpsKind) : [],
     };
     this.#outcomes.set(key, outcome);
     if (pass.failedKeys.has(key)) return;
     pass.rendered.push(outcome);
+    await this.#visitDelivered(delivery, pass);
+  }
 
+  /** Appends the delivered manifests to `trial.origins`, and visits them in turn. */
+  async #visitDelivered(delivery: Delivery, pass: Pass): Promise<void> {
+    const { trial } = this.#context;
     const firstDeliveredIndex = trial.origins.count;
     for (const { object: manifest, position } of delivery.manifests)
       trial.origins.add(manifest, position, trial.settings.namespace);
@@ -113,7 +121,7 @@ export class Collector {
     for (const reference of getObjects(object, 'spec', 'dependsOn')) {
       const { name, namespace } = targetOf(reference, object);
       // Earlier manifests are left out, because they may belong to the project's old version.
-      const manifests = this.#context.trial.origins.listManifests(this.#firstIndex);
+      const manifests = this.#context.trial.origins.listManifests(this.#projectStartIndex);
       const dependency = manifests.find(
         ({ kind, metadata }) =>
           kind === object.kind && metadata.name === name && metadata.namespace === namespace,

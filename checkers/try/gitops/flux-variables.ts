@@ -1,5 +1,6 @@
 // Replaces the `postBuild` variables of a Flux Kustomization in its manifests. For example, with
-// `substitute: {count: "2"}`, the field `replicas: ${count}` becomes the number 2.
+// `substitute: {count: "2"}`, the field `replicas: ${count}` becomes the number 2. The error
+// `NotRendered` means that frontdesk cannot tell what Flux would apply.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#post-build-variable-substitution
 import {
   getObject,
@@ -22,23 +23,25 @@ import { NotRendered } from './not-rendered.js';
 
 export interface Variables {
   readonly values: ReadonlyMap<string, string>;
-  /** Set if the project lacks an optional source, which may define more in the user's cluster. */
+  /**
+   * Set if the project lacks an optional ConfigMap or Secret of `substituteFrom`. The user's cluster
+   * may have it, so this error is thrown for a variable that would otherwise count as undefined.
+   */
   readonly unknownSource: NotRendered | undefined;
 }
 
-/** @throws NotRendered if the project lacks a source that is not optional. */
+/** @throws NotRendered if the project lacks a required ConfigMap or Secret of `substituteFrom`. */
 export function readVariables(object: KubeObject, context: GitOpsContext): Variables {
   const postBuild = getObject(object, 'spec', 'postBuild');
   const references = getObjects(postBuild, 'substituteFrom');
-  const sets = references.map((it) => readData(it, object, context));
-  const unknown = references
+  const referencedValues = references.map((it) => readData(it, object, context));
+  const inlineValues = getStringMap(postBuild, 'substitute');
+  const missingObject = references
     .map((it) => targetOf(it, object))
     .find((target) => context.trial.origins.findManifest(target) === undefined);
   return {
-    values: new Map(
-      [...sets, getStringMap(postBuild, 'substitute')].flatMap((it) => Object.entries(it)),
-    ),
-    unknownSource: unknown && describeMissingData(unknown, context),
+    values: new Map([...referencedValues, inlineValues].flatMap((it) => Object.entries(it))),
+    unknownSource: missingObject && describeMissingData(missingObject, context),
   };
 }
 
@@ -53,15 +56,17 @@ function replaceInText(
   { values, unknownSource }: Variables,
 ): { text: string; undefinedNames: string[] } {
   const undefinedNames = new Set<string>();
-  const text = stringifyYaml(object).replace(escapeOrExpression, (match, inner?: string) => {
-    if (inner === undefined) return '$';
-    const [, name, fallback] = nameWithDefault.exec(inner) ?? [];
+  const text = stringifyYaml(object).replace(escapeOrExpression, (match, expression?: string) => {
+    if (expression === undefined) return '$';
+    const [, name, fallback] = nameWithDefault.exec(expression) ?? [];
     if (name === undefined) throw new NotRendered(`${match} in ${source} is not evaluated`);
     if (!values.has(name) && fallback === undefined) {
       if (unknownSource !== undefined) throw unknownSource;
       undefinedNames.add(name);
     }
-    return requirePlainText(values.get(name) ?? '') || (fallback ?? '');
+    // This throws NotRendered for a value that SOPS has encrypted.
+    const value = requirePlainText(values.get(name) ?? '');
+    return value === '' ? (fallback ?? '') : value;
   });
   return { text, undefinedNames: [...undefinedNames] };
 }
@@ -74,11 +79,8 @@ export function substitute(
   const { kind, metadata } = manifest.object;
   const labelsAndAnnotations = { ...metadata.labels, ...metadata.annotations };
   const hasVariables = variables.values.size > 0 || variables.unknownSource !== undefined;
-  if (
-    !hasVariables ||
-    labelsAndAnnotations['kustomize.toolkit.fluxcd.io/substitute'] === 'disabled'
-  )
-    return { manifests: [manifest], errors: [], problems: [] };
+  const isDisabled = labelsAndAnnotations['kustomize.toolkit.fluxcd.io/substitute'] === 'disabled';
+  if (!hasVariables || isDisabled) return { manifests: [manifest], errors: [], problems: [] };
 
   const { text, undefinedNames } = replaceInText(manifest, variables);
   const source = toSource(manifest.position);
@@ -97,7 +99,7 @@ export function substitute(
     const message = `${manifest.source} is not valid YAML with its variables`;
     // With every variable defined, the manifest may still be valid in Flux, whose YAML writer can
     // quote strings differently. So that is not reported as an error.
-    if (problems.length === 0) throw new NotRendered(message);
+    if (undefinedNames.length === 0) throw new NotRendered(message);
     return { manifests: [], errors: [{ type: 'unspecific', message, source }], problems };
   }
 }

@@ -37,6 +37,7 @@ import {
 import type { TryRepositoryOptions } from './types.js';
 
 export const defaultConfigFile = '.frontdesk.yaml';
+const maxTimeoutMs = 3600_000;
 
 /** The settings of a file, with their paths relative to the working directory. */
 export interface Config {
@@ -72,17 +73,17 @@ export const loadConfig = (file: string): Promise<Config> => new ConfigReader(fi
 
 class ConfigReader {
   readonly #file: string;
-  readonly #root: string;
+  readonly #repositoryRoot: string;
   readonly #document: SourceDocument;
-  /** The lines from the start of the document to its end. */
+  /** The file's text from the first line of the document on, in which errors are located. */
   readonly #text: string;
 
   constructor(file: string) {
     if (!existsSync(file)) throw new UsageError(`${file} does not exist`);
     this.#file = file;
-    this.#root = realpathSync.native(findRepositoryRoot(dirname(file)) ?? dirname(file));
+    this.#repositoryRoot = realpathSync.native(findRepositoryRoot(dirname(file)) ?? dirname(file));
     // An error could otherwise quote a file that a pull request has linked to.
-    if (!isInside(this.#root, realpathSync.native(file)))
+    if (!isInside(this.#repositoryRoot, realpathSync.native(file)))
       throw new UsageError(`${file} is a link that leaves the repository`);
     const { bytes, documents } = readYamlFile(file);
     const [document, second] = documents;
@@ -90,22 +91,22 @@ class ConfigReader {
     if (second !== undefined)
       throw new UsageError(`${file}, line ${second.line}: expected only one document`);
     this.#document = document;
+    // A file that was converted to CRLF twice has two CRs in each line break.
     const lines = decodeText(bytes).split(/\r{0,2}\n|\r/);
     this.#text = `${lines.slice(document.line - 1).join('\n')}\n`;
   }
 
   async read(): Promise<Config> {
-    const { cluster = {}, projects = [], ignore, ...others } = this.#validate();
+    const { cluster = {}, projects = [], ignore, ...others } = this.#readValidContent();
     const { manifests, podBehaviorFile, ...clusterOptions } = cluster;
-    // These fields stay strings. They are parsed here only so that an error can name its line.
-    await this.#parseEach(
+    await this.#validateEach(
       ['cluster', 'kubernetesVersion'],
       cluster.kubernetesVersion,
       parseRelease,
     );
-    await this.#parseEach(['cluster', 'apiVersions'], cluster.apiVersions, parseApi);
-    await this.#parseEach(['timeout'], others.timeout, durationIn(0, 3600_000));
-    await this.#parseEach(['ignore'], ignore, parseIgnorePattern);
+    await this.#validateEach(['cluster', 'apiVersions'], cluster.apiVersions, parseApi);
+    await this.#validateEach(['timeout'], others.timeout, durationIn(0, maxTimeoutMs));
+    await this.#validateEach(['ignore'], ignore, parseIgnorePattern);
 
     const options = {
       ...others,
@@ -120,13 +121,13 @@ class ConfigReader {
     return { file: this.#file, options, projects: entries };
   }
 
-  /** Returns `cluster.manifests` as values of -f. */
+  /** Returns `cluster.manifests` as values of the flag -f (--filename). */
   async #resolveManifests(patterns: Strings | undefined): Promise<string[]> {
     const filenames = await this.#parseEach(['cluster', 'manifests'], patterns, async (pattern) => {
       const paths = await this.#expand(pattern);
-      // A glob is kept, so that --changed-since notices a deleted match. But -f would split a glob
-      // such as `{a,b}.yaml` at its comma.
-      return pattern.includes(',') ? paths : this.#toPath(pattern);
+      // Expanding has validated the glob. It is passed on unexpanded, so that --changed-since notices
+      // a deleted match, unless it has a comma: -f would split `{a,b}.yaml` there.
+      return pattern.includes(',') ? paths : this.#relativeToCwd(pattern);
     });
     return filenames.flat();
   }
@@ -138,7 +139,7 @@ class ConfigReader {
     return files[0];
   }
 
-  #validate(): ConfigContent {
+  #readValidContent(): ConfigContent {
     const duplicates: string[] = [];
     const options = {
       firstLine: this.#document.line,
@@ -157,19 +158,31 @@ class ConfigReader {
   async #readProject(project: ProjectContent, field: FieldPath): Promise<ProjectEntry> {
     const { path, values, ignore, ...options } = project;
     const paths = await this.#expandAll([...field, 'path'], path);
-    await this.#parseEach([...field, 'ignore'], ignore, parseIgnorePattern);
-    await this.#parseEach([...field, 'eachValues'], project.eachValues, async (pattern) => {
-      for (const chart of paths) await this.#requireSafe(await findValuesFiles(chart, pattern));
+    await this.#validateEach([...field, 'ignore'], ignore, parseIgnorePattern);
+    await this.#validateEach([...field, 'eachValues'], project.eachValues, async (pattern) => {
+      for (const chart of paths)
+        await this.#requireInsideRepository(await findValuesFiles(chart, pattern));
     });
-    const files = await this.#expandAll([...field, 'values'], values);
-    const given = onlyGiven({ ...options, values: files, ignore: listOf(ignore) });
-    await rejectUnusedChartOptions(paths, given, (option) => option).catch((error: unknown) => {
+    const valuesFiles = await this.#expandAll([...field, 'values'], values);
+    const given = onlyGiven({ ...options, values: valuesFiles, ignore: listOf(ignore) });
+    const nameInErrors = (option: string): string => option;
+    await rejectUnusedChartOptions(paths, given, nameInErrors).catch((error: unknown) => {
       if (!(error instanceof UsageError)) throw error;
+      // `unknown` is the name of the rejected option.
       const option = error.unknown ?? 'path';
       throw this.#errorAt([...field, option], error.message);
     });
-    const valuesGlobs = listOf(values).map((pattern) => this.#toPath(pattern));
+    const valuesGlobs = listOf(values).map((pattern) => this.#relativeToCwd(pattern));
     return { paths, options: given, valuesGlobs: valuesGlobs.filter(isGlob) };
+  }
+
+  /** Throws an error with the line of the first string for which `validate` throws. */
+  async #validateEach(
+    field: FieldPath,
+    strings: Strings | undefined,
+    validate: (text: string) => unknown,
+  ): Promise<void> {
+    await this.#parseEach(field, strings, validate);
   }
 
   /** Converts each string of a field, and adds its line to an error. */
@@ -199,28 +212,31 @@ class ConfigReader {
     if (isUrl(pattern)) throw new Error('expected a path in the repository, not a URL');
     if (isStandardInput(pattern))
       throw new Error('expected a path in the repository, not standard input');
-    if (!isInside(this.#root, resolve(realpathSync.native(dirname(this.#file)), pattern)))
+    if (!isInside(this.#repositoryRoot, resolve(realpathSync.native(dirname(this.#file)), pattern)))
       throw new Error('it leaves the repository');
-    const paths = await expandGlob(this.#toPath(pattern));
+    const paths = await expandGlob(this.#relativeToCwd(pattern));
     if (paths.length === 0) throw new Error('no such file or directory');
-    await this.#requireSafe(paths);
-    return paths.map(asArgument);
+    await this.#requireInsideRepository(paths);
+    return paths.map(escapeLeadingDash);
   }
 
   /** Turns a path that is relative to the file into one that is relative to the working directory. */
-  #toPath(pattern: string): string {
-    return asArgument(relative('.', resolve(dirname(this.#file), pattern)) || '.');
+  #relativeToCwd(pattern: string): string {
+    return escapeLeadingDash(relative('.', resolve(dirname(this.#file), pattern)) || '.');
   }
 
-  /** Rejects a path that leads out of the repository, also through a link, a base or a dependency. */
-  async #requireSafe(paths: readonly string[]): Promise<void> {
+  /**
+   * Rejects a path that leads out of the repository, whether directly or through a symbolic link, a
+   * base of a kustomization or a dependency of a chart.
+   */
+  async #requireInsideRepository(paths: readonly string[]): Promise<void> {
     for (const path of paths) {
       // Helm and -f split their arguments at commas, and the parts could lead anywhere.
       if (path.includes(',')) throw new Error(`the path ${path} must not contain a comma`);
-      const inputs = await listInputs([path, locationOf(path)], this.#root);
+      const inputs = await listInputs([path, locationOf(path)], this.#repositoryRoot);
       const outside = inputs
         .filter((input) => existsSync(input))
-        .find((input) => !isInside(this.#root, realpathSync.native(input)));
+        .find((input) => !isInside(this.#repositoryRoot, realpathSync.native(input)));
       if (outside !== undefined)
         throw new Error(`${relative('.', outside)} leads out of the repository`);
       const withFileUrl = inputs.find(hasFileUrlBase);
@@ -246,4 +262,4 @@ function readYamlFile(file: string): { bytes: Buffer; documents: SourceDocument[
 }
 
 /** A path that starts with a dash would be read as an option, or as standard input. */
-const asArgument = (path: string): string => (path.startsWith('-') ? `./${path}` : path);
+const escapeLeadingDash = (path: string): string => (path.startsWith('-') ? `./${path}` : path);

@@ -29,14 +29,16 @@ import { hasUpgrade, selectCases, type Selection } from './select-cases.js';
 import type { TryCase, TryRepositoryOptions, TryRepositoryReport } from './types.js';
 import { WorkerPool } from './worker-pool.js';
 
+type ScheduledCase = PlannedCase & { readonly old?: OldVersion };
+
 /** The cases that remain to be run, each with its old version. */
 export interface Schedule extends Pick<Selection, 'skipped' | 'parallel'> {
-  readonly cases: readonly (PlannedCase & { readonly old?: OldVersion })[];
+  readonly cases: readonly ScheduledCase[];
 }
 
 type RunOptions = Pick<TryRepositoryOptions, 'onProgress' | 'signal'>;
 
-/** The other options are checked with each case. */
+/** Options that are not listed here are validated later, for each case. */
 const optionTypes: Readonly<Record<string, OptionType>> = {
   paths: stringOrStrings,
   eachValues: stringOrStrings,
@@ -54,7 +56,7 @@ const optionTypes: Readonly<Record<string, OptionType>> = {
   signal: aSignal,
 };
 
-function checkTypes(options: unknown): void {
+function rejectInvalidOptions(options: unknown): void {
   if (typeof options !== 'object' || options === null)
     throw new UsageError(
       `tryRepository expects an options object, not ${formatOptionValue(options)}`,
@@ -66,17 +68,22 @@ function checkTypes(options: unknown): void {
 
 export async function tryRepository(options: TryRepositoryOptions): Promise<TryRepositoryReport> {
   try {
-    checkTypes(options);
+    rejectInvalidOptions(options);
     const { onProgress, signal, ...request } = options;
     signal?.throwIfAborted();
-    const selection = await selectCases(request, (name) => (name === 'path' ? 'paths' : name));
+    // The option `path` of a single case is `paths` to the caller.
+    const nameInErrors = (option: string): string => (option === 'path' ? 'paths' : option);
+    const selection = await selectCases(request, nameInErrors);
     return await withSchedule(selection, (schedule) => runCases(schedule, { onProgress, signal }));
   } catch (error) {
     throw asClusterError(error);
   }
 }
 
-/** If only some projects lie in submodules, the refs belong to the repository of the others. */
+/**
+ * Opens the repository whose root has the shortest path. If some projects lie in submodules, a ref
+ * such as `origin/main` is meant for the repository around them.
+ */
 function openOutermostRepository(projects: readonly string[]): Promise<GitRepository> {
   const lengthOfRoot = (path: string): number => findRepositoryRoot(path)?.length ?? Infinity;
   const project = projects.reduce((a, b) => (lengthOfRoot(b) < lengthOfRoot(a) ? b : a));
@@ -90,7 +97,8 @@ export async function withSchedule<T>(
 ): Promise<T> {
   const { upgradeFromRef, changedSince, parallel } = selection;
   const paths = selection.cases.flatMap(({ path }) => path ?? []);
-  if (paths.length === 0 || (upgradeFromRef ?? changedSince) === undefined) return run(selection);
+  const needsGit = (upgradeFromRef ?? changedSince) !== undefined;
+  if (paths.length === 0 || !needsGit) return run(selection);
   const git = await openOutermostRepository(paths);
   const unchanged =
     changedSince === undefined ? [] : await findUnchanged(git, changedSince, selection);
@@ -102,16 +110,25 @@ export async function withSchedule<T>(
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-try-'));
   try {
     const tree = await OldTree.open(git, upgradeFromRef, directory);
-    const cases = [];
-    for (const planned of changed) {
-      const { path, options, valuesFile } = planned;
-      if (path === undefined || !hasUpgrade(planned)) cases.push(planned);
-      else cases.push({ ...planned, old: await tree.find(path, options.values, valuesFile) });
-    }
+    const cases = await addOldVersions(changed, tree);
     return await run({ cases, skipped, parallel });
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+/** Gives each case that tests an upgrade its old version from `tree`, the files of the old commit. */
+async function addOldVersions(
+  plannedCases: readonly PlannedCase[],
+  tree: OldTree,
+): Promise<ScheduledCase[]> {
+  const cases: ScheduledCase[] = [];
+  for (const planned of plannedCases) {
+    const { path, options, valuesFile } = planned;
+    if (path === undefined || !hasUpgrade(planned)) cases.push(planned);
+    else cases.push({ ...planned, old: await tree.find(path, options.values, valuesFile) });
+  }
+  return cases;
 }
 
 /** A case that fails, or cannot start, does not stop the others. */
@@ -120,35 +137,34 @@ export async function runCases(
   { onProgress: log = () => undefined, signal }: RunOptions,
 ): Promise<TryRepositoryReport> {
   const results: TryCase[] = [];
-  const usedPatterns = new Set<string>();
+  const usedIgnorePatterns = new Set<string>();
   let doneCount = 0;
   const pool = new WorkerPool(log);
-  const runOne = async ([index, planned]: [number, Schedule['cases'][number]]): Promise<void> => {
+  const runOne = async ([index, planned]: [number, ScheduledCase]): Promise<void> => {
     const { name, path, valuesFile } = planned;
     signal?.throwIfAborted();
     const { report, matchedPatterns } = await pool.run(planned);
     signal?.throwIfAborted();
     results[index] = { name, path, valuesFile, report };
-    for (const pattern of matchedPatterns) usedPatterns.add(pattern);
+    for (const pattern of matchedPatterns) usedIgnorePatterns.add(pattern);
     doneCount += 1;
     log(`frontdesk: ${name} ${report.ok ? 'passed' : 'failed'} (${doneCount} of ${cases.length})`);
   };
 
+  const concurrency = Math.min(parallel, cases.length);
   if (cases.length > 1)
-    log(
-      `frontdesk: ${pluralize(cases.length, 'case')}, ${Math.min(parallel, cases.length)} at a time`,
-    );
+    log(`frontdesk: ${pluralize(cases.length, 'case')}, ${concurrency} at a time`);
   const onAbort = (): void => void pool.stop();
   signal?.addEventListener('abort', onAbort);
   try {
-    await inParallel(cases.entries(), runOne, Math.min(parallel, cases.length));
+    await inParallel(cases.entries(), runOne, concurrency);
   } finally {
     signal?.removeEventListener('abort', onAbort);
     await pool.stop();
   }
-  // A pattern may be meant for a project that was skipped.
+  // Unused patterns are not reported if a project was skipped, because they may be meant for it.
   const patterns = skipped.length > 0 ? [] : cases.flatMap(({ options }) => options.ignore ?? []);
   for (const pattern of new Set(patterns))
-    if (!usedPatterns.has(pattern)) log(`frontdesk: --ignore ${pattern} matches no finding`);
+    if (!usedIgnorePatterns.has(pattern)) log(`frontdesk: --ignore ${pattern} matches no finding`);
   return { ok: results.every(({ report }) => report.ok), cases: results, skipped, errors: [] };
 }

@@ -25,11 +25,11 @@ type Result = Installed | { readonly type: 'inconclusive'; readonly reason: stri
 export class SideInstallation {
   /** Resolves when the cluster has stopped. It never rejects. */
   readonly result: Promise<Result>;
-  readonly #controller = new AbortController();
+  readonly #abortController = new AbortController();
 
   /** Applies the plan's manifests of `-f`, and then runs `step` in place of the plan's installation. */
   constructor(plan: Plan, settings: TrySettings, step: ProjectStep) {
-    const signals = [this.#controller.signal, settings.signal ?? []].flat();
+    const signals = [this.#abortController.signal, settings.signal ?? []].flat();
     const sideSettings: TrySettings = {
       ...settings,
       phases: ['install'],
@@ -42,25 +42,28 @@ export class SideInstallation {
   }
 
   async stop(): Promise<void> {
-    this.#controller.abort();
+    this.#abortController.abort();
     await this.result;
   }
 }
 
 async function install(trial: Trial, plan: Plan, step: ProjectStep): Promise<Result> {
-  const allErrors: StepError[] = [];
-  const recordErrors: ProjectStep = async () => {
+  const allStepErrors: StepError[] = [];
+  const installAndRecordErrors: ProjectStep = async () => {
     const result = await step(trial);
-    if (!result.ok) allErrors.push(...result.errors);
+    if (!result.ok) allStepErrors.push(...result.errors);
     return result;
   };
-  const project = { ...plan.project, install: recordErrors };
+  const project = { ...plan.project, install: installAndRecordErrors };
   const phases = new Phases(trial, { prepare: plan.prepare, installOld: undefined, project });
-  await phases.run(false);
+  const keepsFailure = false;
+  await phases.run(keepsFailure);
   // The trial lists only those errors of the step that no finding explains.
-  const stepErrors = allErrors.filter(({ message }) => trial.errors.includes(message));
-  // A manifest of -f may be rejected in another namespace, and a busy cluster may not settle in time.
-  if (trial.errors.length > stepErrors.length)
+  const stepErrors = allStepErrors.filter(({ message }) => trial.errors.includes(message));
+  // Other errors say nothing about the project: a manifest of -f may be rejected in another
+  // namespace, and a busy cluster may not settle in time.
+  const hasErrorsOutsideStep = trial.errors.length > stepErrors.length;
+  if (hasErrorsOutsideStep)
     return { type: 'inconclusive', reason: 'the manifests of -f failed, or it did not settle' };
   const history = phases.installed?.history ?? (await trial.observe());
   return { type: 'installed', trial, history, stepErrors };

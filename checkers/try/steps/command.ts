@@ -35,24 +35,27 @@ const stuckMessage = 'the command was stopped, because what Helm waited for coul
  * the caller can look for errors about unknown kinds.
  */
 function chooseOutput(
-  { terminal, onTerminalLine, hasPhases, patterns, log }: TrySettings,
+  { terminal: terminalFd, onTerminalLine, hasPhases, patterns: ignorePatterns, log }: TrySettings,
   program: string,
   onLine: (line: string) => void,
 ): CommandOutput {
-  const alsoTo = (listener: (line: string) => void) => (line: string) => {
+  const captureAndForwardTo = (listener: (line: string) => void) => (line: string) => {
     onLine(line);
     listener(line);
   };
   // A run with phases (install, upgrade and so on) may have to stop a stuck command together with
   // its children, which works only if the command does not share the terminal.
-  if (terminal === undefined || hasPhases) return { type: 'lines', onLine: alsoTo(log) };
-  const inTerminal = { type: 'terminal', stdout: terminal } as const;
+  if (terminalFd === undefined || hasPhases)
+    return { type: 'lines', onLine: captureAndForwardTo(log) };
+  const inTerminal = { type: 'terminal', stdout: terminalFd } as const;
+  // With `readsStdout`, `onErrorLine` gets the lines of both streams.
   if (onTerminalLine !== undefined)
-    return { ...inTerminal, onErrorLine: alsoTo(onTerminalLine), readsStdout: true };
-  // An interactive program, such as a shell, must keep the terminal as its stderr.
+    return { ...inTerminal, onErrorLine: captureAndForwardTo(onTerminalLine), readsStdout: true };
+  // Capturing stderr turns it into a pipe, which breaks an interactive program such as a shell. It
+  // is still captured with `--ignore unknown-kind`, because only stderr says which CRDs to generate.
   const programName = basename(program, '.exe');
   const mayBeInteractive = process.stderr.isTTY && !['helm', 'kubectl'].includes(programName);
-  const acceptsUnknownKinds = patterns.some(({ name }) => name === 'unknown-kind');
+  const acceptsUnknownKinds = ignorePatterns.some(({ name }) => name === 'unknown-kind');
   if (mayBeInteractive && !acceptsUnknownKinds) return inTerminal;
   return { ...inTerminal, onErrorLine: onLine };
 }
@@ -64,20 +67,22 @@ function chooseOutput(
 async function run(trial: Trial, args: readonly string[]): Promise<number> {
   const { log } = trial.settings;
   const [program = ''] = args;
-  const unknown: KubeObject[] = [];
+  const unknownKinds: KubeObject[] = [];
   const output = chooseOutput(trial.settings, program, (line) => {
-    unknown.push(...parseUnknownKinds(line));
+    unknownKinds.push(...parseUnknownKinds(line));
   });
+  // `drive` runs the command, and stops it if it waits for something that can never happen.
   const { end, isStuck } = await drive(trial, args, { env: commandEnvironment(trial), output });
   if (end.type === 'not-started') {
     const hint = /\s/.test(program) ? `; for a shell command, use -- ${shellExample}` : '';
     const reason = end.isMissing ? `command not found${hint}` : end.description;
     throw new Error(`cannot run ${JSON.stringify(program)}: ${reason}`);
   }
-  for (const manifest of unknown) trial.versions.checkUnknownKind(manifest);
+  // This reports the kinds that only a newer release of Kubernetes serves.
+  for (const manifest of unknownKinds) trial.versions.checkUnknownKind(manifest);
   if (isStuck) log(`frontdesk: ${stuckMessage}`);
   if (end.exitCode === 0) return 0;
-  const hasAddedCrds = await provideStandIns(trial, unknown);
+  const hasAddedCrds = await provideStandIns(trial, unknownKinds);
   if (!hasAddedCrds) return end.exitCode;
   log('frontdesk: running the command again, with CRDs for the unknown kinds');
   return run(trial, args);
@@ -93,17 +98,20 @@ function checkHasDoneWork(
   const hasSentRequests = requests.some(({ startedAtMs }) => startedAtMs > startMs);
   const hasCreated = entries.some((it) => it.isUserCreated && it.createdAtMs > startMs);
   const hasManifests = trial.settings.filename !== undefined;
-  // It is enough for an upgrade to change objects, or for a command to read those of -f.
+  // An upgrade need not create objects, so any request counts. Nor need a command that accompanies
+  // the manifests of -f, because it may only read them.
   const hasDoneWork = trial.phase === 'upgrade' ? hasSentRequests : hasCreated || hasManifests;
   return hasDoneWork ? [] : [nothingCreatedProblem(args, hasSentRequests)];
 }
 
+/** Returns a project that runs the command after `--` both to install and to upgrade. */
 export function commandProject(args: readonly string[]): Project {
   const step: ProjectStep = async (trial) => {
     const startMs = trial.clock.monotonic();
     const exitCode = await run(trial, args);
     if (exitCode !== 0) {
-      // Work that the controllers finish at once cannot have kept the command waiting.
+      // The report lists what the command may have waited for. The controllers finish their pending
+      // work first, so that the list has only the objects that stay unready.
       await trial.idle();
       trial.command = { args, exitCode, waitingFor: findAwaitedObjects(await trial.observe()) };
       return { ok: false, errors: [] };

@@ -29,15 +29,16 @@ export interface Plan {
 /** `directory` is for temporary files. */
 export async function loadPlan(settings: TrySettings, directory: string): Promise<Plan> {
   const { kustomize, path = kustomize, command } = settings;
-  const files = await loadFiles(settings, path);
+  const filesProject = await loadFilenameOption(settings, path);
   const workspace = { directory, valuesCopies: await copyValuesFiles(settings, directory) };
-  let project = files;
+  // The manifests of -f are the project under test only if there is neither a path nor a command.
+  let project = filesProject;
   if (path !== undefined) project = await loadProject(path, settings, workspace);
   else if (command.length > 0) project = commandProject(command);
   if (project === undefined) throw new UsageError('nothing to try');
-  const isOnlyFiles = project === files;
+  const isOnlyFiles = project === filesProject;
   return {
-    prepare: isOnlyFiles ? undefined : files?.install,
+    prepare: isOnlyFiles ? undefined : filesProject?.install,
     installOld: await loadOldVersion(project, settings, workspace),
     project,
   };
@@ -52,12 +53,13 @@ function loadManifests(settings: TrySettings): Promise<ManifestSet> {
 }
 
 /** Reads the manifests of `-f`. `path` is the project that they accompany, if there is one. */
-async function loadFiles(
+async function loadFilenameOption(
   settings: TrySettings,
   path: string | undefined,
 ): Promise<Project | undefined> {
   const { filename, recursive } = settings;
   if (filename === undefined) return undefined;
+  // This throws if -f names a chart or a kustomization, which must be rendered first.
   await rejectRawSources(filename, recursive);
   const files = await loadManifests(settings);
   const [error] = files.errors;
@@ -67,16 +69,19 @@ async function loadFiles(
   return manifestProject(files, filename);
 }
 
+/** Loads the current or the old version at `path`, with what its Flux and Argo CD objects deliver. */
 async function loadProject(
   path: string,
   settings: TrySettings,
   workspace: Workspace,
 ): Promise<Project> {
-  const repository = new SourceResolver(path, settings.path ?? settings.kustomize);
+  const currentVersionPath = settings.path ?? settings.kustomize;
+  const repository = new SourceResolver(path, currentVersionPath);
   const { directory } = workspace;
   const context = { repository, directory, signal: settings.signal };
-  const isPlain = path !== settings.kustomize && formatOf(path) === 'manifests';
-  const fluxManifests = isPlain ? await readClusterDirectory(path, context) : undefined;
+  const isPlainManifests = path !== settings.kustomize && formatOf(path) === 'manifests';
+  // A directory that `flux bootstrap` has set up is read as Flux reads it. Others give undefined.
+  const fluxManifests = isPlainManifests ? await readClusterDirectory(path, context) : undefined;
   const project = fluxManifests
     ? manifestProject(fluxManifests)
     : await loadByFormat(path, settings, workspace);
@@ -96,6 +101,7 @@ async function loadByFormat(
       return manifestProject({ manifests, errors: [] });
     }
     case 'manifests':
+      // This throws for a directory that only contains other projects, such as `charts/`.
       await rejectProjectRoot(path);
       return manifestProject(await loadManifests({ ...settings, filename: path }), path);
   }
@@ -109,8 +115,8 @@ async function loadOldVersion(
   const { before, upgradeFrom } = settings;
   if (before !== undefined) return shellCommand(before);
   if (upgradeFrom === undefined) return undefined;
-  // Both versions of a chart must be one release.
   const values = settings.oldValues ?? settings.values;
+  // The old chart gets the release name of the new one, so that Helm can upgrade it.
   const old = await loadProject(upgradeFrom, { ...settings, releaseName, values }, workspace);
   return old.install;
 }
