@@ -3,9 +3,9 @@
 // the report prints. For example, a missing Secret is a finding, but becomes a note "assuming that
 // a Job creates it" if the project has such a Job.
 
-export interface Assumption<Finding, Context> {
+export interface Assumption<Finding, Context, Name = string> {
   /** A public name, which the manual explains. */
-  readonly name: string;
+  readonly name: Name;
   /**
    * If the assumption excuses the finding, returns the words that follow "assuming that", such as
    * `the operator of Postgres shop creates it`. It reads only its arguments.
@@ -13,9 +13,9 @@ export interface Assumption<Finding, Context> {
   readonly explain: (finding: Finding, context: Context) => string | undefined;
 }
 
-export interface Excused<Finding> {
+export interface Excused<Finding, Name = string> {
   readonly finding: Finding;
-  readonly assumption: string;
+  readonly assumption: Name;
   /** A clause such as `assuming that a Job creates it`, to append to the finding's message. */
   readonly explanation: string;
 }
@@ -24,12 +24,12 @@ export interface Excused<Finding> {
  * Splits findings into those that stand and those that an assumption excuses. If several assumptions
  * excuse a finding, the first in the list is named.
  */
-export function applyAssumptions<Finding, Context>(
+export function applyAssumptions<Finding, Context, Name>(
   findings: readonly Finding[],
-  assumptions: readonly Assumption<Finding, Context>[],
+  assumptions: readonly Assumption<Finding, Context, Name>[],
   context: Context,
-): { standing: Finding[]; excused: Excused<Finding>[] } {
-  const excuse = (finding: Finding): Excused<Finding> | undefined => {
+): { standing: Finding[]; excused: Excused<Finding, Name>[] } {
+  const excuse = (finding: Finding): Excused<Finding, Name> | undefined => {
     for (const { name, explain } of assumptions) {
       const reason = explain(finding, context);
       if (reason !== undefined)
@@ -38,7 +38,7 @@ export function applyAssumptions<Finding, Context>(
     return undefined;
   };
   const standing: Finding[] = [];
-  const excused: Excused<Finding>[] = [];
+  const excused: Excused<Finding, Name>[] = [];
   for (const finding of findings) {
     const result = excuse(finding);
     if (result === undefined) standing.push(finding);

@@ -297,7 +297,7 @@ function describeFreshCreation(difference: Difference): string {
 }
 
 const noteAssumptions = noteRules.map(
-  ({ name, reason, applies }): Assumption<Difference, Circumstances> => ({
+  ({ name, reason, applies }): Assumption<Difference, Circumstances, NoteType> => ({
     name,
     explain: (difference, circumstances) =>
       applies(difference, circumstances) ? reason : undefined,
@@ -305,9 +305,9 @@ const noteAssumptions = noteRules.map(
 );
 
 /** A warning or a note. */
-export interface Remark {
+export interface Remark<Type = NoteType | WarningType> {
   /** The name of the rule that applies, such as `empty-is-unset`. */
-  readonly type: string;
+  readonly type: Type;
   readonly message: string;
   readonly difference: Difference;
 }
@@ -315,7 +315,7 @@ export interface Remark {
 export interface Classification {
   readonly errors: readonly Difference[];
   readonly warnings: readonly Remark[];
-  readonly notes: readonly Remark[];
+  readonly notes: readonly Remark<NoteType>[];
 }
 
 export function classify(

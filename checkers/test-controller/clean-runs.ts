@@ -10,7 +10,7 @@ import assert from 'node:assert/strict';
 import { sleep } from '../../runtime/clock.js';
 import type { Baseline } from './baseline.js';
 import {
-  checkActivity,
+  throwIfNothingToTest,
   describeUnfinishedStep,
   performCleanStep,
   waitForLateWrites,
@@ -80,8 +80,7 @@ export class CleanRuns {
       if (isParallel && position === initialRunCount - 1)
         await sleep(settings.clock, lateStartMs, settings.signal);
       await this.#performSteps(settings.scenario.steps, async (run, checkpoints) => {
-        // This throws if the controller has changed nothing.
-        checkActivity(run);
+        throwIfNothingToTest(run);
         await inspect(run);
         runs.push(checkpoints);
         this.#finishedCount = runs.length;

@@ -10,7 +10,7 @@ import { writeVerbs } from '../../cluster/test-controls/match.js';
 import { unmetConditions } from './actions.js';
 import { describeWrite } from './describe-change.js';
 import type { Difference } from './difference.js';
-import { summarizeWrites } from './evidence.js';
+import { summarizeNotableRequests } from './evidence.js';
 import type { Snapshot } from './journal.js';
 import { ignoreFlagFor } from './rule-flags.js';
 import type { Run } from './run.js';
@@ -65,7 +65,7 @@ async function waitUntilFinished(run: Run, step: Step, stopwatch: Stopwatch): Pr
       if (isQuiet && unmet.length === 0) return;
       if (hasTimedOut) throw await diagnoseTimeout(run, unmet);
     }
-    stopwatch.checkProgress(run.settings.timeoutMs);
+    stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
   }
 }
 
@@ -149,7 +149,7 @@ async function diagnoseTimeout(run: Run, unmet: readonly Difference[]): Promise<
   const unreadyPods = await describeUnreadyPods(run.environment.client, isSimulated);
   const details = [
     ...unmet.map(({ message }) => message),
-    ...summarizeWrites(run, run.stepStartId),
+    ...summarizeNotableRequests(run, run.stepStartId),
     ...unreadyPods,
   ];
   if (unmet.length > 0)
@@ -177,14 +177,14 @@ export async function describeUnfinishedStep(run: Run, step: Step): Promise<stri
   return [
     ...unmet.map(({ message }) => `It was waiting for ${message}`),
     ...(await adviseOnPeriodicWrites(run)),
-    ...summarizeWrites(run, run.stepStartId),
+    ...summarizeNotableRequests(run, run.stepStartId),
   ];
 }
 
 /** @throws InconclusiveError if the run gives nothing to test. */
-export function checkActivity(run: Run): void {
+export function throwIfNothingToTest(run: Run): void {
   if (run.controllerChangeCount > 0) return;
-  const attemptedWrites = summarizeWrites(run);
+  const attemptedWrites = summarizeNotableRequests(run);
   throw new InconclusiveError('the controller changed nothing, so there is nothing to test', [
     ...attemptedWrites,
     attemptedWrites.length > 0
@@ -210,7 +210,7 @@ export async function waitForLateWrites(
     const earlierChanges = run.changeCount;
     await run.tick();
     if (run.changeCount > earlierChanges) longestPauseMs = Math.max(longestPauseMs, pauseMs);
-    stopwatch.checkProgress(timeoutMs);
+    stopwatch.throwIfBusyTooLong(timeoutMs);
   }
   return { snapshot: await run.snapshot(), longestPauseMs };
 }

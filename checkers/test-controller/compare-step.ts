@@ -1,6 +1,6 @@
 // Compares the result of one step of the test scenario with the baseline, which holds the results of
 // the clean runs (those without a fault). Which comparisons apply depends on the fault. For example,
-// any write counts after `restart`, because the controller had finished its work. After `upgrade`,
+// a change counts after `restart`, because the controller had finished its work. After `upgrade`,
 // writes are expected, but a replaced Pod counts.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { classify, type Classification } from './assumptions.js';

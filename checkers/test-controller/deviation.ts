@@ -63,7 +63,7 @@ interface DeviationInput extends Pick<
   /** Returns excerpts of the log and the requests, with a focus on the given objects. */
   readonly collectEvidence: (objects: readonly string[]) => Evidence;
   /** Returns lines such as `40 x update Website/status default/shop: 200`. */
-  readonly summarizeWrites: () => string[];
+  readonly summarizeNotableRequests: () => string[];
 }
 
 export function createSuspicion(stepIndex: number, observation: Observation): Suspicion {
@@ -82,7 +82,7 @@ export function createDeviation(input: DeviationInput): Deviation {
   // wait ended. Its writes are shown in their place.
   const differences =
     type === 'never-at-rest'
-      ? [...messagesOf(shown.filter(isPermanent)), ...input.summarizeWrites()]
+      ? [...messagesOf(shown.filter(isPermanent)), ...input.summarizeNotableRequests()]
       : messagesOf(shown);
   const additionalObjects = shown.filter((it) => it.type === 'surplus').map((it) => it.object);
   // The phase `quiet` means that the controller had stopped working before the timeout.

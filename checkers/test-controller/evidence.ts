@@ -224,7 +224,7 @@ export function findLastError(log: readonly string[]): string | undefined {
  * Counts the notable requests, which include rejected reads, in lines such as
  * `40 x update Website/status default/shop: 200`.
  */
-export const summarizeWrites = (run: Run, afterId = 0): string[] =>
+export const summarizeNotableRequests = (run: Run, afterId = 0): string[] =>
   summarizeByCount(
     run.requests(afterId).filter(isNotable),
     (record) => {

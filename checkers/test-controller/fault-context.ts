@@ -102,7 +102,7 @@ export async function waitWhile(
   const stopwatch = new Stopwatch(run);
   do {
     await run.tick();
-    stopwatch.checkProgress(run.settings.timeoutMs);
+    stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
   } while (isWaiting(stopwatch));
 }
 

@@ -8,13 +8,14 @@
 // idle-time.ts.
 import { isAccepted, type AcceptRule } from './acceptance.js';
 import { unmetConditions } from './actions.js';
+import type { NoteType } from './acceptance.js';
 import type { Classification, Remark } from './assumptions.js';
 import type { Baseline } from './baseline.js';
 import { compareStep, type StepResult } from './compare-step.js';
 import { isWriteOfNextStep } from './compare-work.js';
 import { createDeviation, createSuspicion, type Deviation, type Suspicion } from './deviation.js';
 import { messagesOf, type Difference, type Subject } from './difference.js';
-import { collectEvidence, summarizeWrites } from './evidence.js';
+import { collectEvidence, summarizeNotableRequests } from './evidence.js';
 import { NeverFiredError, type ActiveFault } from './fault-context.js';
 import { applyFault } from './faults.js';
 import type { PlannedRun } from './planned-run.js';
@@ -68,7 +69,7 @@ interface BeforeFault {
 export class FaultRun {
   /** The warnings and notes about the steps that have passed. */
   readonly warnings: Remark[] = [];
-  readonly notes: Remark[] = [];
+  readonly notes: Remark<NoteType>[] = [];
   /** The objects and fields that differed at the end of a step, as an error, a warning or a note. */
   readonly subjects: Subject[] = [];
   readonly #run: Run;
@@ -182,8 +183,7 @@ export class FaultRun {
     let compared: ComparedState | undefined;
     for (;;) {
       await run.tick();
-      // This throws an InconclusiveError if the controller stays busy far beyond the timeout.
-      stopwatch.checkProgress(limits.timeoutMs);
+      stopwatch.throwIfBusyTooLong(limits.timeoutMs);
       const phase = phaseOf(stopwatch, limits);
       if (phase === 'working' || (phase === 'quiet' && !this.#isControllerReady())) continue;
       compared = await this.#compareIfChanged(stepIndex, step, compared);
@@ -337,7 +337,7 @@ export class FaultRun {
       compareAgain: () => this.#compare({ stepIndex, state, unmetConditions: [] }),
       collectEvidence: (objects) =>
         collectEvidence(run, lastRequestId, { objects, cleanLogs, earlierLines: logLineCount }),
-      summarizeWrites: () => summarizeWrites(run, lastRequestId),
+      summarizeNotableRequests: () => summarizeNotableRequests(run, lastRequestId),
     });
   }
 

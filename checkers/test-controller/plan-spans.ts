@@ -53,7 +53,8 @@ export function planSpans(context: StepContext): PlannedRun[] {
   const runs: PlannedRun[] = [];
   const bothSteps = { endIndex: index + 1, span };
   const createsAgain = step.action.type === 'delete' && next.action.type === 'apply';
-  // If the first step only creates objects, `planFreshCreation` covers a controller that misses it.
+  // A controller that misses a creation first sees the object as the next step leaves it. If that
+  // step is an update, `planFreshCreation` plans the run.
   if (!span.startsWithCreation) {
     const description = `the controller sees nothing until step ${next.number} has followed`;
     const details = createsAgain ? [replacementDetail] : [];

@@ -17,7 +17,7 @@ import {
   type Scenario,
 } from './scenario.js';
 import { defaultTimeoutMs, type Inputs } from './settings.js';
-import { checkProgram, loadSetup } from './setup.js';
+import { requireProgram, loadSetup } from './setup.js';
 import { inShellWithArguments, needsShell } from './shell-commands.js';
 
 /**
@@ -47,7 +47,7 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
     command,
     signal,
   });
-  checkProgram(command);
+  requireProgram(command);
   return {
     command,
     upgradeFrom,
@@ -166,7 +166,7 @@ function readUpgradeCommand(options: ResolvedOptions): string[] | undefined {
   // The shell must pass arguments on, because --as-pod appends those of the container.
   if (needsShell(text)) return inShellWithArguments(text);
   const words = text.split(/ +/);
-  checkProgram(words);
+  requireProgram(words);
   return words;
 }
 

@@ -3,7 +3,7 @@
 // only with --fail-on-warning or --fail-on-note, and are marked as `ignored` if --accept covers
 // them. The `assumption` of a note is its type, such as `scheduled-work`.
 import { causesFailure, type FailOptions, type Note } from '../report.js';
-import { isAccepted, type AcceptRule } from './acceptance.js';
+import { isAccepted, type AcceptRule, type SweepNote } from './acceptance.js';
 import type { Subject } from './difference.js';
 import type { Exit } from './controller-process.js';
 import { findLastError } from './evidence.js';
@@ -107,7 +107,7 @@ export class Results {
     this.addNote({ assumption: 'scheduled-work', message });
   };
 
-  addNote(note: Note): void {
+  addNote(note: SweepNote): void {
     this.#notes.set(note.message, {
       ...note,
       ...this.#ignoredIfAccepted(note.assumption, note.message),

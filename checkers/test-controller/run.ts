@@ -251,7 +251,7 @@ export class Run {
       hasRetried || (action.type === 'run' && wallMs >= settings.quietMs);
     const pendingAction = performAction(action, { environment, settings, waitBeforeRetry, signal });
     await this.#tickUntilActionEnds(pendingAction.then(recordMoments), isBlocked, onBlocked);
-    this.resetQuiet();
+    this.restartQuietPeriod();
     // If the action has failed, this throws its error.
     return pendingAction;
   }
@@ -286,7 +286,7 @@ export class Run {
   }
 
   /** Gives the controller time to react to something that is not a change to an object. */
-  resetQuiet(): void {
+  restartQuietPeriod(): void {
     this.#time = restartQuietPeriod(this.#time);
   }
 
@@ -300,6 +300,6 @@ export class Run {
     // The new process would otherwise wait for the old one's leader lock to expire.
     await releaseLocks(client, cluster.recorder.records, user);
     this.tracker.markProcessStart();
-    this.resetQuiet();
+    this.restartQuietPeriod();
   }
 }

@@ -4,7 +4,7 @@
 //
 // Each returns as soon as the controller is free to recover. `expectPromptReaction` and
 // `expectDelayedReaction` tell the caller how long to wait before it compares the state.
-// `run.resetQuiet()` restarts the quiet period, after which an idle controller counts as finished.
+// `run.restartQuietPeriod()` restarts the quiet period, after which an idle controller counts as finished.
 import assert from 'node:assert/strict';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';
@@ -69,7 +69,7 @@ export async function restartOntoStaleData(context: FaultContext): Promise<Activ
   // its watch corrects it at once.
   if (hasReadStaleData()) for (const rule of staleReadRules) rule.remove();
   for (const rule of watchStallRules) rule.remove();
-  run.resetQuiet();
+  run.restartQuietPeriod();
   return { ...expectPromptReaction(context, hasReadStaleData), details };
 }
 
@@ -105,7 +105,7 @@ export async function drift(context: FaultContext): Promise<ActiveFault> {
     if (!(error instanceof ApiError)) throw error;
     throw new NotApplicableError(`the change was rejected: ${error.message}`);
   }
-  run.resetQuiet();
+  run.restartQuietPeriod();
   return expectPromptReaction(context);
 }
 

@@ -112,7 +112,7 @@ function uncalledWebhookNotes(
 export class MissingProgramError extends UsageError {}
 
 /** @throws MissingProgramError if the command's program cannot be run. */
-export function checkProgram([program = '']: readonly string[]): void {
+export function requireProgram([program = '']: readonly string[]): void {
   // Windows also starts programs from the working directory, so a search of PATH proves nothing.
   if (isWindows || findProgram(program) !== undefined) return;
   const name = JSON.stringify(program);

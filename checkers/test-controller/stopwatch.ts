@@ -71,7 +71,7 @@ export class Stopwatch {
    * limit grows with the idle time that has passed, so that a merely slow machine does not reach it.
    * @throws InconclusiveError if far more real time than `timeoutMs` has passed.
    */
-  checkProgress(timeoutMs: number): void {
+  throwIfBusyTooLong(timeoutMs: number): void {
     const wallLimitMs = maxWallMs(timeoutMs) + toleratedSlowdown * this.idleMs;
     if (this.wallMs < wallLimitMs) return;
     throw new InconclusiveError(

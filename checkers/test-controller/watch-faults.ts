@@ -88,7 +88,7 @@ async function performWhileSuspended(
   }
   await resume();
   // The controller could not react until now, so the wait for it to become quiet starts again.
-  run.resetQuiet();
+  run.restartQuietPeriod();
   return expectPromptReaction(context, hasFired);
 }
 
@@ -181,6 +181,6 @@ async function deliverInRounds(context: FaultContext, options: LagOptions): Prom
     await setImmediate();
     if (countEvents() === earlierEvents) break;
   }
-  run.resetQuiet();
+  run.restartQuietPeriod();
   return expectPromptReaction(context, () => hasFired);
 }

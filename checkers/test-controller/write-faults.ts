@@ -141,7 +141,7 @@ export async function overlap(context: FaultContext): Promise<ActiveFault> {
   await passIdleTime(context, reactionMs);
   releaseResponse();
   // The controller was silent because it was held, so the wait for it to settle starts again.
-  run.resetQuiet();
+  run.restartQuietPeriod();
   return expectPromptReaction(context);
 }
 
@@ -169,8 +169,8 @@ async function performSecondStep(
     if (stopwatch.idleMs > cleanIdleMs + run.settings.timeoutMs) break;
     releaseResponse();
     await run.tick();
-    // A controller that is never idle would not reach the limit above. This throws in that case.
-    stopwatch.checkProgress(run.settings.timeoutMs);
+    // A controller that is never idle would not reach the limit above.
+    stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
   }
   await performEarly(context, secondStep, releaseResponse);
 }

@@ -132,7 +132,7 @@ const explainersByName: Readonly<Record<string, Explainers>> = {
   'crd-is-installed': { 'stand-in': () => 'your cluster has it, and accepts them' },
   'deprecated-but-harmless': {
     // Each server warning has this cause, as does an RBAC rule for a resource that is not served.
-    'retired-api': ({ isDeprecation }) => isDeprecation && 'nothing depends on it',
+    'possible-deprecation': ({ isDeprecation }) => isDeprecation && 'nothing depends on it',
   },
   'port-is-not-used': {
     'undeclared-port': ({ getsTraffic }) =>

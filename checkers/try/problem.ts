@@ -56,7 +56,7 @@ export type Cause =
    * The server has sent a warning, or an RBAC rule names a resource in the wrong API group. Only if
    * `isDeprecation` is true is a deprecated or removed API the reason.
    */
-  | { readonly type: 'retired-api'; readonly isDeprecation: boolean }
+  | { readonly type: 'possible-deprecation'; readonly isDeprecation: boolean }
   /** A Service selects Pods that do not declare its port, though they may still listen on it. */
   | { readonly type: 'undeclared-port'; readonly mayListen: boolean; readonly getsTraffic: boolean }
   | {

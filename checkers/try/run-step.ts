@@ -109,7 +109,7 @@ export async function runStep(
 ): Promise<StepEnd> {
   const sinceMs = trial.clock.monotonic();
   // The run has waited for the cluster before each step. The checks of webhooks need those times.
-  trial.waitTimesMs.push(sinceMs);
+  trial.settledTimesMs.push(sinceMs);
   const result = await step(trial);
   if (result.ok) return 'succeeded';
 

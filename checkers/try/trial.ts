@@ -82,7 +82,7 @@ export class Trial {
    * The times at which the run had just waited for the cluster, which it does before each step. The
    * check of webhooks uses them to tell whether a webhook had time to become ready.
    */
-  readonly waitTimesMs: number[] = [];
+  readonly settledTimesMs: number[] = [];
   /** Checks of a step's files or command, which run when the cluster has settled after it. */
   readonly inputChecks: ((history: History) => TryProblem[] | Promise<TryProblem[]>)[] = [];
   /** The kinds for which the run has generated a stand-in CRD, because the project has none. */
@@ -163,10 +163,10 @@ export class Trial {
   }
 
   get checkContext(): Omit<CheckContext, 'sinceMs'> {
-    const { client, waitTimesMs, cluster, settings } = this;
+    const { client, settledTimesMs, cluster, settings } = this;
     return {
       client,
-      waitTimesMs,
+      settledTimesMs,
       resources: cluster.resources(),
       // The cluster of `frontdesk try PATH` is started with webhook calls turned off.
       skipsWebhooks: settings.hasPath,

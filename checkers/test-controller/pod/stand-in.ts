@@ -144,7 +144,7 @@ export class StandIn {
     });
   }
 
-  /** Wraps a command as `bwrap OPTIONS -- node sandbox-main.cjs JSON`, where the JSON holds it. */
+  /** Wraps a command as `bwrap OPTIONS -- node sandbox-main.cjs COMMAND_AS_JSON`. */
   async #launchInSandbox(
     { env, argumentsFor }: ContainerInput,
     apiPort: number,

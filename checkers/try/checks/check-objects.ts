@@ -67,7 +67,7 @@ export interface CheckContext {
   /**
    * The times at which `try` had just waited for the cluster to settle, and so for its webhooks.
    */
-  readonly waitTimesMs: readonly number[];
+  readonly settledTimesMs: readonly number[];
   /** Whether the cluster calls no webhooks. Each one with a URL is then reported as not called. */
   readonly skipsWebhooks: boolean;
   /**
@@ -103,7 +103,7 @@ async function checkSubject(subject: Subject, context: CheckContext): Promise<Tr
   const problems = [
     ...checks.flatMap((check) => [...check(subject)]),
     ...checkSysctls(subject, context.newestMinor ?? defaultMinor),
-    ...checkWebhooks(subject, context.waitTimesMs),
+    ...checkWebhooks(subject, context.settledTimesMs),
     ...checkRoleRules(subject, context.resources),
     ...checkServerWarnings(subject, context.sinceMs),
     ...(context.skipsWebhooks ? checkWebhookUrls(subject) : []),

@@ -135,7 +135,8 @@ function diagnoseAbsence(
 
 /**
  * Diagnoses a target that is often defined outside the project, such as a Flux GitRepository. It is
- * a mistake only if the project has an object with almost that name, or in another namespace.
+ * a mistake only if the project has an object with almost that name, or with that name in
+ * another namespace.
  */
 function diagnoseExternalTarget(subject: Subject, type: string, target: Target): Diagnosis {
   const others = subject

@@ -22,7 +22,6 @@ import { correctTypo, findSimilarName } from './suggest.js';
 type MissingObject = CauseOf<'missing-object'>;
 type MissingPods = CauseOf<'no-matching-pod'>;
 
-const allNamespaces = undefined;
 const systemObjects = knownProjects.flatMap((project) => project.systemObjects ?? []);
 const systemPods = knownProjects.flatMap((project) => project.systemPods ?? []);
 const systemRolePrefixes = knownProjects.flatMap((project) => project.clusterRolePrefix ?? []);
@@ -49,7 +48,7 @@ export function selectsSystemPods({ subject, wanted, isTypo }: MissingPods): boo
   // Any other name may be an add-on that `systemPods` lacks. That is accepted unless it resembles a
   // known name, or a Pod here has labels like the wanted ones.
   const isMisspelled = correctTypo(component, systemPods) !== undefined;
-  return !isMisspelled && subject.pods(allNamespaces).every((pod) => hasNoneOf(wanted, pod));
+  return !isMisspelled && subject.podsInAllNamespaces().every((pod) => hasNoneOf(wanted, pod));
 }
 
 /**

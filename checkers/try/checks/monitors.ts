@@ -21,8 +21,6 @@ import { describeOwnerOf } from './pod-selectors.js';
 import type { Subject } from './subject.js';
 import { suggest } from './suggest.js';
 
-const allNamespaces = undefined;
-
 /** Returns the namespaces in which the monitor looks. The default is its own. */
 function namespacesOf(monitor: AnyObject): 'any' | readonly string[] {
   if (getBool(monitor, 'spec', 'namespaceSelector', 'any')) return 'any';
@@ -57,7 +55,7 @@ export function* checkMonitor(
   if (selector === undefined) return;
   const matcher = labelSelectorFrom(selector);
   const inAnyNamespace: AnyObject[] =
-    kind === 'Pod' ? subject.pods(allNamespaces) : subject.list(kind);
+    kind === 'Pod' ? subject.podsInAllNamespaces() : subject.list(kind);
   const inScope = inAnyNamespace.filter((target) => isInScope(subject.object, target));
   const selected = inScope.filter(({ metadata }) => matcher.matches(metadata.labels));
   if (selected.length === 0) {

@@ -24,8 +24,6 @@ import { describeDifference, findNearMiss, type NearMiss } from './labels.js';
 import type { Subject } from './subject.js';
 import { suggest } from './suggest.js';
 
-const allNamespaces = undefined;
-
 interface PodSelector {
   readonly selector: JsonObject | undefined;
   /** Names the selector in a message, such as `podSelector`. */
@@ -118,7 +116,7 @@ function diagnoseNoMatch(
 
   const matcher = labelSelectorFrom(selector);
   const elsewhere = subject
-    .pods(allNamespaces)
+    .podsInAllNamespaces()
     .find(
       ({ metadata }) =>
         metadata.namespace !== subject.namespace && matcher.matches(metadata.labels),

@@ -98,6 +98,6 @@ function* checkResource(
     rule: 'rule-grants-nothing',
     message: `the group ${quotedGroups} has no resource ${name}, and no other rule grants it`,
     advice: `; did you mean ${suggestion.plural} in the group "${suggestion.group}"?`,
-    cause: { type: 'retired-api', isDeprecation },
+    cause: { type: 'possible-deprecation', isDeprecation },
   };
 }

@@ -17,7 +17,6 @@ export function* checkServerWarnings({ entry }: Subject, sinceMs: number): Itera
     yield {
       rule: 'server-warning',
       message: `the server warned: ${text}`,
-      // Any warning may be about a retired API. `isDeprecation` says whether this one is.
-      cause: { type: 'retired-api', isDeprecation: deprecationText.test(text) },
+      cause: { type: 'possible-deprecation', isDeprecation: deprecationText.test(text) },
     };
 }

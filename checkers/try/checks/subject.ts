@@ -141,6 +141,10 @@ export class Subject {
     return pods;
   }
 
+  podsInAllNamespaces(): Pod[] {
+    return this.pods(undefined);
+  }
+
   #listPods(namespace: string | undefined): Pod[] {
     const builtIn = workloadKinds
       .flatMap((type) => this.history.list(type, namespace))

@@ -22,7 +22,7 @@ import { portablePath } from '../repository-root.js';
 import { isUrl } from '../steps/values-files.js';
 import { assignment, prepareRelease } from './charts.js';
 import {
-  createNamespace,
+  namespaceManifestIfMissing,
   withAnnotations,
   withMetadata,
   type Delivery,
@@ -304,7 +304,10 @@ async function load(application: KubeObject, context: GitOpsContext): Promise<De
     .flatMap((it) => prepareForSync(it, namespace));
   return {
     locations: renderings.map(({ location }) => location),
-    manifests: [...(createsNamespace ? createNamespace(namespace, context) : []), ...manifests],
+    manifests: [
+      ...(createsNamespace ? namespaceManifestIfMissing(namespace, context) : []),
+      ...manifests,
+    ],
     errors: renderings.flatMap(({ errors }) => errors),
     omissions,
   };

@@ -65,10 +65,13 @@ export function withMetadata(manifest: SourceManifest, fields: JsonObject): Sour
 }
 
 /**
- * Implements the option `createNamespace` of Flux, and `CreateNamespace` of Argo CD. Returns the
+ * Implements the option `namespaceManifestIfMissing` of Flux, and `CreateNamespace` of Argo CD. Returns the
  * manifest to add to the delivery, or none if the cluster has the Namespace.
  */
-export function createNamespace(name: string, { trial }: GitOpsContext): SourceManifest[] {
+export function namespaceManifestIfMissing(
+  name: string,
+  { trial }: GitOpsContext,
+): SourceManifest[] {
   const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
   const isCreated =
     trial.cluster.recorder.named({ group: '', kind: 'Namespace' }, undefined, name).length > 0;

@@ -16,7 +16,12 @@ import {
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { assignment, prepareRelease } from './charts.js';
-import { createNamespace, type Delivery, type GitOpsContext, type GitOpsKind } from './delivery.js';
+import {
+  namespaceManifestIfMissing,
+  type Delivery,
+  type GitOpsContext,
+  type GitOpsKind,
+} from './delivery.js';
 import { NotRendered } from './not-rendered.js';
 import { requireActive } from './flux-kustomization.js';
 import { locateInSource, readData, requirePlainText, targetOf } from './flux-sources.js';
@@ -129,7 +134,9 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     flags: [...assignments.map((it) => `--set=${it}`), ...installFlags(install)],
   };
   const release = await prepareRelease(request, context);
-  const manifests = getBool(install, 'createNamespace') ? createNamespace(namespace, context) : [];
+  const manifests = getBool(install, 'namespaceManifestIfMissing')
+    ? namespaceManifestIfMissing(namespace, context)
+    : [];
   return { locations: [location], manifests, errors: [], release };
 }
 

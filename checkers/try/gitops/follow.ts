@@ -193,7 +193,8 @@ function recordCoverage(
   // An object's number of sources at its installation is kept, for comparison after an upgrade.
   for (const { object, locations } of applied) {
     const key = describeObject(object);
-    if (!gitOps.appliedCounts.has(key)) gitOps.appliedCounts.set(key, locations.length);
+    if (!gitOps.installedSourceCounts.has(key))
+      gitOps.installedSourceCounts.set(key, locations.length);
   }
   const fields = all.flatMap(({ object, unusedFields }) =>
     unusedFields.map((field) => `${object.kind}.${field}`),
@@ -218,7 +219,7 @@ function listUnrenderedSources(
 ) {
   // An upgrade deletes nothing here. If it renders fewer sources than the installation did, the
   // objects of the others stay in the cluster in their old version.
-  const installedSourceCount = gitOps.appliedCounts.get(describeObject(object)) ?? 0;
+  const installedSourceCount = gitOps.installedSourceCounts.get(describeObject(object)) ?? 0;
   const keepsOldVersion = locations.length < installedSourceCount;
   return omissions.map(({ message }) => ({
     object,

@@ -26,7 +26,7 @@ export class GitOpsState {
    * that were rendered when it was first applied. If an upgrade renders fewer, the old version of
    * the others stays installed.
    */
-  readonly appliedCounts = new Map<string, number>();
+  readonly installedSourceCounts = new Map<string, number>();
   /**
    * The fields of Flux and Argo CD objects that have no effect here, such as `Kustomization.prune`.
    */

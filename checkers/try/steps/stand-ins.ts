@@ -3,8 +3,9 @@
 // CRD that accepts any content, so that the installation can go on. Each stand-in is reported to
 // the `Trial`, which is the current run of `frontdesk try`.
 //
-// That applies to `frontdesk try PATH` (`settings.hasPath`). A run of only -f or a command gets just
-// the CRDs that the user has asked for, with --api-versions or `--ignore unknown-kind`.
+// Stand-ins are created automatically only for a PATH or a kustomization (`settings.hasPath`). A run
+// of only -f or a command gets just the CRDs that the user has asked for, with --api-versions or
+// `--ignore unknown-kind`.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';

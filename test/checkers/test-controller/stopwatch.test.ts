@@ -7,7 +7,7 @@ it('Stopwatch gives up on a controller that is never idle, but not on a slow mac
   const run = { settings, idleMs: 0, tracker: {}, controller: { exits: [] } };
   const stopwatch = new Stopwatch(run as never);
   nowMs = 300_000;
-  expect(() => stopwatch.checkProgress(70_000)).toThrow('still busy after 300 s');
+  expect(() => stopwatch.throwIfBusyTooLong(70_000)).toThrow('still busy after 300 s');
   run.idleMs = 30_000;
-  expect(() => stopwatch.checkProgress(70_000)).not.toThrow();
+  expect(() => stopwatch.throwIfBusyTooLong(70_000)).not.toThrow();
 });

@@ -122,7 +122,7 @@ async function problemsOf(input) {
   return checkObjects(history, {
     client,
     resources,
-    waitTimesMs: [],
+    settledTimesMs: [],
     sinceMs: 0,
     skipsWebhooks: true,
   });
