@@ -42,9 +42,12 @@ function podRejected({ code, message, details }: ApiError): TryProblem {
   };
 }
 
-/** CPU is counted in thousandths of a core, and memory and storage in bytes. */
-const formatAmount = (resource: string, amount: number): string =>
-  resource === 'cpu' ? `${amount / 1000}` : `${Number((amount / 2 ** 30).toFixed(2))}Gi`;
+/** CPU is counted in thousandths of a core, memory and storage in bytes, and a GPU in units. */
+function formatAmount(resource: string, amount: number): string {
+  if (resource === 'cpu') return `${amount / 1000}`;
+  const isExtendedResource = resource.includes('/');
+  return isExtendedResource ? `${amount}` : `${Number((amount / 2 ** 30).toFixed(2))}Gi`;
+}
 
 function* checkResourcesFitNodes(subject: Subject, pod: Pod): Iterable<TryProblem> {
   const rule = 'no-matching-node';

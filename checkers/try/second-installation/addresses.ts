@@ -5,9 +5,13 @@
 //
 // A `History` is a snapshot of one installation's objects, and an `Entry` is one of them.
 // https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/
-import { getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  getObjects,
+  getString,
+  getStringMap,
+} from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { isReleaseRecord, nameOf, type Entry, type History } from '../history.js';
+import { isReleaseRecord, nameOf, type AnyObject, type Entry, type History } from '../history.js';
 import type { TryProblem } from '../problem.js';
 import type { Renaming } from './renaming.js';
 
@@ -27,15 +31,17 @@ export function listSettings(value: Json | undefined, path = ''): string[] {
 }
 
 const dnsLabel = '([a-z\\d-]{1,63})';
+/** Captures the 5432 of a `:5432` that follows, without consuming it. */
+const optionalPort = '(?=:(\\d{2,5})|)';
 /** Matches `db` and `db.shop`, unless the name goes on, as in `db.example.com`. */
-const host = `${dnsLabel}(?:\\.${dnsLabel})?(?![\\w.-])`;
+const host = `${dnsLabel}(?:\\.${dnsLabel})?(?![\\w.-])${optionalPort}`;
 /** Excludes what comes before an `@`: in `postgres://shop:1234@db`, `shop` is a user. */
 const notUser = '(?![^\\s/]{0,200}@)';
 
-/** Each pattern captures the name of a Service, and its namespace if the address has one. */
+/** Each pattern captures the name of a Service, and its namespace and port if the address has them. */
 const addressPatterns = [
-  // Matches `db.shop.svc`.
-  `(?<![\\w-])${dnsLabel}\\.${dnsLabel}\\.svc\\b`,
+  // Matches `db.shop.svc` and `db.shop.svc.cluster.local`.
+  `(?<![\\w-])${dnsLabel}\\.${dnsLabel}\\.svc\\b[\\w.-]*${optionalPort}`,
   // Matches `postgres://user@db.shop`.
   `://(?:[^\\s/@]{0,200}@)?${host}${notUser}`,
   // Matches `db:5432`.
@@ -44,10 +50,16 @@ const addressPatterns = [
   `(?:[Hh]ost|HOST|[Aa]ddr|ADDR)(?:ess|ESS|[sS])?"?\\s?[=:] ?["']?${host}`,
 ].map((source) => new RegExp(source, 'g'));
 
-export const findHosts = (text: string): { name: string; namespace: string | undefined }[] =>
+interface Host {
+  readonly name: string;
+  readonly namespace: string | undefined;
+  readonly port: string | undefined;
+}
+
+export const findHosts = (text: string): Host[] =>
   addressPatterns
     .flatMap((pattern) => [...text.matchAll(pattern)])
-    .map(([, name = '', namespace]) => ({ name, namespace }));
+    .map(([, name = '', namespace, port]) => ({ name, namespace, port }));
 
 /** The host of an Ingress is a name outside the cluster, and a CRD is large and has only examples. */
 const typesWithoutAddresses = ['Ingress', 'CustomResourceDefinition'];
@@ -70,11 +82,22 @@ interface Address {
   readonly name: string;
   readonly namespace: string;
   readonly resolves: boolean;
+  /** Whether the name resolves, but to a Service that lacks the address's port. */
+  readonly hasWrongPort: boolean;
   /**
    * Identifies the object and the address across both installations: `renaming.normalize` removes
    * the differences that come from their release names and namespaces.
    */
   readonly key: string;
+}
+
+/** A headless or ExternalName Service is only a DNS name, so it need not declare a port. */
+function lacksPort(service: AnyObject, port: string | undefined): boolean {
+  const isOnlyDns =
+    getString(service, 'spec', 'clusterIP') === 'None' ||
+    getString(service, 'spec', 'type') === 'ExternalName';
+  if (port === undefined || isOnlyDns) return false;
+  return !getObjects(service, 'spec', 'ports').some((it) => it['port'] === Number(port));
 }
 
 function listAddresses(history: History, renaming: Renaming): Address[] {
@@ -84,20 +107,26 @@ function listAddresses(history: History, renaming: Renaming): Address[] {
       const { metadata } = entry.object;
       return textsOf(entry)
         .flatMap(findHosts)
-        .map(({ name, namespace = metadata.namespace ?? '' }) => ({
-          entry,
-          name,
-          namespace,
-          resolves: history.named('Service', namespace || undefined, name).length > 0,
-          key: [entry.type, metadata.name, name, namespace]
-            .map((it) => renaming.normalize(it))
-            .join(),
-        }));
+        .map(({ name, namespace = metadata.namespace ?? '', port }) => {
+          const services = history.named('Service', namespace || undefined, name);
+          return {
+            entry,
+            name,
+            namespace,
+            resolves: services.length > 0,
+            hasWrongPort: services.some(({ object }) => lacksPort(object, port)),
+            key: [entry.type, metadata.name, name, namespace]
+              .map((it) => renaming.normalize(it))
+              .join(),
+          };
+        });
     });
 }
 
 export function checkAddresses(first: History, second: History, renaming: Renaming): TryProblem[] {
-  const inFirst = listAddresses(first, renaming);
+  // An exporter may scrape `RELEASE:8080`, which is meant for another program. If its own Service
+  // has that name and the port 9113, the address resolves only by chance.
+  const inFirst = listAddresses(first, renaming).filter(({ hasWrongPort }) => !hasWrongPort);
   const resolvedKeys = new Set(inFirst.filter((it) => it.resolves).map(({ key }) => key));
   const unresolvedKeys = new Set(inFirst.filter((it) => !it.resolves).map(({ key }) => key));
   // Several addresses can share a key, and then all of them must resolve.

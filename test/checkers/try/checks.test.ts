@@ -550,6 +550,18 @@ describe('the checks of frontdesk try', () => {
     ]);
   });
 
+  it('count the GPUs of a CronJob in units', async () => {
+    const gpus = (count) => ({ 'nvidia.com/gpu': count });
+    expect(
+      await findingsOf(
+        object('v1', 'Node')('gpu', { status: { capacity: gpus('1') } }),
+        nightly('train', { resources: { limits: gpus('2') } }),
+      ),
+    ).toEqual([
+      'no-matching-node CronJob/train: its Pods request nvidia.com/gpu 2, but no Node has more than 1',
+    ]);
+  });
+
   it('find problems with the files and the behavior rules', async () => {
     const rules = [
       { image: 'nginx*', behavior: 'ready' },
