@@ -27,6 +27,8 @@ const knownErrors = [
 ];
 
 const missingKindPattern = /no matches for kind|if kind is a CRD, it should be installed/;
+/** Node.js and Python report a misspelled script, or a missing package, in these words. */
+const missingCodePattern = /Cannot find (?:module|package)|No module named|can't open file/;
 const missingFilePattern = /no such file|ENOENT|FileNotFound/i;
 const offlinePattern =
   /network is unreachable|ENETUNREACH|no such host|EAI_AGAIN|dial (?:tcp|udp)/i;
@@ -47,6 +49,8 @@ export function findSetupHints(
   // `pod.hints` name the volumes that stay empty because another container of the Pod does not run.
   if (pod !== undefined && pod.hints.length > 0 && logMatches(missingFilePattern))
     return [...pod.hints];
+  if (!hasConnected && logMatches(missingCodePattern))
+    return ['The program could not load its code. Check its path, and install its packages.'];
   if (pod?.sandbox.isAvailable === true) return logMatches(offlinePattern) ? [offlineHint] : [];
   const fixes = knownErrors.filter(({ pattern }) => logMatches(pattern)).map(({ fix }) => fix);
   if (fixes.length === 0) return hasConnected ? [] : [kubeconfigHint];
