@@ -65,7 +65,7 @@ export function withMetadata(manifest: SourceManifest, fields: JsonObject): Sour
 }
 
 /**
- * Implements the option `namespaceManifestIfMissing` of Flux, and `CreateNamespace` of Argo CD. Returns the
+ * Implements the option `createNamespace` of Flux, and `CreateNamespace` of Argo CD. Returns the
  * manifest to add to the delivery, or none if the cluster has the Namespace.
  */
 export function namespaceManifestIfMissing(

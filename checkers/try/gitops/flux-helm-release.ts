@@ -134,7 +134,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     flags: [...assignments.map((it) => `--set=${it}`), ...installFlags(install)],
   };
   const release = await prepareRelease(request, context);
-  const manifests = getBool(install, 'namespaceManifestIfMissing')
+  const manifests = getBool(install, 'createNamespace')
     ? namespaceManifestIfMissing(namespace, context)
     : [];
   return { locations: [location], manifests, errors: [], release };

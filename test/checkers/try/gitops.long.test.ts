@@ -51,6 +51,24 @@ const reasonsOf = ({ notRendered = [] }) =>
 const timeoutMs = 120_000;
 
 describe('try with Flux', () => {
+  it.each([true, false])(
+    'makes up the namespace of a release unless createNamespace is set (%s)',
+    async (createNamespace) => {
+      enterRepository({
+        ...chart,
+        'release.yaml': [
+          withSpec('source.toolkit.fluxcd.io/v1', 'GitRepository')('fleet', { url }),
+          helmRelease('shop', 'chart', { targetNamespace: 'sales', install: { createNamespace } }),
+        ],
+      });
+      const report = await install('release.yaml');
+      expect(namesOf(report, 'ConfigMap')).toEqual(['sales/sales-shop-xxx']);
+      const isMadeUp = report.notes.some(({ message }) => message.includes('does not create it'));
+      expect(isMadeUp).toBe(!createNamespace);
+    },
+    timeoutMs,
+  );
+
   it('warns about a near miss of a source, and says that the release was not rendered', async () => {
     const { stdout } = await runCli(['try', fixture('inputs/flux-release'), '--phases=install']);
     expect(stdout).toMatch(
