@@ -6,9 +6,8 @@
 // This file gathers the observations. compare-step.ts finds the differences, and verdict.ts decides
 // whether to keep waiting. Times are idle time, in which the controller could act but does not; see
 // idle-time.ts.
-import { isAccepted, type AcceptRule } from './acceptance.js';
+import { isAccepted, type AcceptRule, type NoteType } from './acceptance.js';
 import { unmetConditions } from './actions.js';
-import type { NoteType } from './acceptance.js';
 import type { Classification, Remark } from './assumptions.js';
 import type { Baseline } from './baseline.js';
 import { compareStep, type StepResult } from './compare-step.js';

@@ -2,7 +2,7 @@
 // invocation of test-controller. It runs the controller through the steps of a scenario, first
 // without a fault (the clean runs), and then once for each fault.
 //
-// Durations are measured in "idle time", which passes only while the controller could act but does
+// Most waits are measured in "idle time", which passes only while the controller could act but does
 // not. A slow machine therefore does not use up a timeout.
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { Clock } from '../../runtime/clock.js';

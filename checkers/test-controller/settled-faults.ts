@@ -4,7 +4,7 @@
 //
 // Each returns as soon as the controller is free to recover. `expectPromptReaction` and
 // `expectDelayedReaction` tell the caller how long to wait before it compares the state.
-// `run.restartQuietPeriod()` restarts the quiet period, after which an idle controller counts as finished.
+// A controller counts as finished once nothing has changed for the quiet period.
 import assert from 'node:assert/strict';
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { RequestMatch } from '../../apiserver/apimachinery/test-control-types.js';

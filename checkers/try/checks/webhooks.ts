@@ -90,7 +90,7 @@ interface Waits {
 function findWaits(
   pods: readonly Entry[],
   history: History,
-  settleTimesMs: readonly number[],
+  settledTimesMs: readonly number[],
 ): Waits {
   const [firstPod] = pods;
   const workload = history.rootOf(firstPod) ?? firstPod;
@@ -101,7 +101,7 @@ function findWaits(
   const hookJob = history.list('Job').find((job) => job.isHook && job.createdAtMs > deployedAtMs);
   // Two waits are certain: a watch, as by `kubectl wait`, and `try` letting the cluster settle.
   const watchedAtMs = statusReads.find(({ verb }) => verb === 'watch')?.endedAtMs ?? Infinity;
-  const settledAtMs = settleTimesMs.find((atMs) => atMs > deployedAtMs) ?? Infinity;
+  const settledAtMs = settledTimesMs.find((atMs) => atMs > deployedAtMs) ?? Infinity;
   return { readyAtMs: Math.min(watchedAtMs, settledAtMs), statusReads, hookJob };
 }
 
@@ -126,10 +126,10 @@ function findEarlyObjects(subject: Subject, webhook: JsonObject, readyAtMs: numb
   });
 }
 
-/** @param settleTimesMs The times at which `try` itself had waited for the cluster to settle. */
+/** @param settledTimesMs The times at which `try` itself had waited for the cluster to settle. */
 export function* checkWebhooks(
   subject: Subject,
-  settleTimesMs: readonly number[],
+  settledTimesMs: readonly number[],
 ): Iterable<TryProblem> {
   const { entry: configuration, history } = subject;
   if (!isWebhookConfiguration(configuration)) return;
@@ -148,7 +148,7 @@ export function* checkWebhooks(
       yield { rule: 'webhook-blocks-own-pods', message, advice, cause };
     }
 
-    const waits = findWaits(pods, history, settleTimesMs);
+    const waits = findWaits(pods, history, settledTimesMs);
     for (const early of findEarlyObjects(subject, webhook, waits.readyAtMs)) {
       yield {
         rule: 'webhook-not-ready',

@@ -114,7 +114,8 @@ function listAddresses(history: History, renaming: Renaming): Address[] {
             name,
             namespace,
             resolves: services.length > 0,
-            hasWrongPort: services.some(({ object }) => lacksPort(object, port)),
+            hasWrongPort:
+              services.length > 0 && services.every(({ object }) => lacksPort(object, port)),
             key: [entry.type, metadata.name, name, namespace]
               .map((it) => renaming.normalize(it))
               .join(),
