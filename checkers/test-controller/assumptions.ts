@@ -101,7 +101,8 @@ const noteRules: readonly NoteRule[] = [
   {
     name: 'deleted-owner',
     reason: 'the controller saw a dependent disappear before it saw that the owner was gone',
-    // `excess` counts the additional objects, except those created after their owner's deletion.
+    // More objects were created than in the clean runs. `excess` counts them, but leaves out those
+    // created after their owner's deletion and then garbage-collected. Here, that is all of them.
     applies: ({ type, excess = 0 }) => type === 'surplus' && excess <= 0,
   },
   {
@@ -179,123 +180,7 @@ const warningRules: readonly WarningRule[] = [
   },
 ];
 
-const isLabelOrAnnotation = (field = ''): boolean =>
-  /(?:^|\.)metadata\.(?:labels|annotations)\b/.test(field);
-
-/** Whether the field that differs has the same value in two other states. */
-const hasSameValue = ({ object, field = '' }: Difference, a?: State, b?: State): boolean =>
-  valueAt(groupOf(a, object).fields(), field) === valueAt(groupOf(b, object).fields(), field);
-
-/**
- * Whether the values are equal apart from numbers of three digits or more, such as `1500` or
- * `1.25`. Times and durations are that long, and most counts of replicas are not.
- */
-function differsOnlyInLongNumber({ values }: Difference): boolean {
-  const { actual, expected } = values ?? {};
-  if (actual === undefined || expected === undefined) return false;
-  const withoutLongNumbers = (text: string): string => text.replace(/\d(?:[.:]?\d){2,}/g, '0');
-  return withoutLongNumbers(actual) === withoutLongNumbers(expected);
-}
-
-/**
- * An empty list means the same as none, and so does an empty map in a status, labels or annotations.
- * Elsewhere, `{}` can matter: `selector: {}` selects everything, and `ingress: [{}]` allows all
- * traffic.
- */
-function isMeaninglessEmptyValue(difference: Difference): boolean {
-  const { field = '', values } = difference;
-  const isListItem = field.endsWith('[*]');
-  if (!isEmptyAgainstUnset(difference) || isListItem) return false;
-  const isList = values?.actual === '[]' || values?.expected === '[]';
-  return isList || isStatusPath(field) || isLabelOrAnnotation(field);
-}
-
-/** Whether an object or a field that the clean runs lack was already there before the upgrade. */
-function isLeftByOldVersion(
-  difference: Difference,
-  { fault, before, state }: Circumstances,
-): boolean {
-  if (fault !== 'upgrade' || difference.side !== 'extra') return false;
-  const existedBefore = countExisting(groupOf(before, difference.object)) > 0;
-  return existedBefore && hasSameValue(difference, before, state);
-}
-
-/** After a stale read, the controller has redone old work and undone it, and has lost nothing. */
-function isHarmlessRepetition(
-  difference: Difference,
-  { fault, before, state }: Circumstances,
-): boolean {
-  const { type, object } = difference;
-  if (fault !== 'stale-list' && fault !== 'stale-view') return false;
-  if (type === 'changes') return hasSameValue(difference, before, state);
-  if (type !== 'surplus') return false;
-  // The harmful case is an object with a fixed name, such as a PersistentVolumeClaim, that was
-  // deleted and created again.
-  const currentUids = groupOf(state, object).uids;
-  const earlierUids = groupOf(before, object).uids;
-  const haveAllSurvived = earlierUids.every((uid) => currentUids.includes(uid));
-  return isGeneratedKey(object) || currentUids.length === 0 || haveAllSurvived;
-}
-
-/**
- * Whether a correct controller can end differently, because it saw fewer intermediate states. If two
- * steps set 3 and then 5 replicas in quick succession, for example, it may never see the 3.
- */
-function dependsOnHistory(difference: Difference, { span }: Circumstances): boolean {
-  if (span === undefined) return false;
-  const { type, field = '', side } = difference;
-  // A permanent difference, such as `surplus`, is in what the controller did on the way, and not in
-  // the final state.
-  if (isPermanent(difference)) return true;
-  // A status or an annotation often counts generations, or records the last transition.
-  if (isStatusPath(field) || /metadata\.annotations\b/.test(field)) return true;
-  // An object that outlives a deletion may hold a value from before the missed step.
-  if (span.endsWithDeletion) return type === 'field' && side !== 'extra';
-  if (span.startsWithCreation) return isKeptFromFirstStep(difference, span);
-  // What is missing may be a result of the first step's value, which the controller never saw.
-  return span.isOverwritten && side === 'missing';
-}
-
-/**
- * Whether the clean runs got the field or object in the first step, and kept it in the second. A
- * controller may set a volume's size only at its creation, for example. If it first sees the spec of
- * the second step, it then ends with another size than in the clean runs.
- */
-function isKeptFromFirstStep(difference: Difference, span: Span): boolean {
-  const { type, object, side } = difference;
-  const { intermediate, final, isOverwritten } = span;
-  if (type === 'field') return hasSameValue(difference, intermediate, final);
-  const isObjectMissing = type === 'count' && side === 'missing';
-  const wasKept =
-    countExisting(groupOf(intermediate, object)) === countExisting(groupOf(final, object));
-  return isObjectMissing && wasKept && isOverwritten;
-}
-
-/**
- * A controller that trusts its cache rolls back to the older spec and then forward again, as those of
- * Deployments and StatefulSets do. That replaces Pods and shows in its records of revisions.
- */
-function isTraceOfRollback(difference: Difference, { hidesUpdate, state }: Circumstances): boolean {
-  if (hidesUpdate !== true) return false;
-  const { type, object, field = '' } = difference;
-  const group = groupOf(state, object);
-  if (type === 'surplus') return isPod(group);
-  const isRevision = group.histories[0]?.kind === 'ControllerRevision' && field === 'revision';
-  return type === 'field' && (isRevision || field.startsWith('metadata.annotations'));
-}
-
-/**
- * In this fault, the controller sees only the final spec, while the clean runs reached it through
- * updates. If the results differ, the clean runs are the likelier ones to be wrong.
- */
-function describeFreshCreation(difference: Difference): string {
-  const { type, object, field, actual = '', expected = '', message } = difference;
-  if (type !== 'field' && type !== 'count')
-    return `${message} in a fresh creation of the same spec`;
-  const subject = `${object}: ${field ?? 'the number of objects'}`;
-  return `${subject} is ${expected} after an update, but ${actual} after a fresh creation of the same spec`;
-}
-
+/** The `noteRules` in the form that `applyAssumptions` takes. */
 const noteAssumptions = noteRules.map(
   ({ name, reason, applies }): Assumption<Difference, Circumstances, NoteType> => ({
     name,
@@ -340,4 +225,130 @@ export function classify(
     else warnings.push({ type: rule.name, message: rule.describe(difference), difference });
   }
   return { errors, warnings, notes };
+}
+
+const isLabelOrAnnotation = (field = ''): boolean =>
+  /(?:^|\.)metadata\.(?:labels|annotations)\b/.test(field);
+
+/**
+ * Whether the field that differs has the same value in the states `a` and `b`. This is true for a
+ * difference without a field, such as `count`.
+ */
+const hasSameValue = ({ object, field = '' }: Difference, a?: State, b?: State): boolean =>
+  valueAt(groupOf(a, object).fields(), field) === valueAt(groupOf(b, object).fields(), field);
+
+/**
+ * Whether the values are equal apart from numbers of three digits or more, such as `1500` or
+ * `1.25`. Times and durations are that long, and most counts of replicas are not.
+ */
+function differsOnlyInLongNumber({ values }: Difference): boolean {
+  const { actual, expected } = values ?? {};
+  if (actual === undefined || expected === undefined) return false;
+  const withoutLongNumbers = (text: string): string => text.replace(/\d(?:[.:]?\d){2,}/g, '0');
+  return withoutLongNumbers(actual) === withoutLongNumbers(expected);
+}
+
+/**
+ * An empty list means the same as none, and so does an empty map in a status, labels or annotations.
+ * Elsewhere, `{}` can matter: `selector: {}` selects everything, and `ingress: [{}]` allows all
+ * traffic.
+ */
+function isMeaninglessEmptyValue(difference: Difference): boolean {
+  const { field = '', values } = difference;
+  const isListItem = field.endsWith('[*]');
+  if (!isEmptyAgainstUnset(difference) || isListItem) return false;
+  const isList = values?.actual === '[]' || values?.expected === '[]';
+  return isList || isStatusPath(field) || isLabelOrAnnotation(field);
+}
+
+/** Whether an object or a field that the clean runs lack was already there before the upgrade. */
+function isLeftByOldVersion(
+  difference: Difference,
+  { fault, before, state }: Circumstances,
+): boolean {
+  if (fault !== 'upgrade' || difference.side !== 'extra') return false;
+  const existedBefore = countExisting(groupOf(before, difference.object)) > 0;
+  return existedBefore && hasSameValue(difference, before, state);
+}
+
+/** After a stale read, the controller has redone old work and undone it, and has lost nothing. */
+function isHarmlessRepetition(
+  difference: Difference,
+  { fault, before, state }: Circumstances,
+): boolean {
+  const { type, object } = difference;
+  if (fault !== 'stale-list' && fault !== 'stale-view') return false;
+  // A random value was generated again, but the field ends with its value from before the fault.
+  if (type === 'changes') return hasSameValue(difference, before, state);
+  if (type !== 'surplus') return false;
+  // More objects were created. That does harm only if one with a fixed name, such as a
+  // PersistentVolumeClaim, was deleted and created again: it then exists with another UID.
+  if (isGeneratedKey(object)) return true;
+  const currentUids = groupOf(state, object).uids;
+  const earlierUids = groupOf(before, object).uids;
+  const wasReplaced =
+    currentUids.length > 0 && earlierUids.some((uid) => !currentUids.includes(uid));
+  return !wasReplaced;
+}
+
+/**
+ * Whether a correct controller can end differently, because it saw fewer intermediate states. If two
+ * steps set 3 and then 5 replicas in quick succession, for example, it may never see the 3.
+ */
+function dependsOnHistory(difference: Difference, { span }: Circumstances): boolean {
+  if (span === undefined) return false;
+  const { type, field = '', side } = difference;
+  // A permanent difference, such as `surplus`, is in what the controller did on the way, and not in
+  // the final state.
+  if (isPermanent(difference)) return true;
+  // A status or an annotation often counts generations, or records the last transition.
+  if (isStatusPath(field) || /metadata\.annotations\b/.test(field)) return true;
+  // The deletion may have come before the controller acted on the first step. An object that
+  // outlives the deletion then has a field's older value, or lacks the field.
+  if (span.endsWithDeletion) return type === 'field' && side !== 'extra';
+  if (span.startsWithCreation) return isKeptFromFirstStep(difference, span);
+  // What is missing may be a result of the first step's value, which the controller never saw.
+  return span.isOverwritten && side === 'missing';
+}
+
+/**
+ * Whether the clean runs got the field or object in the first step, and kept it in the second. A
+ * controller may set a volume's size only at its creation, for example. If it first sees the spec of
+ * the second step, it then ends with another size than in the clean runs.
+ */
+function isKeptFromFirstStep(difference: Difference, span: Span): boolean {
+  const { type, object, side } = difference;
+  const { intermediate, final, isOverwritten } = span;
+  if (type === 'field') return hasSameValue(difference, intermediate, final);
+  // A whole object may be missing if only the first spec asks for it: the clean runs created it and
+  // never deleted it, while in this run the second step overwrote that spec before it was seen.
+  const isObjectMissing = type === 'count' && side === 'missing';
+  const wasKept =
+    countExisting(groupOf(intermediate, object)) === countExisting(groupOf(final, object));
+  return isObjectMissing && wasKept && isOverwritten;
+}
+
+/**
+ * A controller that trusts its cache rolls back to the older spec and then forward again, as those of
+ * Deployments and StatefulSets do. That replaces Pods and shows in its records of revisions.
+ */
+function isTraceOfRollback(difference: Difference, { hidesUpdate, state }: Circumstances): boolean {
+  if (hidesUpdate !== true) return false;
+  const { type, object, field = '' } = difference;
+  const group = groupOf(state, object);
+  if (type === 'surplus') return isPod(group);
+  const isRevision = group.histories[0]?.kind === 'ControllerRevision' && field === 'revision';
+  return type === 'field' && (isRevision || field.startsWith('metadata.annotations'));
+}
+
+/**
+ * In this fault, the controller sees only the final spec, while the clean runs reached it through
+ * updates. If the results differ, the clean runs are the likelier ones to be wrong.
+ */
+function describeFreshCreation(difference: Difference): string {
+  const { type, object, field, actual = '', expected = '', message } = difference;
+  if (type !== 'field' && type !== 'count')
+    return `${message} in a fresh creation of the same spec`;
+  const subject = `${object}: ${field ?? 'the number of objects'}`;
+  return `${subject} is ${expected} after an update, but ${actual} after a fresh creation of the same spec`;
 }

@@ -6,7 +6,8 @@
 //   a resourceVersion              <current version of Secret default/db>
 //   a time, a Pod's IP, a Node     <time>, <address>, <node>
 //
-// Objects are grouped by a key such as `Pod default/web-*`, so one group can hold several.
+// Objects are grouped by a key such as `Pod default/web-*`, so one group can hold several. The
+// snapshot has an `ObjectHistory` for each object, even a deleted one, with its `latest` version.
 import { append } from '../append.js';
 import { flatten, isStatusPath } from './flatten.js';
 import type { ObjectHistory, Snapshot } from './journal.js';
@@ -35,56 +36,14 @@ export interface NormalizeOptions {
 /** Makes the replacements that the top of this file lists, in one string. */
 type Rewrite = (text: string) => string;
 
-/** Returns a key such as `Job default/backup-*`, with `*` for a generated suffix, a UID or a time. */
-export function keyOf({ kindName, latest }: ObjectHistory, context: TimeContext): string {
-  const { namespace, name = '', generateName } = latest.metadata;
-  // A StatefulSet's Pods have `generateName`, but their names end in an ordinal.
-  const isOrdinal = (suffix: string): boolean => /^\d{1,4}$/.test(suffix);
-  const isGenerated = generateName && !isOrdinal(name.slice(generateName.length));
-  const key = formatKey(kindName, namespace, isGenerated ? `${generateName}*` : name);
-  const withoutUids = key.replace(uidPattern, (uid) => (context.constants.has(uid) ? uid : '*'));
-  return replaceCurrentTimes(withoutUids, '*', context);
-}
-
-function groupByKey(snapshot: Snapshot, options: NormalizeOptions): Map<string, ObjectHistory[]> {
-  const context = { nowMs: snapshot.timeMs, constants: options.constants };
-  const groups = new Map<string, ObjectHistory[]>();
-  for (const history of snapshot.histories)
-    append(groups, options.reduceKey(keyOf(history, context)), history);
-  return groups;
-}
-
 export function normalize(snapshot: Snapshot, options: NormalizeOptions): State {
   const context = { nowMs: snapshot.timeMs, constants: options.constants };
   const groups = groupByKey(snapshot, options);
   const rewrite = createRewrite(snapshot, groups, context);
-  const toGroup = (histories: readonly ObjectHistory[]): ObjectGroup => {
-    const objects = histories.filter(({ exists }) => exists).map(({ latest }) => latest);
-    // All objects of a group have the same kind, so the first stands for them.
-    const { group: apiGroup = '', kind = '', hasOwnStatus = false, latest } = histories[0] ?? {};
-    const name = (objects[0] ?? latest)?.metadata.name ?? '';
-    // A status that a built-in controller writes, such as a Deployment's, is not compared.
-    const isCompared = (path: string): boolean =>
-      (hasOwnStatus || !isStatusPath(path)) &&
-      !isIgnored(options.ignore, { group: apiGroup, kind, name }, path);
-    const hasCurrentTimeInName = replaceCurrentTimes(name, '', context) !== name;
-    return {
-      histories,
-      uids: objects.map(({ metadata }) => metadata.uid ?? ''),
-      isTouched: histories.some(({ isTouched }) => isTouched),
-      // Such a name, like that of a CronJob's Job, comes from a schedule.
-      isScheduled: hasCurrentTimeInName,
-      fields: lazy(() => {
-        const digested = objects.map((object) => withSecretDigests(object, rewrite));
-        return flatten(digested, { rewrite, isCompared });
-      }),
-      changes: lazy(() => sumChanges(histories, rewrite)),
-    };
-  };
-  return {
-    objects: new Map([...groups].map(([key, histories]) => [key, toGroup(histories)])),
-    commands: new Set(snapshot.commands.map(rewrite)),
-  };
+  const objects = new Map<string, ObjectGroup>();
+  for (const [key, histories] of groups)
+    objects.set(key, normalizeGroup(histories, rewrite, options.ignore, context));
+  return { objects, commands: new Set(snapshot.commands.map(rewrite)) };
 }
 
 /** Returns a snapshot that has the same normalized state, but digests in place of Secrets' values. */
@@ -98,7 +57,65 @@ export function digestSecrets(snapshot: Snapshot, options: NormalizeOptions): Sn
   return { ...snapshot, histories };
 }
 
-/** Returns a function that replaces what varies, also inside longer strings. */
+function groupByKey(snapshot: Snapshot, options: NormalizeOptions): Map<string, ObjectHistory[]> {
+  const context = { nowMs: snapshot.timeMs, constants: options.constants };
+  const groups = new Map<string, ObjectHistory[]>();
+  for (const history of snapshot.histories)
+    append(groups, options.reduceKey(keyOf(history, context)), history);
+  return groups;
+}
+
+/** Returns a key such as `Job default/backup-*`, with `*` for a generated suffix, a UID or a time. */
+export function keyOf({ kindName, latest }: ObjectHistory, context: TimeContext): string {
+  const { namespace, name = '', generateName } = latest.metadata;
+  // A StatefulSet's Pods have `generateName`, but their names end in an ordinal.
+  const isOrdinal = (suffix: string): boolean => /^\d{1,4}$/.test(suffix);
+  const isGenerated = generateName && !isOrdinal(name.slice(generateName.length));
+  const key = formatKey(kindName, namespace, isGenerated ? `${generateName}*` : name);
+  const withoutUids = key.replace(uidPattern, (uid) => (context.constants.has(uid) ? uid : '*'));
+  return replaceCurrentTimes(withoutUids, '*', context);
+}
+
+function normalizeGroup(
+  histories: readonly ObjectHistory[],
+  rewrite: Rewrite,
+  ignore: readonly IgnoreRule[],
+  context: TimeContext,
+): ObjectGroup {
+  const existing = histories.filter(({ exists }) => exists).map(({ latest }) => latest);
+  // A group is never empty, and all its objects have the same kind, so the first stands for them.
+  const [first] = histories;
+  const { group: apiGroup = '', kind = '', hasOwnStatus = false } = first ?? {};
+  // Their names may differ. That of a deleted object is used only if none exists.
+  const representative = existing[0] ?? first?.latest;
+  const name = representative?.metadata.name ?? '';
+  const isCompared = (path: string): boolean => {
+    // A status that only built-in controllers write, such as a Deployment's, is not compared.
+    if (!hasOwnStatus && isStatusPath(path)) return false;
+    return !isIgnored(ignore, { group: apiGroup, kind, name }, path);
+  };
+  const hasCurrentTimeInName = replaceCurrentTimes(name, '', context) !== name;
+  return {
+    histories,
+    uids: existing.map(({ metadata }) => metadata.uid ?? ''),
+    isTouched: histories.some(({ isTouched }) => isTouched),
+    // Such a name, like that of a CronJob's Job, comes from a schedule.
+    isScheduled: hasCurrentTimeInName,
+    fields: lazy(() => {
+      const digested = existing.map((object) => withSecretDigests(object, rewrite));
+      return flatten(digested, { rewrite, isCompared });
+    }),
+    changes: lazy(() => sumChanges(histories, rewrite)),
+  };
+}
+
+/**
+ * Returns a function that replaces what varies, also inside longer strings. The patterns only find
+ * candidates, such as any number of seven digits. Two maps of the snapshot decide which are replaced:
+ *
+ *   versions   from a resourceVersion to the object that had it
+ *   assigned   from an IP address, Node or zone of this cluster to a placeholder such as `<node>`
+ */
 function createRewrite(
   { assigned, versions }: Snapshot,
   groups: ReadonlyMap<string, readonly ObjectHistory[]>,
@@ -107,8 +124,7 @@ function createRewrite(
   const keysByUid = new Map<string, string>();
   for (const [key, histories] of groups)
     for (const { latest } of histories) keysByUid.set(latest.metadata.uid ?? '', key);
-  const aliases = findAliases(groups);
-  const aliasPattern = patternOfAliases([...aliases.keys()]);
+  const replaceNamesAndUids = createNameAndUidReplacer(groups);
   const describeVersion = (resourceVersion: string): string => {
     const target = versions.get(resourceVersion);
     if (target === undefined) return resourceVersion;
@@ -118,9 +134,9 @@ function createRewrite(
   const maskAddressNodeOrZone = (value: string): string =>
     context.constants.has(value) ? value : (assigned.get(value) ?? value);
   return (text) => {
-    const withAliases = text.replace(aliasPattern, (match) => aliases.get(match) ?? match);
+    const withStableNames = replaceNamesAndUids(text);
     return (
-      replaceTimes(withAliases, masks.time, context)
+      replaceTimes(withStableNames, masks.time, context)
         .replace(versionPattern, describeVersion)
         .replace(assignablePattern, maskAddressNodeOrZone)
         // The ServiceAccount admission plugin gives each Pod a volume with such a name.
@@ -129,21 +145,28 @@ function createRewrite(
   };
 }
 
-/** Maps generated names to texts such as `web-*`, and UIDs of existing objects to `<uid of …>`. */
-function findAliases(groups: ReadonlyMap<string, readonly ObjectHistory[]>): Map<string, string> {
-  const aliases = new Map<string, string>();
+/** Replaces generated names with texts such as `web-*`, and existing objects' UIDs with `<uid of …>`. */
+function createNameAndUidReplacer(
+  groups: ReadonlyMap<string, readonly ObjectHistory[]>,
+): (text: string) => string {
+  const replacements = new Map<string, string>();
   for (const [key, histories] of groups) {
+    const stableName = nameInKey(key);
     for (const { latest, exists } of histories) {
       const { name = '', uid = '' } = latest.metadata;
-      if (isGeneratedKey(nameInKey(key))) aliases.set(name, nameInKey(key));
-      if (exists) aliases.set(uid, `<uid of ${key}>`);
+      if (isGeneratedKey(stableName)) replacements.set(name, stableName);
+      if (exists) replacements.set(uid, `<uid of ${key}>`);
     }
   }
-  return aliases;
+  const pattern = patternMatchingAny([...replacements.keys()]);
+  return (text) => text.replace(pattern, (match) => replacements.get(match) ?? match);
 }
 
-/** Matches the names, the longest first, and any UID. */
-function patternOfAliases(namesAndUids: readonly string[]): RegExp {
+/**
+ * The pattern lists only the names, because `uidPattern` matches every UID. The longest name comes
+ * first, so that `db-7f3a-x7k2p` is matched whole, and not as `db-7f3a` with a suffix.
+ */
+function patternMatchingAny(namesAndUids: readonly string[]): RegExp {
   const isUid = (text: string): boolean => text.replace(uidPattern, '') === '';
   const escapeForPattern = (name: string): string => name.replace(/[^\w-]/g, '\\$&');
   const names = namesAndUids

@@ -39,8 +39,10 @@ function summarizeSpan(baseline: Baseline, index: number): Span | undefined {
 }
 
 /**
- * Explains a missed deletion and creation. A controller that ignores updates with an unchanged
- * generation, as with controller-runtime's GenerationChangedPredicate, then misses the new object.
+ * A line for the finding of a run in which the controller misses a deletion and a creation. It sees
+ * only that the object with that name has changed, and both objects may have generation 1. If it
+ * ignores updates with an unchanged generation, as with controller-runtime's
+ * GenerationChangedPredicate, it never reconciles the new object.
  */
 const replacementDetail =
   'an informer then reports each new object as an update of the old one, often with the same generation';
@@ -53,8 +55,8 @@ export function planSpans(context: StepContext): PlannedRun[] {
   const runs: PlannedRun[] = [];
   const bothSteps = { endIndex: index + 1, span };
   const createsAgain = step.action.type === 'delete' && next.action.type === 'apply';
-  // A controller that misses a creation first sees the object as the next step leaves it. If that
-  // step is an update, `planFreshCreation` plans the run.
+  // A creation gets no `skipped-step` run. A controller that misses it first sees the object as the
+  // next step leaves it. If that step is an update, `planFreshCreation` already tests this.
   if (!span.startsWithCreation) {
     const description = `the controller sees nothing until step ${next.number} has followed`;
     const details = createsAgain ? [replacementDetail] : [];
@@ -64,7 +66,8 @@ export function planSpans(context: StepContext): PlannedRun[] {
     const description = `step ${next.number} creates the objects again as soon as they are gone`;
     runs.push(createRun('recreate', { ...bothSteps, description }));
   }
-  // Such a step is not the user's. It was appended only to test the return of deleted objects.
+  // A step with `isRecreation` is not the user's. test-controller has appended it only to test the
+  // return of deleted objects, so no `overlap` runs lead into it.
   if (next.isRecreation === true) return runs;
   return [...runs, ...planOverlaps(context, next, span)];
 }

@@ -73,13 +73,75 @@ export function findWrites(baseline: Baseline, stepIndex: number): StepWrites {
   };
 }
 
-function findSampledOut(points: readonly WritePoint[]): Set<WritePoint> {
-  const keptByName = sample(points, maxNumberedWrites, labelWithoutNumbers);
-  const kept = sample(keptByName, maxSimilarWrites, shapeOf);
-  return new Set(points.filter((point) => !kept.includes(point)));
+/** Returns one clean run's points by their labels, so a repeated write gives only one point. */
+function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<string, WritePoint> {
+  const identify = (group: string, kind: string, namespace = '', name = ''): string =>
+    [group, kind, namespace, name].join('/');
+  const histories = new Map(
+    snapshot.histories.map((history) => {
+      const { namespace, name } = history.latest.metadata;
+      return [identify(history.group, history.kind, namespace, name), history];
+    }),
+  );
+  const points = new Map<string, WritePoint>();
+  for (const record of requests.filter(({ changed }) => changed === true)) {
+    const { verb, group, kind } = record;
+    const history = histories.get(identify(group, kind, record.namespace, record.name));
+    // An object that the test ignores has no history, and writes to it are left out. A
+    // deletecollection has none either, but only because it names no object, so it is kept.
+    if (history === undefined && verb !== 'deletecollection') continue;
+    const key = history ? baseline.keyOf(history, snapshot) : formatKey(kind, record.namespace, '');
+    const point = createPoint(record, key, history);
+    points.set(point.label, point);
+  }
+  return points;
 }
 
-/** Adds the group to the path of a custom resource, if another resource has the same plural. */
+/**
+ * The point must match in other runs too, so its namespace and name come from the key:
+ *
+ *   key                 namespace   name
+ *   Pod default/web-*   default     web-*
+ *   Node node-1         (none)      node-1
+ *   Pod team-*          *           *
+ *
+ * The last key is that of a Pod in a namespace with a random name, such as `team-7f3a/web`. Its `*`
+ * has replaced all that follows `team-`, including the Pod's name, so any Pod must match.
+ */
+function createPoint(
+  record: RequestRecord,
+  key: string,
+  history: ObjectHistory | undefined,
+): WritePoint {
+  const { verb, group, resource, subresource, kind } = record;
+  const name = nameInKey(key);
+  const namespace = namespacePatternOf(key, record);
+  const namePattern = namespace === '*' ? '*' : name;
+  const kindAndSubresource = joinNonEmpty([history?.kindName ?? kind, subresource]);
+  return {
+    path: joinNonEmpty([verb, resource, namespace, name, subresource]),
+    label: `${verb} ${formatKey(kindAndSubresource, namespace, name)}`,
+    match: { verb, group, resource, subresource, namespace, name: namePattern },
+    key,
+    history,
+  };
+}
+
+const joinNonEmpty = (parts: readonly string[]): string => parts.filter(Boolean).join('/');
+
+function namespacePatternOf(key: string, record: RequestRecord): string {
+  const namespaceInKey = /^\S+ (.*)\//.exec(key)?.[1];
+  if (namespaceInKey !== undefined) return namespaceInKey;
+  // The key has no slash, so the object is cluster-scoped or its namespace has a random name.
+  const isClusterScoped = !record.namespace;
+  return isClusterScoped ? '' : '*';
+}
+
+/**
+ * Two resources can have the same plural, so that two points get a path such as
+ * `create/services/default/web`. That of the custom resource then gains its group:
+ * `create/services.serving.knative.dev/default/web`.
+ */
 function withUniquePath(point: WritePoint, all: readonly WritePoint[]): WritePoint {
   const { path, match, history } = point;
   const isAmbiguous = all.some((other) => other !== point && other.path === path);
@@ -89,6 +151,12 @@ function withUniquePath(point: WritePoint, all: readonly WritePoint[]): WritePoi
   const resource = String(match.resource);
   const qualified = resourceNameOf({ resource, group: String(match.group) });
   return { ...point, path: path.replace(`/${resource}/`, `/${qualified}/`) };
+}
+
+function findSampledOut(points: readonly WritePoint[]): Set<WritePoint> {
+  const keptByName = sample(points, maxNumberedWrites, labelWithoutNumbers);
+  const kept = sample(keptByName, maxSimilarWrites, shapeOf);
+  return new Set(points.filter((point) => !kept.includes(point)));
 }
 
 const labelWithoutNumbers = ({ label }: WritePoint): string => label.replace(/\d+/g, '0');
@@ -115,64 +183,16 @@ export function sample<T>(
   return items.filter((item) => kept.includes(item));
 }
 
-/** Returns the points by their labels. */
-function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<string, WritePoint> {
-  const identify = (group: string, kind: string, namespace = '', name = ''): string =>
-    [group, kind, namespace, name].join('/');
-  const histories = new Map(
-    snapshot.histories.map((history) => {
-      const { namespace, name } = history.latest.metadata;
-      return [identify(history.group, history.kind, namespace, name), history];
-    }),
-  );
-  const points = new Map<string, WritePoint>();
-  for (const record of requests.filter(({ changed }) => changed === true)) {
-    const { verb, group, kind } = record;
-    const history = histories.get(identify(group, kind, record.namespace, record.name));
-    // Ignored objects have no history. Nor does a deletecollection, which names no object but counts.
-    if (history === undefined && verb !== 'deletecollection') continue;
-    const key = history ? baseline.keyOf(history, snapshot) : formatKey(kind, record.namespace, '');
-    const point = createPoint(record, key, history);
-    points.set(point.label, point);
-  }
-  return points;
-}
-
-function createPoint(
-  record: RequestRecord,
-  key: string,
-  history: ObjectHistory | undefined,
-): WritePoint {
-  const { verb, group, resource, subresource, kind } = record;
-  const name = nameInKey(key);
-  const namespace = namespacePatternOf(key, record);
-  // A key that ends in a random namespace has no object name; see `namespacePatternOf`.
-  const namePattern = namespace === '*' ? '*' : name;
-  const target = joinNonEmpty([history?.kindName ?? kind, subresource]);
-  return {
-    path: joinNonEmpty([verb, resource, namespace, name, subresource]),
-    label: `${verb} ${formatKey(target, namespace, name)}`,
-    match: { verb, group, resource, subresource, namespace, name: namePattern },
-    key,
-    history,
-  };
-}
-
-const joinNonEmpty = (parts: readonly string[]): string => parts.filter(Boolean).join('/');
-
-/** Returns `default` for the key `Pod default/web`, and nothing for a cluster-scoped object. */
-function namespacePatternOf(key: string, record: RequestRecord): string {
-  const namespace = /^\S+ (.*)\//.exec(key)?.[1];
-  if (namespace !== undefined) return namespace;
-  // If the namespace has a random name, the key ends before the slash, as in `Pod team-*`. Any
-  // namespace must then match.
-  return record.namespace ? '*' : '';
-}
-
 /**
  * Returns a target for each effective write that matches in all clean runs. The fault must pass over
- * the attempts before it that fail or change nothing. `isAfterCommit` says that the fault strikes
- * once the server has stored the write, as a lost response does.
+ * the attempts before it that fail or change nothing. For example, the requests
+ *
+ *   effective, rejected, unchanged, effective
+ *
+ * give the targets `{ earlierWrites: 0, skip: 0 }` and `{ earlierWrites: 1, skip: 2 }`.
+ *
+ * `isAfterCommit` says that the fault strikes once the server has stored the write, as a lost
+ * response does. A rejected request never gets that far, so the second target then has `skip: 1`.
  */
 export function findTargets(
   checkpoints: readonly Checkpoint[],
@@ -183,7 +203,6 @@ export function findTargets(
     const matching = requests.filter((record) => matchesRequest(match, record));
     // Only an accepted write has `changed`, whether true or false.
     const accepted = matching.filter(({ changed }) => changed !== undefined);
-    // A fault after the commit never applies to a rejected request, so it need not skip one.
     return countSkips(isAfterCommit ? accepted : matching);
   });
   // Where the runs disagree, the lowest numbers are used, so that the fault does not come too late.
@@ -215,9 +234,11 @@ export function findChangesOf(
   { match, earlierWrites }: WriteTarget,
   checkpoint: Checkpoint | undefined,
 ): readonly string[] {
-  const effective = checkpoint?.requests.filter(
+  if (checkpoint === undefined) return [];
+  const effective = checkpoint.requests.filter(
     (record) => record.changed === true && matchesRequest(match, record),
   );
-  const request = effective?.[earlierWrites];
-  return (request && checkpoint?.changesByRequest.get(request.id)) ?? [];
+  const request = effective[earlierWrites];
+  if (request === undefined) return [];
+  return checkpoint.changesByRequest.get(request.id) ?? [];
 }

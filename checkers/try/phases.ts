@@ -138,17 +138,30 @@ export class Phases {
     // Its objects are not known in advance, so the list of the project's own CRDs is empty.
     if (trial.settings.command.length > 0) await provideDeclaredApis(trial, []);
     trial.projectStartMs = trial.clock.monotonic();
-    if (isPrepared && installOld !== undefined) return this.#installOld(installOld);
-    const isIncomplete = !isPrepared || (await runStep(trial, project.install)) === 'failed';
-    // Checking a partly installed project would give false findings. A run without a project path has
-    // only `-f` or a command, and still checks the objects that those have created.
-    if (isIncomplete && trial.settings.hasPath) return this.#stopAtFailure('the installation');
+    if (!isPrepared) return this.#stopAtIncompleteInstallation();
+    if (installOld !== undefined) return this.#installOld(installOld);
+    if ((await runStep(trial, project.install)) === 'failed')
+      return this.#stopAtIncompleteInstallation();
+    return this.#reportInstallation();
+  }
+
+  async #stopAtIncompleteInstallation(): Promise<'stopped'> {
+    // Checking a partly installed project would give false findings.
+    if (this.#trial.settings.hasPath) return this.#stopAtFailure('the installation');
+    // A run without a project path has only `-f` or a command. What those have created is checked.
+    await this.#reportInstallation();
+    return 'stopped';
+  }
+
+  /** Waits for the workloads of the current version, and reports the problems of its objects. */
+  async #reportInstallation(): Promise<Outcome> {
+    const trial = this.#trial;
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
     this.checkedProject = outcome.history;
     trial.report(await this.#checkInstalled(outcome));
     this.#addChecked(describeObjectChecks(outcome));
-    return isIncomplete ? 'stopped' : outcome;
+    return outcome;
   }
 
   /** Applies the manifests of `-f` before the project, and resolves to whether all were accepted. */
@@ -169,15 +182,17 @@ export class Phases {
   async #installOld(step: ProjectStep): Promise<PhaseEnd> {
     const trial = this.#trial;
     const oldVersion = trial.settings.upgradeFrom ?? 'the old version';
-    // `#prepare` has queued checks of the `-f` manifests. `#checkInstalled` empties that queue, but
-    // its results for the old version are not reported. So they are queued again for the upgrade.
+    // Each step queues checks of its own files in `inputChecks`. So far, those are the files of `-f`.
     const checksOfPreparation = [...trial.inputChecks];
     if ((await runStep(trial, step, 'old')) === 'failed')
       return this.#stopAtFailure(`the installation of ${oldVersion}`);
     const outcome = await trial.waitForWorkloads();
     this.installed = outcome;
+    // These problems are only remembered, so that the upgrade is not blamed for them.
     const oldProblems = await this.#checkInstalled(outcome);
     this.#oldProblems = new Set(oldProblems.map(identityOf));
+    // `#checkInstalled` has used up the queued checks, and nothing has reported their results. Those
+    // of `-f` are queued again, so that they are reported after the upgrade.
     trial.inputChecks.push(...checksOfPreparation);
     const errors = [...checkWorkloads(outcome.history, outcome.readiness)]
       .filter(({ severity }) => severity === 'error')
@@ -200,6 +215,7 @@ export class Phases {
     const after = await trial.waitForWorkloads();
     this.installed = after;
     this.changes = describeChanges(before, after.history);
+    // This is still unset if `install` has installed an old version.
     this.checkedProject ??= after.history;
     await this.#checkUpgraded(before, after, sinceMs);
     // A failure with --reuse-values is reported only now that the upgrade without it has succeeded.
@@ -208,16 +224,17 @@ export class Phases {
     this.#addChecked(
       installOld ? `${description}, and then ${describeObjectChecks(after)}` : description,
     );
-    return this.#checkConfigChanges(before, after);
+    return this.#reportConfigChanges(before, after);
   }
 
   /**
    * Reports what the upgrade did to Secrets and ConfigMaps. If it replaced a Secret's value, the same
    * upgrade runs again: a value that then changes once more is random, as with `randAlphaNum`.
    */
-  async #checkConfigChanges(before: History, after: Outcome): Promise<PhaseEnd> {
+  async #reportConfigChanges(before: History, after: Outcome): Promise<PhaseEnd> {
     const trial = this.#trial;
     const { project } = this.#plan;
+    // This first check only finds the replaced Secrets. The one that is reported follows below.
     const replaced = [...checkConfigChanges(before, after)].filter(
       ({ rule }) => rule === 'secret-replaced',
     );
@@ -258,7 +275,7 @@ export class Phases {
       const { rule, object } = problem;
       // `rollout-stuck` reports such a workload, with its cause.
       if (rule === 'workload-not-ready' && blockedNames.includes(describeObject(object))) continue;
-      // The upgrade has not caused a problem that the old version already had.
+      // A problem that the old version already had is not due to the upgrade.
       const phase = this.#oldProblems.has(identityOf(problem)) ? 'install' : 'upgrade';
       trial.report([problem], phase);
     }
@@ -267,7 +284,10 @@ export class Phases {
     trial.report(checkDataLoss(before, after.history));
   }
 
-  /** A real upgrade comes much later, when autoscalers have acted and Jobs have reached their TTL. */
+  /**
+   * A real upgrade comes long after the installation. To imitate that, this deletes the successful
+   * Jobs that have a TTL, and advances the clock so that autoscalers can scale down.
+   */
   async #letTimePass(installed: Outcome): Promise<Outcome> {
     const trial = this.#trial;
     const { history } = installed;

@@ -80,16 +80,6 @@ export async function tryRepository(options: TryRepositoryOptions): Promise<TryR
   }
 }
 
-/**
- * Opens the repository whose root has the shortest path. If some projects lie in submodules, a ref
- * such as `origin/main` is meant for the repository around them.
- */
-function openOutermostRepository(projects: readonly string[]): Promise<GitRepository> {
-  const lengthOfRoot = (path: string): number => findRepositoryRoot(path)?.length ?? Infinity;
-  const project = projects.reduce((a, b) => (lengthOfRoot(b) < lengthOfRoot(a) ? b : a));
-  return GitRepository.open(statSync(project).isDirectory() ? project : dirname(project));
-}
-
 /** Asks git what to skip and what to upgrade from. The old versions exist until `run` has ended. */
 export async function withSchedule<T>(
   selection: Selection,
@@ -99,22 +89,47 @@ export async function withSchedule<T>(
   const paths = selection.cases.flatMap(({ path }) => path ?? []);
   const needsGit = (upgradeFromRef ?? changedSince) !== undefined;
   if (paths.length === 0 || !needsGit) return run(selection);
+
   const git = await openOutermostRepository(paths);
-  const unchanged =
-    changedSince === undefined ? [] : await findUnchanged(git, changedSince, selection);
-  const reason = `unchanged since ${changedSince ?? ''}`;
-  const skipped = [...selection.skipped, ...unchanged.map((path) => ({ path, reason }))];
-  const changed = selection.cases.filter(({ path = '' }) => !unchanged.includes(path));
-  if (upgradeFromRef === undefined) return run({ cases: changed, skipped, parallel });
+  const { cases, skipped } =
+    changedSince === undefined ? selection : await skipUnchanged(git, changedSince, selection);
+  if (upgradeFromRef === undefined) return run({ cases, skipped, parallel });
 
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-try-'));
   try {
     const tree = await OldTree.open(git, upgradeFromRef, directory);
-    const cases = await addOldVersions(changed, tree);
-    return await run({ cases, skipped, parallel });
+    const withOldVersions = await addOldVersions(cases, tree);
+    return await run({ cases: withOldVersions, skipped, parallel });
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+/**
+ * If some projects lie in submodules, a ref such as `origin/main` is meant for the repository around
+ * them. That is the one whose root has the shortest path: `/shop`, and not `/shop/vendor/db`.
+ */
+function openOutermostRepository(projects: readonly string[]): Promise<GitRepository> {
+  // A project outside any repository never wins over one that is in a repository.
+  const lengthOfRoot = (path: string): number => findRepositoryRoot(path)?.length ?? Infinity;
+  const project = projects.reduce((outermost, next) =>
+    lengthOfRoot(next) < lengthOfRoot(outermost) ? next : outermost,
+  );
+  return GitRepository.open(statSync(project).isDirectory() ? project : dirname(project));
+}
+
+/** Moves the projects that have not changed since `ref` from `cases` to `skipped`. */
+async function skipUnchanged(
+  git: GitRepository,
+  ref: string,
+  selection: Selection,
+): Promise<Pick<Selection, 'cases' | 'skipped'>> {
+  const unchangedPaths = await findUnchanged(git, ref, selection);
+  const reason = `unchanged since ${ref}`;
+  return {
+    cases: selection.cases.filter(({ path = '' }) => !unchangedPaths.includes(path)),
+    skipped: [...selection.skipped, ...unchangedPaths.map((path) => ({ path, reason }))],
+  };
 }
 
 /** Gives each case that tests an upgrade its old version from `tree`, the files of the old commit. */
@@ -163,8 +178,11 @@ export async function runCases(
     await pool.stop();
   }
   // Unused patterns are not reported if a project was skipped, because they may be meant for it.
-  const patterns = skipped.length > 0 ? [] : cases.flatMap(({ options }) => options.ignore ?? []);
-  for (const pattern of new Set(patterns))
-    if (!usedIgnorePatterns.has(pattern)) log(`frontdesk: --ignore ${pattern} matches no finding`);
+  if (skipped.length === 0) {
+    const patterns = new Set(cases.flatMap(({ options }) => options.ignore ?? []));
+    for (const pattern of patterns)
+      if (!usedIgnorePatterns.has(pattern))
+        log(`frontdesk: --ignore ${pattern} matches no finding`);
+  }
   return { ok: results.every(({ report }) => report.ok), cases: results, skipped, errors: [] };
 }

@@ -9,62 +9,6 @@ import type { TryProblem } from '../problem.js';
 import { distinct } from '../verdict.js';
 import type { Renaming } from './renaming.js';
 
-/** The problems of two installations that have no counterpart in the other one so far. */
-interface Unpaired {
-  /** Those of the second installation. */
-  readonly problems: TryProblem[];
-  /** Those of the first installation. */
-  readonly known: TryProblem[];
-}
-
-/** Removes pairs with the same key. Each known problem pairs with at most one problem. */
-function removePairs(unpaired: Unpaired, keyOf: (problem: TryProblem) => string): Unpaired {
-  const problems: TryProblem[] = [];
-  const known = unpaired.known.map((problem) => ({ problem, key: keyOf(problem) }));
-  for (const problem of unpaired.problems) {
-    const key = keyOf(problem);
-    const index = known.findIndex((it) => it.key === key);
-    if (index < 0) problems.push(problem);
-    else known.splice(index, 1);
-  }
-  return { problems, known: known.map(({ problem }) => problem) };
-}
-
-/**
- * Returns the problems that are not in `known`. They are compared in three rounds, each less exact
- * than the one before:
- *
- *   1. by rule, kinds, names and message (`keyWithMessage`)
- *   2. by rule, kinds and names (`keyWithNames`)
- *   3. by rule and kinds (`keyWithKinds`)
- */
-function subtract(
-  problems: readonly TryProblem[],
-  known: readonly TryProblem[],
-  renaming: Renaming,
-): TryProblem[] {
-  const keyWithKinds = ({ rule, object, target }: TryProblem): string =>
-    [rule, object?.kind, target?.kind].join();
-  const keyWithNames = (problem: TryProblem): string =>
-    [keyWithKinds(problem), problem.object?.name ?? '', problem.target?.name ?? '']
-      .map((text) => renaming.normalize(text))
-      .join();
-  const keyWithMessage = (problem: TryProblem): string =>
-    keyWithNames(problem) + renaming.normalize(problem.message);
-
-  // Round 1 does not pair one to one: a known problem removes every problem with its text, because a
-  // chart may create the same object both in `default` and in the release's namespace.
-  const texts = new Set(problems.map(keyWithMessage));
-  const knownTexts = new Set(known.map(keyWithMessage));
-  const afterRound1 = {
-    problems: problems.filter((problem) => !knownTexts.has(keyWithMessage(problem))),
-    known: known.filter((problem) => !texts.has(keyWithMessage(problem))),
-  };
-  const afterRound2 = removePairs(afterRound1, keyWithNames);
-  // A name that a template has truncated or hashed differs even after it is normalized.
-  return removePairs(afterRound2, keyWithKinds).problems;
-}
-
 export interface NewProblems {
   /** The findings, including those that were only notes in the first installation. */
   readonly findings: TryProblem[];
@@ -81,17 +25,91 @@ export function findNewProblems(
   second: readonly TryProblem[],
   renaming: Renaming,
 ): NewProblems {
-  // A chart is always tried in phases. `hasPhases: false` would excuse some rules altogether.
-  const classify = (problems: readonly TryProblem[]) =>
-    applyAssumptions(distinct(problems), assumptions, { hasPhases: true });
-  const { standing, excused } = classify(second);
-  const notes = excused.map(({ finding }) => finding);
-  const newNotes = subtract(notes, distinct(first), renaming);
-  const isClusterNote = (problem: TryProblem): boolean =>
-    excused.some((it) => it.finding === problem && it.assumption === 'cluster-provides');
+  const inSecond = classify(second);
+  // A finding is new even if the first installation had the same problem as a note.
+  const newFindings = subtract(inSecond.findings, classify(first).findings, renaming);
+  // A note is new only if the first installation had it neither as a note nor as a finding.
+  const newNotes = subtract(inSecond.notes, distinct(first), renaming);
   return {
-    findings: subtract(standing, classify(first).standing, renaming),
-    clusterNotes: newNotes.filter(isClusterNote),
-    otherNotes: newNotes.filter((problem) => !isClusterNote(problem)),
+    findings: newFindings,
+    clusterNotes: newNotes.filter((note) => inSecond.clusterNotes.includes(note)),
+    otherNotes: newNotes.filter((note) => !inSecond.clusterNotes.includes(note)),
   };
+}
+
+/** Sorts one installation's problems into findings and notes. `notes` includes `clusterNotes`. */
+function classify(problems: readonly TryProblem[]) {
+  // Some rules give only notes in a run without phases (install, upgrade and so on). That must not
+  // apply here, because a chart is always tried in phases.
+  const facts = { hasPhases: true };
+  const { standing, excused } = applyAssumptions(distinct(problems), assumptions, facts);
+  const excusedByCluster = excused.filter(({ assumption }) => assumption === 'cluster-provides');
+  return {
+    findings: standing,
+    notes: excused.map(({ finding: problem }) => problem),
+    clusterNotes: excusedByCluster.map(({ finding: problem }) => problem),
+  };
+}
+
+/** The problems of each installation that have no counterpart in the other one so far. */
+interface Unmatched {
+  readonly first: readonly TryProblem[];
+  readonly second: readonly TryProblem[];
+}
+
+/** Two problems match if they have the same key. */
+type KeyOf = (problem: TryProblem) => string;
+
+/**
+ * Returns the problems of `second` that have no counterpart in `first`. They are compared in three
+ * rounds, each less exact than the one before:
+ *
+ *   1. by rule, kinds, names and message (`keyWithMessage`)
+ *   2. by rule, kinds and names (`keyWithNames`)
+ *   3. by rule and kinds (`keyWithKinds`)
+ */
+function subtract(
+  second: readonly TryProblem[],
+  first: readonly TryProblem[],
+  renaming: Renaming,
+): TryProblem[] {
+  const keyWithKinds: KeyOf = ({ rule, object, target }) =>
+    [rule, object?.kind, target?.kind].join();
+  const keyWithNames: KeyOf = (problem) =>
+    [keyWithKinds(problem), problem.object?.name ?? '', problem.target?.name ?? '']
+      .map((text) => renaming.normalize(text))
+      .join();
+  const keyWithMessage: KeyOf = (problem) =>
+    keyWithNames(problem) + renaming.normalize(problem.message);
+
+  // A chart may create the same object both in `default` and in the release's namespace. That is one
+  // object in the first installation but two in the second, so one problem may match several.
+  const afterRound1 = removeAllMatches({ first, second }, keyWithMessage);
+  const afterRound2 = removePairs(afterRound1, keyWithNames);
+  // A name that a template has truncated or hashed differs even after it is normalized.
+  const afterRound3 = removePairs(afterRound2, keyWithKinds);
+  return [...afterRound3.second];
+}
+
+/** Removes every problem whose key occurs in both installations. */
+function removeAllMatches({ first, second }: Unmatched, keyOf: KeyOf): Unmatched {
+  const firstKeys = new Set(first.map(keyOf));
+  const secondKeys = new Set(second.map(keyOf));
+  return {
+    first: first.filter((problem) => !secondKeys.has(keyOf(problem))),
+    second: second.filter((problem) => !firstKeys.has(keyOf(problem))),
+  };
+}
+
+/** Removes matches one to one: if a key occurs once in `first` and twice in `second`, one is left. */
+function removePairs({ first, second }: Unmatched, keyOf: KeyOf): Unmatched {
+  const restOfFirst = first.map((problem) => ({ problem, key: keyOf(problem) }));
+  const restOfSecond: TryProblem[] = [];
+  for (const problem of second) {
+    const key = keyOf(problem);
+    const index = restOfFirst.findIndex((it) => it.key === key);
+    if (index < 0) restOfSecond.push(problem);
+    else restOfFirst.splice(index, 1);
+  }
+  return { first: restOfFirst.map(({ problem }) => problem), second: restOfSecond };
 }

@@ -33,8 +33,8 @@ const chooseOtherName = (firstName: string): string =>
 
 export class Renaming {
   /**
-   * For two installations with the same name and namespace. The empty strings count as given by the
-   * user, so nothing is renamed.
+   * For two installations with the same name and namespace. Only what the user has not given is
+   * renamed, so this passes both as given. Their values do not matter to the comparison of texts.
    */
   static readonly none = new Renaming('', { releaseName: '', namespace: '' });
 
@@ -61,7 +61,10 @@ export class Renaming {
     ]);
   }
 
-  /** Leaves out the words that differ, so that `shop-db`, `alt-db` and `alt-shop-db` give `db`. */
+  /**
+   * Leaves out the words that differ, and then turns punctuation into spaces, because those words
+   * leave their hyphens behind. `shop-db`, `alt-db` and `alt-shop-db` thus all give `db`.
+   */
   normalize(text: string): string {
     return text
       .replace(this.#changedWordsPattern, '')

@@ -90,7 +90,9 @@ export async function provideClasses(trial: Trial, objects: readonly KubeObject[
     const { definedNames, knownNames } = await listClassNames(trial, classKind, objects);
     for (const use of uses) {
       if (knownNames.includes(use.name)) continue;
-      // The checks report a likely typo later, with the name that was probably meant.
+      // A name is probably a mistake if it misspells any known class (`standrad` for `standard`), or
+      // just resembles one that the project defines (`fast` for `shop-fast`). It then gets no
+      // stand-in, and the checks report it later, with the name that was probably meant.
       const intended = correctTypo(use.name, knownNames) ?? findSimilarName(use.name, definedNames);
       if (intended === undefined) await createStandIn(trial, classKind, use);
     }
@@ -153,8 +155,8 @@ async function reviseStandIns(
     const reported = problems.filter(
       (it) => it.phase === phase && it.group === problemGroupOf(kind, name),
     );
-    // A stand-in from an earlier phase stays. The old version relied on that class, so a real
-    // upgrade would also find it in the cluster.
+    // Without a problem in this phase, the stand-in is from an earlier one, and stays. The old
+    // version relied on that class, so a real upgrade would also find it in the cluster.
     if (reported.length === 0) continue;
     const intended = correctTypo(name, definedNames);
     if (definedNames.includes(name)) {

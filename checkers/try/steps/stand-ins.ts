@@ -28,9 +28,10 @@ export async function provideStandIns(
   trial: Trial,
   objects: readonly KubeObject[],
 ): Promise<boolean> {
-  const { cluster, settings, standIns } = trial;
-  // Stand-in CRDs do not count as served, because their group may have further unknown kinds.
-  const served = cluster.resources().filter((it) => !standIns.some((kind) => isKind(it, kind)));
+  const { cluster, settings } = trial;
+  // `findUnknownKinds` skips every API group that is served. Stand-ins are hidden from it, or one for
+  // ServiceMonitor would keep it from finding a later PodMonitor, which has the same group.
+  const realResources = cluster.resources().filter((it) => !hasStandInCrd(trial, it));
   let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
   // Classes, such as a StorageClass, and Nodes are added only for the project itself, not for the
   // manifests of -f, which describe the user's cluster. With --simulation-strict, the user has
@@ -40,11 +41,18 @@ export async function provideStandIns(
     await provideClasses(trial, objects);
     await provideNodes(trial, objects);
   }
-  for (const unknownKind of findUnknownKinds(objects, served)) {
+  for (const unknownKind of findUnknownKinds(objects, realResources)) {
     if (await provideCrd(trial, unknownKind, objects)) hasAdded = true;
   }
   return hasAdded;
 }
+
+/** `standIns` lists the kinds with a stand-in CRD. A kind is appended again when it gains a version. */
+const findStandInCrd = ({ standIns }: Trial, kind: GroupKind): UnknownKind | undefined =>
+  standIns.findLast((it) => isKind(it, kind));
+
+const hasStandInCrd = (trial: Trial, kind: GroupKind): boolean =>
+  findStandInCrd(trial, kind) !== undefined;
 
 /** Reports a kind without a CRD, and resolves to whether it has got a new or extended stand-in. */
 async function provideCrd(
@@ -52,9 +60,9 @@ async function provideCrd(
   unknownKind: UnknownKind,
   objects: readonly KubeObject[],
 ): Promise<boolean> {
-  const { settings, standIns } = trial;
+  const { settings } = trial;
   const { group, kind, versions } = unknownKind;
-  const servedVersions = standIns.findLast((it) => isKind(it, unknownKind))?.versions ?? [];
+  const servedVersions = findStandInCrd(trial, unknownKind)?.versions ?? [];
   if (versions.every((version) => servedVersions.includes(version))) return false;
   const name = objects.find((it) => isKind(groupKindOf(it), unknownKind))?.metadata.name ?? '';
   const problem = {
@@ -62,11 +70,11 @@ async function provideCrd(
     target: { kind, namespace: undefined, name },
     message: `the kind ${kind} of ${group} has no CRD, so its objects are not validated`,
   } as const satisfies TryProblem;
-  const isDeclared = settings.apis.some(
+  const isInApiVersions = settings.apis.some(
     (api) => api.group === group && (api.kind === undefined || api.kind === kind),
   );
-  const isAccepted = isDeclared || trial.isIgnored(problem);
-  if (!settings.hasPath && !isAccepted) {
+  const isRequestedByUser = isInApiVersions || trial.isIgnored(problem);
+  if (!settings.hasPath && !isRequestedByUser) {
     const message = `the kind ${kind} of ${group} has no CRD`;
     const advice = '; apply it with -f, or skip its validation with --ignore unknown-kind';
     trial.report([{ ...problem, severity: 'error', message, advice }]);
@@ -91,7 +99,7 @@ export async function provideDeclaredApis(
   trial: Trial,
   objects: readonly KubeObject[],
 ): Promise<void> {
-  const { cluster, settings, standIns } = trial;
+  const { cluster, settings } = trial;
   const crds = objects.filter(isCrd);
   for (const api of settings.apis) {
     const available = [...servedCapabilities(trial), ...crds.flatMap(capabilitiesOfCrd)];
@@ -99,8 +107,10 @@ export async function provideDeclaredApis(
     const { group, version, kind = placeholderKind } = api;
     const declared = { group, kind, versions: [version] };
     const isServed = cluster.resources().some((it) => isKind(it, declared));
-    const isStandIn = standIns.some((it) => isKind(it, declared));
-    const hasRealCrd = crds.some((crd) => definesKind(crd, declared)) || (isServed && !isStandIn);
+    const isDefinedByCluster = isServed && !hasStandInCrd(trial, declared);
+    const isDefinedByProject = crds.some((crd) => definesKind(crd, declared));
+    const hasRealCrd = isDefinedByProject || isDefinedByCluster;
+    // A stand-in cannot extend a built-in group such as `apps`, and must not replace a real CRD.
     if (isCustomApi(api) && !hasRealCrd) {
       await installStandInCrd(trial, declared);
       continue;
@@ -120,9 +130,7 @@ const discoveryPollMs = 5;
 /** Creates or extends the kind's CRD, and waits until the cluster serves all its versions. */
 async function installStandInCrd(trial: Trial, wanted: UnknownKind): Promise<void> {
   const { client, cluster, clock, standIns } = trial;
-  // A CRD's scope is immutable, so an earlier stand-in is kept, and only gains the new versions.
-  const earlier = standIns.findLast((it) => isKind(it, wanted)) ?? wanted;
-  const standIn = { ...earlier, versions: [...new Set([...earlier.versions, ...wanted.versions])] };
+  const standIn = mergeWithEarlierStandIn(trial, wanted);
   standIns.push(standIn);
   try {
     await client.apply(standInCrd(standIn), { fieldManager: 'frontdesk', force: true });
@@ -131,11 +139,19 @@ async function installStandInCrd(trial: Trial, wanted: UnknownKind): Promise<voi
     if (error instanceof ApiError) return;
     throw error;
   }
+  // The cluster lists a resource once for each version that it serves.
   const countServedVersions = (): number =>
     cluster.resources().filter((it) => isKind(it, standIn)).length;
   const deadlineMs = clock.monotonic() + discoveryTimeoutMs;
   while (countServedVersions() < standIn.versions.length && clock.monotonic() < deadlineMs)
     await keepProcessAlive(sleep(clock, discoveryPollMs));
+}
+
+/** A CRD's scope is immutable, so an earlier stand-in is kept, and only gains the new versions. */
+function mergeWithEarlierStandIn(trial: Trial, wanted: UnknownKind): UnknownKind {
+  const earlier = findStandInCrd(trial, wanted);
+  if (earlier === undefined) return wanted;
+  return { ...earlier, versions: [...new Set([...earlier.versions, ...wanted.versions])] };
 }
 
 function isClusterScoped(object: KubeObject, all: readonly KubeObject[], trial: Trial): boolean {
@@ -167,6 +183,7 @@ async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): 
     if (created === undefined) continue;
     const target = { kind: 'Namespace', namespace: undefined, name };
     const message = `the project has objects in the namespace "${name}", but does not create it`;
+    // A likely typo of a known Namespace gets a "did you mean". Otherwise, the problem is a note.
     const diagnosis = unknownValue(correctTypo(name, known));
     trial.report([{ rule: 'missing-namespace', target, message, ...diagnosis }]);
     hasAdded = true;
