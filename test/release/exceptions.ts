@@ -17,20 +17,19 @@ export const skippedFiles: Record<string, string> = {
   'test/checkers/test-controller/kopf.long.test.ts': kopf,
 };
 
-const spiesOnInternals: Exception[] = [
-  {
-    file: 'test/cli/commands/apply.test.ts',
-    title: /^keeps an item that another client adds/,
-    message: /"value": "other"/,
-    reason: 'the other client writes from a spy on an internal class, which is never called',
-  },
-  {
-    file: 'test/cli/commands/delete.test.ts',
-    title: /waits for finalizers only with --wait/,
-    message: /timed out waiting for .*reads\.mock/,
-    reason: 'it counts requests with a spy on an internal class',
-  },
-];
+const spiesOnApply: Exception = {
+  file: 'test/cli/commands/apply.test.ts',
+  title: /^keeps an item that another client adds/,
+  message: /"value": "other"/,
+  reason: 'the other client writes from a spy on an internal class, which is never called',
+};
+
+const spiesOnDelete: Exception = {
+  file: 'test/cli/commands/delete.test.ts',
+  title: /waits for finalizers only with --wait/,
+  message: /timed out waiting for .*reads\.mock/,
+  reason: 'it counts requests with a spy on an internal class',
+};
 
 const startsInternalServer = (file: string): Exception => ({
   file,
@@ -46,9 +45,49 @@ const comparesWholeFinding = (file: string): Exception => ({
   reason: 'a finding in the JSON report has the additional field `source`',
 });
 
+/** These apply to each release before 0.3.0. */
+const olderLinesAndFlags: Exception[] = [
+  {
+    file: 'test/cli/inputs.test.ts',
+    title: /apply rejects a boolean where a string is required/,
+    message: /env-yes\.yaml, document 1, line 11: /,
+    reason: 'the error names the line of the value, where it named the first line',
+  },
+  {
+    file: 'test/cli/commands/help.test.ts',
+    title: /completes commands, subcommands and flags in bash/,
+    message: /\+ +"--output-watch-events"/,
+    reason: 'get has another flag that starts with --out',
+  },
+];
+
+/** These apply to each release before 6a4228fd. */
+const olderHelpAndHints: Exception[] = [
+  {
+    file: 'test/cli/commands/help.test.ts',
+    title: /lists every command and fits on one screen/,
+    message: /toBeLessThanOrEqual/,
+    reason: 'the list of commands is longer, because it has headings',
+  },
+  {
+    file: 'test/cli/commands/help.test.ts',
+    title: /shows the description and flags of each command/,
+    message: /\+ Examples:/,
+    reason: "it compares the help with the release's own text, which has no examples",
+  },
+  {
+    file: 'test/cli/command-table.test.ts',
+    title: /suggest similar names and report the position of a manifest error/,
+    message: /no version app\/v1; did you mean apiVersion: apps\/v1\?/,
+    reason: 'the same error now ends with a hint',
+  },
+];
+
 export const exceptions: Record<string, Exception[]> = {
   '6a4228fd': [
-    ...spiesOnInternals,
+    ...olderLinesAndFlags,
+    spiesOnApply,
+    spiesOnDelete,
     {
       file: 'test/e2e/readme.test.ts',
       title: /works as written/,
@@ -71,34 +110,13 @@ export const exceptions: Record<string, Exception[]> = {
       message: /expected a release from 1\.30 to 1\.37/,
       reason: 'the range includes 1.37',
     },
-    {
-      file: 'test/cli/inputs.test.ts',
-      title: /apply rejects a boolean where a string is required/,
-      message: /env-yes\.yaml, document 1, line 11: /,
-      reason: 'the error names the line of the value, where it named the first line',
-    },
-    {
-      file: 'test/cli/commands/help.test.ts',
-      title: /completes commands, subcommands and flags in bash/,
-      message: /\+ +"--output-watch-events"/,
-      reason: 'get has another flag that starts with --out',
-    },
   ],
   c5eb6fc0: [
-    ...spiesOnInternals,
+    ...olderHelpAndHints,
+    ...olderLinesAndFlags,
+    spiesOnApply,
+    spiesOnDelete,
     comparesWholeFinding('test/cli/try/try.test.ts'),
-    {
-      file: 'test/cli/commands/help.test.ts',
-      title: /lists every command and fits on one screen/,
-      message: /toBeLessThanOrEqual/,
-      reason: 'the list of commands is longer, because it has headings',
-    },
-    {
-      file: 'test/cli/commands/help.test.ts',
-      title: /shows the description and flags of each command/,
-      message: /\+ Examples:/,
-      reason: "it compares the help with the release's own text, which has no examples",
-    },
     {
       file: 'test/cli/try/try.test.ts',
       title: /says so in JUnit/,
@@ -112,12 +130,6 @@ export const exceptions: Record<string, Exception[]> = {
       reason: 'the same error has other words',
     },
     {
-      file: 'test/cli/command-table.test.ts',
-      title: /suggest similar names and report the position of a manifest error/,
-      message: /no version app\/v1; did you mean apiVersion: apps\/v1\?/,
-      reason: 'the same error now ends with a hint',
-    },
-    {
       file: 'test/cli/test-controller/test-controller.long.test.ts',
       title: /reports denied requests, unused permissions and what is left behind/,
       message: /Expected {2}- 0\n[^]*\+ +"type": "left-after-deletion"/,
@@ -126,8 +138,25 @@ export const exceptions: Record<string, Exception[]> = {
     {
       file: 'test/docs/guides.long.test.ts',
       title: /docs\/try\.md/,
-      message: /Expected {2}- 0\n[^]*\+ Checked:/,
+      message: /Expected {2}- +0\n[^]*\+ Checked:/,
       reason: 'the text report keeps its lines, and adds what was checked and the lowest release',
+    },
+  ],
+  '2733fdb1': [
+    ...olderLinesAndFlags,
+    ...olderHelpAndHints,
+    spiesOnApply,
+    {
+      file: 'test/apiserver/testing/testing.test.ts',
+      title: /reports the current object and its writers when a wait times out/,
+      message: /The object does not exist\. Existing ConfigMap objects/,
+      reason: 'the same error has other words',
+    },
+    {
+      file: 'test/cli/commands/help.test.ts',
+      title: /--version prints the same output as the version command/,
+      message: /\nKubernetes API v1\.36\.0\nCommit /,
+      reason: 'since c5eb6fc0, a line with the commit follows the two versions',
     },
   ],
 };

@@ -41,7 +41,9 @@ async function prepareRelease(commit, directory) {
   execFileSync('tar', ['-x', '-C', directory], { input: archive });
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
   const project = pathToFileURL(join(directory, 'scripts/project.mjs')).href;
-  const { sourceDirectories, entryPoints } = await import(project);
+  // 2733fdb1 does not export its directories.
+  const { sourceDirectories = ['apiserver', 'store', 'runtime', 'cli'], entryPoints } =
+    await import(project);
   const transpile = ['scripts/transpile.mjs', '0', ...sourceDirectories, 'test'];
   execFileSync(process.execPath, transpile, { cwd: directory });
 
