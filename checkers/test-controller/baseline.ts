@@ -101,8 +101,11 @@ export class Baseline {
   /** Whether a field is set in all clean runs after some step, but with different values. */
   readonly variesInSomeStep = ({ object, field = '' }: Subject): boolean =>
     this.#states.some((states) => {
+      // Each run has one group, which holds its objects with the key `object`.
       const groups = states.map((state) => groupOf(state, object));
-      return groups.every((group) => group.fields().has(field)) && isMaskedIn(groups, field);
+      const isSetInAllRuns = groups.every((group) => group.fields().has(field));
+      // A field is "masked" if its value differs among the runs.
+      return isSetInAllRuns && isMaskedIn(groups, field);
     });
 
   /** Returns `runs` with digests in place of the values of Secrets. They give the same baseline. */
@@ -126,9 +129,12 @@ export class Baseline {
   addLongRun(run: readonly Checkpoint[], afterWait: State): Difference[] {
     this.#addStates(run);
     const statesOfLastStep = this.#states[run.length - 1] ?? [];
+    // The newest state is the one that was just added: this run's, before it began to wait.
     const beforeWait = statesOfLastStep.at(-1) ?? afterWait;
     const unfinishedWork = compare(statesOfLastStep, afterWait).filter(isUnfinishedWork);
     this.periodicWrites.push(...writesBetween(beforeWait, afterWait));
+    // The controller reached this state without a fault, so it also counts as a clean result. It is
+    // added last, or the comparison above would have accepted everything in it.
     statesOfLastStep.push(afterWait);
     return unfinishedWork;
   }

@@ -54,7 +54,8 @@ export function compare(cleanStates: readonly State[], state: State): Difference
 
 function compareGroup(comparison: Comparison): Difference[] {
   const { clean, actual } = comparison;
-  // A group merges the fields of its objects, so two Pods cannot be compared with three.
+  // A group merges the fields of its objects, so two Pods cannot be compared with three. Fields
+  // are therefore compared only with the clean runs that have as many objects, if enough of them do.
   const withSameCount = clean.filter((group) => countExisting(group) === countExisting(actual));
   const canCompareFields = withSameCount.length >= Math.min(clean.length, minCleanRuns);
   return [
@@ -81,16 +82,18 @@ function compareExisting({ object, clean, actual }: Comparison): Difference[] {
   return [{ type: 'count', object, side, actual: String(count), expected, message }];
 }
 
+/** A group has one history for each object that has ever existed. */
+const countAll = ({ histories }: ObjectGroup): number => histories.length;
+const countDeleted = (group: ObjectGroup): number => countAll(group) - countExisting(group);
+
 /** No more objects may have been created than in a clean run, even if they are gone again. */
 function compareCreated({ object, clean, actual }: Comparison): Difference[] {
-  // A group has one history for each object that has ever existed.
-  const countAll = ({ histories }: ObjectGroup): number => histories.length;
-  const countDeleted = (group: ObjectGroup): number => countAll(group) - countExisting(group);
+  // A controller with a stale cache may create an object for a deleted owner, and the garbage
+  // collector removes it again. `countAll` includes such harmless objects, and `countCreated` does
+  // not. If they are the only additional ones, the total is higher but there is no `excess`, and
+  // the difference later becomes a note.
   const cleanTotals = clean.map(countAll);
   const hasHigherTotal = countAll(actual) > Math.max(...cleanTotals);
-  // A controller with a stale cache may create an object for a deleted owner, and the garbage
-  // collector removes it again. `countCreated` leaves those out, so they do not add to `excess`.
-  // A difference without an excess later becomes a note.
   const excess = countCreated(actual) - Math.max(...clean.map(countCreated));
   if (!hasHigherTotal && excess <= 0) return [];
   const message =
@@ -105,7 +108,8 @@ export const isMaskedIn = (clean: readonly ObjectGroup[], field: string): boolea
 function compareFields(comparison: Comparison): Difference[] {
   const cleanPaths = comparison.clean.map(pathsOf);
   const paths = [...new Set([...cleanPaths.flat(), ...pathsOf(comparison.actual)])];
-  // A path with a random part, such as a generated map key, has no counterpart in other runs.
+  // A path with a random part, such as a generated map key, has no counterpart in other runs, and
+  // is skipped. `maskRandomSuffix` changes only such paths, as from `data.key-7f3a` to `data.key-*`.
   const maskRandomSuffix = learnRandomSuffixes(cleanPaths);
   const isConstantPath = (path: string): boolean => maskRandomSuffix(path) === path;
   const differences = paths
@@ -127,12 +131,14 @@ const mayHoldSecretValues = (field: string): boolean =>
 function compareField(comparison: Comparison, field: string): Difference[] {
   const { object, clean } = comparison;
   const cleanValues = clean.map((group) => valueAt(group.fields(), field));
-  const [cleanValue] = cleanValues;
   const value = valueAt(comparison.actual.fields(), field);
   const isMasked = isMaskedIn(clean, field);
   // A masked field may have any value, but it must have one if it does in every clean run.
   const isLost = isBlank(value) && !cleanValues.some(isBlank);
   if (isMasked && !isLost) return compareChangeCounts(comparison, field);
+
+  // The first clean run can stand for all: they either agree, or all have a value that was lost.
+  const [cleanValue] = cleanValues;
   if (value === cleanValue) return [];
   const isHidden = isMasked || (isSecret(comparison.actual) && mayHoldSecretValues(field));
   const { actual, expected } = isHidden
@@ -168,10 +174,14 @@ function isImplied(
     const list = field.slice(0, -wholeItemsSuffix.length);
     return all.some((other) => other !== difference && other.field?.startsWith(`${list}[`));
   }
-  const isInside = (path: string) => path.startsWith(`${field}.`) || path.startsWith(`${field}[`);
-  // All unnamed items share the path `list[*]`, so the paths inside it say nothing of an empty item.
-  const isListItem = field.endsWith('[*]');
-  return isEmptyAgainstUnset(difference) && !isListItem && paths.some(isInside);
+  // Otherwise only a `{}` or `[]` on one side, with the field unset on the other, can be implied.
+  if (!isEmptyAgainstUnset(difference)) return false;
+  // All unnamed items share the path `list[*]`. In `[{}, { port: 80 }]`, `list[*].port` belongs to
+  // the second item, so it does not show that there is also an empty one.
+  if (field.endsWith('[*]')) return false;
+  // Only leaves have a path, so a map or list with content counts as unset. Paths inside it show
+  // that this is the case here.
+  return paths.some((path) => path.startsWith(`${field}.`) || path.startsWith(`${field}[`));
 }
 
 /** A masked value, such as a password, should not be generated more often than in the clean runs. */

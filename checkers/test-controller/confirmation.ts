@@ -6,8 +6,9 @@
 //      end in the same way. Otherwise the fault has only made the controller act sooner.
 //   2. A repeat of the attempt must deviate at the same step. Warnings need no repeat.
 //
-// A `Suspicion` is a difference that the controller still has time to correct. Both checks may
-// start as soon as there is one, to save time.
+// An attempt reports a `Suspicion` when it sees a difference that the controller still has time to
+// correct. If the difference stays, it becomes a `Deviation`. To save time, both checks may start
+// at the suspicion, while the attempt is still waiting.
 import type { Exit } from './controller-process.js';
 import type { Deviation, Suspicion } from './deviation.js';
 import { NeverFiredError, NotApplicableError } from './fault-context.js';
@@ -73,18 +74,22 @@ type Decision = Judgement | { readonly result: 'undecided' };
 const undecided: Decision = { result: 'undecided' };
 
 const maxAttempts = 4;
-/** After this many attempts, the fault is aimed less exactly: see `aimAtFirstRequest`. */
-const exactAttempts = 2;
+/** The first attempts aim the fault as planned, and the rest use `aimAtFirstRequest`. */
+const attemptsAsPlanned = 2;
 /**
- * In this many attempts, a deviation is discarded if a schedule, as of a CronJob, may explain it.
+ * The first attempts are discarded if a schedule, as of a CronJob, may explain their deviation. In
+ * the rest, such a deviation counts like any other.
  */
 const discardableAttempts = 2;
 /** A deviation that none of this many repeats shows again is inconclusive. */
 const maxRepeats = 3;
-/**
- * If an attempt waits the full timeout for the controller to recover, its repeats wait only this.
- */
 const shortTimeoutMs = 5000;
+
+/**
+ * An attempt that waits for the full timeout shows that the controller does not recover. Its repeat
+ * only has to show that the step deviates again, so it need not wait as long.
+ */
+const shortenForRepeat = (timeoutMs: number): number => Math.min(timeoutMs, shortTimeoutMs);
 
 export class Confirmation {
   readonly #deps: ConfirmationDeps;
@@ -107,7 +112,8 @@ export class Confirmation {
       lastError: new InconclusiveError('no attempt was decisive'),
     };
     for (; context.earlierAttempts < maxAttempts; context.earlierAttempts++) {
-      if (context.earlierAttempts === exactAttempts) context.planned = aimAtFirstRequest(planned);
+      if (context.earlierAttempts === attemptsAsPlanned)
+        context.planned = aimAtFirstRequest(planned);
       const decision = await this.#attempt(context);
       if (decision.result !== 'undecided') return decision;
     }
@@ -142,7 +148,7 @@ export class Confirmation {
       hasStarted = true;
       if (needsLongRun(planned)) this.#deps.startLongRun(suspicion.stepIndex);
       if (!suspicion.isWarning)
-        void this.#startOrJoinRepeat(planned, suspicion, Math.min(timeoutMs, shortTimeoutMs));
+        void this.#startOrJoinRepeat(planned, suspicion, shortenForRepeat(timeoutMs));
     };
   }
 
@@ -178,18 +184,21 @@ export class Confirmation {
     const [firstDifference] = deviation.differences;
     const detail = firstDifference === undefined ? '' : ` (${firstDifference})`;
     onProgress(`Confirming ${planned.id}: ${deviation.summary}${detail}`);
-    const repeatTimeoutMs = deviation.hasTimedOut ? Math.min(timeoutMs, shortTimeoutMs) : timeoutMs;
+    const repeatTimeoutMs = deviation.hasTimedOut ? shortenForRepeat(timeoutMs) : timeoutMs;
     // The repeat can proceed alongside the long run. `#confirm` picks up its result.
     if (startsEarly && !deviation.isWarning)
       void this.#startOrJoinRepeat(planned, deviation, repeatTimeoutMs);
 
+    // Check 1: add the long run to the clean runs, and compare the attempt with them again.
     if (needsLongRun(planned)) await addLongRun(deviation.stepIndex);
-    // This compares with the clean runs again, which now include any long run.
     const unexplained = deviation.recheck();
     if (unexplained === undefined) {
+      // No difference is left, so the same can happen without the fault.
       context.lastError = new VariationError('the clean runs vary too much', deviation);
       return undecided;
     }
+
+    // Check 2: the deviation must occur again.
     return this.#confirm(planned, unexplained, repeatTimeoutMs);
   }
 
@@ -200,6 +209,7 @@ export class Confirmation {
     repeatTimeoutMs: number,
   ): Promise<Judgement> {
     if (deviation.isWarning) return { result: 'confirmed', deviation };
+    // The first repeat may have started early, or for another fault. Any further ones are new.
     let isRepeated = await this.#startOrJoinRepeat(planned, deviation, repeatTimeoutMs);
     for (let repeats = 1; repeats < maxRepeats && !isRepeated; repeats++)
       isRepeated = await this.#repeat(planned, deviation, repeatTimeoutMs);

@@ -227,13 +227,17 @@ export class Trial {
     return new History(recorder.records, recorder.requests);
   }
 
-  /** Resolves to false, and adds an error, if the cluster keeps changing. */
+  /**
+   * Waits until nothing has been written for `quietMs`. Resolves to false, and adds an error, if the
+   * cluster keeps changing.
+   */
   settle(): Promise<boolean> {
     return this.#waitOrAddError(this.cluster.settled({ quietMs, ...this.#waitOptions }));
   }
 
   /** Like `settle`, but waits only for the simulated controllers. */
   idle(): Promise<boolean> {
+    // `advanceTime` waits for the controllers even if the clock does not move.
     return this.advanceTime(0);
   }
 
@@ -244,16 +248,17 @@ export class Trial {
   }
 
   /**
-   * Skips simulated time once, and resolves to the length of that skip. Successive skips double
-   * (5 s, 10 s, 20 s), so that a long wait needs few snapshots. The result is 0 if the caller
-   * should stop: no timer is due before `maxSimulatedMs` is used up, or the cluster keeps changing.
-   * @param skippedMs The time that the caller has already skipped in this wait.
+   * Skips simulated time once, and resolves to the length of that skip. The result is 0 if the
+   * caller should stop: no timer is due before `maxSimulatedMs` is used up, or the cluster keeps
+   * changing. `alreadySkippedMs` is the sum of the caller's earlier skips in this wait.
    */
-  async skipAhead(skippedMs: number): Promise<number> {
-    const leftMs = maxSimulatedMs - skippedMs;
+  async skipAhead({ alreadySkippedMs }: { alreadySkippedMs: number }): Promise<number> {
+    const leftMs = maxSimulatedMs - alreadySkippedMs;
     const timers = this.cluster.simulation?.pendingWork(leftMs).timers ?? [];
     if (leftMs <= 0 || timers.length === 0) return 0;
-    const skipLengthMs = Math.min(leftMs, skippedMs + firstSkipMs);
+    // After a total of 0, 5 and 15 s, the next skip is 5, 10 and 20 s. The skips thus double, so
+    // that a long wait needs few snapshots.
+    const skipLengthMs = Math.min(leftMs, alreadySkippedMs + firstSkipMs);
     return (await this.advanceTime(skipLengthMs)) ? skipLengthMs : 0;
   }
 
@@ -268,11 +273,12 @@ export class Trial {
     let hasSkipped = false;
     let skippedSinceProgressMs = 0;
     while (hasSettled && !tracker.isAllReady) {
-      const skipLengthMs = await this.skipAhead(skippedSinceProgressMs);
+      const skipLengthMs = await this.skipAhead({ alreadySkippedMs: skippedSinceProgressMs });
       if (skipLengthMs === 0) break;
       hasSkipped = true;
       const { hasProgressed } = tracker.update(await this.observe('workloads'));
-      // The limit counts from the last progress, because Pods may start one after another.
+      // Pods that start one after another may together need more than `maxSimulatedMs`, so that
+      // limit counts from the last progress.
       skippedSinceProgressMs = hasProgressed ? 0 : skippedSinceProgressMs + skipLengthMs;
     }
     return { history: hasSkipped ? await this.observe() : history, readiness: tracker.byUid };

@@ -45,11 +45,15 @@ const maxPodStartMs = 60_000;
 
 const tempDirectoryOf = (directory: string): string => join(rootOf(directory), 'tmp');
 
-/** Whether the sandbox refuses the mount, whichever command it runs. */
-function isNeverMounted({ target }: Mount): boolean {
-  const noCommand: string[] = [];
-  return findMountObstacle(target, noCommand) !== undefined;
-}
+/**
+ * The sandbox refuses a mount that could change which code runs: one that overlaps the command's
+ * program, or a path that any command uses, such as /usr or a directory of PATH.
+ */
+const canMount = ({ target }: Mount, command: readonly string[]): boolean =>
+  findMountObstacle(target, command) === undefined;
+
+/** An empty command has no program, so only the paths that any command uses are checked. */
+const isRefusedForEveryCommand = (mount: Mount): boolean => !canMount(mount, []);
 
 export class StandIn {
   /** Names the Deployment and its container, and says whether a sandbox is available. */
@@ -119,10 +123,10 @@ export class StandIn {
       argumentsFor: (command) => containerArguments(container, command).map(expand),
     };
     if (!isSandboxed) return launchOnHost(relocate(input, mounts), this.#directory);
-    // Even the sandbox mounts no volume over system files, as at /usr/share/app. References to such
-    // a path are relocated, or the controller would take the host's files for those of its volume.
-    const unmounted = mounts.filter(isNeverMounted);
-    return this.#launchInSandbox(relocate(input, unmounted), apiPort, mounts);
+    // The sandbox refuses a volume at a path such as /usr/share/app, so the controller would find the
+    // host's files there. Arguments and variables must name the volume's real directory instead.
+    const refusedMounts = mounts.filter(isRefusedForEveryCommand);
+    return this.#launchInSandbox(relocate(input, refusedMounts), apiPort, mounts);
   }
 
   async #waitForPod(cluster: CheckedCluster, client: LocalClient) {
@@ -166,17 +170,26 @@ export class StandIn {
       };
       const main = [process.execPath, bundlePath('sandbox-main.cjs')];
       const mounts = this.#sandboxMounts(volumeMounts, command);
-      // The sandbox hides the host's entries of /tmp and /run, unless one of these texts names them.
-      const paths = [...main, this.#directory, '.', ...command].map((word) => resolve(word));
-      const mentions = [...paths, ...command, ...Object.values(process.env).map(String)];
+      const mentions = this.#textsWithNeededPaths(main, command);
       return [...sandboxCommand({ mounts, mentions }), ...main, JSON.stringify(input)];
     };
     return { env: { ...env, TMPDIR: '/tmp' }, wrap };
   }
 
+  /**
+   * In the sandbox, /tmp and /run start empty. A host's entry in them is visible only if one of the
+   * returned texts mentions it. For example, `--config=/tmp/build/a.yaml` keeps /tmp/build visible.
+   */
+  #textsWithNeededPaths(main: readonly string[], command: readonly string[]): string[] {
+    // A relative path, such as `bin/manager`, may also lead into /tmp.
+    const absolutePaths = [...main, this.#directory, '.', ...command].map((word) => resolve(word));
+    const variableValues = Object.values(process.env).map(String);
+    return [...absolutePaths, ...command, ...variableValues];
+  }
+
   #sandboxMounts(volumeMounts: readonly Mount[], command: readonly string[]): Mount[] {
     return [
-      ...volumeMounts.filter(({ target }) => findMountObstacle(target, command) === undefined),
+      ...volumeMounts.filter((mount) => canMount(mount, command)),
       // A volume at /tmp takes precedence over this one.
       { source: tempDirectoryOf(this.#directory), target: '/tmp', isReadOnly: false },
       { source: join(this.#directory, 'sockets'), target: socketDirectory, isReadOnly: false },
@@ -220,7 +233,8 @@ function relocate({ env, argumentsFor }: ContainerInput, mounts: readonly Mount[
 function launchOnHost({ env, argumentsFor }: ContainerInput, directory: string): Launch {
   return {
     env: { ...env, TMPDIR: tempDirectoryOf(directory) },
-    // Leader election needs the namespace file of a Pod.
+    // Leader election reads its namespace from a fixed path in the ServiceAccount's volume. The host
+    // has no such file, so the flags that turn it on are left out.
     wrap: (command) => [...command, ...withoutFlags(argumentsFor(command), leaderElectionFlags)],
   };
 }

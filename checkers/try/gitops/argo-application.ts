@@ -41,8 +41,9 @@ const targetNamespaceOf = (application: KubeObject): string =>
 
 function sourcesOf(application: KubeObject): readonly JsonObject[] {
   const several = getObjects(application, 'spec', 'sources');
+  if (several.length > 0) return several;
   const single = getObject(application, 'spec', 'source');
-  return several.length > 0 || single === undefined ? several : [single];
+  return single === undefined ? [] : [single];
 }
 
 /** Matches a revision that looks like a version tag (`v1.2`) or a commit, and not like a branch. */
@@ -116,8 +117,10 @@ function resolveValuesFile(
   if (isUrl(file)) throw new NotRendered(`its values file ${withoutCredentials(file)} is remote`);
   if (file.includes('*')) throw new NotRendered(`the pattern ${file} is not evaluated`);
   const [, ref, path = ''] = /^\$([^/]+)\/(.*)/.exec(file) ?? [];
-  const source = sourcesOf(application).find((it) => ref !== undefined && it['ref'] === ref);
-  if (source !== undefined) return repository.locate(gitSourceOf(source), path).path;
+  if (ref !== undefined) {
+    const source = sourcesOf(application).find((it) => it['ref'] === ref);
+    if (source !== undefined) return repository.locate(gitSourceOf(source), path).path;
+  }
   return join(file.startsWith('/') ? repository.root : chart, file);
 }
 
@@ -171,7 +174,10 @@ const overlayFields = [
   'components',
 ];
 
-/** Parses an argument of `kustomize edit set image`, such as `web=example.com/web:2`. */
+/**
+ * Parses an argument of `kustomize edit set image`, which is `[OLD_NAME=]NAME[:TAG][@DIGEST]`. For
+ * example, `web=acme/web:2` gives `{ name: 'web', newName: 'acme/web', newTag: '2' }`.
+ */
 function parseImage(text: string): JsonObject {
   const [, oldName, newName, newTag, digest] =
     /^(?:([^=]+)=)?(.*?)(?::([^:/@]+))?(?:@(.+))?$/s.exec(text) ?? [];
@@ -199,13 +205,18 @@ function renderKustomization(
 /** In the patterns of `include` and `exclude`, `*` also matches a slash, and `{a,b}` is a choice. */
 function matchesPattern(pattern: string, file: string): boolean {
   const choices = /\{([^{}]*)\}/.exec(pattern);
-  if (choices === null) {
-    const escaped = pattern.replace(/[^\w*?]/g, '\\$&');
-    return new RegExp(`^${escaped.replace(/\*+/g, '.*').replaceAll('?', '.')}$`).test(file);
-  }
+  if (choices === null) return matchesWildcards(pattern, file);
+  // `*.{yaml,json}` becomes `*.yaml` and `*.json`. The recursion expands any further braces.
   const [whole, list = ''] = choices;
   const alternatives = list.split(',').map((choice) => pattern.replace(whole, () => choice));
   return alternatives.some((alternative) => matchesPattern(alternative, file));
+}
+
+function matchesWildcards(pattern: string, file: string): boolean {
+  // `app-?.*` is escaped to `app\-?\.*`, and then becomes the regular expression `app\-.\..*`.
+  const escaped = pattern.replace(/[^\w*?]/g, '\\$&');
+  const expression = escaped.replace(/\*+/g, '.*').replaceAll('?', '.');
+  return new RegExp(`^${expression}$`).test(file);
 }
 
 function readDirectory(
@@ -242,6 +253,7 @@ async function renderSource(
   application: KubeObject,
   context: GitOpsContext,
 ): Promise<Rendering & { location: Location }> {
+  // `chart` names a chart in a Helm repository. A chart in Git has a `path` instead.
   if (isSet(source, 'chart'))
     throw new NotRendered(
       `its source ${withoutCredentials(getString(source, 'repoURL'))} is remote`,
@@ -275,9 +287,10 @@ function prepareForSync(manifest: SourceManifest, namespace: string): SourceMani
   const needsNamespace = !metadata.namespace && namespace !== '';
   const placed = needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
   if (hook === '') return [placed];
+  if (!syncHook.test(hook)) return [];
   // Argo CD replaces a hook instead of updating it. This annotation tells ../assumptions.ts that a
   // changed immutable field is therefore harmless.
-  return syncHook.test(hook) ? [withAnnotations(placed, { [hookAnnotation]: hook })] : [];
+  return [withAnnotations(placed, { [hookAnnotation]: hook })];
 }
 
 async function load(application: KubeObject, context: GitOpsContext): Promise<Delivery> {
@@ -285,8 +298,9 @@ async function load(application: KubeObject, context: GitOpsContext): Promise<De
   const renderings = [];
   // One source that cannot be rendered does not keep the others from being checked.
   const omissions: NotRendered[] = [];
-  // A source with only a `ref` provides values files.
-  const sources = sourcesOf(application).filter((it) => !isSet(it, 'ref') || isSet(it, 'path'));
+  const onlyProvidesValuesFiles = (source: JsonObject): boolean =>
+    isSet(source, 'ref') && !isSet(source, 'path');
+  const sources = sourcesOf(application).filter((source) => !onlyProvidesValuesFiles(source));
   for (const source of sources) {
     try {
       renderings.push(await renderSource(source, application, context));

@@ -31,7 +31,10 @@ export function listSettings(value: Json | undefined, path = ''): string[] {
 }
 
 const dnsLabel = '([a-z\\d-]{1,63})';
-/** Captures the 5432 of a `:5432` that follows, without consuming it. */
+/**
+ * Captures the 5432 of a `:5432` that follows, without consuming it. The empty alternative after
+ * `|` matches if there is no port.
+ */
 const optionalPort = '(?=:(\\d{2,5})|)';
 /** Matches `db` and `db.shop`, unless the name goes on, as in `db.example.com`. */
 const host = `${dnsLabel}(?:\\.${dnsLabel})?(?![\\w.-])${optionalPort}`;
@@ -100,37 +103,37 @@ function lacksPort(service: AnyObject, port: string | undefined): boolean {
   return !getObjects(service, 'spec', 'ports').some((it) => it['port'] === Number(port));
 }
 
+function resolveHost(found: Host, entry: Entry, history: History, renaming: Renaming): Address {
+  const { metadata } = entry.object;
+  const { name, port } = found;
+  // A bare name such as `db` is looked up in the namespace of the object that has it.
+  const namespace = found.namespace ?? metadata.namespace ?? '';
+  const services = history.named('Service', namespace || undefined, name);
+  const resolves = services.length > 0;
+  const hasWrongPort = resolves && services.every(({ object }) => lacksPort(object, port));
+  const keyParts = [entry.type, metadata.name, name, namespace];
+  const key = keyParts.map((part) => renaming.normalize(part)).join();
+  return { entry, name, namespace, resolves, hasWrongPort, key };
+}
+
 function listAddresses(history: History, renaming: Renaming): Address[] {
   return history.entries
     .filter(({ isUserCreated }) => isUserCreated)
     .flatMap((entry) => {
-      const { metadata } = entry.object;
-      return textsOf(entry)
-        .flatMap(findHosts)
-        .map(({ name, namespace = metadata.namespace ?? '', port }) => {
-          const services = history.named('Service', namespace || undefined, name);
-          return {
-            entry,
-            name,
-            namespace,
-            resolves: services.length > 0,
-            hasWrongPort:
-              services.length > 0 && services.every(({ object }) => lacksPort(object, port)),
-            key: [entry.type, metadata.name, name, namespace]
-              .map((it) => renaming.normalize(it))
-              .join(),
-          };
-        });
+      const hosts = textsOf(entry).flatMap(findHosts);
+      return hosts.map((found) => resolveHost(found, entry, history, renaming));
     });
 }
 
 export function checkAddresses(first: History, second: History, renaming: Renaming): TryProblem[] {
-  // An exporter may scrape `RELEASE:8080`, which is meant for another program. If its own Service
-  // has that name and the port 9113, the address resolves only by chance.
+  // An address with the wrong port resolves only by chance, so it is left out. For example, an
+  // exporter scrapes `nginx:8080`, which is outside the chart. If its release is called `nginx`, its
+  // own Service has that name too, but the port 9113.
   const inFirst = listAddresses(first, renaming).filter(({ hasWrongPort }) => !hasWrongPort);
   const resolvedKeys = new Set(inFirst.filter((it) => it.resolves).map(({ key }) => key));
   const unresolvedKeys = new Set(inFirst.filter((it) => !it.resolves).map(({ key }) => key));
-  // Several addresses can share a key, and then all of them must resolve.
+  // Addresses can share a key, as `shop-db` and `db` do in the release `shop`. If one of them fails
+  // in the first installation, a failure in the second may be that same one, and proves nothing.
   const worksInFirst = (key: string): boolean => resolvedKeys.has(key) && !unresolvedKeys.has(key);
   return listAddresses(second, renaming)
     .filter(({ resolves, key }) => !resolves && worksInFirst(key))

@@ -102,17 +102,21 @@ export class SecondInstallation {
 
   /** Returns the problems that only the second installation has, without mere symptoms of others. */
   #listNewProblems(main: Trial, mainHistory: History, second: Installed): TryProblem[] {
-    // With an old version, the main run checks the current version in its upgrade phase.
-    const known = main.problems.filter(({ phase }) => phase === 'install' || this.#hasOldVersion);
+    // Normally the main run's install phase is the one to compare with. If that has installed an old
+    // version, the problems of the current version show only from the upgrade on, so all count.
+    const known = this.#hasOldVersion
+      ? main.problems
+      : main.problems.filter(({ phase }) => phase === 'install');
     const added = findNewProblems(known, second.trial.problems, this.#renaming);
     const findings = [
       ...added.findings,
       ...checkAddresses(mainHistory, second.history, this.#renaming),
       ...second.stepErrors.map(toProblem),
     ];
-    // `clusterNotes` assume that the user's cluster provides something, such as a Secret. If only
-    // the second installation needs that, it is a mistake. They stay notes if the main run was an
-    // upgrade, because an upgrade runs other hooks, which may need other things.
+    // Each of `clusterNotes` says that something is missing, such as the Secret `alt-db`, and assumes
+    // that the user's cluster provides it. The main run did not miss it, so the chart has probably
+    // got a name wrong, and the note becomes a finding. That does not follow if the main run was an
+    // upgrade, which does not run the install hooks, and so never saw what they need.
     const clusterNeeds = this.#hasOldVersion
       ? added.clusterNotes
       : added.clusterNotes.map(promoteToFinding);
@@ -160,10 +164,12 @@ function withoutExplainedSymptoms(
   const hasNewRootCause = newFindings.some((finding) => !isSymptom(finding));
   const rootCauses = second.trial.problems.filter((problem) => !isSymptom(problem));
   const objectsWithRootCause = new Set(rootCauses.map(({ object }) => describeObject(object)));
-  const isExplainedSymptom = (problem: TryProblem): boolean =>
-    isSymptom(problem) &&
-    problem.object !== undefined &&
-    (hasNewRootCause || objectsWithRootCause.has(describeObject(problem.object)));
+  const isExplainedSymptom = (problem: TryProblem): boolean => {
+    if (!isSymptom(problem)) return false;
+    // A problem without an object, such as Helm's own error, is always kept.
+    if (problem.object === undefined) return false;
+    return hasNewRootCause || objectsWithRootCause.has(describeObject(problem.object));
+  };
   return problems.filter((problem) => !isExplainedSymptom(problem));
 }
 
@@ -180,7 +186,9 @@ function findExcuse(problem: TryProblem, userInput: UserInput): string | undefin
   const text = [object?.name, target?.name, message].join(' ');
   if (lengthLimitError.test(text) || truncatedName.test(text)) return 'a name becomes too long';
   if (message.includes(deliberateFailure)) return 'a template rejects that on purpose';
-  // A symptom does not show its cause, so any mention of the first name or namespace excuses it.
+  // The user's values and -f manifests are the same in both installations. A value such as
+  // `existingSecret: shop-db` may fit only the release `shop`, which is not the chart's fault. A
+  // symptom cannot be traced to one value, so any mention of the first name or namespace excuses it.
   const isCausedByInput = isSymptom(problem)
     ? userInput.namesFirstInstallation
     : userInput.explains(problem);

@@ -55,7 +55,11 @@ export async function drive(
   return { end, isStuck };
 }
 
-/** Polls the command until it has ended or is stuck. wait-detection.ts makes the decisions. */
+/**
+ * Polls the command until it has ended or is stuck. `state` tracks how long the command has neither
+ * sent a request nor used the CPU. Once that is long enough, the cluster is inspected, and time is
+ * skipped if possible. Helm is stuck if it keeps waiting although there is no time to skip.
+ */
 async function skipWaits(trial: Trial, command: Command): Promise<'ended' | 'stuck'> {
   const { clock } = trial;
   const { requests } = trial.cluster.recorder;
@@ -93,7 +97,7 @@ const busyCommandCaveat =
 async function inspectAndSkipTime(trial: Trial, alreadySkippedMs: number): Promise<Inspection> {
   const history = await trial.observe('workloads');
   const isPending = hasPendingObjects(history);
-  const skippedMs = isPending ? await trial.skipAhead(alreadySkippedMs) : 0;
+  const skippedMs = isPending ? await trial.skipAhead({ alreadySkippedMs }) : 0;
   if (skippedMs > 0) {
     if (!canSeeBusyProcesses && !trial.notChecked.includes(busyCommandCaveat))
       trial.notChecked.push(busyCommandCaveat);
