@@ -83,9 +83,8 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
       settings,
       directory,
     );
-    const filledCommands = fillPaths(ports.command, { kubeconfig, 'cert-dir': certDir });
-    const command = filledCommands.slice(0, settings.command.length);
-    const previousCommand = filledCommands.slice(settings.command.length);
+    const paths = { kubeconfig, 'cert-dir': certDir };
+    const { command, previousCommand } = completeCommands(settings, ports, paths);
     return {
       cluster,
       controls,
@@ -102,6 +101,18 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     await close();
     throw error;
   }
+}
+
+/**
+ * `ports.command` holds the two joined commands, with their ports filled in. This fills in the paths,
+ * such as `{kubeconfig}`, and separates the commands again.
+ */
+function completeCommands(settings: Settings, ports: Ports, paths: Record<string, string>) {
+  const words = fillPaths(ports.command, paths);
+  return {
+    command: words.slice(0, settings.command.length),
+    previousCommand: words.slice(settings.command.length),
+  };
 }
 
 const defaultVariables = (kubeconfig: string, directory: string): NodeJS.ProcessEnv => ({
@@ -177,27 +188,42 @@ async function routeWebhooks(
   ports: Ports,
   standIn: StandIn | undefined,
 ): Promise<string[]> {
+  // The user can choose the port with `{port:webhook}` in the command, or in the scenario.
   const chosenPort = ports.webhook ?? webhooks?.port;
-  const urlFor = async (service: string, port: number): Promise<string> => {
-    // With --as-pod, the controller may have its own network, into which `expose` forwards a port.
-    const hostPort = standIn === undefined ? port : await standIn.expose(port);
-    return `${service}=https://127.0.0.1:${hostPort}`;
-  };
-  if (pod !== undefined)
-    return Promise.all(
-      Object.entries(pod.webhookPorts).map(([service, port]) =>
-        urlFor(service, chosenPort ?? port),
-      ),
-    );
+  if (pod !== undefined && standIn !== undefined)
+    return routeWebhooksToPod(pod.webhookPorts, standIn, chosenPort);
   if (webhooks === undefined) return [];
+  return routeWebhooksToHost(objects, chosenPort ?? defaultWebhookPort);
+}
+
+/** With --as-pod, the controller may have its own network, into which `expose` forwards a port. */
+function routeWebhooksToPod(
+  containerPortByService: Readonly<Record<string, number>>,
+  standIn: StandIn,
+  chosenPort: number | undefined,
+): Promise<string[]> {
+  return Promise.all(
+    Object.entries(containerPortByService).map(async ([service, containerPort]) => {
+      const hostPort = await standIn.expose(chosenPort ?? containerPort);
+      return formatServiceUrl(service, hostPort);
+    }),
+  );
+}
+
+/** Without --as-pod, the Services of all webhooks lead to one port of this machine. */
+function routeWebhooksToHost(objects: readonly KubeObject[], port: number): string[] {
   const configs = objects.flatMap(clientConfigsOf);
   if (configs.length === 0)
     throw new UsageError('webhooks: no manifest of -f has a webhook that refers to a Service');
-  // Without a CA bundle, the server accepts any certificate from a mapped Service.
+  // The controller gets a self-signed certificate, which no CA bundle of the manifests would verify.
+  // Without a bundle, the server accepts any certificate from a Service that is routed this way.
   for (const config of configs) delete config['caBundle'];
   const services = [...new Set(configs.map(serviceOf))];
-  return Promise.all(services.map((service) => urlFor(service, chosenPort ?? defaultWebhookPort)));
+  return services.map((service) => formatServiceUrl(service, port));
 }
+
+const formatServiceUrl = (service: string, hostPort: number): string =>
+  `${service}=https://127.0.0.1:${hostPort}`;
 
 async function saveServingCertificate(directory: string): Promise<void> {
   await mkdir(directory, { recursive: true });

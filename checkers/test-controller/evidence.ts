@@ -15,16 +15,18 @@ const maxLogLines = 30;
 /** The number of errors that are shown although they precede the last requests or log lines. */
 const maxEarlierErrors = 3;
 const maxEarlierDeletions = 6;
+/** Limits the earlier writes to objects that end up different than in a run without a fault. */
 const maxEarlierWritesToDiffering = 6;
-const maxShapeLength = 300;
 
 /** The last alternative is klog's prefix for errors, such as `E0102 `. */
 export const isErrorLine = (line: string): boolean =>
   /(?:error|exception|panic|fatal)\b|^[EF]\d{4} /i.test(line);
 
+const maxShapeLength = 300;
+
 /**
- * Replaces each word with a digit, such as a time or an ID, so that two occurrences of a message
- * are equal: `retry 3 of web-7f9c` becomes `retry 0 of web-0`.
+ * Masks each word that contains a digit, such as a time or an ID, so that two occurrences of a
+ * message are equal: `retry 3 of web-7f9c` becomes `retry 0 of web-0`.
  */
 export const shapeOfLine = (line: string): string =>
   line.replace(/\w*\d[\w-]*/g, '0').slice(0, maxShapeLength);
@@ -40,11 +42,18 @@ const isAtFrame = (line = ''): boolean => /^\s+at /.test(line);
 export function withoutStackFrames(lines: readonly string[]): string[] {
   return lines.filter((line, index) => {
     const previous = lines[index - 1];
-    // A frame of Go has two lines: the function, and then its location.
-    if (isGoLocation(lines[index + 1])) return false;
+    // Go prints two lines for each frame, and starts with the innermost:
+    //
+    //   main.reconcile()      dropped, like every function
+    //       /src/sync.go:42   kept
+    //   main.main()           dropped
+    //       /src/main.go:7    dropped, because another location is two lines above it
+    const isGoFunction = isGoLocation(lines[index + 1]);
+    if (isGoFunction) return false;
     if (isGoLocation(line)) return !isGoLocation(lines[index - 2]);
+    // Of consecutive `at` lines, the first is the innermost frame.
     if (isAtFrame(line)) return !isAtFrame(previous);
-    // A frame of Python has the location, the line of source, and perhaps marks below that line.
+    // A frame of Python has the location, the line of source, and perhaps marks such as `~~^^`.
     const isPythonSource = /^\s/.test(line) && isPythonLocation(previous);
     const isPythonMarks = /^\s[\s^~]*$/.test(line);
     return !isPythonLocation(line) && !isPythonSource && !isPythonMarks;
@@ -96,6 +105,7 @@ function isNotable(record: RequestRecord): boolean {
   return isRejected(record) && !isNotFound && !isRefusedStreamingList;
 }
 
+/** @param crashRuleId The fault rule that held a response while the controller was killed. */
 function describeOutcome({ code, reason, fault }: RequestRecord, crashRuleId?: number): string {
   if (fault !== undefined && fault.id === crashRuleId)
     return 'committed, then the controller was killed';
@@ -105,18 +115,24 @@ function describeOutcome({ code, reason, fault }: RequestRecord, crashRuleId?: n
   return `${status} ${fault.type === 'hold' ? '(held)' : '(injected)'}`;
 }
 
-/** Replaces each sequence of lines that are not kept with one line. */
+/** Returns the kept lines, each after a line such as `(3 more)` if there is a gap before it. */
 function excerpt(
   lines: readonly string[],
   isKept: (index: number) => boolean,
   describeGap: (length: number) => string,
 ): string[] {
-  const kept = [...lines.entries()].filter(([index]) => isKept(index));
-  return kept.flatMap(([index, line], position) => {
-    const previousIndex = kept[position - 1]?.[0] ?? -1;
-    const gapLength = index - previousIndex - 1;
-    return gapLength === 0 ? [line] : [describeGap(gapLength), line];
-  });
+  const result: string[] = [];
+  let gapLength = 0;
+  for (const [index, line] of lines.entries()) {
+    if (!isKept(index)) {
+      gapLength += 1;
+      continue;
+    }
+    if (gapLength > 0) result.push(describeGap(gapLength));
+    result.push(line);
+    gapLength = 0;
+  }
+  return result;
 }
 
 /** Returns the last `count` lines. Of the earlier lines, it keeps only the last few errors. */
@@ -183,15 +199,16 @@ const targetsOneOf = (
 
 /**
  * Leaves out what a run without a fault also prints: its start-up, and its errors.
- * @param cleanLogs The log of a clean run after each step, starting with step 0.
+ * @param cleanLogs The log of such a run after each step. The first step starts the controller.
  */
 export function excerptFaultLog(
   log: readonly string[],
   cleanLogs: readonly (readonly string[])[],
 ): string[] {
-  const [startup = [], ...later] = cleanLogs.map(toReadableLog);
-  const usual = new Set([...startup, ...later.flat().filter(isErrorLine)].map(shapeOfLine));
-  const unusual = toReadableLog(log).filter((line) => !usual.has(shapeOfLine(line)));
+  const [startupLines = [], ...laterLogs] = cleanLogs.map(toReadableLog);
+  const usualErrors = laterLogs.flat().filter(isErrorLine);
+  const usualShapes = new Set([...startupLines, ...usualErrors].map(shapeOfLine));
+  const unusual = toReadableLog(log).filter((line) => !usualShapes.has(shapeOfLine(line)));
   return excerptLog(unusual, maxLogLines);
 }
 

@@ -40,19 +40,24 @@ export async function restart(context: FaultContext): Promise<ActiveFault> {
 
 /**
  * Restarts the controller onto old lists, as an API server with a lagging cache would serve them, and
- * holds their watches until the controller is idle. This serves two faults. `stale-list` leaves
- * streaming lists alone, which are always consistent. `stale-view` refuses them, so that the client
- * falls back to ordinary lists.
+ * stalls its watches so that it has time to act on the old data.
+ *
+ * Only an ordinary list can be stale. A streaming list (a watch with `sendInitialEvents`) is always
+ * consistent. The two faults that use this function differ in how they treat it:
+ * - `stale-list` serves streaming lists as usual, so a client that uses them gets no old data.
+ * - `stale-view` refuses them, so that the client falls back to ordinary lists.
  */
 export async function restartOntoStaleData(context: FaultContext): Promise<ActiveFault> {
   const { run, planned } = context;
   assert(planned.staleView);
+  // `matches` select the requests that get old data. They will show the cluster as it was just
+  // before or just after the action of `shownStep`.
   const { matches, step: shownStep, edge: beforeOrAfter } = planned.staleView;
   await context.finishStep();
   await context.recordState();
   await run.controller.kill();
   if (planned.type === 'stale-view') run.environment.controls.refuseStreamingLists();
-  // The lists will show the cluster as it was just before or just after the action of `shownStep`.
+
   const moment = run.actions.get(shownStep)?.[beforeOrAfter];
   assert(moment);
   const details = describeStaleView(selectScenarioObjects(run, matches), moment.timeMs);
@@ -62,11 +67,13 @@ export async function restartOntoStaleData(context: FaultContext): Promise<Activ
   const watchStallRules = matches.map((match) =>
     inject(context, { type: 'watch-stall' }, { match }),
   );
+
   await run.controller.start();
   await waitForStartAndReaction(context);
+
   const hasReadStaleData = (): boolean => staleReadRules.some(({ count }) => count > 0);
-  // If no informer has listed yet, these rules stay. The first list then gets the stale data, and
-  // its watch corrects it at once.
+  // A slow controller may not have listed anything yet. The stale reads then stay in force, so that
+  // its first list still gets the old data. Its watch, no longer stalled, corrects that at once.
   if (hasReadStaleData()) for (const rule of staleReadRules) rule.remove();
   for (const rule of watchStallRules) rule.remove();
   run.restartQuietPeriod();
@@ -92,6 +99,7 @@ function selectScenarioObjects(run: Run, matches: readonly RequestMatch[]): Obje
 /** Another client edits or deletes an object that the controller has created. */
 export async function drift(context: FaultContext): Promise<ActiveFault> {
   const { run, planned } = context;
+  // A key such as `Pod default/web-*` can stand for several objects, including deleted ones.
   const { key = '', patch } = planned.drift ?? {};
   await context.finishStep();
   const state = await context.recordState();

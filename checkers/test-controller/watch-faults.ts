@@ -22,6 +22,24 @@ import {
 import { watchLagMs } from './plan.js';
 import { describeStep, type Step } from './scenario.js';
 
+/** Holds back the events of the steps, and then ends the watches without sending those events. */
+export const endWatches = (
+  context: FaultContext,
+  type: 'watch-close' | 'watch-expiry',
+): Promise<ActiveFault> => performWhileSuspended(context, suspendWatches(context, type));
+
+export const downtime = async (context: FaultContext): Promise<ActiveFault> =>
+  performWhileSuspended(context, await suspendProcess(context));
+
+/**
+ * Keeps the controller from seeing the states between several steps. If it watches, its events are
+ * dropped, so that it stays up and keeps serving its webhooks. If it polls, it must be stopped.
+ */
+export function hideSteps(context: FaultContext): Promise<ActiveFault> {
+  const isWatching = context.run.tracker.watches().some(({ open }) => open);
+  return isWatching ? endWatches(context, 'watch-expiry') : downtime(context);
+}
+
 /** A state in which the controller learns nothing about the cluster. */
 interface Suspension {
   /** Ends the suspension. Later calls have no effect. */
@@ -32,7 +50,8 @@ interface Suspension {
 /** Affects the watches that are open now, and not their successors. */
 function stallOpenWatches(context: FaultContext): FaultHandle {
   const openWatches = context.run.tracker.watches().filter(({ open }) => open);
-  // `times` is the number of requests that the rule affects, so the open watches use it up.
+  // A rule affects at most `times` requests, and the open watches come first. With three open
+  // watches and `times: 3`, a watch that the controller opens later works normally.
   return inject(context, { type: 'watch-stall' }, { times: Math.max(1, openWatches.length) });
 }
 
@@ -72,7 +91,7 @@ async function performWhileSuspended(
   const { run, steps } = context;
   for (const [position, step] of steps.entries()) {
     if (steps.length === 1) {
-      // If the step needs the controller, as for a webhook, the suspension ends early.
+      // A step is blocked if it needs the controller, as for a webhook. The suspension then ends early.
       const onBlocked = resume;
       await run.perform(step, onBlocked);
     } else {
@@ -80,11 +99,11 @@ async function performWhileSuspended(
       await performWithoutController(context, step);
     }
     await passIdleTime(context, reactionMs);
-    // An object that is still being deleted waits for the controller to remove its finalizer, so
-    // the next step could not create it again.
+    // If the step's deletion has not finished by now, the object waits for the suspended controller
+    // to remove its finalizer. It stays until then, so the next step could not create it again.
     const next = steps[position + 1];
-    if (next !== undefined && next.action.type !== 'delete' && (await isDeleting(run, step)))
-      throw needsControllerError(step);
+    const mayRecreateObject = next !== undefined && next.action.type !== 'delete';
+    if (mayRecreateObject && (await isDeleting(run, step))) throw needsControllerError(step);
   }
   await resume();
   // The controller could not react until now, so the wait for it to become quiet starts again.
@@ -94,29 +113,16 @@ async function performWhileSuspended(
 
 /** @throws NotApplicableError if the step's action has to wait for the suspended controller. */
 function performWithoutController(context: FaultContext, step: Step): Promise<void> {
-  // The webhook of a running controller may only be slow to listen, so its request is retried.
-  const canRetry = step.action.type !== 'run' && context.run.controller.isRunning;
+  // A step can be blocked in two ways. A command that takes long is presumably waiting for the
+  // controller to react, which cannot happen. A request whose webhook has failed can succeed on a
+  // retry if the controller is running, because it may only be slow to listen.
+  const isCommand = step.action.type === 'run';
+  const canRetry = !isCommand && context.run.controller.isRunning;
   const onBlocked = (): void => {
     if (!canRetry) throw needsControllerError(step);
   };
+  // The step is early in that the controller has not reacted to the previous one.
   return performEarly(context, step, onBlocked);
-}
-
-export const endWatches = (
-  context: FaultContext,
-  type: 'watch-close' | 'watch-expiry',
-): Promise<ActiveFault> => performWhileSuspended(context, suspendWatches(context, type));
-
-export const downtime = async (context: FaultContext): Promise<ActiveFault> =>
-  performWhileSuspended(context, await suspendProcess(context));
-
-/**
- * Keeps the controller from seeing the states between several steps. If it watches, its events are
- * dropped, so that it stays up and keeps serving its webhooks. If it polls, it must be stopped.
- */
-export function hideSteps(context: FaultContext): Promise<ActiveFault> {
-  const isWatching = context.run.tracker.watches().some(({ open }) => open);
-  return isWatching ? endWatches(context, 'watch-expiry') : downtime(context);
 }
 
 export async function stallWatches(context: FaultContext): Promise<ActiveFault> {
@@ -160,7 +166,8 @@ interface LagOptions {
 
 /**
  * Performs the step, and delivers events in rounds. Each round holds them until the controller has
- * been idle for `watchLagMs`, so it acts on its outdated cache however slow the machine is.
+ * been idle for `watchLagMs`, so it acts on its outdated cache however slow the machine is. Its
+ * reaction to the released events can cause new ones, which the next round holds in turn.
  */
 async function deliverInRounds(context: FaultContext, options: LagOptions): Promise<ActiveFault> {
   const { run, planned } = context;
@@ -179,7 +186,8 @@ async function deliverInRounds(context: FaultContext, options: LagOptions): Prom
     release();
     // The queued events are sent before the next stall begins.
     await setImmediate();
-    if (countEvents() === earlierEvents) break;
+    const hadNewEvents = countEvents() !== earlierEvents;
+    if (!hadNewEvents) break;
   }
   run.restartQuietPeriod();
   return expectPromptReaction(context, () => hasFired);

@@ -38,7 +38,10 @@ interface Pass {
 export class Collector {
   /** A key has the object's kind, namespace and name. A retry replaces the earlier outcome. */
   readonly #outcomes = new Map<string, FollowedObject>();
-  /** The objects that are rendered or being rendered. Skipping them breaks dependency cycles. */
+  /**
+   * The objects that `#visit` skips: those that are rendered, those that have failed in the current
+   * pass, and those whose visit is under way, which breaks dependency cycles.
+   */
   readonly #visitedKeys = new Set<string>();
   readonly #context: GitOpsContext;
   readonly #projectStartIndex: number;
@@ -61,6 +64,7 @@ export class Collector {
     for (;;) {
       const pass: Pass = { rendered: [], failedKeys: new Set() };
       await this.#visitFrom(this.#projectStartIndex, pass);
+      // Forgetting the failed objects lets the next pass, or the next call, try them again.
       for (const key of pass.failedKeys) this.#visitedKeys.delete(key);
       if (pass.rendered.length === 0) return rendered;
       rendered.push(...pass.rendered);
@@ -86,13 +90,7 @@ export class Collector {
 
     // A Kustomization may have delivered a patched version of the object in the meantime.
     const latest = trial.origins.findManifest(objectName) ?? object;
-    const delivery = await gitOpsKind
-      .load(latest, this.#context)
-      .catch((error: unknown): Delivery => {
-        if (!(error instanceof NotRendered)) throw error;
-        pass.failedKeys.add(key);
-        return { locations: [], manifests: [], errors: [], omissions: [error] };
-      });
+    const { delivery, hasFailed } = await this.#render(latest, gitOpsKind);
     // `locations` are the paths in the repository that were rendered.
     const hasRenderedSource = delivery.locations.length > 0;
     const outcome = {
@@ -102,9 +100,27 @@ export class Collector {
       unusedFields: hasRenderedSource ? listUnusedFields(latest, gitOpsKind) : [],
     };
     this.#outcomes.set(key, outcome);
-    if (pass.failedKeys.has(key)) return;
+    if (hasFailed) {
+      pass.failedKeys.add(key);
+      return;
+    }
     pass.rendered.push(outcome);
     await this.#visitDelivered(delivery, pass);
+  }
+
+  /** An object that cannot be rendered gets an empty delivery, with the reason in `omissions`. */
+  #render(
+    object: KubeObject,
+    gitOpsKind: GitOpsKind,
+  ): Promise<{ delivery: Delivery; hasFailed: boolean }> {
+    return gitOpsKind
+      .load(object, this.#context)
+      .then((delivery) => ({ delivery, hasFailed: false }))
+      .catch((error: unknown) => {
+        if (!(error instanceof NotRendered)) throw error;
+        const delivery = { locations: [], manifests: [], errors: [], omissions: [error] };
+        return { delivery, hasFailed: true };
+      });
   }
 
   /** Appends the delivered manifests to `trial.origins`, and visits them in turn. */

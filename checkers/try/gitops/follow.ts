@@ -5,7 +5,6 @@
 //
 // An object "delivers" the manifests or the Helm release that its controller would apply. A
 // `FollowedObject` is one Flux or Argo CD object, together with what it delivers.
-// `trial.origins` lists every manifest that the run has seen, in order.
 import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -21,41 +20,6 @@ import type { Trial } from '../trial.js';
 import { Collector, gitOpsKindOf, type FollowedObject } from './collect.js';
 import type { GitOpsContext, Release } from './delivery.js';
 import type { SourceResolver } from './source-resolver.js';
-
-/** The Helm releases of Flux in each run, by namespace and name, in the order of their installation. */
-const releasesByTrial = new WeakMap<Trial, Map<string, Release>>();
-
-function releasesOf(trial: Trial): Map<string, Release> {
-  const releases = releasesByTrial.get(trial) ?? new Map<string, Release>();
-  releasesByTrial.set(trial, releases);
-  return releases;
-}
-
-/** `gitOps.checked` has a line of the report for each source that was applied. */
-const hasDelivered = ({ gitOps }: Trial): boolean => gitOps.checked.length > 0;
-
-const errorsOf = (result: StepResult): readonly StepError[] => (result.ok ? [] : result.errors);
-
-/** Wraps a step, so that it also applies what the GitOps objects among its manifests deliver. */
-function wrapStep(
-  step: ProjectStep,
-  { repository, directory }: Omit<GitOpsContext, 'trial'>,
-  { isUpgradeToSameVersion = false } = {},
-): ProjectStep {
-  return async (trial) => {
-    const firstIndexOfStep = trial.origins.count;
-    const result = await step(trial);
-    const gitOpsObjects = trial.origins.listManifests(firstIndexOfStep).filter(gitOpsKindOf);
-    if (!result.ok || gitOpsObjects.length === 0) return result;
-    const earlier = trial.origins.listManifests(0, firstIndexOfStep);
-    // Neither Flux nor Argo CD acts if its objects and the repository stay the same.
-    if (isUpgradeToSameVersion && gitOpsObjects.every((it) => isUnchanged(it, earlier))) {
-      if (hasDelivered(trial)) trial.notChecked.push('an upgrade of what Flux or Argo CD delivers');
-      return result;
-    }
-    return deliverAndReport({ trial, repository, directory }, firstIndexOfStep);
-  };
-}
 
 /** Returns the project with steps that also do the work of Flux and Argo CD. */
 export function followGitOps(
@@ -74,6 +38,32 @@ export function followGitOps(
     ...(uninstall && { uninstall: (trial) => uninstallAll(trial, uninstall) }),
   };
 }
+
+/** Wraps a step, so that it also applies what the GitOps objects among its manifests deliver. */
+function wrapStep(
+  step: ProjectStep,
+  { repository, directory }: Omit<GitOpsContext, 'trial'>,
+  { isUpgradeToSameVersion = false } = {},
+): ProjectStep {
+  return async (trial) => {
+    // `trial.origins` lists every manifest that the run has seen, and the step appends its own.
+    const firstIndexOfStep = trial.origins.count;
+    const result = await step(trial);
+    const gitOpsObjects = trial.origins.listManifests(firstIndexOfStep).filter(gitOpsKindOf);
+    if (!result.ok || gitOpsObjects.length === 0) return result;
+    const earlier = trial.origins.listManifests(0, firstIndexOfStep);
+    // Neither Flux nor Argo CD acts if its objects and the repository stay the same. What they have
+    // delivered is then not upgraded, and the report says so.
+    if (isUpgradeToSameVersion && gitOpsObjects.every((it) => isUnchanged(it, earlier))) {
+      if (hasDelivered(trial)) trial.notChecked.push('an upgrade of what Flux or Argo CD delivers');
+      return result;
+    }
+    return deliverAndReport({ trial, repository, directory }, firstIndexOfStep);
+  };
+}
+
+/** `gitOps.checked` has a line of the report for each source that was applied. */
+const hasDelivered = ({ gitOps }: Trial): boolean => gitOps.checked.length > 0;
 
 const isUnchanged = (object: KubeObject, earlier: readonly KubeObject[]): boolean =>
   earlier.some(
@@ -94,8 +84,8 @@ async function deliverAndReport(
   const { errors, applied } = await collectAndApply(collector, trial);
   recordCoverage(collector.outcomes, applied, context);
   const problems = collector.outcomes.flatMap(problemsOf);
-  // `inputChecks` run once the cluster has settled, but not after a failed step. The problems may
-  // explain the failure, so they are then reported at once.
+  // Problems normally wait in `inputChecks`, which run once the cluster has settled. After a failed
+  // step those never run, so the problems, which may explain the failure, are reported at once.
   if (errors.length > 0) trial.report(problems);
   else trial.inputChecks.push(() => problems);
   return resultOf(errors);
@@ -112,11 +102,12 @@ async function collectAndApply(
   const applied: FollowedObject[] = [];
   for (;;) {
     const deliveries = await collector.collect();
-    const errors = deliveries.flatMap((it) => attributeErrors(it.errors, it, trial));
-    if (deliveries.length === 0 || errors.length > 0) return { errors, applied };
+    if (deliveries.length === 0) return { errors: [], applied };
+    const renderErrors = deliveries.flatMap((it) => attributeErrors(it.errors, it, trial));
+    if (renderErrors.length > 0) return { errors: renderErrors, applied };
     applied.push(...deliveries);
-    errors.push(...(await applyDeliveries(deliveries, trial)));
-    if (errors.length > 0) return { errors, applied };
+    const applyErrors = await applyDeliveries(deliveries, trial);
+    if (applyErrors.length > 0) return { errors: applyErrors, applied };
   }
 }
 
@@ -149,6 +140,8 @@ async function applyDeliveries(
   return [...errors, ...lateResult.errors];
 }
 
+const errorsOf = (result: StepResult): readonly StepError[] => (result.ok ? [] : result.errors);
+
 /** Names the GitOps object in the errors of its source. */
 const attributeErrors = (
   errors: readonly StepError[],
@@ -161,11 +154,21 @@ const attributeErrors = (
     source: error.source ?? trial.origins.sourceOf({ object }),
   }));
 
+/** The Helm releases of Flux in each run, by namespace and name, in the order of their installation. */
+const releasesByTrial = new WeakMap<Trial, Map<string, Release>>();
+
+function releasesOf(trial: Trial): Map<string, Release> {
+  const releases = releasesByTrial.get(trial) ?? new Map<string, Release>();
+  releasesByTrial.set(trial, releases);
+  return releases;
+}
+
 async function installOrUpgrade(release: Release, trial: Trial): Promise<StepResult> {
   const { name, namespace, helm } = release;
   const key = `${namespace}/${name}`;
   const releases = releasesOf(trial);
-  // Helm will store the release in a Secret. If its Namespace is missing, that needs a stand-in.
+  // Helm will store the release in a Secret. Passing a Secret like it to `provideStandIns` creates a
+  // stand-in for the release's Namespace, if that is missing.
   const releaseSecret = { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } };
   await provideStandIns(trial, [releaseSecret]);
   const result = await helm.deploy(trial, {
@@ -176,6 +179,7 @@ async function installOrUpgrade(release: Release, trial: Trial): Promise<StepRes
   return result;
 }
 
+/** `omissions` are the sources that were not rendered. One has a `problem` if a mistake is likely. */
 function problemsOf({ object, problems = [], omissions = [] }: FollowedObject): TryProblem[] {
   const ofUnrenderedSources = omissions.flatMap(({ problem }) => problem ?? []);
   return [...problems, ...ofUnrenderedSources].map((problem) => ({ ...problem, object }));
@@ -190,7 +194,8 @@ function recordCoverage(
   const { gitOps } = trial;
   gitOps.checked = applied.flatMap((it) => describeSources(it, repository));
   gitOps.notRendered = all.flatMap((it) => listUnrenderedSources(it, trial));
-  // An object's number of sources at its installation is kept, for comparison after an upgrade.
+  // `locations` has one item for each rendered source. Only an object's first count is stored, so
+  // that `listUnrenderedSources` can tell whether an upgrade renders fewer.
   for (const { object, locations } of applied) {
     const key = describeObject(object);
     if (!gitOps.installedSourceCounts.has(key))

@@ -50,6 +50,7 @@ const maxDefaultParallel = 8;
 const hasPathOrCommand = ({ paths, kustomize, command }: RepositoryRequest): boolean =>
   listOf(paths).length > 0 || kustomize !== undefined || listOf(command).length > 0;
 
+/** The default file is read only if the caller has named nothing to try. */
 function configFileOf(request: RepositoryRequest): string | undefined {
   if (request.config !== undefined) return request.config;
   const hasInput = hasPathOrCommand(request) || listOf(request.filename).length > 0;
@@ -60,7 +61,9 @@ function configFileOf(request: RepositoryRequest): string | undefined {
 export function asksForSeveral(request: RepositoryRequest): boolean {
   const paths = listOf(request.paths);
   if (paths.length > 1 || paths.some(isGlob) || listOf(request.eachValues).length > 0) return true;
-  return !hasPathOrCommand(request) && configFileOf(request) !== undefined;
+  if (hasPathOrCommand(request)) return false;
+  // The projects of a configuration file count as several, even if it turns out to list only one.
+  return configFileOf(request) !== undefined;
 }
 
 /** These options choose and schedule the cases, and are not passed on to each case. */
@@ -75,10 +78,7 @@ export async function selectCases(request: RepositoryRequest, nameOf: Namer): Pr
   const config = configFile === undefined ? undefined : await loadConfig(configFile);
   const parallel = request.parallel ?? Math.min(maxDefaultParallel, availableParallelism());
 
-  const patterns = listOf(request.paths).length > 0 ? request.paths : request.kustomize;
-  const entries = hasPathOrCommand(request)
-    ? await findEntries(listOf(patterns), config)
-    : (config?.projects ?? []);
+  const entries = await selectEntries(request, config);
   if (entries.length === 0) {
     return {
       isSingle: true,
@@ -91,7 +91,8 @@ export async function selectCases(request: RepositoryRequest, nameOf: Namer): Pr
     };
   }
 
-  // An old version that the caller names replaces the file's `upgradeFromRef`.
+  // The caller can supply the old version with `upgradeFrom`, or with the command `before` that
+  // installs it. Either replaces the file's `upgradeFromRef`.
   const hasOldVersion = (request.upgradeFrom ?? request.before) !== undefined;
   const defaultUpgradeRef = hasOldVersion ? undefined : config?.options.upgradeFromRef;
   return {
@@ -101,6 +102,42 @@ export async function selectCases(request: RepositoryRequest, nameOf: Namer): Pr
     changedSince: request.changedSince ?? config?.options.changedSince,
     parallel,
   };
+}
+
+/** The caller's paths, kustomization or command replace the projects of the configuration file. */
+async function selectEntries(
+  request: RepositoryRequest,
+  config: Config | undefined,
+): Promise<readonly ProjectEntry[]> {
+  if (!hasPathOrCommand(request)) return config?.projects ?? [];
+  const paths = listOf(request.paths);
+  if (paths.length > 0) return findEntries(paths, config);
+  if (request.kustomize !== undefined) return findEntries(listOf(request.kustomize), config);
+  // The request has only a command, which runs without a project.
+  return [];
+}
+
+/** Expands the given paths. One that the configuration file also lists gets its settings there. */
+async function findEntries(
+  patterns: readonly string[],
+  config: Config | undefined,
+): Promise<ProjectEntry[]> {
+  // The keys make two spellings of a path, such as `web` and `./web`, count once.
+  const pathsByAbsolute = new Map<string, string>();
+  for (const pattern of patterns) {
+    const matches = isGlob(pattern) ? await expandGlob(pattern) : [];
+    // A plain path is kept as it is. So is a glob without a match, which is later reported as a path
+    // that does not exist.
+    const paths = matches.length > 0 ? matches.map(normalize) : [pattern];
+    for (const path of paths) pathsByAbsolute.set(resolve(path), path);
+  }
+  return [...pathsByAbsolute].flatMap(([absolute, path]): ProjectEntry[] => {
+    const listed = (config?.projects ?? []).filter((entry) =>
+      entry.paths.some((it) => resolve(it) === absolute),
+    );
+    if (listed.length === 0) return [{ paths: [path], options: {} }];
+    return listed.map(({ options }) => ({ paths: [path], options }));
+  });
 }
 
 /** Turns the entries into validated cases. */
@@ -117,6 +154,7 @@ async function planProjects(
   // A glob can match what cannot be installed, such as a README. A single path is always tried.
   const skipped = isSingle ? [] : [...new Set(allPaths)].flatMap((it) => findSkipped(it) ?? []);
 
+  // `onlyGiven` drops the options without a value, which would otherwise override those of the file.
   const given = onlyGiven(caseOptionsOf(request));
   const defaults = caseOptionsOf(config?.options);
   const cases: PlannedCase[] = [];
@@ -131,39 +169,20 @@ async function planProjects(
   return { isSingle, cases: withUniqueNames(cases), skipped };
 }
 
-/** Expands the given paths. One that the configuration file also lists gets its settings there. */
-async function findEntries(
-  patterns: readonly string[],
-  config: Config | undefined,
-): Promise<ProjectEntry[]> {
-  const pathsByAbsolute = new Map<string, string>();
-  for (const pattern of patterns) {
-    const matches = isGlob(pattern) ? await expandGlob(pattern) : [];
-    // A pattern without a match is reported as a path that does not exist.
-    for (const path of matches.length > 0 ? matches.map(normalize) : [pattern])
-      pathsByAbsolute.set(resolve(path), path);
-  }
-  return [...pathsByAbsolute].flatMap(([absolute, path]): ProjectEntry[] => {
-    const listed = (config?.projects ?? []).filter((entry) =>
-      entry.paths.some((it) => resolve(it) === absolute),
-    );
-    if (listed.length === 0) return [{ paths: [path], options: {} }];
-    return listed.map(({ options }) => ({ paths: [path], options }));
-  });
-}
-
-/** Returns a message suffix if a configuration file has a similar name, or is in the repository's root. */
-function mentionUnreadConfig(nameOf: Namer): string {
-  const names = [defaultConfigFile, '.frontdesk.yml', 'frontdesk.yaml', 'frontdesk.yml'];
-  const file = ['.', relative('.', findRepositoryRoot('.') ?? '.')]
-    .flatMap((directory) => names.map((name) => join(directory, name)))
-    .find((path) => existsSync(path));
-  return file === undefined ? '' : `; to read ${file}, give it as ${nameOf('config')}`;
-}
-
-/** Resolving throws for an invalid option. Its result is not needed until the case runs. */
-function rejectInvalidOptions(options: TryOptions, nameOf: Namer): void {
-  resolveOptions(options, nameOf);
+/** The options `given` by the caller override the entry's, which override the file's `defaults`. */
+async function expandEntry(
+  { paths, options }: ProjectEntry,
+  defaults: TryOptions,
+  given: ProjectOptions,
+  nameOf: Namer,
+): Promise<PlannedCase[]> {
+  const merged = { ...defaults, ...options, ...given };
+  // The entry's `ignore` accepts findings of that one project, so it adds to the general list.
+  const ignore = [...(given.ignore ?? defaults.ignore ?? []), ...(options.ignore ?? [])];
+  const cases: PlannedCase[] = [];
+  for (const path of paths)
+    cases.push(...(await expandProject(path, { ...merged, ignore }, nameOf)));
+  return cases;
 }
 
 /** Plans the run of a command, or of only the manifests of `-f`. */
@@ -188,20 +207,18 @@ function planWithoutProject(
   return { name: listOf(options.filename).join(), path: undefined, valuesFile: undefined, options };
 }
 
-/** The options `given` by the caller override the entry's, which override the file's `defaults`. */
-async function expandEntry(
-  { paths, options }: ProjectEntry,
-  defaults: TryOptions,
-  given: ProjectOptions,
-  nameOf: Namer,
-): Promise<PlannedCase[]> {
-  const merged = { ...defaults, ...options, ...given };
-  // The entry's `ignore` accepts findings of that one project, so it adds to the general list.
-  const ignore = [...(given.ignore ?? defaults.ignore ?? []), ...(options.ignore ?? [])];
-  const cases: PlannedCase[] = [];
-  for (const path of paths)
-    cases.push(...(await expandProject(path, { ...merged, ignore }, nameOf)));
-  return cases;
+/** Returns a message suffix if a configuration file has a similar name, or is in the repository's root. */
+function mentionUnreadConfig(nameOf: Namer): string {
+  const names = [defaultConfigFile, '.frontdesk.yml', 'frontdesk.yaml', 'frontdesk.yml'];
+  const file = ['.', relative('.', findRepositoryRoot('.') ?? '.')]
+    .flatMap((directory) => names.map((name) => join(directory, name)))
+    .find((path) => existsSync(path));
+  return file === undefined ? '' : `; to read ${file}, give it as ${nameOf('config')}`;
+}
+
+/** Resolving throws for an invalid option. Its result is not needed until the case runs. */
+function rejectInvalidOptions(options: TryOptions, nameOf: Namer): void {
+  resolveOptions(options, nameOf);
 }
 
 /** A pipe can be read only once, but each case reads its files again in another process. */
