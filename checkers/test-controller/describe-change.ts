@@ -52,12 +52,16 @@ export function describeWrite(request: RequestRecord, recorder: ClusterRecorder)
   const versions = recorder
     .named({ group, kind }, namespace, name)
     .flatMap(({ writes }) => writes.map(({ object }) => object));
+  // A request's `revision` is the resourceVersion that it gave the object.
   const index = versions.findIndex(
     (it) => Number(it.metadata.resourceVersion) === request.revision,
   );
   const before = versions[index - 1];
   const after = versions[index];
-  if (after === undefined || before?.metadata.uid !== after.metadata.uid) return [];
+  if (before === undefined || after === undefined) return [];
+  // The versions were found by name, so `before` may belong to an earlier, deleted object.
+  const isRecreation = before.metadata.uid !== after.metadata.uid;
+  if (isRecreation) return [];
   return describeFields(before, after, (path, from, to) => `${path} from ${from} to ${to}`);
 }
 
@@ -66,26 +70,28 @@ function versionAt({ writes }: ObjectRecord, timeMs: number): KubeObject | undef
   const last = writes.findLast(({ request }) => request.endedAtMs <= timeMs);
   if (last === undefined) return undefined;
   const { deletionTimestamp, finalizers = [] } = last.object.metadata;
-  const isDeleted = last.effect === 'deleted' || deletionTimestamp !== undefined;
-  return isDeleted && finalizers.length === 0 ? undefined : last.object;
+  const isDeletionRequested = last.effect === 'deleted' || deletionTimestamp !== undefined;
+  // A deleted object stays until its last finalizer is removed.
+  const wasGone = isDeletionRequested && finalizers.length === 0;
+  return wasGone ? undefined : last.object;
 }
 
 /** Says how the objects at an earlier time differ from the present ones. */
 export function describeStaleView(records: readonly ObjectRecord[], timeMs: number): string[] {
-  const lines = records.flatMap((record) => {
-    const { kind, latest, isGone } = record;
-    const key = formatKey(kind, latest.metadata.namespace, latest.metadata.name);
-    const inView = versionAt(record, timeMs);
-    if (inView === undefined) return isGone ? [] : [`the view lacked the present ${key}`];
-    const deletionSuffix =
-      inView.metadata.deletionTimestamp === undefined ? '' : ' in its deletion';
-    if (isGone) return [`the view held ${key}${deletionSuffix}, which is gone by now`];
-    const fields = describeFields(
-      inView,
-      latest,
-      (path, was, now) => `${path}: ${was} (now ${now})`,
-    );
-    return fields.length === 0 ? [] : [`the view held ${key} with ${fields.join(', ')}`];
-  });
-  return lines.slice(0, maxObjects);
+  return records.flatMap((record) => describeStaleObject(record, timeMs)).slice(0, maxObjects);
+}
+
+/** Returns one line, or none if the view shows the object as it is now. */
+function describeStaleObject(record: ObjectRecord, timeMs: number): string[] {
+  const { kind, latest, isGone: isGoneNow } = record;
+  const key = formatKey(kind, latest.metadata.namespace, latest.metadata.name);
+  const inView = versionAt(record, timeMs);
+  if (inView === undefined) return isGoneNow ? [] : [`the view lacked the present ${key}`];
+  if (isGoneNow) {
+    const wasTerminating = inView.metadata.deletionTimestamp !== undefined;
+    const deletionSuffix = wasTerminating ? ' in its deletion' : '';
+    return [`the view held ${key}${deletionSuffix}, which is gone by now`];
+  }
+  const fields = describeFields(inView, latest, (path, was, now) => `${path}: ${was} (now ${now})`);
+  return fields.length === 0 ? [] : [`the view held ${key} with ${fields.join(', ')}`];
 }

@@ -107,12 +107,15 @@ export class FaultRun {
     // The last of those steps, and each later one, must now end as in the clean runs.
     for (const [stepIndex, step] of steps.entries()) {
       if (stepIndex < planned.endIndex) continue;
-      const isLaterStep = stepIndex > planned.endIndex;
-      if (isLaterStep) {
+      let deviation: Deviation | undefined;
+      if (stepIndex === planned.endIndex) {
+        // The fault has already performed this step, so only its result is left to check.
+        deviation = await this.#waitForVerdict(stepIndex, step, fault);
+      } else {
         if (!continuesWith(planned, step)) break;
         await run.perform(step);
+        deviation = await this.#waitForVerdict(stepIndex, step, noFault);
       }
-      const deviation = await this.#waitForVerdict(stepIndex, step, isLaterStep ? noFault : fault);
       if (deviation !== undefined) return deviation;
       // What the fault has injected into the API server must not affect the next step.
       for (const rule of run.environment.controls.faults()) rule.remove();
@@ -157,8 +160,10 @@ export class FaultRun {
   #limitsOf(stepIndex: number, fault: ActiveFault): Limits {
     // A fault can perform several steps without waiting in between. Its last step is then allowed
     // the time and the writes of all of them.
-    const firstIndex =
-      stepIndex === this.#appliedPlan?.endIndex ? this.#appliedPlan.index : stepIndex;
+    const plan = this.#appliedPlan;
+    const isLastStepOfFault = stepIndex === plan?.endIndex;
+    const firstIndex = isLastStepOfFault ? plan.index : stepIndex;
+    // This is the most idle time and the most writes that the clean runs needed for these steps.
     const usual = this.#options.baseline.maxCost(firstIndex, stepIndex);
     // Before the fault, there is nothing to recover from.
     const extraMs = this.#appliedPlan ? this.#options.timeoutMs : this.#run.settings.quietMs;
@@ -184,7 +189,10 @@ export class FaultRun {
       await run.tick();
       stopwatch.throwIfBusyTooLong(limits.timeoutMs);
       const phase = phaseOf(stopwatch, limits);
-      if (phase === 'working' || (phase === 'quiet' && !this.#isControllerReady())) continue;
+      // The state is compared once nothing has happened for a while (`quiet`), or at the timeout.
+      if (phase === 'working') continue;
+      // A controller that is still starting is quiet too, but has not done its work yet.
+      if (phase === 'quiet' && !this.#isControllerReady()) continue;
       compared = await this.#compareIfChanged(stepIndex, step, compared);
       const observation = this.#observe(phase, compared, fault, stopwatch);
       const verdict = judgeStep(observation);
@@ -244,6 +252,7 @@ export class FaultRun {
     fault: ActiveFault,
     stopwatch: Stopwatch,
   ): Observation {
+    const hasTimedOut = phase === 'timed-out' || phase === 'write-loop';
     const whyNotFired = this.#hasQuietPeriodPassed() ? 'overdue' : 'pending';
     const whyNotReady = stopwatch.isCrashLooping ? 'crash-looping' : 'starting';
     return {
@@ -251,7 +260,7 @@ export class FaultRun {
       fault: fault.hasFired() ? 'fired' : whyNotFired,
       controller: this.#isControllerReady() ? 'ready' : whyNotReady,
       // Only a verdict at the timeout needs this, and reading all requests at each tick is costly.
-      hasResumed: phase !== 'quiet' && this.#hasResumed(),
+      hasResumed: hasTimedOut && this.#hasResumed(),
       errors,
       // There is no need to wait for the controller to correct what the user has accepted.
       warnings: warnings
@@ -265,7 +274,9 @@ export class FaultRun {
     const lastChangeOrFault = this.#run
       .requests(this.#beforeFault.lastRequestId)
       .findLast(({ changed, fault }) => changed === true || fault !== undefined);
-    return lastChangeOrFault !== undefined && lastChangeOrFault.fault === undefined;
+    if (lastChangeOrFault === undefined) return false;
+    // If no fault affected that request, it is a change, and it came after every affected one.
+    return lastChangeOrFault.fault === undefined;
   }
 
   /** A snapshot lists every written kind, so it is reused until something happens. */
@@ -301,7 +312,9 @@ export class FaultRun {
   }
 
   /**
-   * A write after a restart is a finding only if the controller had really finished the step.
+   * An error of type `write` says that the controller wrote merely because it was restarted. But if
+   * --quiet-period is too short, the step ends while work is left, and the write is just that work.
+   * A clean run then shows the same write in its next step.
    * @throws InconclusiveError if a clean run made the same writes, only one step later.
    */
   #throwIfStepEndedEarly(stepIndex: number, { errors }: Observation): void {

@@ -4,11 +4,13 @@
 // the controller may see a deleted object again, and clean up after it a second time.
 //
 // Each step starts with an action, such as an apply. A `staleView` names the reads that get old
-// data (`matches`), and the moment that they show, as a `step` and an `edge` of its action:
+// data (`matches`), and the moment that they show: just before or just after (`edge`) the action of
+// a `step`. If the previous step creates an App with 1 replica, and this step scales it to 3:
 //
-//   edge: 'before'  Just before the action, when the previous step has settled.
-//   edge: 'after'   Just after the action, before the controller reacts. The descriptions call this
-//                   "the start of the step".
+//   step      edge    The App in the view                       Name in the descriptions
+//   previous  after   1 replica, not reconciled yet             the start of the previous step
+//   this      before  1 replica, with finalizers and a status   the settled state before this step
+//   this      after   3 replicas, but still the old status      the start of this step
 //
 // The `baseline` holds the requests and objects of the runs without a fault. A run's
 // `notApplicable` is the reason why its fault cannot affect this controller, if there is one.
@@ -44,7 +46,8 @@ export function planStaleList({
  */
 export function planStaleViews(context: StepContext): PlannedRun[] {
   const { baseline, steps, step, index, createRun } = context;
-  // These are the resources that the controller reads with streaming lists (`sendInitialEvents`).
+  // A streaming list (a watch with `sendInitialEvents`) is never stale. So during this fault the
+  // server refuses such lists, and the client falls back to ordinary ones, which can be stale.
   const streamedResources = baseline.runs
     .flat()
     .flatMap((checkpoint) => checkpoint.streamedResources);
@@ -52,8 +55,9 @@ export function planStaleViews(context: StepContext): PlannedRun[] {
   const notApplicable =
     matches.length === 0 ? `${noStaleListsReason} what the steps write` : undefined;
   const changed = baseline.changedByStep(index);
-  // A view from before an update makes even a correct controller roll back for a moment, so the
-  // traces of that are only warnings. See `stale-rollback` in assumptions.ts.
+  // If the view hides an update, even a correct controller goes back to the old spec for a moment,
+  // and may replace Pods. With `hidesUpdate`, such effects are only warnings; see `stale-rollback`
+  // in assumptions.ts.
   const isUpdateOnlyStep = changed.length > 0 && changed.every(isUpdatedByStep);
   const previous = steps[index - 1] ?? step;
   const prefix = "restart onto a view of the scenario's objects from";
@@ -65,7 +69,8 @@ export function planStaleViews(context: StepContext): PlannedRun[] {
       hidesUpdate: isUpdateOnlyStep,
       notApplicable,
     }),
-    // Here the objects have their finalizers and status, so no conflicting write stops the controller.
+    // In the view above, the controller may first add a finalizer or a status, get a conflict, and
+    // go no further. In this one, the objects already have both.
     createRun('stale-view', {
       idSuffix: 'settled',
       description: `${prefix} the settled state before this step`,
@@ -80,9 +85,9 @@ export function planStaleViews(context: StepContext): PlannedRun[] {
       notApplicable,
     }),
   ];
-  // A view of all kinds is normally left to `stale-list`. That fault does not affect streaming
-  // lists, so a controller that uses them gets such a run here.
   if (streamedResources.length === 0) return runs;
+  // A view in which all kinds are stale is normally left to `stale-list`. But that fault does not
+  // refuse streaming lists, so this controller would still get current data from them.
   const allKindsRun = createRun('stale-view', {
     idSuffix: 'all',
     description: 'restart onto a view of all objects from the start of the previous step',
@@ -100,7 +105,6 @@ function selectStaleResources(
   const scenarioObjects = steps.flatMap((_, index) => baseline.changedByStep(index));
   const reads = baseline.requests.filter((request) => {
     const isKindOfScenario = scenarioObjects.some((object) => isKind(object, request));
-    // The fault refuses streaming lists, so a client that streams falls back to a stale list.
     const isStreamed = streamedResources.includes(resourceNameOf(request));
     return isKindOfScenario && (acceptsStaleData(request) || isStreamed);
   });

@@ -1,6 +1,8 @@
 // The rule `custom-reference` of `frontdesk try`: a custom resource of a well-known project refers
 // to an object that does not exist, as when a Certificate's `issuerRef` names no Issuer.
-// checkers/known-projects.ts lists the fields that hold such references.
+// checkers/known-projects.ts lists the fields that hold such references. Below, a `field` is an
+// entry of that list, with a path and the target's default kind and group. A `reference` is the
+// value that the user wrote at that path, such as `{ name: 'ca' }`.
 //
 // The `subject` is the custom resource under test, and the `target` is the object that it names. A
 // problem's `cause` holds the facts from which ../assumptions.ts may reduce it to a note.
@@ -47,19 +49,27 @@ export function* checkCustomReferences(subject: Subject): Iterable<TryProblem> {
 /** A kind such as ClusterIssuer is taken to be cluster-scoped. A plain `Cluster` is not. */
 const hasClusterPrefix = (kind: string): boolean => /^Cluster./.test(kind);
 
-/** Returns the type by which to look up the target: `Deployment`, or `Issuer.cert-manager.io`. */
-function targetTypeOf(kind: string, field: CustomReference, reference: JsonObject): string {
+/** Returns the API group that the reference states, or else the field's default. */
+function targetGroupOf(kind: string, field: CustomReference, reference: JsonObject): string {
+  const defaultGroup = field.group ?? '';
   const apiVersion = getString(reference, 'apiVersion');
   const statedGroup =
     apiVersion === '' ? getOptionalString(reference, 'group') : parseApiVersion(apiVersion).group;
-  // For the field's usual kind, an empty group is one that was left out, and not the core group.
-  const usesDefaultGroup = statedGroup === undefined || (statedGroup === '' && kind === field.kind);
-  const group = usesDefaultGroup ? (field.group ?? '') : statedGroup;
-  // A group without a dot, such as `apps`, is built in. A Service is looked up as the built-in kind
-  // whatever its group, because a route's `parentRefs` may name one, and default to the Gateway
-  // API's group.
-  const isCustom = group.includes('.') && kind !== 'Service';
-  return isCustom ? `${kind}.${group}` : kind;
+  if (statedGroup === undefined) return defaultGroup;
+  // An empty group normally means the core group. But with the field's default kind, as in
+  // `{ kind: Issuer, group: '' }`, it has merely been left blank.
+  if (statedGroup === '' && kind === field.kind) return defaultGroup;
+  return statedGroup;
+}
+
+/** Returns the type by which to look up the target: `Deployment`, or `Issuer.cert-manager.io`. */
+function targetTypeOf(kind: string, field: CustomReference, reference: JsonObject): string {
+  // A route's `parentRefs` may name a Service without a group. The default would be the group of
+  // the Gateway API, which has no such kind, so a Service is always taken to be the built-in one.
+  if (kind === 'Service') return kind;
+  const group = targetGroupOf(kind, field, reference);
+  // The group of a CRD must contain a dot, so one such as `apps` is built in.
+  return group.includes('.') ? `${kind}.${group}` : kind;
 }
 
 /** Checks one reference, such as `{ name: 'ca' }` in the field `issuerRef`. */
@@ -104,9 +114,10 @@ function* checkListener(
   yield { message, advice: suggest(section, listeners, 'it has') };
 }
 
-/**
- * With no name to suggest, the problem becomes a note that assumes that the cluster has the target.
- */
+/** Gives a warning with the advice "did you mean". */
+const likelyTypoOf = (intendedName: string): Diagnosis => unknownValue(intendedName);
+
+/** Gives only a note, which assumes that the user's cluster has the target. */
 const mayExistInCluster = (): Diagnosis => unknownValue(undefined);
 
 function diagnoseAbsence(
@@ -118,15 +129,18 @@ function diagnoseAbsence(
   const isClusterScoped = hasClusterPrefix(target.kind);
   // Issuer and ClusterIssuer, for example, are easily confused.
   const typeOfOtherScope = isClusterScoped ? type.replace('Cluster', '') : `Cluster${type}`;
-  const inOtherScope = subject.find(typeOfOtherScope, undefined, target.name);
+  const anyNamespace = undefined;
+  const inOtherScope = subject.find(typeOfOtherScope, anyNamespace, target.name);
   if (inOtherScope !== undefined) return { advice: `; there is ${labelOf(inOtherScope)}` };
   if (field.isOftenElsewhere === true) return diagnoseExternalTarget(subject, type, target);
   const names = subject.names(type, target.namespace);
   // A shared object such as an Issuer may come with the user's cluster. But if the project has
   // objects of that kind in the namespace, it means one of those.
   const belongsToCluster = isClusterScoped || (field.isShared === true && names.length === 0);
-  // `unknownValue` gives a warning if there is a name to suggest, and otherwise only a note.
-  if (belongsToCluster) return unknownValue(findNameToSuggest(target.name, names));
+  if (belongsToCluster) {
+    const intended = findNameToSuggest(target.name, names);
+    return intended === undefined ? mayExistInCluster() : likelyTypoOf(intended);
+  }
   return {
     advice: suggest(target.name, names, 'there are'),
     cause: { type: 'missing-object', subject, target },
@@ -145,12 +159,14 @@ function diagnoseExternalTarget(subject: Subject, type: string, target: Target):
     .filter(({ uid }) => uid !== subject.object.metadata.uid);
   const names = others.filter((it) => it.namespace === target.namespace).map(({ name }) => name);
   const intended = correctTypo(target.name, names);
-  if (intended !== undefined) return unknownValue(intended);
+  if (intended !== undefined) return likelyTypoOf(intended);
 
-  // A manifest without a namespace lands in `default` here. In the user's cluster, a kustomize
-  // overlay may move it to the namespace that the reference states.
+  // Suppose that the reference states the namespace `flux-system`, and the object is in `default`.
+  // Its manifest may just have no namespace, and a kustomize overlay that is not checked here may
+  // move it to `flux-system`. So that does not count as misplaced.
+  const statesOtherNamespace = target.namespace !== subject.namespace;
   const mayBeMoved = (namespace: string | undefined): boolean =>
-    namespace === 'default' && target.namespace !== subject.namespace;
+    namespace === 'default' && statesOtherNamespace;
   const misplaced = others.find((it) => it.name === target.name && !mayBeMoved(it.namespace));
   if (misplaced === undefined) return mayExistInCluster();
   return {

@@ -65,6 +65,7 @@ export function nodeTermsOf(object: KubeObject): Term[] {
   if (spec === undefined) return [];
   const selector = fromLabels(getStringMap(spec, 'nodeSelector'));
   const terms = fromNodeSelector(getObject(spec, 'affinity', 'nodeAffinity', requiredField));
+  // A Node must fit both the nodeSelector and one affinity term, so the selector joins each term.
   return terms.length === 0 ? [selector] : terms.map((term) => [...selector, ...term]);
 }
 
@@ -104,7 +105,8 @@ export const isPlatformLabel = (key: string): boolean => valuesOf(key, otherPlat
 function isPlausible(key: string, value: string, existingNodes: readonly Labels[]): boolean {
   const existingValues = valuesOf(key, existingNodes);
   if (existingValues.includes(value)) return true;
-  // The kubelet sets these labels, so `Linux` and `x86_64` exist in no cluster.
+  // The kubelet sets the platform labels to fixed names. So a value that no Node here has must be
+  // that of another platform, such as `arm64`. No cluster has `Linux` or `x86_64`.
   if (isPlatformLabel(key)) return valuesOf(key, otherPlatforms).includes(value);
   const isNewKey = existingValues.length === 0;
   if (isNewKey) return !isMisspelledKey(key, value, existingNodes);
@@ -112,7 +114,10 @@ function isPlausible(key: string, value: string, existingNodes: readonly Labels[
   return !isMisspelledValue;
 }
 
-/** Whether a key that no Node has resembles an existing one, as `kubernetes.io/zone` does. */
+/**
+ * Whether a key that no Node has resembles an existing one, as `kubernetes.io/zone` resembles
+ * `topology.kubernetes.io/zone`.
+ */
 function isMisspelledKey(key: string, value: string, existingNodes: readonly Labels[]): boolean {
   const keys = existingNodes.flatMap((labels) => Object.keys(labels));
   if (correctLabelKey(key, keys) !== undefined) return true;
@@ -121,7 +126,7 @@ function isMisspelledKey(key: string, value: string, existingNodes: readonly Lab
   return closestTo(key, keysWithValue) !== undefined;
 }
 
-/** Returns values that meet the requirement. There are none if the label must be absent. */
+/** Returns values that meet the requirement, or none for `NotIn` and `DoesNotExist`. */
 function valuesThatMeet({ operator, values }: Requirement): string[] {
   switch (operator) {
     case 'In':
@@ -138,6 +143,22 @@ function valuesThatMeet({ operator, values }: Requirement): string[] {
 }
 
 /**
+ * Returns the values that meet a requirement, without likely typos and those that the rest of its
+ * term rules out. For `pool In (a, b)` in a term that also has `pool NotIn (a)`, that leaves `b`.
+ */
+function usableValues(
+  requirement: Requirement,
+  term: Term,
+  existingNodes: readonly Labels[],
+): string[] {
+  const { key } = requirement;
+  const requirementsOfKey = term.filter((other) => other.key === key);
+  return valuesThatMeet(requirement)
+    .filter((value) => requirementsOfKey.every((other) => meetsRequirement(other, value)))
+    .filter((value) => isPlausible(key, value, existingNodes));
+}
+
+/**
  * Returns the labels of a new Node, changed so that it fits the term, or undefined if the term has
  * a typo or contradicts itself. If a requirement allows several values, `position` (the Node's
  * index in its pool) picks one, round-robin.
@@ -151,13 +172,10 @@ export function labelsThatFit(
   for (const requirement of term) {
     const { key } = requirement;
     if (meetsRequirement(requirement, labels.get(key))) continue;
-    const requirementsOfKey = term.filter((other) => other.key === key);
-    const values = valuesThatMeet(requirement)
-      .filter((value) => requirementsOfKey.every((other) => meetsRequirement(other, value)))
-      .filter((value) => isPlausible(key, value, existingNodes));
-    const value = values[node.position % values.length];
-    // `NotIn` and `DoesNotExist` give no value, and removing the label meets them. If another
-    // operator is left without a value, `fitsTerm` fails below.
+    const values = usableValues(requirement, term, existingNodes);
+    const value = values.length === 0 ? undefined : values[node.position % values.length];
+    // Without a usable value, the label is removed. That meets `NotIn` and `DoesNotExist`. Any other
+    // requirement stays unmet, so `fitsTerm` below rejects the result.
     if (value === undefined) labels.delete(key);
     else labels.set(key, value);
   }

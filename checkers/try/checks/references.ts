@@ -49,53 +49,84 @@ const labelOf = ({ kind, name }: Target): string => `${kind.toLowerCase()} "${na
 const fullNameOf = ({ kind, namespace, name }: Target): string =>
   `${kind} ${keyFor(namespace, name)}`;
 
+/** Returns a message part such as ` in namespace shop`, unless that is the subject's own. */
+function mentionOtherNamespace(subject: Subject, { namespace }: Target): string {
+  const isElsewhere = namespace !== undefined && namespace !== subject.namespace;
+  return isElsewhere ? ` in namespace ${namespace}` : '';
+}
+
 /** Checks that the target exists, and then that it has the type, keys and port that are needed. */
 export function* checkReference(subject: Subject, reference: Reference): Iterable<TryProblem> {
   // `from` says where the reference is, such as `environment of container web`.
-  const { kind, name = '', from, keys = [], port } = reference;
+  const { kind, name = '', from } = reference;
   if (name === '') return;
   const { rule, isNamespaced } = targetKinds[kind];
   const namespace = isNamespaced ? (reference.namespace ?? subject.namespace) : undefined;
   const target = { kind, namespace, name };
   const found = subject.find(kind, namespace, name);
-
-  const label = labelOf(target);
-  const fullName = fullNameOf(target);
-  const isElsewhere = namespace !== undefined && namespace !== subject.namespace;
-  const inNamespace = isElsewhere ? ` in namespace ${namespace}` : '';
-
-  // A controller that does not run here may add keys, as cert-manager adds `tls.crt`.
+  // cert-manager does not run here. In a real cluster, it writes keys such as `tls.crt` to the
+  // Secret of a Certificate.
   const predictedKeys = predictKeys(subject, target);
-  if (found === undefined) {
-    if (worksWithoutTarget(subject, target)) return;
-    const message = `${label} not found${inNamespace} (${from})`;
-    const cause = { type: 'missing-object', subject, target } as const;
-    const advice = explainAbsence(subject, target);
-    yield { rule, target, message, advice, cause, group: `${fullName} is missing` };
-    // The keys can still be checked if it is known which ones a controller would write.
-    if (predictedKeys.length === 0) return;
+
+  if (found !== undefined) {
+    yield* checkPullSecretType(reference, target, getString(found, 'type'));
+    yield* checkKeys(reference, target, [...dataKeysOf(found), ...predictedKeys]);
+    yield* checkPort(subject, reference, target, found);
+    return;
   }
 
-  // A missing target gets this far only if cert-manager would create it, as a TLS Secret.
-  const secretType = found === undefined ? 'kubernetes.io/tls' : getString(found, 'type');
-  if (reference.isPullSecret === true && !pullSecretTypes.includes(secretType)) {
-    const message = `${label} has type ${secretType} (${from}), so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
-    yield { rule, target, message };
-  }
-
-  const presentKeys = [...dataKeysOf(found), ...predictedKeys];
-  for (const key of keys.filter((it) => !presentKeys.includes(it))) {
-    const message = `${label} has no key "${key}" (${from})${suggest(key, presentKeys, 'it has')}`;
-    yield { rule: 'missing-key', target, message, group: `${fullName} lacks the key ${key}` };
-  }
-
-  if (port !== undefined && !acceptsPort(found, port)) {
-    const message = `${label}${inNamespace} has no port ${JSON.stringify(port)} (${from})${suggestPort(found, port)}`;
-    yield { rule: 'missing-port', target, message, group: `${fullName} lacks the port ${port}` };
+  if (worksWithoutTarget(subject, target)) return;
+  yield {
+    rule,
+    target,
+    message: `${labelOf(target)} not found${mentionOtherNamespace(subject, target)} (${from})`,
+    advice: explainAbsence(subject, target),
+    cause: { type: 'missing-object', subject, target },
+    group: `${fullNameOf(target)} is missing`,
+  };
+  // If cert-manager would create the missing Secret, its type and keys are known and can be checked.
+  if (predictedKeys.length > 0) {
+    yield* checkPullSecretType(reference, target, 'kubernetes.io/tls');
+    yield* checkKeys(reference, target, predictedKeys);
   }
 }
 
-function acceptsPort(service: AnyObject | undefined, wanted: string | number): boolean {
+function* checkPullSecretType(
+  { kind, from, isPullSecret }: Reference,
+  target: Target,
+  secretType: string,
+): Iterable<TryProblem> {
+  if (isPullSecret !== true || pullSecretTypes.includes(secretType)) return;
+  const message = `${labelOf(target)} has type ${secretType} (${from}), so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
+  yield { rule: targetKinds[kind].rule, target, message };
+}
+
+function* checkKeys(
+  { from, keys = [] }: Reference,
+  target: Target,
+  presentKeys: readonly string[],
+): Iterable<TryProblem> {
+  for (const key of keys.filter((it) => !presentKeys.includes(it))) {
+    const message = `${labelOf(target)} has no key "${key}" (${from})${suggest(key, presentKeys, 'it has')}`;
+    const group = `${fullNameOf(target)} lacks the key ${key}`;
+    yield { rule: 'missing-key', target, message, group };
+  }
+}
+
+function* checkPort(
+  subject: Subject,
+  { from, port }: Reference,
+  target: Target,
+  service: AnyObject,
+): Iterable<TryProblem> {
+  if (port === undefined || acceptsPort(service, port)) return;
+  const inNamespace = mentionOtherNamespace(subject, target);
+  const message = `${labelOf(target)}${inNamespace} has no port ${JSON.stringify(port)} (${from})${suggestPort(service, port)}`;
+  const group = `${fullNameOf(target)} lacks the port ${port}`;
+  yield { rule: 'missing-port', target, message, group };
+}
+
+function acceptsPort(service: AnyObject, wanted: string | number): boolean {
   // An ExternalName Service is only a DNS alias, so it need not declare ports.
   if (getString(service, 'spec', 'type') === 'ExternalName') return true;
   const ports = getObjects(service, 'spec', 'ports');
@@ -103,7 +134,7 @@ function acceptsPort(service: AnyObject | undefined, wanted: string | number): b
 }
 
 /** Returns a message suffix with the Service's port numbers, or with its port names. */
-function suggestPort(service: AnyObject | undefined, wanted: string | number): string {
+function suggestPort(service: AnyObject, wanted: string | number): string {
   const ports = getObjects(service, 'spec', 'ports');
   if (typeof wanted === 'number')
     return `; it has ${ports.map((port) => getInt(port, 'port')).join(', ') || 'none'}`;
@@ -118,7 +149,7 @@ function worksWithoutTarget(subject: Subject, { kind, namespace, name }: Target)
       .list('PersistentVolume')
       .some((volume) => getString(volume, 'spec', 'storageClassName') === name);
   // A RoleBinding, unlike a Pod, may name the ServiceAccount of a Helm hook, which exists only
-  // while the hook runs.
+  // while the hook runs. Of the two, only the binding has no `subject.pod`.
   const isNamedByBinding = kind === 'ServiceAccount' && subject.pod === undefined;
   return (
     isNamedByBinding && subject.history.named(kind, namespace, name).some(({ isHook }) => isHook)

@@ -77,54 +77,6 @@ export async function readFiles(
   return { manifests: sets.flatMap((set) => set.manifests), errors };
 }
 
-/**
- * The fields of a kustomization that name files or URLs. Kustomize itself rejects a file outside
- * the kustomization's directory, so only URLs are checked here.
- */
-const fileFields = [
-  'path',
-  'files',
-  'envs',
-  'env',
-  'crds',
-  'configurations',
-  'patchesStrategicMerge',
-];
-/** https://github.com/kubernetes-sigs/kustomize/blob/master/examples/remoteBuild.md */
-const remoteBase = /^(git::|[\w+.-]+:\/\/|[\w.-]+@|github\.com[/:])/i;
-
-function listFileReferences(value: Json | undefined, field = ''): string[] {
-  // A generator's file may be given as KEY=PATH.
-  if (typeof value === 'string')
-    return fileFields.includes(field) ? [value.replace(/^[\w.-]+=/, '')] : [];
-  if (Array.isArray(value)) return value.flatMap((item) => listFileReferences(item, field));
-  if (!isJsonObject(value)) return [];
-  return Object.entries(value).flatMap(([key, member]) => listFileReferences(member, key));
-}
-
-/** @throws NotRendered if a kustomization, or one of its bases, needs anything from elsewhere. */
-function requireLocalBases(
-  file: string,
-  repository: SourceResolver,
-  visited = new Set<string>(),
-): void {
-  if (visited.has(file)) return;
-  visited.add(file);
-  const content = readYamlOrEmpty(file);
-  const bases = baseFields.flatMap((field) => getStrings(content, field));
-  const remote =
-    bases.find((it) => remoteBase.test(it)) ??
-    listFileReferences(content).find((it) => /^https?:/i.test(it));
-  if (remote !== undefined)
-    throw new NotRendered(`its resource ${withoutCredentials(remote)} is remote`);
-  for (const base of bases) {
-    const baseFile = findKustomizationFile(resolve(dirname(file), base));
-    if (baseFile === undefined) continue;
-    repository.confine(dirname(baseFile));
-    requireLocalBases(repository.confine(baseFile), repository, visited);
-  }
-}
-
 export interface Overlay {
   /** The directory that the GitOps object names. */
   readonly path: string;
@@ -140,10 +92,8 @@ const isKustomization = (path: string): boolean => findKustomizationFile(path) !
 export async function renderOverlay(overlay: Overlay, context: RenderContext): Promise<Rendering> {
   const { repository } = context;
   const bases = overlay.entries.filter(isKustomization);
-  const plain = await readFiles(
-    overlay.entries.filter((it) => !bases.includes(it)),
-    repository,
-  );
+  const plainFiles = overlay.entries.filter((it) => !bases.includes(it));
+  const plain = await readFiles(plainFiles, repository);
   const fields = Object.entries(overlay.fields).filter(([, value]) => !isEmpty(value));
   const needsKustomize = bases.length > 0 || fields.length > 0;
   if (plain.errors.length > 0 || !needsKustomize) return plain;
@@ -155,6 +105,8 @@ export async function renderOverlay(overlay: Overlay, context: RenderContext): P
   const components = getStrings(overlay.fields, 'components').map((it) =>
     repository.confine(join(overlay.path, it)),
   );
+  // An example is `{ namePrefix: 'dev-', resources: ['../../repo/apps/web', '0.yaml'] }`, in which
+  // `0.yaml` is the copy of a plain file.
   const kustomization = {
     ...Object.fromEntries(fields),
     resources: [...bases, ...originalByCopy.keys()].map((it) => portablePath(wrapper, it)),
@@ -206,5 +158,61 @@ async function renderWrapper(
     const message = error.message.replaceAll(wrapper, name);
     const source = toSource({ file: findKustomizationFile(path) ?? '' });
     return { manifests: [], errors: [{ type: 'unspecific', message, source }] };
+  }
+}
+
+/** The fields of a kustomization, at any depth, that name a file by its path or its URL. */
+const fileFields = [
+  'path',
+  'files',
+  'envs',
+  'env',
+  'crds',
+  'configurations',
+  'patchesStrategicMerge',
+];
+/** https://github.com/kubernetes-sigs/kustomize/blob/master/examples/remoteBuild.md */
+const remoteBase = /^(git::|[\w+.-]+:\/\/|[\w.-]+@|github\.com[/:])/i;
+
+/**
+ * Collects the strings of all `fileFields`. For example, `{ patches: [{ path: 'a.yaml' }] }` gives
+ * `a.yaml`. `field` is the key under which `value` stands.
+ */
+function listFileReferences(value: Json | undefined, field = ''): string[] {
+  // A generator's file may be given as KEY=PATH.
+  if (typeof value === 'string')
+    return fileFields.includes(field) ? [value.replace(/^[\w.-]+=/, '')] : [];
+  if (Array.isArray(value)) return value.flatMap((item) => listFileReferences(item, field));
+  if (!isJsonObject(value)) return [];
+  return Object.entries(value).flatMap(([key, member]) => listFileReferences(member, key));
+}
+
+/**
+ * Checks a kustomization file and, recursively, its bases: the entries of `resources`, `components`
+ * and similar fields.
+ * @throws NotRendered if one of them needs anything from outside the repository.
+ */
+function requireLocalBases(
+  file: string,
+  repository: SourceResolver,
+  visited = new Set<string>(),
+): void {
+  if (visited.has(file)) return;
+  visited.add(file);
+  const content = readYamlOrEmpty(file);
+  const bases = baseFields.flatMap((field) => getStrings(content, field));
+  // The paths of files need no check, because kustomize itself rejects a file outside the
+  // kustomization's directory. It would download a URL, though.
+  const remote =
+    bases.find((it) => remoteBase.test(it)) ??
+    listFileReferences(content).find((it) => /^https?:/i.test(it));
+  if (remote !== undefined)
+    throw new NotRendered(`its resource ${withoutCredentials(remote)} is remote`);
+  for (const base of bases) {
+    const baseFile = findKustomizationFile(resolve(dirname(file), base));
+    if (baseFile === undefined) continue;
+    // Either the directory or the file may be a link that leaves the repository, so both are checked.
+    repository.confine(dirname(baseFile));
+    requireLocalBases(repository.confine(baseFile), repository, visited);
   }
 }

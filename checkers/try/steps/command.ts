@@ -35,10 +35,11 @@ const stuckMessage = 'the command was stopped, because what Helm waited for coul
  * the caller can look for errors about unknown kinds.
  */
 function chooseOutput(
-  { terminal: terminalFd, onTerminalLine, hasPhases, patterns: ignorePatterns, log }: TrySettings,
+  settings: TrySettings,
   program: string,
   onLine: (line: string) => void,
 ): CommandOutput {
+  const { terminal: terminalFd, onTerminalLine, hasPhases, log } = settings;
   const captureAndForwardTo = (listener: (line: string) => void) => (line: string) => {
     onLine(line);
     listener(line);
@@ -51,13 +52,18 @@ function chooseOutput(
   // With `readsStdout`, `onErrorLine` gets the lines of both streams.
   if (onTerminalLine !== undefined)
     return { ...inTerminal, onErrorLine: captureAndForwardTo(onTerminalLine), readsStdout: true };
-  // Capturing stderr turns it into a pipe, which breaks an interactive program such as a shell. It
-  // is still captured with `--ignore unknown-kind`, because only stderr says which CRDs to generate.
+  if (shouldCaptureStderr(settings, program)) return { ...inTerminal, onErrorLine: onLine };
+  return inTerminal;
+}
+
+function shouldCaptureStderr({ patterns: ignorePatterns }: TrySettings, program: string): boolean {
+  // With `--ignore unknown-kind`, frontdesk generates a CRD for each kind that the command fails
+  // on. Only stderr says which kinds those are.
+  if (ignorePatterns.some(({ name }) => name === 'unknown-kind')) return true;
+  // Capturing stderr turns it into a pipe, which breaks an interactive program such as a shell.
   const programName = basename(program, '.exe');
   const mayBeInteractive = process.stderr.isTTY && !['helm', 'kubectl'].includes(programName);
-  const acceptsUnknownKinds = ignorePatterns.some(({ name }) => name === 'unknown-kind');
-  if (mayBeInteractive && !acceptsUnknownKinds) return inTerminal;
-  return { ...inTerminal, onErrorLine: onLine };
+  return !mayBeInteractive;
 }
 
 /**
@@ -98,9 +104,10 @@ function checkHasDoneWork(
   const hasSentRequests = requests.some(({ startedAtMs }) => startedAtMs > startMs);
   const hasCreated = entries.some((it) => it.isUserCreated && it.createdAtMs > startMs);
   const hasManifests = trial.settings.filename !== undefined;
-  // An upgrade need not create objects, so any request counts. Nor need a command that accompanies
-  // the manifests of -f, because it may only read them.
-  const hasDoneWork = trial.phase === 'upgrade' ? hasSentRequests : hasCreated || hasManifests;
+  // A command that accompanies the manifests of -f need not create objects. It may only read them.
+  const hasInstalled = hasCreated || hasManifests;
+  // An upgrade may find all of its objects in place, so any request counts as work.
+  const hasDoneWork = trial.phase === 'upgrade' ? hasSentRequests : hasInstalled;
   return hasDoneWork ? [] : [nothingCreatedProblem(args, hasSentRequests)];
 }
 
