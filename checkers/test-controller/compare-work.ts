@@ -3,9 +3,10 @@
 // configuration, and the run with a fault kept the old, identical Pod. Other cases are a write
 // after a restart, an object that an upgrade replaced, and a write that keeps being rejected.
 //
-// A `State` holds the objects after one step of the scenario, in groups. A group has a key such as
-// `Pod default/web-*`, and is "touched" if the controller or a step has written to it. The
-// `object` of a `Difference` is such a key.
+// A `State` holds the objects after one step of the scenario. Generated names differ between runs,
+// so objects are compared in groups, with keys such as `Pod default/web-*`. Each variable or field
+// named `object` is such a key. A group has one entry in `histories` for each object that it has
+// ever had, and is "touched" if the controller or a step has written one of them.
 import type { RequestRecord } from '../../apiserver/apimachinery/test-control-types.js';
 import { isRejected, writeVerbs } from '../../cluster/test-controls/match.js';
 import { isMaskedIn } from './compare.js';
@@ -22,7 +23,10 @@ import {
   type State,
 } from './state.js';
 
-/** A controller usually replaces Pods through a built-in controller, without writing them itself. */
+/**
+ * Selects the groups to compare. Pods count even if they are not touched, because a controller
+ * usually replaces them indirectly, as by changing their Deployment.
+ */
 const isTouchedOrPod = (group: ObjectGroup): boolean => group.isTouched || isPod(group);
 
 /** Finds the work of one step that every clean run did, and this run did not. */
@@ -39,21 +43,29 @@ export function compareWork(cleanStates: readonly State[], state: State): Differ
 const countSurvivors = ({ histories }: ObjectGroup): number =>
   histories.filter(({ exists, isNew }) => exists && !isNew).length;
 
-/** Whether an object was created during the current step, and not for an owner that was gone. */
+/**
+ * Whether an object was created during the current step. One whose owner was already deleted does
+ * not count: it comes from an outdated cache, and is soon garbage-collected.
+ */
 const hasNewObject = ({ histories }: ObjectGroup): boolean =>
   histories.some(({ isNew, hadDeletedOwner }) => isNew && !hadDeletedOwner);
 
+/** Compares one group of this run (`actual`) with the same group in each clean run. */
 function describeSkippedWork(clean: readonly ObjectGroup[], actual: ObjectGroup): string[] {
   const isTouched = clean.some((group) => group.isTouched);
   const hasOtherCount = clean.some((group) => countExisting(group) !== countExisting(actual));
   // compare.ts already reports a wrong number of touched objects.
   if (isTouched && hasOtherCount) return [];
+
+  // Every clean run has removed an old object that this run still has.
   const hasKeptOldObject = clean.every((group) => countSurvivors(group) < countSurvivors(actual));
   if (hasKeptOldObject) return [clean.some(hasNewObject) ? 'was not replaced' : 'was not deleted'];
-  // All runs end with the same number of objects. So one that only the clean runs have created was
-  // temporary, such as a Job that is deleted when it is done.
-  if (isTouched && clean.every(hasNewObject) && !hasNewObject(actual)) return ['was never created'];
-  return [];
+  if (!isTouched) return [];
+
+  // The first check has shown that all runs end with the same number of objects. So one that only
+  // the clean runs have created was temporary, such as a Job that is deleted when it is done.
+  const hasSkippedCreation = clean.every(hasNewObject) && !hasNewObject(actual);
+  return hasSkippedCreation ? ['was never created'] : [];
 }
 
 /** Compares the commands that the controller ran in Pods, as with `kubectl exec`. */
@@ -65,7 +77,7 @@ function compareCommands(cleanStates: readonly State[], state: State): Differenc
   const missing = inAllCleanRuns
     .filter((command) => !state.commands.has(command))
     .map((object): Difference => ({ type: 'skipped', object, message: `${object} was not run` }));
-  // If the commands of the clean runs vary, those of this run can, too.
+  // If even the clean runs differ in their commands, an additional one in this run proves nothing.
   if (inAnyCleanRun.length > inAllCleanRuns.length) return missing;
   const additional = [...state.commands]
     .filter((command) => !inAnyCleanRun.includes(command))
@@ -75,7 +87,10 @@ function compareCommands(cleanStates: readonly State[], state: State): Differenc
   return [...missing, ...additional];
 }
 
-/** Returns the fields that the controller has changed between two states of one run. */
+/**
+ * Returns the fields that the controller has changed between two states of one run. `changes()`
+ * counts how often it has changed each field so far.
+ */
 const fieldsChangedBetween = (before: ObjectGroup, after: ObjectGroup): string[] =>
   [...after.changes()]
     .filter(([field, count]) => count > (before.changes().get(field) ?? 0))
@@ -164,12 +179,11 @@ export function isWriteOfNextStep(
   index: number,
 ): boolean {
   const writesOfStep = (stepIndex: number): Difference[] => {
-    // A step starts from the state after the previous one.
+    // A step leads from the state at `stepIndex - 1` to the next one in the list.
     const [before, after] = cleanRun.slice(stepIndex - 1);
     return before && after ? writesBetween(before, after) : [];
   };
-  return (
-    !writesOfStep(index).some(({ object }) => object === write.object) &&
-    writesOfStep(index + 1).some(({ message }) => message === write.message)
-  );
+  const isObjectWrittenInStep = writesOfStep(index).some(({ object }) => object === write.object);
+  if (isObjectWrittenInStep) return false;
+  return writesOfStep(index + 1).some(({ message }) => message === write.message);
 }

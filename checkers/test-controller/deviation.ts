@@ -3,7 +3,9 @@
 // It is reported only once further runs have confirmed it; see confirmation.ts.
 //
 // A difference is either "correctable", like that missing Secret, or "permanent", like a duplicate
-// Job, whose creation the controller cannot undo.
+// Job, whose creation the controller cannot undo. After each step, a run waits until the timeout for
+// the controller to repair the correctable ones. Independently of that, each difference has a
+// severity: an error fails the test, and a warning does not.
 import type { Classification, Remark } from './assumptions.js';
 import {
   isCorrectable,
@@ -68,24 +70,21 @@ interface DeviationInput extends Pick<
 
 export function createSuspicion(stepIndex: number, observation: Observation): Suspicion {
   const { errors, warnings, phase, controller } = observation;
+  const isControllerHealthy = controller === 'ready' && phase !== 'write-loop';
   return {
     stepIndex,
     signature: JSON.stringify([stepIndex, messagesOf([...errors, ...warnings])]),
-    isWarning: errors.length === 0 && phase !== 'write-loop' && controller === 'ready',
+    isWarning: errors.length === 0 && isControllerHealthy,
   };
 }
 
 export function createDeviation(input: DeviationInput): Deviation {
   const { stepIndex, type, summary, warnings, faultDetails, observation, state } = input;
   const shown = selectShown(observation.errors, observation.warnings);
-  // If the controller keeps writing, the correctable differences depend on the moment at which the
-  // wait ended. Its writes are shown in their place.
-  const differences =
-    type === 'never-at-rest'
-      ? [...messagesOf(shown.filter(isPermanent)), ...input.summarizeNotableRequests()]
-      : messagesOf(shown);
+  const differences = describeDifferences(shown, input);
   const additionalObjects = shown.filter((it) => it.type === 'surplus').map((it) => it.object);
-  // The phase `quiet` means that the controller had stopped working before the timeout.
+  // The wait has ended before the timeout if its last phase was `quiet` (the controller had only
+  // paused), or if there is a permanent error, which no waiting would repair.
   const hasEndedEarly = observation.phase === 'quiet' || observation.errors.some(isPermanent);
   const deviation: Deviation = {
     ...createSuspicion(stepIndex, observation),
@@ -103,6 +102,17 @@ export function createDeviation(input: DeviationInput): Deviation {
   return deviation;
 }
 
+function describeDifferences(shown: readonly Difference[], input: DeviationInput): string[] {
+  if (input.type !== 'never-at-rest') return messagesOf(shown);
+  // The controller keeps writing, so the correctable differences depend on the moment at which the
+  // wait ended. Its writes are shown in their place.
+  return [...messagesOf(shown.filter(isPermanent)), ...input.summarizeNotableRequests()];
+}
+
+/**
+ * Compares the same state again, now with one more clean run. A difference disappears if that run
+ * has it too, because the fault is then not its cause. Returns what remains of the deviation.
+ */
 function recheck(
   deviation: Deviation,
   { observation, compareAgain }: DeviationInput,
@@ -110,9 +120,11 @@ function recheck(
   if (isWrongInAnyCase(observation)) return deviation;
   const { errors, warnings } = compareAgain();
   const warningDifferences = warnings.map(({ difference }) => difference);
+  // Only the differences of the deviation's own severity can uphold it.
   const remaining = deviation.type === 'warning' ? warningDifferences : errors;
-  // A permanent error ends the wait early. The controller has then had no time to correct the other
-  // differences, so those alone prove nothing.
+  // They must also be of the kind that ended the wait. Suppose that a duplicate Job ended it early,
+  // while a Secret was still missing. If the new clean run explains the Job, the Secret proves
+  // nothing, because the controller has not had the time to create it.
   const hadPermanentError = observation.errors.some(isPermanent);
   const stillDeviates = hadPermanentError
     ? remaining.some(isPermanent)

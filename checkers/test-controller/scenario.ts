@@ -120,11 +120,9 @@ export function scenarioFromSamples(samples: readonly Sample[]): Scenario {
  */
 export function withRecreation(scenario: Scenario): Scenario {
   const { steps } = scenario;
-  const deletion = steps.at(-1)?.action;
-  const identify = ({ object: { apiVersion, kind, metadata } }: SourceManifest): string =>
-    [apiVersion.replace(/\/.*/, ''), kind, metadata.namespace, metadata.name].join('/');
-  const deleted = deletion?.type === 'delete' ? deletion.manifests : [];
-  const lastVersions = new Map(deleted.map((manifest) => [identify(manifest), manifest]));
+  const lastAction = steps.at(-1)?.action;
+  const deleted = lastAction?.type === 'delete' ? lastAction.manifests : [];
+  const lastVersions = new Map(deleted.map((manifest) => [objectKeyOf(manifest), manifest]));
   const manifests = inApplyOrder([...lastVersions.values()]);
   const step: Step = {
     number: steps.length,
@@ -134,6 +132,11 @@ export function withRecreation(scenario: Scenario): Scenario {
     isRecreation: true,
   };
   return { ...scenario, steps: [...steps, step] };
+}
+
+/** Returns a key such as `apps/Deployment/default/web`, which is the same in each API version. */
+function objectKeyOf({ object: { apiVersion, kind, metadata } }: SourceManifest): string {
+  return [apiVersion.replace(/\/.*/, ''), kind, metadata.namespace, metadata.name].join('/');
 }
 
 function validateAndSort(manifests: readonly SourceManifest[], path: string): SourceManifest[] {
@@ -187,15 +190,18 @@ async function addEntry(
   number: number,
   directory: string,
 ): Promise<void> {
+  // The entry's only field gives both: `apply: a.yaml` has the type `apply` and the value `a.yaml`.
   const [type = '', value = null] = Object.entries(entry)[0] ?? [];
   const addStep = (summary: string, action: Action): void => {
-    // The title quotes a path or a script, and summarizes any other value.
+    // A string appears in the title as written: `apply a.yaml`. For another value, such as an inline
+    // manifest, the summary takes its place: `apply ConfigMap web`.
     const text = isString(value) ? cutAfterFirstLine(value) : summary;
     steps.push({ number, title: `${type} ${text}`, action, conditions: [] });
   };
   const { run, advanceTime } = entry;
   if (run !== undefined) {
-    if ([run].flat().every((word) => word === '')) throw new InputError('run: expected a command');
+    const isEmpty = [run].flat().every((word) => word === '');
+    if (isEmpty) throw new InputError('run: expected a command');
     const command = isString(run) ? inShell(run) : run;
     addStep(command.join(' '), { type: 'run', command, directory });
   } else if (advanceTime !== undefined) {
@@ -231,11 +237,14 @@ export function isIgnored(
 ): boolean {
   return rules.some(({ kind, name, field }) => {
     const qualifiedKind = `${object.kind}.${object.group ?? ''}`;
-    if (!matchesPattern(kind, object.kind) && kind !== qualifiedKind) return false;
-    if (!matchesPattern(name, object.name)) return false;
+    const matchesKind = matchesPattern(kind, object.kind) || kind === qualifiedKind;
+    if (!matchesKind || !matchesPattern(name, object.name)) return false;
+    // A rule without a field ignores the whole object, and a rule with a field never does.
     if (field === undefined) return true;
-    // A field includes the members of its map and the items of its list.
+    if (path === undefined) return false;
+    // A field includes all below it: `data` covers `data.key`, and `status.conditions` covers
+    // `status.conditions[Ready].reason`.
     const patterns = [field, `${field}.*`, `${field}[*`];
-    return path !== undefined && patterns.some((pattern) => matchesPattern(pattern, path));
+    return patterns.some((pattern) => matchesPattern(pattern, path));
   });
 }

@@ -135,11 +135,14 @@ export class Sweep {
 
   /** Returns the error that has ended the sweep, or undefined if it has run to its end. */
   #whyEndedEarly(): unknown {
-    const reason: unknown = this.#settings.signal.reason;
-    // This signal aborts with `#ended` or with the caller's signal, as on Ctrl+C. While neither has
-    // aborted, both reasons are undefined.
-    const isInterrupted = reason !== this.#ended.signal.reason;
-    return isInterrupted ? new InconclusiveError(`the sweep was ${errorMessage(reason)}`) : reason;
+    // This signal combines `#ended` with the caller's signal, and has the reason of the first to abort.
+    const { signal } = this.#settings;
+    if (!signal.aborted) return undefined;
+    const reason: unknown = signal.reason;
+    const hasEndedItself = reason === this.#ended.signal.reason;
+    if (hasEndedItself) return reason;
+    // The caller has interrupted the sweep, as on Ctrl+C.
+    return new InconclusiveError(`the sweep was ${errorMessage(reason)}`);
   }
 
   /**
@@ -150,7 +153,8 @@ export class Sweep {
   async #replayFromCache(): Promise<Baseline | undefined> {
     const { cache, replay, onProgress } = this.#options;
     const { scenario, timeoutMs, quietMs } = this.#settings;
-    const runs = replay === undefined ? undefined : cache?.read();
+    if (replay === undefined) return undefined;
+    const runs = cache?.read();
     if (runs === undefined) return undefined;
     const baseline = new Baseline(runs, scenario);
     const planned = planRuns(baseline, scenario.steps).find(({ id }) => id === replay);
@@ -161,7 +165,8 @@ export class Sweep {
     const withFault = this.#attempt(baseline, planned, options);
     const withoutFault = this.#attempt(baseline, undefined, options);
     const attempts = await Promise.all([withFault, withoutFault]);
-    if (attempts.some((attempt) => attempt.type !== 'passed' || attempt.exit !== undefined)) {
+    const passedWithoutExit = attempts.every((it) => it.type === 'passed' && it.exit === undefined);
+    if (!passedWithoutExit) {
       onProgress('The result differs from the cached clean runs, so they are repeated');
       return undefined;
     }
@@ -175,7 +180,8 @@ export class Sweep {
       if (serviceAccount) await this.#permissionUse.readGrants(environment.client, serviceAccount);
     });
     const baseline = new Baseline(runs, scenario);
-    // A replay from the cache would not report the denials of the clean runs.
+    // Clean runs in which RBAC denied a request are not cached. A replay from the cache skips the
+    // clean runs, so it could miss that finding.
     if (this.#deniedPermissions.size === 0) this.#options.cache?.write(baseline);
     return baseline;
   }
@@ -245,13 +251,14 @@ export class Sweep {
       onScheduledWork: this.#results.addScheduledWork,
       onExit: this.#results.addExit,
       onProgress,
-      // A repeat that starts early may show a deviation that later proves harmless. Its cluster must
-      // not be the one that is kept open for the user to inspect.
+      // To save time, the repeat can start before the long run has ended. But a repeat that deviates
+      // has its cluster kept for the user (`keepsFailedRun`), and the long run may yet show that the
+      // deviation is harmless. So with that option, the repeat waits.
       startsEarly: parallel > 1 && !keepsFailedRun,
     });
   }
 
-  /** Performs a planned run once. Without one, it checks that the baseline still holds. */
+  /** Performs a run once, and compares it with the baseline. Without `planned`, it has no fault. */
   #attempt(
     baseline: Baseline,
     planned: PlannedRun | undefined,
@@ -269,7 +276,8 @@ export class Sweep {
         this.#addWarningsAndNotes(faultRun, planned);
         if (deviation === undefined) {
           const [exit] = run.controller.exits;
-          // The attempt passes despite a warning, but the pool reports its run as not passed.
+          // A warning does not fail the attempt. `markFailed` only makes the caller's `onRunEnd`
+          // callback receive `hasPassed: false`.
           const hasWarning = exit !== undefined || faultRun.warnings.length > 0;
           if (hasWarning) this.#pool.markFailed(run);
           return { type: 'passed', exit };
@@ -305,7 +313,8 @@ export class Sweep {
     if (run.usesPreviousVersion) return;
     const { streamedResources } = run.tracker;
     const { recorder } = run.environment.cluster;
-    for (const record of run.tracker.all(run.lastIdBeforeUpgrade)) {
+    const requestsOfCurrentVersion = run.tracker.all(run.lastIdBeforeUpgrade);
+    for (const record of requestsOfCurrentVersion) {
       this.#permissionUse.recordUse(record, streamedResources);
       const denial = judgeDenial(record, recorder, this.#settings.scenario.optionalPermissions);
       if (denial.type === 'note') this.#results.addNote(denial.note);

@@ -1,6 +1,10 @@
 // Builds the bubblewrap command that gives a controller a Pod's surroundings: its own mounts,
 // processes and loopback interface. The rest of the host's files stay visible and writable, so this
 // protects against accidents, and not against a hostile program.
+//
+// A sandbox starts with an empty root directory, which bubblewrap's arguments fill in order:
+// `--dir PATH` creates a directory, and `--bind SOURCE PATH` shows a path of the host there.
+// `--dev-bind` also allows devices, and `--dev-bind-try` also tolerates a missing source.
 import { existsSync, readdirSync, readlinkSync, realpathSync, type Dirent } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, posix, resolve } from 'node:path';
@@ -45,6 +49,7 @@ export async function probeSandbox(): Promise<Sandbox> {
   );
 }
 
+/** Whether the path is the directory itself, or is below it. */
 const contains = (directory: string, path: string): boolean =>
   `${path}/`.startsWith(posix.join(directory, '/'));
 
@@ -64,18 +69,25 @@ export function findMountObstacle(
   const target = resolveLinks(posix.resolve('/', mountPath));
   if (privateDirectories.includes(target)) return undefined;
   if (target === '/' || systemPaths.test(target)) return "it would hide the system's own files";
-  const program = findProgram(command[0] ?? '') ?? process.execPath;
-  const paths = (process.env['PATH'] ?? '').split(delimiter).map((path) => resolve(path));
-  const used = [process.cwd(), homedir(), program, process.execPath, ...paths].map(resolveLinks);
-  const isHiddenByVolume = (path: string): boolean => contains(target, path);
-  const getsFilesFromVolume = (path: string): boolean =>
-    contains(path, target) && !isSharedRoot(path);
-  const overlap = used.find((path) => isHiddenByVolume(path) || getsFilesFromVolume(path));
+  const overlap = listPathsUsedBy(command).find((path) => isAffectedByVolume(path, target));
   return overlap === undefined ? undefined : `it overlaps ${overlap}, which the command uses`;
 }
 
-/** A volume may be below these even if one of them is the command's working directory. */
-const isSharedRoot = (path: string): boolean => path === '/' || privateDirectories.includes(path);
+/** Returns the programs that run, and the directories from which they may load more code. */
+function listPathsUsedBy(command: readonly string[]): string[] {
+  const program = findProgram(command[0] ?? '') ?? process.execPath;
+  const searchPaths = (process.env['PATH'] ?? '').split(delimiter).map((path) => resolve(path));
+  return [process.cwd(), homedir(), program, process.execPath, ...searchPaths].map(resolveLinks);
+}
+
+function isAffectedByVolume(usedPath: string, volumePath: string): boolean {
+  // A volume at /opt would hide /opt/bin.
+  if (contains(volumePath, usedPath)) return true;
+  // Volumes below /, /tmp and /run must stay possible, even if the command starts in one of these.
+  if (usedPath === '/' || privateDirectories.includes(usedPath)) return false;
+  // A volume at /opt/bin/git would add a program to /opt/bin.
+  return contains(usedPath, volumePath);
+}
 
 export interface SandboxOptions {
   /** In the order in which to mount them. */
@@ -91,7 +103,8 @@ export interface SandboxOptions {
 /** Returns the words that precede a command. Nothing is created or changed outside `mounts`. */
 export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
   const resolved = mounts.map((mount) => ({ ...mount, target: resolveLinks(mount.target) }));
-  // `rebuildDirectory` mounts /tmp and /run itself, because it puts entries of the host in them.
+  // A volume at /tmp or /run is mounted earlier, within `rebuildDirectory`. Mounting it with the
+  // others would cover the host's entries that must stay visible there, such as /tmp/build.
   const volumes = resolved.filter(({ target }) => !privateDirectories.includes(target));
   return [
     ...baseCommand,
@@ -99,7 +112,8 @@ export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
     ...['--proc', '/proc'],
     ...hideKubeconfigs(),
     ...volumes.flatMap(bind),
-    // This comes last, because a volume can hold the mount point of another.
+    // Volumes become read-only last, because a nested volume needs its mount point to be created in
+    // the outer one.
     ...volumes.filter(({ isReadOnly }) => isReadOnly).flatMap((it) => ['--remount-ro', it.target]),
     ...['--chdir', process.cwd(), '--'],
   ];
@@ -126,14 +140,17 @@ function showEntry(directory: string, entry: Dirent, options: SandboxOptions): s
   const path = join(directory, entry.name);
   // The sandbox has its own /proc.
   if (path === '/proc') return [];
-  // A link in /tmp is bound like a file instead. The sandbox's /tmp is kept when the controller
-  // restarts, so a link that was created there would already exist at the next start.
+  // A link is created anew, except in /tmp. The sandbox's /tmp is kept when the controller restarts,
+  // so `--symlink` would find the link of the previous start. There, a link is bound like a file.
   if (entry.isSymbolicLink() && directory !== '/tmp')
     return ['--symlink', readlinkSync(path), path];
   const mount = options.mounts.find(({ target }) => target === path);
-  if (privateDirectories.includes(path))
-    return [...(mount ? bind(mount) : ['--dir', path]), ...rebuildDirectory(path, options)];
-  // A volume hides the host's entry.
+  if (privateDirectories.includes(path)) {
+    // /tmp or /run is a volume or a new directory, to which the host's mentioned entries are added.
+    const createDirectory = mount ? bind(mount) : ['--dir', path];
+    return [...createDirectory, ...rebuildDirectory(path, options)];
+  }
+  // `sandboxCommand` mounts a volume in place of the host's entry.
   if (mount !== undefined) return [];
   const hasMountBelow = options.mounts.some(({ target }) => contains(path, target));
   if (hasMountBelow) return ['--dir', path, ...rebuildDirectory(path, options)];

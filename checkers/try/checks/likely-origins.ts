@@ -32,7 +32,8 @@ export function isSystemObject({ subject, target }: MissingObject): boolean {
   // A component such as CoreDNS has objects of several kinds under its name, but no Secret.
   if (namespace === 'kube-system' && systemObjects.includes(name)) return kind !== 'Secret';
   if (kind === 'ClusterRole') return systemRolePrefixes.some((prefix) => name.startsWith(prefix));
-  // The built-in bindings name the accounts of a real cluster's controllers.
+  // A real cluster has a ServiceAccount for each built-in controller. The built-in bindings name
+  // those accounts, so a target that one of them names would exist there.
   return subject.history
     .list('ClusterRoleBinding')
     .filter(({ isUserCreated }) => !isUserCreated)
@@ -93,24 +94,16 @@ const isGeneratedLabel = (key: string): boolean =>
   generatedLabelPrefixes.some((prefix) => key.startsWith(prefix));
 
 /**
- * Returns the keys of the labels that would make the Pod match if they were added. For
- * `app=db,role=primary`, that is `role` if the Pod has `app=db`. There are none if it has `app=web`,
- * because additions would not be enough.
- */
-function keysToAdd(wanted: Labels, { metadata }: Pod): readonly string[] {
-  const { actual: conflicting, absent } = compareLabels(wanted, metadata.labels);
-  return Object.keys(conflicting).length === 0 ? absent : [];
-}
-
-/**
  * Returns the Pod template of a workload that has no Pods yet, but whose Pods could match. For
  * example, the Pods of a CronJob will get the label `job-name`, which its template lacks.
  */
 export function findTemplateOfFuturePods({ subject, wanted, isTypo }: MissingPods) {
   if (isTypo) return undefined;
   return subject.pods(subject.namespace).find((pod) => {
-    const keys = keysToAdd(wanted, pod);
-    const lacksOnlyGenerated = keys.length > 0 && keys.every(isGeneratedLabel);
+    const { hasConflict, missingKeys } = compareWithPod(wanted, pod);
+    if (hasConflict) return false;
+    const lacksOnlyGenerated = missingKeys.length > 0 && missingKeys.every(isGeneratedLabel);
+    // `subject.pods` also lists the template of each workload, as a Pod that has no phase.
     const isTemplate = pod.status.phase === undefined;
     return lacksOnlyGenerated && isTemplate && !subject.hasPods(pod.metadata.uid);
   });
@@ -123,12 +116,17 @@ export function findTemplateOfFuturePods({ subject, wanted, isTypo }: MissingPod
 export function findSelfLabelingWorkload({ subject, wanted, isTypo }: MissingPods) {
   if (isTypo) return undefined;
   return findWorkloadThatManagesPods(subject, ['patch', 'update'], (pod) => {
-    const missingCount = keysToAdd(wanted, pod).length;
-    return missingCount > 0 && missingCount < Object.keys(wanted).length;
+    const { hasConflict, missingKeys } = compareWithPod(wanted, pod);
+    const lacksSome = missingKeys.length > 0;
+    const hasSome = missingKeys.length < Object.keys(wanted).length;
+    return !hasConflict && hasSome && lacksSome;
   });
 }
 
-/** Returns a workload that may create Pods, and that the selector is clearly not meant for. */
+/**
+ * Returns a workload that may create the wanted Pods, as a CI runner does. Its own Pods must have
+ * none of the wanted labels. Otherwise the selector is probably meant for them, and has a mistake.
+ */
 export function findPodCreatingWorkload({ subject, wanted, isTypo }: MissingPods) {
   if (isTypo) return undefined;
   return findWorkloadThatManagesPods(subject, ['create'], (pod) => hasNoneOf(wanted, pod));
@@ -136,6 +134,18 @@ export function findPodCreatingWorkload({ subject, wanted, isTypo }: MissingPods
 
 /** Whether the Pod has nothing that resembles one of the wanted labels. */
 function hasNoneOf(wanted: Labels, pod: Pod): boolean {
-  const missingCount = keysToAdd(wanted, pod).length;
-  return missingCount > 0 && missingCount === Object.keys(wanted).length;
+  const wantedCount = Object.keys(wanted).length;
+  if (wantedCount === 0) return false;
+  const { hasConflict, missingKeys } = compareWithPod(wanted, pod);
+  return !hasConflict && missingKeys.length === wantedCount;
+}
+
+/**
+ * Tells why a Pod does not match. A conflict is a label that it has in place of a wanted one. For
+ * the selector `app=db,role=primary`, a Pod with `app=db` is only missing the key `role`. One with
+ * `app=web` (another value) or `name=db` (another key) also has a conflict.
+ */
+function compareWithPod(wanted: Labels, { metadata }: Pod) {
+  const { actual: conflicting, absent: missingKeys } = compareLabels(wanted, metadata.labels);
+  return { hasConflict: Object.keys(conflicting).length > 0, missingKeys };
 }

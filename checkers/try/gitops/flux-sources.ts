@@ -55,7 +55,8 @@ function findArtifact(
 
 /**
  * An ArtifactGenerator builds an artifact by copying files. It is supported only if all copies keep
- * the layout of one source directory, as `@repo/apps/base/**` to `@artifact/base/` does.
+ * the layout of one source directory, as `@repo/apps/base/**` to `@artifact/base/` does. That
+ * directory, here `apps`, is the artifact's root, and can be read in place of the artifact.
  */
 function findGeneratedArtifact(
   name: string,
@@ -72,27 +73,43 @@ function findGeneratedArtifact(
     );
   if (generator === undefined)
     throw new NotRendered(`its source, ExternalArtifact "${name}", is not in the project`);
-  const roots = getObjects(artifactOf(generator), 'copy').map(rootOfCopy);
-  const commonRoot = new Set(roots).size === 1 ? roots[0] : undefined;
-  // In a root such as `repo/apps`, the first segment is the alias of a source of the generator.
-  const [alias, ...directories] = commonRoot?.split('/') ?? [];
-  const reference = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === alias);
-  if (reference === undefined || reference['kind'] === 'ExternalArtifact')
+  const root = findCommonRoot(getObjects(artifactOf(generator), 'copy'));
+  // Each source of a valid generator has an alias, so copies without a common root match no source.
+  const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === root?.alias);
+  if (source === undefined || source['kind'] === 'ExternalArtifact')
     throw new NotRendered(
       `ArtifactGenerator ${generator.metadata.name ?? ''} rearranges its files`,
     );
-  return { ...findArtifact(reference, generator, context), prefix: directories.join('/') };
+  const { git } = findArtifact(source, generator, context);
+  return { git, prefix: root?.directory ?? '' };
 }
 
 /**
- * Returns the directory that a `copy` operation turns into the artifact's root: `repo/apps` for a
- * copy from `@repo/apps/base/**` to `@artifact/base/`. There is none if it moves or excludes files.
+ * Returns the root on which all copies agree, if there is one. The root `repo/apps` means the
+ * directory `apps` in the source that has the alias `repo`.
+ */
+function findCommonRoot(copies: readonly JsonObject[]) {
+  const [root, ...otherRoots] = copies.map(rootOfCopy);
+  if (root === undefined || otherRoots.some((other) => other !== root)) return undefined;
+  const [alias, ...segments] = root.split('/');
+  return { alias, directory: segments.join('/') };
+}
+
+/**
+ * Returns the directory that a `copy` operation turns into the artifact's root. There is none if it
+ * moves or excludes files.
  */
 function rootOfCopy(copy: JsonObject): string | undefined {
+  if (isSet(copy, 'exclude')) return undefined;
+  // Only the copy of a whole directory matches: `@repo/apps/base/**` gives `repo/apps/base/`.
   const from = /^@([^*]*\/)\*\*$/.exec(getString(copy, 'from'))?.[1];
+  if (from === undefined) return undefined;
+  // `@artifact/base/` gives `/base/`.
   const to = getString(copy, 'to').replace(/^@artifact/, '');
-  const keepsLayout = from?.endsWith(to) === true && !isSet(copy, 'exclude');
-  return keepsLayout ? from.slice(0, from.length - to.length) : undefined;
+  const keepsLayout = from.endsWith(to);
+  if (!keepsLayout) return undefined;
+  // `repo/apps/base/` without the final `/base/` is the root, `repo/apps`.
+  return from.slice(0, from.length - to.length);
 }
 
 /**

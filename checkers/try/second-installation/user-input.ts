@@ -2,6 +2,7 @@
 // and `-f` manifests were written for the first installation. This file recognizes the problems
 // that they cause in the second one, which are not the chart's fault. For example,
 // `--set db.host=shop-db` names a Service that exists only if the release is called `shop`.
+// In the examples below, the first release is `shop` in `default`, and the second is `alt`.
 //
 // A `History` is a snapshot of a cluster's objects, and an `Entry` is one of them. A `Renaming` has
 // the names of both installations. A problem's `target` is the object that a broken reference
@@ -31,6 +32,7 @@ function readUserValues(history: History, releaseName: string): JsonObject | und
   return isJsonObject(release) ? getObject(release, 'config') : undefined;
 }
 
+/** A word may have hyphens, as an object's name does: `shop-db:5432` gives `shop-db` and `5432`. */
 const wordsOf = (text: string): string[] => text.split(/[^a-z\d-]+/);
 
 /** Matches `rbac.namespace=default`, `db.default.svc`, `db.default:5432` and `default/cert`. */
@@ -38,15 +40,17 @@ const defaultNamespacePattern =
   /namespace.*\bdefault\b|\w\.default(\.svc|:\d|\/|$)|[=\s"]default\//im;
 
 /**
- * Returns the texts in a `path=value` setting that have the first release's name. For the release
- * `shop`, those of `.db.url=postgres://shop-db:5432` include `shop-db`.
+ * Returns the possible object names in a `path=value` setting that contain the first release's
+ * name. For the release `shop`, those of `.db.url=postgres://shop-db:5432` include `shop-db`.
  */
 function findNamesMadeFromRelease(setting: string, renaming: Renaming): string[] {
-  const value = setting.slice(setting.indexOf('=') + 1);
-  // Within a longer text, such as the image `shop/web`, the release's name alone is a coincidence.
-  const words = wordsOf(value).filter((word) => word !== renaming.first.name);
+  const wholeValue = setting.slice(setting.indexOf('=') + 1);
   const hosts = findHosts(setting).map(({ name }) => name);
-  return [value, ...words, ...hosts].filter((name) => renaming.containsFirstReleaseName(name));
+  // The bare name `shop` counts only as the whole value or as a host. As a word of another text,
+  // such as the image `shop/web`, it is a coincidence.
+  const words = wordsOf(wholeValue).filter((word) => word !== renaming.first.name);
+  const candidates = [wholeValue, ...words, ...hosts];
+  return candidates.filter((name) => renaming.containsFirstReleaseName(name));
 }
 
 export class UserInput {
@@ -67,6 +71,7 @@ export class UserInput {
         renaming.containsFirstReleaseName(metadata.name) ||
         this.#isFirstNamespace(metadata.namespace),
     );
+    // Each string in the values becomes one setting, such as `.db.host=shop-db`.
     const settings = listSettings(readUserValues(first, renaming.first.name));
     this.#namesInValues = settings.flatMap((setting) =>
       findNamesMadeFromRelease(setting, renaming),
@@ -92,13 +97,17 @@ export class UserInput {
       (entry) => describeObject(nameOf(entry)) === label,
     );
     if (isAboutFileObject) return true;
+    // A problem without a target is treated as a selector that matches nothing.
     if (target === undefined) return this.#explainsSelector(message);
+    // A value such as `rbac.namespace=default` keeps one end of a reference in the first namespace,
+    // while the other end moves with the release.
     const namespaces = [target.namespace, object?.namespace];
     if (this.#isFirstNamespaceInValues && namespaces.some((it) => this.#isFirstNamespace(it)))
       return true;
     return this.#hasTargetUnderFirstName(target);
   }
 
+  /** Always false if both installations use one namespace, because naming it then does no harm. */
   #isFirstNamespace(namespace: string | undefined): boolean {
     return this.#renaming.changesNamespace && namespace === this.#renaming.first.namespace;
   }
@@ -123,20 +132,24 @@ export class UserInput {
     );
   }
 
-  /**
-   * Whether the input may be why a selector matches nothing, as when a Pod of -f has the label
-   * `release: shop`. Such a problem has no target, so its message is searched for the user's values.
-   */
+  /** Whether the input may be why a selector matches nothing. The message quotes the selector. */
   #explainsSelector(message: string): boolean {
-    const selectable = this.#fileObjects.flatMap((entry) =>
+    // The values may keep either the selector or the objects that it wants in the first namespace.
+    if (this.#isFirstNamespaceInValues) return true;
+
+    // The selector may come from the values, and still ask for a label such as `app=shop-db`.
+    const quotesValue = wordsOf(message).some((word) => this.#namesInValues.includes(word));
+    if (quotesValue) return true;
+
+    // The selector may be meant for an object of -f that has stayed in the first namespace, or that
+    // still has a label such as `release=shop`.
+    const servicesAndPods = this.#fileObjects.flatMap((entry) =>
       entry.type === 'Service' ? [entry.object] : (podOf(entry) ?? []),
     );
-    const isAnyTiedToFirst = selectable.some(
+    return servicesAndPods.some(
       ({ metadata: { namespace, labels = {} } }) =>
         this.#isFirstNamespace(namespace) ||
         Object.values(labels).some((value) => this.#renaming.containsFirstReleaseName(value)),
     );
-    const quotesValue = wordsOf(message).some((word) => this.#namesInValues.includes(word));
-    return isAnyTiedToFirst || quotesValue || this.#isFirstNamespaceInValues;
   }
 }
