@@ -60,7 +60,9 @@ async function waitUntilFinished(run: Run, step: Step, stopwatch: Stopwatch): Pr
     const isQuiet = hasQuietPeriodPassed(run, step);
     const hasTimedOut =
       isPastIdleTimeout(run, stopwatch) || (!isQuiet && isInWriteLoop(run, stopwatch));
-    if ((isQuiet || hasTimedOut) && run.tracker.isConnected) {
+    // A process that has sent no request yet is quiet only because it is still starting.
+    const canJudgeStep = (isQuiet || hasTimedOut) && run.tracker.isConnected;
+    if (canJudgeStep) {
       const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) return;
       if (hasTimedOut) throw await diagnoseTimeout(run, unmet);
@@ -70,6 +72,7 @@ async function waitUntilFinished(run: Run, step: Step, stopwatch: Stopwatch): Pr
 }
 
 function hasQuietPeriodPassed(run: Run, step: Step): boolean {
+  // The step `start` only launches the controller, which has little left to do once it watches.
   const hasFinishedStarting = step.action.type === 'start' && run.tracker.watches().length > 0;
   const quietPeriodMs = hasFinishedStarting ? shortQuietPeriodMs(run) : run.settings.quietMs;
   return run.quietForMs >= quietPeriodMs;
@@ -105,12 +108,15 @@ function throwIfControllerCannotRun(run: Run, stopwatch: Stopwatch): void {
   const exit = exits.at(-1);
   const hasConnected = run.tracker.hasEverConnected;
   const hints = (): string[] => findSetupHints(log, { pod: run.settings.pod, hasConnected });
+  // Once the controller has connected, an occasional exit is tolerated: it is restarted, as in a Pod.
   if (exit !== undefined && (!hasConnected || stopwatch.isCrashLooping)) {
+    const message = `the controller ${exit.description}`;
+    // The program could not be launched at all, for example because it was not found.
+    if (!exit.hadStarted) throw new InconclusiveError(message, hints());
     const when = hasConnected
       ? `, and has now exited ${exits.length} times`
       : ' before it connected';
-    const suffix = exit.hadStarted ? when : '';
-    throw new InconclusiveError(`the controller ${exit.description}${suffix}`, hints());
+    throw new InconclusiveError(message + when, hints());
   }
   const connectTimeoutMs = Math.min(run.settings.timeoutMs, maxConnectMs);
   if (!hasConnected && stopwatch.idleMs >= connectTimeoutMs)
@@ -205,11 +211,14 @@ export async function waitForLateWrites(
 ): Promise<{ snapshot: Snapshot; longestPauseMs: number }> {
   const stopwatch = new Stopwatch(run);
   let longestPauseMs = 0;
+  // If the controller is at work when the time is up, the wait goes on until it pauses.
   while (stopwatch.idleMs < timeoutMs || run.quietForMs < shortQuietPeriodMs(run)) {
+    // A change resets `quietForMs`, so the length of the pause is read before the tick.
     const pauseMs = run.quietForMs;
-    const earlierChanges = run.changeCount;
+    const changeCountBefore = run.changeCount;
     await run.tick();
-    if (run.changeCount > earlierChanges) longestPauseMs = Math.max(longestPauseMs, pauseMs);
+    const hasPauseEnded = run.changeCount > changeCountBefore;
+    if (hasPauseEnded) longestPauseMs = Math.max(longestPauseMs, pauseMs);
     stopwatch.throwIfBusyTooLong(timeoutMs);
   }
   return { snapshot: await run.snapshot(), longestPauseMs };

@@ -54,24 +54,32 @@ async function fallBackToPlainFiles(path: string, reason: string): Promise<Sampl
   return { ...sample, notes: [{ assumption: 'kustomization-not-rendered', message }] };
 }
 
-/**
- * Returns the manifest files in a kustomization's directory that it does not list. Each of its
- * strings counts as a path, because it may name a resource, a patch or a generator's input.
- */
+/** Returns the manifest files in a kustomization's directory that it does not list. */
 async function findUnlistedFiles(kustomization: string): Promise<string[]> {
   const directory = join(kustomization, '..');
-  const ignoreWarning = (): void => undefined;
-  const documents = readDocuments(await readFile(kustomization), kustomization, ignoreWarning);
-  const listed = documents
-    .flatMap(({ value }) => stringsOf(value))
-    // A generator's file may have the form KEY=PATH.
-    .map((text) => resolve(directory, text.replace(/^[^=]*=/, '')))
-    .filter((path) => path.startsWith(resolve(directory) + sep));
+  const listedPaths = await readListedPaths(kustomization, directory);
   const isListed = (file: string): boolean =>
-    listed.some((path) => (resolve(file) + sep).startsWith(path + sep));
+    listedPaths.some((path) => resolve(file) === path || isBelow(file, path));
   const files = await findManifestFiles([directory], { recursive: true });
   return files.filter((file) => resolve(file) !== resolve(kustomization) && !isListed(file));
 }
+
+/**
+ * Returns the absolute paths of the files and subdirectories that a kustomization may list. Many
+ * fields can name one, such as a resource, a patch or a generator's input, so every string counts.
+ */
+async function readListedPaths(kustomization: string, directory: string): Promise<string[]> {
+  const ignoreWarning = (): void => undefined;
+  const documents = readDocuments(await readFile(kustomization), kustomization, ignoreWarning);
+  const strings = documents.flatMap(({ value }) => stringsOf(value));
+  // A generator's file may have the form KEY=PATH.
+  const paths = strings.map((text) => resolve(directory, text.replace(/^[^=]*=/, '')));
+  // A string such as `.` or `..` covers the whole directory, and would make every file look listed.
+  return paths.filter((path) => isBelow(path, directory));
+}
+
+const isBelow = (path: string, directory: string): boolean =>
+  resolve(path).startsWith(resolve(directory) + sep);
 
 function stringsOf(value: Json | undefined): string[] {
   if (Array.isArray(value)) return value.flatMap(stringsOf);
@@ -79,7 +87,10 @@ function stringsOf(value: Json | undefined): string[] {
   return typeof value === 'string' ? [value] : [];
 }
 
-/** Returns a note for each object that one sample defines twice, or that -f or -k already installs. */
+/**
+ * Returns a note for each object that one sample defines twice, or that is already installed.
+ * @param setup The manifests of -f and -k, which are installed before any sample.
+ */
 export function findSampleConflicts(
   samples: readonly Sample[],
   setup: readonly SourceManifest[],

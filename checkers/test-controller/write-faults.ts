@@ -35,20 +35,25 @@ import { Stopwatch } from './stopwatch.js';
 /**
  * Injects a rule that applies `action` to the planned write. Returns a getter for that rule, which
  * gives undefined until the rule has fired.
+ *
+ * Several requests may match, so two numbers select the write. Suppose that a step updates a status
+ * three times, and that the second update changes nothing. The third one then has:
+ * - `earlierWrites: 1`: the rule is injected only after one update has changed the object.
+ * - `skip: 1`: the rule then lets one request pass, and fires at the next.
  */
 function injectAtWrite(context: FaultContext, action: FaultAction): () => FaultHandle | undefined {
-  // To strike the third update of a status, the rule is injected after two `earlierWrites`. It then
-  // lets `skip` requests pass, which changed nothing in the runs without a fault.
   const { match = {}, skip = 0, earlierWrites = 0 } = context.planned.target ?? {};
   const { requestLog, user } = context.run.environment;
   const injectRule = (): FaultHandle => inject(context, action, { match, skip, times: 1 });
   let rule = earlierWrites === 0 ? injectRule() : undefined;
   let seenWrites = 0;
   requestLog.onFinished((record) => {
-    if (record.changed !== true || !matchesRequest({ ...match, user }, record)) return;
+    const isMatchingChange = record.changed === true && matchesRequest({ ...match, user }, record);
+    if (!isMatchingChange) return;
     seenWrites += 1;
     if (seenWrites === earlierWrites) rule = injectRule();
   });
+  // `count` is the number of times that the rule has fired.
   return () => (rule?.count === 1 ? rule : undefined);
 }
 
@@ -59,7 +64,11 @@ export async function failWrite(context: FaultContext, action: FaultAction): Pro
   return expectDelayedReaction(context, () => getFiredRule() !== undefined);
 }
 
-/** Performs the step, and calls `onHeld` once, while the write is held. Returns `hasFired`. */
+/**
+ * Performs the step, and calls `onHeld` once, while the write is held. The write may come after this
+ * function has returned, so `run.onTick`, which is called repeatedly while the run waits, polls for it.
+ * @returns A function that tells whether `onHeld` has been called.
+ */
 async function holdWrite(
   context: FaultContext,
   at: 'before-commit' | 'after-commit',
@@ -81,6 +90,7 @@ async function holdWrite(
 /** The response is held, so the controller is killed before it learns that the write succeeded. */
 export async function crash(context: FaultContext): Promise<ActiveFault> {
   const hasCrashed = await holdWrite(context, 'after-commit', ({ id }) => {
+    // The report uses this ID to mark the request at which the controller was killed.
     context.run.crashRuleId = id;
     return context.run.restart();
   });
@@ -102,7 +112,11 @@ export async function conflict(context: FaultContext): Promise<ActiveFault> {
   return expectDelayedReaction(context, hasFired);
 }
 
-/** Changes only `managedFields`, because controllers copy labels and annotations to other objects. */
+/**
+ * Gives the request's object a new resourceVersion by adding an entry to its `managedFields`. A new
+ * label or annotation would do that too, but the controller might copy it to other objects, which
+ * would then differ from those of a run without a fault.
+ */
 async function changeResourceVersion({ environment }: Run, record: RequestRecord): Promise<void> {
   const { path, kind, namespace, name } = record;
   // `/apis/apps/v1/…` gives `apps/v1`. The paths of the core group start with `/api/v1`.
@@ -131,8 +145,10 @@ export async function overlap(context: FaultContext): Promise<ActiveFault> {
   const { run, planned, cleanIdleMs } = context;
   const getFiredRule = injectAtWrite(context, { type: 'hold', at: 'after-commit' });
   const releaseResponse = (): void => getFiredRule()?.release();
-  // `perform` releases the response if the step is blocked, as by the controller's webhook.
+  // The step itself may need the controller, for example to answer a webhook. If the step is
+  // blocked, `perform` calls `releaseResponse`, so that the two do not wait for each other.
   await run.perform(planned.step, releaseResponse);
+  // Without a fault, the write comes within `cleanIdleMs`, so the wait for it ends there.
   await waitWhile(context, ({ idleMs }) => getFiredRule() === undefined && idleMs < cleanIdleMs);
   if (getFiredRule() === undefined) throw new NeverFiredError();
 
@@ -161,16 +177,26 @@ async function performSecondStep(
   context: FaultContext,
   releaseResponse = (): void => undefined,
 ): Promise<void> {
-  const { run, planned, steps, cleanIdleMs } = context;
+  const { planned, steps } = context;
   const secondStep = steps.at(-1) ?? planned.step;
+  if (secondStep.action.type !== 'delete') await waitForDeletions(context, releaseResponse);
+  await performEarly(context, secondStep, releaseResponse);
+}
+
+/** Waits until the objects that the first step has deleted, if any, are gone. */
+async function waitForDeletions(
+  { run, planned, cleanIdleMs }: FaultContext,
+  releaseResponse: () => void,
+): Promise<void> {
   const stopwatch = new Stopwatch(run);
-  while (secondStep.action.type !== 'delete' && (await isDeleting(run, planned.step))) {
-    // A deletion that hangs shows as a difference after the second step.
-    if (stopwatch.idleMs > cleanIdleMs + run.settings.timeoutMs) break;
+  while (await isDeleting(run, planned.step)) {
+    // A deletion that hangs needs no error here, because the comparison after the second step
+    // shows it.
+    if (stopwatch.idleMs > cleanIdleMs + run.settings.timeoutMs) return;
+    // The controller may have to remove a finalizer, which it cannot do while its write is held.
     releaseResponse();
     await run.tick();
     // A controller that is never idle would not reach the limit above.
     stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
   }
-  await performEarly(context, secondStep, releaseResponse);
 }

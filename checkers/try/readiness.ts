@@ -35,11 +35,13 @@ const progressByKind = {
       status.availableReplicas,
       (status.replicas ?? 0) - (status.updatedReplicas ?? 0),
     ),
-  StatefulSet: ({ spec: { updateStrategy, ...spec }, status }: Objects['StatefulSet']) => {
-    // The controller replaces no Pod with OnDelete, and none below the partition.
-    const heldBackCount =
-      updateStrategy?.type === 'OnDelete' ? Infinity : updateStrategy?.rollingUpdate?.partition;
-    const outdated = status.replicas - (status.updatedReplicas ?? 0) - (heldBackCount ?? 0);
+  StatefulSet: ({ spec, status }: Objects['StatefulSet']) => {
+    // With OnDelete, the controller replaces no Pod, so none counts as outdated.
+    if (spec.updateStrategy?.type === 'OnDelete')
+      return replicaProgress(spec.replicas, status.availableReplicas);
+    // A partition of 2 keeps two Pods, those with the ordinals 0 and 1, at their old version.
+    const heldBackCount = spec.updateStrategy?.rollingUpdate?.partition ?? 0;
+    const outdated = status.replicas - (status.updatedReplicas ?? 0) - heldBackCount;
     return replicaProgress(spec.replicas, status.availableReplicas, outdated);
   },
   DaemonSet: ({ spec, status }: Objects['DaemonSet']) =>
@@ -110,10 +112,12 @@ export class Workloads {
   /** Returns undefined if the object is not a workload. For one that is gone, it is the last state. */
   readinessOf(uid: string): Readiness | undefined {
     const entry = this.#history.get(uid);
-    const progress = entry && progressOf(entry);
-    if (entry === undefined || progress === undefined) return undefined;
-    const related = progress.ready ? [] : this.#withDependents(entry);
-    return { ...progress, reasons: [...new Set(related.flatMap((each) => this.#explain(each)))] };
+    if (entry === undefined) return undefined;
+    const progress = progressOf(entry);
+    if (progress === undefined) return undefined;
+    if (progress.ready) return { ...progress, reasons: [] };
+    const reasons = this.#withDependents(entry).flatMap((each) => this.#explain(each));
+    return { ...progress, reasons: [...new Set(reasons)] };
   }
 
   /**
@@ -199,13 +203,17 @@ function explainPod({ spec, status }: Pod, latestWarning: string | undefined): s
 /** Returns nothing for a container that is healthy, or that waits for the rest of its Pod. */
 function explainContainer({ name, ready, state, lastState }: CoreV1.ContainerStatus): string[] {
   const { waiting, terminated } = state ?? {};
-  const exit = terminated ?? lastState?.terminated;
-  const detail = exit?.message === undefined ? '' : `: ${exit.message}`;
-  const exitText =
-    exit && `exit code ${exit.exitCode} (${exit.reason ?? 'unknown reason'})${detail}`;
   const isStarting = ['PodInitializing', 'ContainerCreating'].includes(waiting?.reason ?? '');
   if (ready || isStarting || terminated?.exitCode === 0) return [];
-  if (terminated !== undefined) return [`container ${name}: ${exitText ?? ''}`];
+  if (terminated !== undefined) return [`container ${name}: ${describeExit(terminated)}`];
   if (waiting === undefined) return [`container ${name}: running, but not ready`];
-  return [`container ${name}: ${waiting.reason ?? ''}: ${exitText ?? waiting.message ?? ''}`];
+  // In CrashLoopBackOff, the previous exit says more than the message about the back-off.
+  const previousExit = lastState?.terminated;
+  const detail = previousExit ? describeExit(previousExit) : (waiting.message ?? '');
+  return [`container ${name}: ${waiting.reason ?? ''}: ${detail}`];
+}
+
+function describeExit({ exitCode, reason, message }: CoreV1.ContainerStateTerminated): string {
+  const detail = message === undefined ? '' : `: ${message}`;
+  return `exit code ${exitCode} (${reason ?? 'unknown reason'})${detail}`;
 }

@@ -33,12 +33,14 @@ export async function readRequired(
   keys: readonly string[] = [],
 ): Promise<ReadonlyMap<string, Buffer>> {
   const data = await readData(kind, name);
-  const missingKey = keys.find((it) => data?.has(it) !== true);
-  const isComplete = data !== undefined && missingKey === undefined;
-  if (optional === true || isComplete) return data ?? new Map();
+  if (optional === true) return data ?? new Map();
+  const errorFor = (missing: string): OptionError =>
+    new OptionError('asPod', `the Pod needs ${missing}, which no manifest has; add it with -f`);
   const object = `${kind} ${pod.metadata.namespace ?? ''}/${name}`;
-  const missing = data === undefined ? object : `the key ${missingKey ?? ''} of ${object}`;
-  throw new OptionError('asPod', `the Pod needs ${missing}, which no manifest has; add it with -f`);
+  if (data === undefined) throw errorFor(object);
+  const missingKey = keys.find((key) => !data.has(key));
+  if (missingKey !== undefined) throw errorFor(`the key ${missingKey} of ${object}`);
+  return data;
 }
 
 interface ResourceSource {
@@ -131,11 +133,13 @@ export async function resolveVariables(
 ): Promise<Variables> {
   const { envFrom = [], env = [] } = context.container;
   const values = new Map<string, string>();
-  const lookUp = (name: string): string | undefined =>
-    // A manifest cannot replace the address of the API server.
-    isReservedVariable(name)
-      ? (serviceVariables.get(name) ?? values.get(name))
-      : (values.get(name) ?? serviceVariables.get(name));
+  // This gives the value of `$(NAME)`. The manifest's value wins over the kubelet's, except for a
+  // reserved name, so that `$(KUBERNETES_SERVICE_HOST)` cannot lead to another API server.
+  const lookUp = (name: string): string | undefined => {
+    const fromManifest = values.get(name);
+    const fromKubelet = serviceVariables.get(name);
+    return isReservedVariable(name) ? (fromKubelet ?? fromManifest) : (fromManifest ?? fromKubelet);
+  };
   for (const { prefix = '', configMapRef, secretRef } of envFrom) {
     const kind = secretRef ? 'Secret' : 'ConfigMap';
     const data = await readRequired(context, kind, secretRef ?? configMapRef ?? {});
@@ -148,7 +152,8 @@ export async function resolveVariables(
   }
   const allowed = [...values].filter(([name]) => !isReservedVariable(name));
   return {
-    // The container runtime sets HOSTNAME after the kubelet has expanded the references.
+    // `lookUp` does not see this HOSTNAME, because in a real Pod the container runtime sets it only
+    // after the kubelet has expanded the references.
     env: { HOSTNAME: context.pod.metadata.name, ...Object.fromEntries(allowed) },
     expand: (text) => expand(text, lookUp),
   };
@@ -173,6 +178,15 @@ export function containerArguments(
   return withoutFlags(wordsAfterControllerName(command, args), [...clusterFlags, ...overridden]);
 }
 
+/**
+ * Removes the words that name the controller. Each of these containers gives `--debug`:
+ *
+ *   command               args
+ *   (none)                --debug
+ *   /manager --debug      (none)
+ *   python3 -m operator   --debug
+ *   python3               main.py --debug
+ */
 function wordsAfterControllerName(command: readonly string[], args: readonly string[]): string[] {
   const [program, ...rest] = command;
   if (program === undefined) return [...args];
@@ -194,11 +208,13 @@ const flagNameOf = (word: string): string | undefined => /^--?([a-z][^=]*)/i.exe
 
 /** Removes the named flags with their values, in both forms: `--master=URL` and `--master URL`. */
 export function withoutFlags(words: readonly string[], names: readonly string[]): string[] {
-  const isRemovedFlag = (word = ''): boolean => names.includes(flagNameOf(word) ?? '');
+  const isRemovedFlag = (word: string): boolean => names.includes(flagNameOf(word) ?? '');
   return words.filter((word, index) => {
+    if (isRemovedFlag(word)) return false;
+    // In `--master URL`, the value is a word of its own, which goes with its flag.
     const previous = words[index - 1] ?? '';
-    const isRemovedValue =
-      !word.startsWith('-') && !previous.includes('=') && isRemovedFlag(previous);
-    return !isRemovedFlag(word) && !isRemovedValue;
+    const followsFlagWithoutValue = isRemovedFlag(previous) && !previous.includes('=');
+    const isRemovedValue = followsFlagWithoutValue && !word.startsWith('-');
+    return !isRemovedValue;
   });
 }

@@ -49,6 +49,36 @@ export interface GitOpsFacts {
   readonly problems?: readonly TryProblem[];
 }
 
+/** Reduces a problem to a note if unrendered sources may provide everything that it lacks. */
+export const unrenderedSourceAssumption: Assumption<TryProblem, GitOpsFacts> = {
+  name: 'unrendered-source-provides',
+  explain: (problem, facts) => {
+    // A workload that is not ready names no missing object, so the problems that block its Pods
+    // are judged in its place. If there are none, it has another cause, and stays a finding.
+    const problemsToExcuse =
+      problem.rule === 'workload-not-ready' ? findBlockingProblems(problem, facts) : [problem];
+    const providers = problemsToExcuse.map((it) => findProvider(it, facts));
+    const isEverythingProvided = providers.every((provider) => provider !== undefined);
+    const [first] = providers;
+    if (first === undefined || !isEverythingProvided) return undefined;
+    return `${describeObject(first.object)}, which was not rendered, delivers what is missing`;
+  },
+};
+
+/**
+ * The rules for missing objects that always keep a simulated Pod from starting. A missing Secret or
+ * ConfigMap does so only with --simulation-strict.
+ */
+const blockingRules = ['missing-service-account', 'missing-claim'];
+
+/** Returns the problems of the same workload that keep its Pods from starting. */
+function findBlockingProblems(notReady: TryProblem, { problems = [] }: GitOpsFacts): TryProblem[] {
+  const workload = describeObject(notReady.object);
+  return problems.filter(
+    ({ rule, object }) => blockingRules.includes(rule) && describeObject(object) === workload,
+  );
+}
+
 /**
  * Returns an unrendered source that may contain the object or the Pods that a problem reports as
  * missing. Returns undefined if the reference looks like a mistake, such as a typo.
@@ -57,41 +87,27 @@ function findProvider(
   { cause }: TryProblem,
   { notRendered = [] }: GitOpsFacts,
 ): Omission | undefined {
-  // A source that targets this very namespace is preferred to one that only may do so.
-  const findSourceFor = (namespace: string | undefined): Omission | undefined =>
-    notRendered.find(({ targetNamespace }) => targetNamespace === namespace) ??
-    notRendered.find(({ targetNamespace }) => targetNamespace === '' || namespace === undefined);
   if (notRendered.length === 0) return undefined;
   if (cause?.type === 'no-matching-pod')
-    return cause.isTypo ? undefined : findSourceFor(cause.subject.namespace);
+    return cause.isTypo ? undefined : findSourceFor(cause.subject.namespace, notRendered);
   if (cause?.type !== 'missing-object') return undefined;
+  // The `subject`, such as a Deployment, refers to the missing `target`, such as a Secret.
   const { subject, target } = cause;
+  // An object that has existed at some time in this run did not come from an unrendered source.
   const hasEverExisted =
     subject.history.named(target.kind, target.namespace, target.name).length > 0;
   const isTypo = findSimilarName(target.name, candidateNames(subject, target)) !== undefined;
-  return hasEverExisted || isTypo ? undefined : findSourceFor(target.namespace);
+  return hasEverExisted || isTypo ? undefined : findSourceFor(target.namespace, notRendered);
 }
 
-/**
- * The rules for missing objects that always keep a simulated Pod from starting. A missing Secret or
- * ConfigMap does so only with --simulation-strict.
- */
-const blockingRules = ['missing-service-account', 'missing-claim'];
-
-/**
- * Reduces a problem to a note if an unrendered source may provide what is missing. A workload that
- * is not ready is excused only if that holds for everything that blocks its Pods.
- */
-export const unrenderedSourceAssumption: Assumption<TryProblem, GitOpsFacts> = {
-  name: 'unrendered-source-provides',
-  explain: (problem, facts) => {
-    const isBlocking = ({ rule, object }: TryProblem): boolean =>
-      blockingRules.includes(rule) && describeObject(object) === describeObject(problem.object);
-    const problemsToExcuse =
-      problem.rule === 'workload-not-ready' ? (facts.problems ?? []).filter(isBlocking) : [problem];
-    const providers = problemsToExcuse.map((it) => findProvider(it, facts));
-    const [first] = providers;
-    if (first === undefined || providers.includes(undefined)) return undefined;
-    return `${describeObject(first.object)}, which was not rendered, delivers what is missing`;
-  },
-};
+/** Returns a source that may deliver objects to the namespace. */
+function findSourceFor(
+  namespace: string | undefined,
+  sources: readonly Omission[],
+): Omission | undefined {
+  // Any source may deliver a cluster-scoped object.
+  if (namespace === undefined) return sources[0];
+  const forThisNamespace = sources.find(({ targetNamespace }) => targetNamespace === namespace);
+  const forAnyNamespace = sources.find(({ targetNamespace }) => targetNamespace === '');
+  return forThisNamespace ?? forAnyNamespace;
+}

@@ -53,14 +53,18 @@ function enclosingFieldsOf(use: Use, write: Write): Use[] {
   return write.uses.filter((other) => {
     // A feature with a `value` is about certain values of a field, and so encloses nothing.
     const isAboutValue = other.feature.value !== undefined;
+    // With the same path, `other` is the field, and `use` may be about the value in it.
     const containsUse = other.path === use.path || isWithin(use.path, other.path);
     return other !== use && !isAboutValue && containsUse;
   });
 }
 
 /**
- * Returns what the release does with one use as a part of its write. In contrast,
- * `release.effectOf` judges a feature alone, and gives `unknown` for a field that its schema lacks.
+ * Returns what the release does with one use as a part of its write.
+ *
+ * It starts from `release.effectOf`, which judges a feature alone and has a fourth result: `unknown`,
+ * for a field that the release's schema lacks. The rest of the write can change the outcome. For
+ * example, if the release drops `spec.a`, it never gets to reject a value in `spec.a.b`.
  */
 function effectInWrite(use: Use, write: Write, release: Release): Effect {
   const ownEffect = release.effectOf(use.feature);
@@ -75,8 +79,9 @@ function effectInWrite(use: Use, write: Write, release: Release): Effect {
   if (use.content === 'empty') return 'keeps';
   // A field that is removed takes its contents with it, so they are never validated.
   if (isInUnknownField || enclosingEffects.includes('drops')) return 'drops';
-  const isInvalidWithoutField = use.feature.isNeeded === true;
-  return ownEffect === 'rejects' || isInvalidWithoutField ? 'rejects' : 'drops';
+  if (ownEffect === 'rejects') return 'rejects';
+  // The field itself is removed, and validation then fails if the object needs it.
+  return use.feature.isNeeded === true ? 'rejects' : 'drops';
 }
 
 /**
@@ -91,6 +96,7 @@ function firstKeepingRelease(feature: Feature): string | undefined {
 /** A use that a release does not keep. */
 interface AffectedUse extends Use {
   readonly effect: Difference['effect'];
+  /** Undefined if even the newest release needs a feature gate. */
   readonly neededRelease: string | undefined;
 }
 
@@ -100,14 +106,16 @@ function findAffectedUses(write: Write, release: Release): AffectedUse[] {
     if (effect === 'keeps') return [];
     return [{ ...use, effect, neededRelease: firstKeepingRelease(use.feature) }];
   });
-  // The fields of an object whose kind is not served are of no interest.
+  // A feature with a `kind` stands for that whole kind. If the release does not serve it, the
+  // object's fields are of no interest.
   const unservedKinds = affected.filter(({ feature }) => feature.kind !== undefined);
   return unservedKinds.length > 0 ? unservedKinds : affected;
 }
 
 /**
  * Whether reporting `parent` is enough: it encloses `use`, needs the same release, and has an
- * effect that is at least as severe.
+ * effect that is at least as severe. For example, `1.32 drops spec.a; it needs 1.33` makes the same
+ * message about `spec.a.b` redundant.
  */
 const isCoveredBy = (use: AffectedUse, parent: AffectedUse): boolean =>
   (use.effect === parent.effect || parent.effect === 'rejects') &&
@@ -119,6 +127,8 @@ function describeRequirement({ neededRelease, feature }: AffectedUse, release: R
   if (neededRelease !== undefined) return neededRelease;
   // No release has the feature by default. `since` is the first one that has it behind a gate.
   const firstMinor = feature.since ?? 0;
+  // That release is named only if it is newer than both the checked one and the one that frontdesk
+  // serves by default.
   const needsNewerRelease = firstMinor > Math.max(release.minor, defaultMinor);
   return needsNewerRelease ? `1.${firstMinor} and a feature gate` : 'a feature gate';
 }
@@ -144,7 +154,9 @@ export function findDifferences(write: Write, releaseName: string): Difference[]
   return [...usesByFeature.values()].flatMap((uses) => {
     // The message names one use of the feature, preferably one whose value changes behavior.
     const use = uses.find(({ content }) => content === 'effective') ?? uses[0];
-    if (use === undefined || affected.some((parent) => isCoveredBy(use, parent))) return [];
+    if (use === undefined) return [];
+    const isRedundant = affected.some((parent) => isCoveredBy(use, parent));
+    if (isRedundant) return [];
     return {
       object: write.object,
       effect: use.effect,
