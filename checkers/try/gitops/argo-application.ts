@@ -110,18 +110,20 @@ const helmOptions = [
  */
 function resolveValuesFile(
   file: string,
-  chart: string,
+  { chart, isOptional }: { readonly chart: string; readonly isOptional: boolean },
   application: KubeObject,
   { repository }: GitOpsContext,
 ): string {
   if (isUrl(file)) throw new NotRendered(`its values file ${withoutCredentials(file)} is remote`);
   if (file.includes('*')) throw new NotRendered(`the pattern ${file} is not evaluated`);
   const [, ref, path = ''] = /^\$([^/]+)\/(.*)/.exec(file) ?? [];
-  if (ref !== undefined) {
-    const source = sourcesOf(application).find((it) => it['ref'] === ref);
-    if (source !== undefined) return repository.locate(gitSourceOf(source), path).path;
-  }
-  return join(file.startsWith('/') ? repository.root : chart, file);
+  const source = sourcesOf(application).find((it) => ref !== undefined && it['ref'] === ref);
+  if (source === undefined) return join(file.startsWith('/') ? repository.root : chart, file);
+  const git = gitSourceOf(source);
+  // `locate` rejects a missing path, so for an absent optional file it checks only the source.
+  if (isOptional && !existsSync(join(repository.root, path)))
+    return join(repository.locate(git, '.').path, path);
+  return repository.locate(git, path).path;
 }
 
 /** Argo CD runs `helm template`, and applies the objects itself. */
@@ -146,14 +148,15 @@ async function renderChart(
     getBool(helm, 'skipCrds') && '--skip-crds',
     getBool(helm, 'skipSchemaValidation') && '--skip-schema-validation',
   ];
+  const skipsMissingFiles = getBool(helm, 'ignoreMissingValueFiles');
   const request = {
     name: getString(helm, 'releaseName') || getString(application, 'metadata', 'name'),
     namespace: targetNamespaceOf(application) || 'default',
     path,
     files: getStrings(helm, 'valueFiles').map((it) =>
-      resolveValuesFile(it, path, application, context),
+      resolveValuesFile(it, { chart: path, isOptional: skipsMissingFiles }, application, context),
     ),
-    skipsMissingFiles: getBool(helm, 'ignoreMissingValueFiles'),
+    skipsMissingFiles,
     texts: inlineValues === '' ? [] : [inlineValues],
     set: parameters.filter((it) => !isForcedString(it)).map(toAssignment),
     setString: parameters.filter(isForcedString).map(toAssignment),

@@ -74,14 +74,13 @@ function findGeneratedArtifact(
   if (generator === undefined)
     throw new NotRendered(`its source, ExternalArtifact "${name}", is not in the project`);
   const root = findCommonRoot(getObjects(artifactOf(generator), 'copy'));
-  // Each source of a valid generator has an alias, so copies without a common root match no source.
   const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === root?.alias);
-  if (source === undefined || source['kind'] === 'ExternalArtifact')
+  if (root === undefined || source === undefined || source['kind'] === 'ExternalArtifact')
     throw new NotRendered(
       `ArtifactGenerator ${generator.metadata.name ?? ''} rearranges its files`,
     );
   const { git } = findArtifact(source, generator, context);
-  return { git, prefix: root?.directory ?? '' };
+  return { git, prefix: root.directory };
 }
 
 /**

@@ -478,6 +478,25 @@ describe('try with Argo CD', () => {
     timeoutMs,
   );
 
+  it.each([
+    [true, [], ['shop/shop-xxx']],
+    [false, ['missing-path'], []],
+  ])(
+    'skips a missing values file of another source only with ignoreMissingValueFiles (%s)',
+    async (ignoreMissingValueFiles, rules, names) => {
+      const helm = { valueFiles: ['$values/prod.yaml'], ignoreMissingValueFiles };
+      const sources = [
+        { repoURL: url, ref: 'values' },
+        { repoURL: url, path: 'chart', helm },
+      ];
+      enterRepository({ ...remote, ...chart, 'app.yaml': application('shop', {}, { sources }) });
+      const report = await install('app.yaml');
+      expect(report.findings.map(({ rule }) => rule)).toEqual(rules);
+      expect(namesOf(report, 'ConfigMap')).toEqual(names);
+    },
+    timeoutMs,
+  );
+
   it(
     'creates a namespace whose name starts with kube-, but no system namespace',
     async () => {
