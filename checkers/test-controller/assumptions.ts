@@ -8,7 +8,7 @@
 //
 // The rules mostly look at a difference's `type`, which difference.ts defines:
 //
-//   field     A field has another value.        count     Another number of objects exists.
+//   field     A field has another value.        count     The number of objects differs.
 //   surplus   More objects were created.        changes   A random value was generated again.
 //   write     A write followed a restart.       command   An additional command ran in a Pod.
 //
@@ -19,7 +19,12 @@
 // docs/reference/controller-faults.md describes the faults.
 import { applyAssumptions, type Assumption } from '../assumptions.js';
 import type { NoteType, WarningType } from './acceptance.js';
-import { isEmptyAgainstUnset, isPermanent, type Difference, type Subject } from './difference.js';
+import {
+  isEmptyAgainstUnset,
+  isIrreversible,
+  type Difference,
+  type Subject,
+} from './difference.js';
 import type { RunType } from './fault-types.js';
 import { isStatusPath, valueAt } from './flatten.js';
 import { countExisting, groupOf, isGeneratedKey, isPod, type State } from './state.js';
@@ -101,8 +106,8 @@ const noteRules: readonly NoteRule[] = [
   {
     name: 'deleted-owner',
     reason: 'the controller saw a dependent disappear before it saw that the owner was gone',
-    // More objects were created than in the clean runs. `excess` counts them, but leaves out those
-    // created after their owner's deletion and then garbage-collected. Here, that is all of them.
+    // More objects were created than in the clean runs. Those that were created after their owner's
+    // deletion, and then garbage-collected, are harmless. `excess` is the number of the others.
     applies: ({ type, excess = 0 }) => type === 'surplus' && excess <= 0,
   },
   {
@@ -298,16 +303,16 @@ function isHarmlessRepetition(
 function dependsOnHistory(difference: Difference, { span }: Circumstances): boolean {
   if (span === undefined) return false;
   const { type, field = '', side } = difference;
-  // A permanent difference, such as `surplus`, is in what the controller did on the way, and not in
-  // the final state.
-  if (isPermanent(difference)) return true;
+  // An irreversible difference, such as an additional creation, concerns the controller's actions.
+  // Those may differ if it never saw the first step.
+  if (isIrreversible(difference)) return true;
   // A status or an annotation often counts generations, or records the last transition.
   if (isStatusPath(field) || /metadata\.annotations\b/.test(field)) return true;
   // The deletion may have come before the controller acted on the first step. An object that
   // outlives the deletion then has a field's older value, or lacks the field.
   if (span.endsWithDeletion) return type === 'field' && side !== 'extra';
   if (span.startsWithCreation) return isKeptFromFirstStep(difference, span);
-  // What is missing may be a result of the first step's value, which the controller never saw.
+  // A missing field or object may result from the first step's value, which the controller never saw.
   return span.isOverwritten && side === 'missing';
 }
 

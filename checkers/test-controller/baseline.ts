@@ -20,7 +20,7 @@ import type { Scenario } from './scenario.js';
 import { groupOf, type State } from './state.js';
 import { findConstants, type Constants } from './varying-text.js';
 
-/** What a step took: the time in which the controller was idle, and the number of its writes. */
+/** The controller's idle time and its number of writes in one step. */
 type Cost = Pick<Checkpoint, 'idleMs' | 'writeCount'>;
 
 /** Steps are identified by their index in `Scenario.steps`. */

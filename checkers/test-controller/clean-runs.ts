@@ -61,7 +61,7 @@ export class CleanRuns {
   /** Those that `addLongRun` has already added to the baseline. */
   readonly #addedLongRuns = new Set<LongRun>();
   #finishedCount = 0;
-  /** What the first interrupted run was waiting for, kept for `explainSpentBudget`. */
+  /** The cause of the first interrupted run's wait, kept for `explainSpentBudget`. */
   #interruptedStep: Explanation | undefined;
 
   constructor(deps: CleanRunsDeps) {

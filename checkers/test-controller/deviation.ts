@@ -2,14 +2,14 @@
 // than in the clean runs, which have none. For example, a Secret is still missing 70 s after a crash.
 // It is reported only once further runs have confirmed it; see confirmation.ts.
 //
-// A difference is either "correctable", like that missing Secret, or "permanent", like a duplicate
-// Job, whose creation the controller cannot undo. After each step, a run waits until the timeout for
+// A difference is either "correctable", like that missing Secret, or "irreversible", like a duplicate
+// Job, whose creation the controller cannot undo. After each step, a run waits up to the timeout for
 // the controller to repair the correctable ones. Independently of that, each difference has a
 // severity: an error fails the test, and a warning does not.
 import type { Classification, Remark } from './assumptions.js';
 import {
   isCorrectable,
-  isPermanent,
+  isIrreversible,
   messagesOf,
   type Difference,
   type Subject,
@@ -84,8 +84,8 @@ export function createDeviation(input: DeviationInput): Deviation {
   const differences = describeDifferences(shown, input);
   const additionalObjects = shown.filter((it) => it.type === 'surplus').map((it) => it.object);
   // The wait has ended before the timeout if its last phase was `quiet` (the controller had only
-  // paused), or if there is a permanent error, which no waiting would repair.
-  const hasEndedEarly = observation.phase === 'quiet' || observation.errors.some(isPermanent);
+  // paused), or if there is an irreversible error, which no waiting would repair.
+  const hasEndedEarly = observation.phase === 'quiet' || observation.errors.some(isIrreversible);
   const deviation: Deviation = {
     ...createSuspicion(stepIndex, observation),
     type,
@@ -106,7 +106,7 @@ function describeDifferences(shown: readonly Difference[], input: DeviationInput
   if (input.type !== 'never-at-rest') return messagesOf(shown);
   // The controller keeps writing, so the correctable differences depend on the moment at which the
   // wait ended. Its writes are shown in their place.
-  return [...messagesOf(shown.filter(isPermanent)), ...input.summarizeNotableRequests()];
+  return [...messagesOf(shown.filter(isIrreversible)), ...input.summarizeNotableRequests()];
 }
 
 /**
@@ -125,9 +125,9 @@ function recheck(
   // They must also be of the kind that ended the wait. Suppose that a duplicate Job ended it early,
   // while a Secret was still missing. If the new clean run explains the Job, the Secret proves
   // nothing, because the controller has not had the time to create it.
-  const hadPermanentError = observation.errors.some(isPermanent);
-  const stillDeviates = hadPermanentError
-    ? remaining.some(isPermanent)
+  const hadIrreversibleError = observation.errors.some(isIrreversible);
+  const stillDeviates = hadIrreversibleError
+    ? remaining.some(isIrreversible)
     : remaining.some(isCorrectable);
   if (!stillDeviates) return undefined;
   const shown = selectShown(errors, warningDifferences);

@@ -1,7 +1,7 @@
 // The ways in which a run with a fault can differ from the clean runs, which perform the same steps
 // without one. An example is the `field` difference `Deployment default/web: spec.replicas is 1,
-// expected 3`. A run waits for the controller to repair a correctable difference, but not for a
-// permanent one.
+// expected 3`. A run waits for the controller to repair a correctable difference, but not for an
+// irreversible one.
 
 /** These describe the present state, which the controller can still correct. */
 const correctableTypes = [
@@ -18,7 +18,7 @@ const correctableTypes = [
 ] as const;
 
 /** These describe what the controller has done, and cannot undo. */
-type PermanentType =
+type IrreversibleType =
   /** More objects have been created. */
   | 'surplus'
   /** A field with a random value, such as a password, has been generated more often. */
@@ -30,7 +30,7 @@ type PermanentType =
   /** The controller ran a command in a Pod that it ran in no clean run. */
   | 'command';
 
-export type DifferenceType = (typeof correctableTypes)[number] | PermanentType;
+export type DifferenceType = (typeof correctableTypes)[number] | IrreversibleType;
 
 /** The object and the field that differ, without the values. */
 export interface Subject {
@@ -64,7 +64,7 @@ export const messagesOf = (differences: readonly Difference[]): string[] =>
 export const isCorrectable = ({ type }: Difference): boolean =>
   correctableTypes.some((correctable) => correctable === type);
 
-export const isPermanent = (difference: Difference): boolean => !isCorrectable(difference);
+export const isIrreversible = (difference: Difference): boolean => !isCorrectable(difference);
 
 /** Whether one side of a field is unset, and the other an empty map or list. */
 export const isEmptyAgainstUnset = ({ values }: Difference): boolean =>

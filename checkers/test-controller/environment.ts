@@ -76,7 +76,8 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     const controls = cluster.testControls;
     assert(controls);
     for (const rule of scenario.exec) controls.scriptExec(rule);
-    // With --as-pod, `launch` adds the container's arguments and variables to a command.
+    // With --as-pod, the manifests create the controller's Pod. `launch` adds that Pod's arguments
+    // and variables to a command.
     const launch = await installSetup(cluster, settings, objects, standIn);
     const { user, kubeconfig, stepKubeconfig, certDir } = await saveCredentials(
       cluster,

@@ -51,7 +51,7 @@ export function withoutStackFrames(lines: readonly string[]): string[] {
     const isGoFunction = isGoLocation(lines[index + 1]);
     if (isGoFunction) return false;
     if (isGoLocation(line)) return !isGoLocation(lines[index - 2]);
-    // Of consecutive `at` lines, the first is the innermost frame.
+    // The first of consecutive `at` lines is the innermost frame.
     if (isAtFrame(line)) return !isAtFrame(previous);
     // A frame of Python has the location, the line of source, and perhaps marks such as `~~^^`.
     const isPythonSource = /^\s/.test(line) && isPythonLocation(previous);

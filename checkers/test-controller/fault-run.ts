@@ -117,7 +117,7 @@ export class FaultRun {
         deviation = await this.#waitForVerdict(stepIndex, step, noFault);
       }
       if (deviation !== undefined) return deviation;
-      // What the fault has injected into the API server must not affect the next step.
+      // The fault's rules in the API server must not affect the next step.
       for (const rule of run.environment.controls.faults()) rule.remove();
     }
     return undefined;

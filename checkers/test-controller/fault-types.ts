@@ -33,7 +33,7 @@ export type FaultType =
   | (typeof additionalFaultTypes)[number]
   /** --upgrade-from selects this one, because it needs an old version of the controller. */
   | 'upgrade'
-  /** Of many similar writes, only a sample gets faults unless this is selected. */
+  /** Only a sample of many similar writes gets faults unless this is selected. */
   | 'every-write';
 
 /**
@@ -56,5 +56,5 @@ export const defaultFaultTypes: readonly FaultType[] = [
   ...writeFaultTypes,
   ...stepFaultTypes.filter((type) => type !== 'watch-stall'),
 ];
-/** What `--faults all` selects: everything but `watch-stall`, `upgrade` and `every-write`. */
+/** `--faults all` selects everything but `watch-stall`, `upgrade` and `every-write`. */
 export const allFaultTypes: readonly FaultType[] = [...defaultFaultTypes, ...additionalFaultTypes];

@@ -24,12 +24,12 @@ export interface ObjectHistory extends GroupKind {
   readonly kindName: string;
   readonly latest: KubeObject;
   readonly exists: boolean;
-  /** Whether it was created during the current step. */
+  /** Whether the object was created during the current step. */
   readonly isNew: boolean;
   /** Whether the controller or a step has written it. Only such objects are compared. */
   readonly isTouched: boolean;
   readonly isCreatedByController: boolean;
-  /** Whether it was created after the deletion of its owner. */
+  /** Whether the object was created after the deletion of its owner. */
   readonly hadDeletedOwner: boolean;
   /** Whether its status is compared. It is not if only built-in controllers write it. */
   readonly hasOwnStatus: boolean;

@@ -36,7 +36,7 @@ const apiVersion = 'rbac.authorization.k8s.io/v1';
 const rbacResourceOf = ({ resource, subresource }: RequestRecord): string =>
   subresource === '' ? resource : `${resource}/${subresource}`;
 
-/** What to report about a request. A finding fails the test, and a note by default does not. */
+/** The verdict on a request. A finding fails the test, and a note by default does not. */
 export type Denial =
   | { readonly type: 'none' }
   | { readonly type: 'finding'; readonly permission: string }

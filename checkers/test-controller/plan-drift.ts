@@ -45,7 +45,7 @@ function planDriftOf(point: WritePoint, context: StepContext): PlannedRun[] {
       idSuffix: point.path.replace(/^\w+/, verb),
       description: `another client ${verb}s ${key} when the step is finished`,
       drift: { key, ...change },
-      // Of many similar writes, only a sample is tested by default.
+      // Only a sample of many similar writes is tested by default.
       isSampledOut: writes.sampledOut.has(point),
     });
   // An edit would always pass if its field is not compared.

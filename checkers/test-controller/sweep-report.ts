@@ -71,7 +71,7 @@ function decideResult(
   return runs.some(({ result }) => result === 'inconclusive') ? 'inconclusive' : 'passed';
 }
 
-/** Of many similar writes, as to `shard-0` to `shard-99`, only three get faults by default. */
+/** Only three of many similar writes, as to `shard-0` to `shard-99`, get faults by default. */
 function addSamplingNote(results: Results, runs: readonly SweepRun[]): void {
   const omitted = runs.filter(({ sampledOut }) => sampledOut === true);
   const [example] = omitted;

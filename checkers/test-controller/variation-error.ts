@@ -12,7 +12,7 @@ interface Variation {
   readonly summary: string;
   /** A line of text for each difference. */
   readonly differences: readonly string[];
-  /** What differs: each is an object, or one field of an object. */
+  /** The objects or fields that differ. */
   readonly subjects: readonly Subject[];
 }
 

@@ -76,7 +76,7 @@ export type StepVerdict =
   | { readonly type: 'finding'; readonly finding: ControllerFindingType };
 
 /** Pairs each type of difference that cannot be undone with its finding, the most telling first. */
-const permanentFindings = [
+const irreversibleFindings = [
   { differenceType: 'write', findingType: 'writes-after-restart' },
   { differenceType: 'replaced', findingType: 'replaced-in-upgrade' },
   { differenceType: 'surplus', findingType: 'extra-creations' },
@@ -99,7 +99,7 @@ export function judgeStep(observation: Observation): StepVerdict {
     return { type: hasTimedOut || hasFinishedWithoutFault ? 'never-fired' : 'wait' };
   }
   if (phase === 'write-loop') return finding('never-at-rest');
-  for (const { differenceType, findingType } of permanentFindings)
+  for (const { differenceType, findingType } of irreversibleFindings)
     if (errors.some(({ type }) => type === differenceType)) return finding(findingType);
   if (isStateAsExpected && controller === 'ready') return { type: 'passed' };
   if (!hasTimedOut) return { type: 'wait' };

@@ -95,7 +95,10 @@ export class Origins {
 
   /** Returns the patterns in the ignore annotations of a problem's object and of its target. */
   patternsOf({ object, target }: Pick<TryProblem, 'object' | 'target'>): IgnorePattern[] {
-    const manifests = [object && this.manifestOf(object), this.#findOrigin(target)?.manifest];
+    const manifests = [
+      object && this.findOwnOrOwnersManifest(object),
+      this.#findOrigin(target)?.manifest,
+    ];
     return manifests.flatMap((manifest) => readIgnoreAnnotation(manifest).patterns);
   }
 
@@ -103,18 +106,18 @@ export class Origins {
    * Returns the manifest of the object or of its owner, or else the stored object. The manifest
    * comes first, because the server may have rejected it.
    */
-  manifestOf(object: ObjectName): KubeObject | undefined {
-    return this.#findOwnOrOwnersOrigin(object)?.manifest ?? this.#ownerOf(object)?.object;
+  findOwnOrOwnersManifest(object: ObjectName): KubeObject | undefined {
+    return this.#findOwnOrOwnersOrigin(object)?.manifest ?? this.#findSelfOrOwner(object)?.object;
   }
 
   #findOwnOrOwnersOrigin(object: ObjectName): Origin | undefined {
     const own = this.#findOrigin(object);
     if (own !== undefined) return own;
-    const owner = this.#ownerOf(object);
+    const owner = this.#findSelfOrOwner(object);
     return owner && this.#findOrigin(nameOf(owner));
   }
 
-  /** Returns the newest origin. A `Target`, which a reference names, matches in any API group. */
+  /** Returns the newest origin. A `Target` has no `apiVersion`, so it matches in any API group. */
   #findOrigin(object: ObjectName | Target | undefined): Origin | undefined {
     if (object === undefined) return undefined;
     const isSameGroup = ({ manifest }: Origin): boolean =>
@@ -126,7 +129,7 @@ export class Origins {
   }
 
   /** Returns the user's object that is or controls this one, such as the Deployment of a Pod. */
-  #ownerOf(object: ObjectName): Entry | undefined {
+  #findSelfOrOwner(object: ObjectName): Entry | undefined {
     const entryByUid = (uid: string): Entry | undefined => {
       const record = this.#recorder.get(uid);
       return record && toEntry(record);

@@ -54,6 +54,7 @@ export function isExplained(error: StepError, causes: FailureCauses): boolean {
     case 'helm':
       return explainsHelmError(error.fullText, causes);
     case 'unspecific':
+      // The tool has named no object, as when it was stopped while waiting for a failed hook.
       return causes.failedHooks.length > 0;
   }
 }
@@ -79,7 +80,7 @@ function findSource(
  */
 function reportInvalidAnnotations(trial: Trial, problems: readonly TryProblem[]): void {
   for (const { object } of problems) {
-    const manifest = object && trial.origins.manifestOf(object);
+    const manifest = object && trial.origins.findOwnOrOwnersManifest(object);
     const invalid = readIgnoreAnnotation(manifest).problems;
     trial.report(invalid.map((problem) => ({ ...problem, object })));
   }
@@ -108,7 +109,8 @@ export async function runStep(
   version: 'old' | 'current' = 'current',
 ): Promise<StepEnd> {
   const sinceMs = trial.clock.monotonic();
-  // The run has waited for the cluster before each step. The checks of webhooks need those times.
+  // The cluster has settled before each step, so a webhook of an earlier step has had time to become
+  // ready. The rule `webhook-not-ready` uses these times to tell.
   trial.settledTimesMs.push(sinceMs);
   const result = await step(trial);
   if (result.ok) return 'succeeded';

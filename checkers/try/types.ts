@@ -117,7 +117,7 @@ export interface TryWorkload extends ObjectName, Readiness {
  */
 export interface LowestRelease {
   readonly release: string;
-  /** What the release before it would do. Undefined for the oldest release that is checked. */
+  /** The problem in the preceding release. Undefined for the oldest release that is checked. */
   readonly reason: string | undefined;
 }
 
@@ -127,7 +127,7 @@ export interface TryPhaseResult {
   readonly result: 'passed' | 'failed' | 'skipped';
 }
 
-/** What an upgrade has done. */
+/** The effects of an upgrade. */
 export interface TryChanges {
   /** The workloads whose Pods were replaced. */
   readonly restarted: readonly ObjectName[];

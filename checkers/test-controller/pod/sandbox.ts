@@ -140,7 +140,7 @@ function showEntry(directory: string, entry: Dirent, options: SandboxOptions): s
   const path = join(directory, entry.name);
   // The sandbox has its own /proc.
   if (path === '/proc') return [];
-  // A link is created anew, except in /tmp. The sandbox's /tmp is kept when the controller restarts,
+  // A link is created again, except in /tmp. The sandbox's /tmp is kept when the controller restarts,
   // so `--symlink` would find the link of the previous start. There, a link is bound like a file.
   if (entry.isSymbolicLink() && directory !== '/tmp')
     return ['--symlink', readlinkSync(path), path];

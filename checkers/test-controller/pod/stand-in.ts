@@ -30,7 +30,7 @@ interface ContainerInput {
   readonly argumentsFor: (command: readonly string[]) => string[];
 }
 
-/** What starts a command in the container's place. */
+/** The means to start a command in the container's place. */
 export interface Launch {
   /** The variables to add to the environment. */
   readonly env: Readonly<Record<string, string>>;

@@ -42,7 +42,7 @@ export class GitOpsState {
   }
 }
 
-/** What `unrenderedSourceAssumption` needs to know about the run. */
+/** The facts about the run that `unrenderedSourceAssumption` needs. */
 export interface GitOpsFacts {
   readonly notRendered?: readonly Omission[];
   /** All problems that are being judged. */

@@ -113,7 +113,7 @@ export class HelmRelease {
   readonly #workspace: Workspace;
   /** Finds the user's file for a template that Helm names. */
   readonly #templates: TemplateFiles;
-  /** What the templates look up in `.Capabilities.APIVersions`. */
+  /** The APIs that the templates look up in `.Capabilities.APIVersions`. */
   readonly #askedApis: AskedApis;
   readonly #namespace: string | undefined;
 

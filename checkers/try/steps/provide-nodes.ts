@@ -125,6 +125,7 @@ async function addNodes(
     const nodeNumber = nodes.length + addedCount + 1;
     const node = buildNode(nodeNumber, new Date(trial.clock.now()).toISOString());
     const labels = labelsThatFit(term, { labels: labelsOf(node), position }, initialLabels);
+    // No labels fit a term that has a typo or contradicts itself.
     if (labels === undefined) return false;
     // The annotations of `buildNode` are dropped, or the simulation would take the Node for one of
     // its own, and remove it as surplus.

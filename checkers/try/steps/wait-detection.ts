@@ -46,7 +46,7 @@ export interface WaitState {
   readonly wait: Wait;
 }
 
-/** What drive.ts has observed in one pass of its loop. */
+/** The observations of drive.ts in one pass of its loop. */
 export interface Poll {
   /** The time of a monotonic clock. */
   readonly nowMs: number;
