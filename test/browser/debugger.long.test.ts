@@ -113,8 +113,10 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
   it('hides Lease renewals and Events until they are asked for', async () => {
     const lease = { metadata: { name: 'lock' }, spec: { holderIdentity: 'a' } };
     await operator.post(leases, lease);
-    for (let n = 0; n < 30; n++)
+    for (let n = 0; n < 30; n++) {
       await operator.patch(`${leases}/lock`, 'merge', { spec: { leaseTransitions: n } });
+      if (n === 15) await stranger.get(configMaps);
+    }
     await operator.post(configMaps, { metadata: { name: 'last' } });
     await ui.row('last').waitFor();
     const dots = () =>
@@ -124,6 +126,8 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     await rows().getByText('default/last').waitFor();
     expect(await rows().getByText('Lease').count()).toBe(0);
     await ui.page.getByLabel('Leases, Events, discovery').check();
+    // Another user's request, such as the Node's heartbeat, splits the group of patches.
+    await ui.page.getByLabel('User', { exact: true }).selectOption('widget-operator');
     await rows().getByText('30 x patch Lease').waitFor();
   });
 
