@@ -11,7 +11,7 @@
 // at the suspicion, while the attempt is still waiting.
 import type { Exit } from './controller-process.js';
 import type { Deviation, Suspicion } from './deviation.js';
-import { NeverFiredError, NotApplicableError } from './fault-context.js';
+import { NeverFiredError, NotApplicableError, OptionalWriteError } from './fault-context.js';
 import { targetsLaterWrite, type PlannedRun } from './planned-run.js';
 import { InconclusiveError } from './settings.js';
 import { VariationError } from './variation-error.js';
@@ -117,10 +117,13 @@ export class Confirmation {
       const decision = await this.#attempt(context);
       if (decision.result !== 'undecided') return decision;
     }
-    // How often a controller writes the same object depends on timing. If the fault was planned for
-    // a second or later write that never came, it does not apply.
-    const wasNotSent = targetsLaterWrite(planned) && context.lastError instanceof NeverFiredError;
-    return judgementOf(wasNotSent ? 'not-applicable' : 'inconclusive', context.lastError);
+    // Some writes depend on timing, although all clean runs happened to send them: a repeated write
+    // to one object, or a write that the step's result does not need. If such a write never came,
+    // its fault does not apply, and the report lists it as not checked.
+    const { lastError } = context;
+    const missedLaterWrite = targetsLaterWrite(planned) && lastError instanceof NeverFiredError;
+    const dependsOnTiming = missedLaterWrite || lastError instanceof OptionalWriteError;
+    return judgementOf(dependsOnTiming ? 'not-applicable' : 'inconclusive', lastError);
   }
 
   async #attempt(context: AttemptContext): Promise<Decision> {

@@ -58,6 +58,9 @@ export class NeverFiredError extends InconclusiveError {
   }
 }
 
+/** The write was not sent, and the step has still ended as in the clean runs. */
+export class OptionalWriteError extends NeverFiredError {}
+
 /** The idle time in which the built-in controllers and the informers react to a write. */
 export const reactionMs = 100;
 /** Ends `passIdleTime` for a controller that keeps sending requests, and so is never idle. */

@@ -15,7 +15,7 @@ import { isWriteOfNextStep } from './compare-work.js';
 import { createDeviation, createSuspicion, type Deviation, type Suspicion } from './deviation.js';
 import { messagesOf, type Difference, type Subject } from './difference.js';
 import { collectEvidence, summarizeNotableRequests } from './evidence.js';
-import { NeverFiredError, type ActiveFault } from './fault-context.js';
+import { NeverFiredError, OptionalWriteError, type ActiveFault } from './fault-context.js';
 import { applyFault } from './faults.js';
 import type { PlannedRun } from './planned-run.js';
 import { resourceNameOf } from './request-records.js';
@@ -214,7 +214,9 @@ export class FaultRun {
     this.subjects.push(...differencesOf(compared));
     switch (verdict.type) {
       case 'never-fired':
-        throw new NeverFiredError();
+        throw differencesOf(compared).length === 0
+          ? new OptionalWriteError()
+          : new NeverFiredError();
       case 'never-ready':
         throw new InconclusiveError('the controller did not start its watches again');
       case 'passed':

@@ -1,5 +1,9 @@
 import { expect, it } from '@jest/globals';
 import { Confirmation } from '../../../checkers/test-controller/confirmation.js';
+import {
+  NeverFiredError,
+  OptionalWriteError,
+} from '../../../checkers/test-controller/fault-context.js';
 import { Slots } from '../../../checkers/test-controller/slots.js';
 
 function deviated(fields = {}) {
@@ -16,6 +20,8 @@ function deviated(fields = {}) {
 const passed = { type: 'passed' };
 const exited = { type: 'passed', exit: { description: 'exited with code 2' } };
 const scheduled = deviated({ scheduledObject: 'Job default/backup-*' });
+const notNeeded = { type: 'inconclusive', error: new OptionalWriteError() };
+const notSent = { type: 'inconclusive', error: new NeverFiredError() };
 
 it.each([
   ['a pass', [passed], ['passed']],
@@ -29,6 +35,9 @@ it.each([
   ['a schedule that was due once', [scheduled, passed], ['passed']],
   ['a duplicate with the time in its name', Array(4).fill(scheduled), ['confirmed']],
   ['the same difference in two runs', Array(3).fill(deviated()), ['confirmed', 'confirmed']],
+  ['an optional write that never comes', Array(4).fill(notNeeded), ['not-applicable']],
+  ['an optional write that comes later', [notNeeded, deviated(), deviated()], ['confirmed']],
+  ['a needed write that never comes', Array(4).fill(notSent), ['inconclusive']],
   ['a repeated exit', [exited, exited], ['passed'], [true]],
   ['a single exit', [exited, passed], ['passed'], [false]],
   ['a deviation that a restart hid', [exited, deviated(), deviated()], ['confirmed']],
