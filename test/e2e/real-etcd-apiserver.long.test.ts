@@ -44,13 +44,15 @@ describeWithEtcd('API servers on a real etcd', () => {
     const watch = await api.watch(`${configmaps}?watch=1&resourceVersion=${resourceVersion}`);
     expect((await api.post(configmaps, configMap('before'))).code).toBe(201);
     await etcd.kill();
-    const [rejected, read, live, ready, metrics] = await Promise.all([
-      api.post(configmaps, configMap('meanwhile')),
+    const [read, live, ready, metrics] = await Promise.all([
       api.get(`${configmaps}/before`),
       api.get('/livez'),
       api.get('/readyz?verbose'),
       api.get('/metrics'),
     ]);
+    // The failed read shows that the server has noticed the closed connection. A write that it sent
+    // before then would get a 504, because etcd might have applied it.
+    const rejected = await api.post(configmaps, configMap('meanwhile'));
     expect(rejected.json).toMatchObject({ kind: 'Status', reason: 'ServiceUnavailable' });
     const codes = [rejected, read, live, ready, metrics].map(({ code }) => code);
     expect(codes).toEqual([503, 503, 200, 500, 200]);
