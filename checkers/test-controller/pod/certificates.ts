@@ -56,23 +56,28 @@ export function issueCertificates(objects: readonly KubeObject[]): KubeObject[] 
       ({ kind, metadata }) =>
         kind === 'Secret' && metadata.namespace === namespace && metadata.name === name,
     );
-    if (secret !== undefined && hasCertificate(secret)) continue;
     if (secret === undefined) {
       const metadata = { namespace, name };
       secret = { apiVersion: 'v1', kind: 'Secret', metadata, type: 'kubernetes.io/tls' };
       newSecrets.push(secret);
     }
-    ca ??= createCa(caName, validity(systemTimeMs(), validDays));
-    Object.assign(getOrCreateObject(secret, 'stringData'), createSecretData(certificate, ca));
+    if (readKey(secret, 'tls.crt') === '') {
+      ca ??= createCa(caName, validity(systemTimeMs(), validDays));
+      Object.assign(getOrCreateObject(secret, 'stringData'), createSecretData(certificate, ca));
+    }
+    const caBundle = readKey(secret, 'ca.crt');
+    if (caBundle === '') continue;
     for (const object of objects.filter((it) => asksForCa(it, certificate)))
-      for (const config of clientConfigsOf(object))
-        config['caBundle'] = Buffer.from(ca.certificate).toString('base64');
+      for (const config of clientConfigsOf(object)) config['caBundle'] = caBundle;
   }
   return newSecrets;
 }
 
-const hasCertificate = (secret: KubeObject): boolean =>
-  ['data', 'stringData'].some((field) => getString(secret, field, 'tls.crt') !== '');
+/** Returns a value of a Secret's manifest in base64. It is empty if the key is missing. */
+function readKey(secret: KubeObject, key: string): string {
+  const text = getString(secret, 'stringData', key);
+  return text === '' ? getString(secret, 'data', key) : Buffer.from(text).toString('base64');
+}
 
 function asksForCa(
   { metadata: { annotations = {} } }: KubeObject,

@@ -42,6 +42,26 @@ it("issueCertificates fills a placeholder, and keeps the user's own certificate"
   expect(own).toEqual(secret('b3du'));
 });
 
+it.each([
+  [{ data: { 'tls.crt': btoa('own'), 'ca.crt': btoa('own CA') } }, 'own CA'],
+  [{ stringData: { 'tls.crt': 'own', 'ca.crt': 'own CA' } }, 'own CA'],
+  [{ stringData: { 'tls.crt': 'own' } }, 'unchanged'],
+  [{}, 'BEGIN CERTIFICATE'],
+])('issueCertificates injects the CA of a Secret with %j', (fields, ca) => {
+  const clientConfig = { service: metadata, caBundle: btoa('unchanged') };
+  issueCertificates([
+    certificate({}),
+    { apiVersion: 'v1', kind: 'Secret', metadata, ...fields },
+    {
+      apiVersion: 'admissionregistration.k8s.io/v1',
+      kind: 'ValidatingWebhookConfiguration',
+      metadata: { annotations: { 'cert-manager.io/inject-ca-from': 'system/tls' } },
+      webhooks: [{ clientConfig }],
+    },
+  ]);
+  expect(atob(clientConfig.caBundle)).toContain(ca);
+});
+
 it('findCertificateLimits names the fields and usages that have no effect', () => {
   const spec = { uris: ['spiffe://a'], usages: ['server auth', 'code signing'] };
   expect(findCertificateLimits([certificate({}), certificate(spec)])).toEqual([
