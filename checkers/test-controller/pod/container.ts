@@ -179,6 +179,26 @@ export function containerArguments(
 }
 
 /**
+ * Returns the container's long flags that neither `containerArguments` nor the user passes. An
+ * example is `--debug` in `command: [python3, main.py, --debug]`, or in a shell script. Such a flag
+ * is not passed on, because it could belong to the interpreter instead of the controller.
+ */
+export function findOmittedFlags(
+  container: Pick<Container, 'command' | 'args'>,
+  userCommand: readonly string[],
+): string[] {
+  const { command = [], args = [] } = container;
+  // Only a launcher's words are ever left out.
+  if (!launcher.test(posix.basename(command[0] ?? ''))) return [];
+  const splitScripts = (words: readonly string[]): string[] => words.join(' ').split(/[\s;'"]+/);
+  const passedWords = splitScripts([...userCommand, ...containerArguments(container, userCommand)]);
+  const handled = [...clusterFlags, ...passedWords.map(flagNameOf)];
+  const longFlags = splitScripts([...command, ...args]).filter((word) => word.startsWith('--'));
+  const names = new Set(longFlags.flatMap((word) => flagNameOf(word) ?? []));
+  return [...names].filter((name) => !handled.includes(name)).map((name) => `--${name}`);
+}
+
+/**
  * Removes the words that name the controller. Each of these containers gives `--debug`:
  *
  *   command               args

@@ -2,6 +2,7 @@
 // a sandbox with that container's mounts. This file lists what the command does not get although
 // the container would, such as `the preStop hook does not run`. Each line becomes a note in the
 // report.
+import { findOmittedFlags } from './container.js';
 import {
   isFromApi,
   isReservedVariable,
@@ -46,6 +47,11 @@ function findProcessLimitations({ spec, container }: Target, command: readonly s
     );
   for (const hook of ['postStart', 'preStop'] as const)
     if (container.lifecycle?.[hook]) limitations.push(`the ${hook} hook does not run`);
+  const omittedFlags = findOmittedFlags(container, command);
+  if (omittedFlags.length > 0)
+    limitations.push(
+      `the command does not get the container's ${omittedFlags.join(', ')}; add what the controller needs to your command`,
+    );
   // In `sh -c SCRIPT`, appended arguments reach the script only through "$@".
   const [, , script] = command;
   if (isShellScript(command) && !script?.includes('$@'))

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import {
   containerArguments,
+  findOmittedFlags,
   resolveVariables,
 } from '../../../../checkers/test-controller/pod/container.js';
 
@@ -16,6 +17,16 @@ it.each([
   [['/bin/bash'], ['-ec', 'exec /manager'], './bin/manager', ''],
 ])('the command %j with the args %j adds to "%s" the words "%s"', (command, args, user, added) => {
   expect(containerArguments({ command, args }, user.split(' ')).join(' ')).toBe(added);
+});
+
+it.each([
+  [['python3', 'main.py', '--debug'], ['--a'], 'python3 main.py', ['--debug']],
+  [['python3', 'main.py', '--debug'], [], 'python3 main.py --debug', []],
+  [['sh', '-c'], ['exec /manager --token="secret" --master=a --b'], 'manager -b', ['--token']],
+  [['tini', '--', '/manager'], ['--a'], 'manager', []],
+  [['/manager', '--a'], ['--extra=x --y'], 'manager --extra=z', []],
+])('the command %j with the args %j leaves "%s" without %j', (command, args, user, flags) => {
+  expect(findOmittedFlags({ command, args }, user.split(' '))).toEqual(flags);
 });
 
 describe('resolveVariables', () => {
