@@ -64,10 +64,10 @@ function targetGroupOf(kind: string, field: CustomReference, reference: JsonObje
 
 /** Returns the type by which to look up the target: `Deployment`, or `Issuer.cert-manager.io`. */
 function targetTypeOf(kind: string, field: CustomReference, reference: JsonObject): string {
-  // A route's `parentRefs` may name a Service without a group. The default would be the group of
-  // the Gateway API, which has no such kind, so a Service is always taken to be the built-in one.
-  if (kind === 'Service') return kind;
   const group = targetGroupOf(kind, field, reference);
+  // A route's `parentRefs` may name a Service without a group. The default would be the group of
+  // the Gateway API, which has no such kind, so that Service is taken to be the built-in one.
+  if (kind === 'Service' && group === field.group) return kind;
   // The group of a CRD must contain a dot, so one such as `apps` is built in.
   return group.includes('.') ? `${kind}.${group}` : kind;
 }

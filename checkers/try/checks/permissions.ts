@@ -4,6 +4,7 @@
 // missing.
 // https://kubernetes.io/docs/reference/access-authn-authz/rbac/
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { authenticatedGroup } from '../../../apiserver/apimachinery/user-info.js';
 import { serviceAccountGroups } from '../../../apiserver/auth/authentication/implied-groups.js';
 import type { PolicyRule } from '../../../apiserver/auth/authorization/authorizer.js';
 import { readRules, ruleAllows } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
@@ -15,9 +16,10 @@ import type { Subject } from './subject.js';
 function bindsAccountOf({ metadata, spec }: Pod, binding: AnyObject): boolean {
   const { namespace = '' } = metadata;
   const account = spec.serviceAccountName ?? 'default';
+  const groups = [...serviceAccountGroups(namespace), authenticatedGroup];
   return getObjects(binding, 'subjects').some((grantee) => {
     const name = getString(grantee, 'name');
-    if (grantee['kind'] === 'Group') return serviceAccountGroups(namespace).includes(name);
+    if (grantee['kind'] === 'Group') return groups.includes(name);
     if (grantee['kind'] === 'User') return name === `system:serviceaccount:${namespace}:${account}`;
     return name === account && (grantee['namespace'] ?? binding.metadata.namespace) === namespace;
   });

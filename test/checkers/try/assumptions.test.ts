@@ -588,6 +588,8 @@ describe('the assumptions of try', () => {
 
   it.each([
     ['Group', 'system:serviceaccounts:default', []],
+    ['Group', 'system:authenticated', []],
+    ['Group', 'system:unauthenticated', ['missing-secret']],
     ['User', 'system:serviceaccount:default:certgen', []],
     ['Group', 'system:serviceaccounts:other', ['missing-secret']],
     ['User', 'certgen', ['missing-secret']],
@@ -751,5 +753,17 @@ describe('the references of well-known custom resources', () => {
     expect((await verdictOf([app('web', listens(80)), ...objects])).findings).toMatchObject([
       { rule: 'custom-reference', message: expect.stringContaining(text) },
     ]);
+  });
+
+  it.each([
+    ['shop', []],
+    ['shpo', ['custom-reference']],
+  ])('look up the Service %s in the group that the reference states', async (name, rules) => {
+    const scaleTargetRef = { apiVersion: 'serving.knative.dev/v1', kind: 'Service', name };
+    const { findings } = await verdictOf([
+      resource('serving.knative.dev', 'Service', 'shop'),
+      resource('keda.sh', 'ScaledObject', 'a', { scaleTargetRef }),
+    ]);
+    expect(findings.map(({ rule }) => rule)).toEqual(rules);
   });
 });
