@@ -20,7 +20,7 @@ import {
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { ManifestSet } from '../../../cluster/client/manifests.js';
 import { inApplyOrder } from '../../../cluster/server/initial-objects/apply-order.js';
-import { findKustomization } from '../../kustomize.js';
+import { findKustomization, findKustomizationFile } from '../../kustomize.js';
 import {
   withAnnotations,
   withMetadata,
@@ -31,24 +31,32 @@ import {
 } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
 import { listEntries, renderOverlay, type RenderContext } from './directories.js';
+import { isExcluded } from './flux-exclusions.js';
 import { locateInSource } from './flux-sources.js';
 import { readVariables, substitute } from './flux-variables.js';
 
 /**
  * Renders the directory's kustomization. If it has none, Flux takes the YAML files and the
  * kustomizations at every depth.
+ * @param ignore The `spec.ignore` of the directory's GitRepository.
  * @param fields Fields of a kustomization.yaml to apply on top, such as `patches`.
  */
 async function renderDirectory(
   path: string,
   context: RenderContext,
+  ignore = '',
   fields: JsonObject = {},
 ): Promise<Rendering> {
+  const isIncluded = (file: string | undefined): boolean =>
+    file !== undefined && !isExcluded(file, context.repository.root, ignore);
   const isKustomization = (directory: string): boolean =>
-    findKustomization(directory) === directory;
-  const entries = listEntries(path, isKustomization).filter(
+    findKustomization(directory) === directory && isIncluded(findKustomizationFile(directory));
+  const candidates = listEntries(path, isKustomization).filter(
     (it) => isKustomization(it) || /\.ya?ml$/.test(it),
   );
+  const entries = candidates.filter((it) => isKustomization(it) || isIncluded(it));
+  if (entries.length === 0 && candidates.length > 0)
+    throw new NotRendered('.sourceignore or spec.ignore excludes all of its files');
   const { manifests, errors } = await renderOverlay({ path, entries, fields }, context);
   return { manifests: manifests.map(withoutEncryption), errors };
 }
@@ -96,10 +104,12 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   const fields: JsonObject = { namespace: getString(spec, 'targetNamespace') };
   for (const field of overlayFields) fields[field] = spec[field];
   const renderContext = { ...context, signal: context.trial.settings.signal };
-  const { manifests, errors } = await renderDirectory(location.path, renderContext, fields);
-  // Flux never reads the files that .sourceignore lists, so an invalid one may be no mistake.
-  if (errors.length > 0 && existsSync(join(context.repository.root, '.sourceignore')))
-    throw new NotRendered('it has a file that cannot be read, and .sourceignore is not evaluated');
+  const { manifests, errors } = await renderDirectory(
+    location.path,
+    renderContext,
+    location.ignore,
+    fields,
+  );
   const substituted = manifests.map((manifest) => substitute(manifest, variables));
   return {
     locations: [location],

@@ -29,6 +29,8 @@ interface Artifact {
   readonly git: GitSource;
   /** The directory, relative to the root of the repository. */
   readonly prefix: string;
+  /** The GitRepository's `spec.ignore`, which lists files to leave out. */
+  readonly ignore: string;
 }
 
 function findArtifact(
@@ -50,7 +52,11 @@ function findArtifact(
   if (isSet(source, 'spec', 'include'))
     throw new NotRendered('its source includes other repositories');
   const isPinned = ['tag', 'semver', 'commit'].some((field) => isSet(source, 'spec', 'ref', field));
-  return { git: { url, isBootstrap, isPinned }, prefix: '' };
+  return {
+    git: { url, isBootstrap, isPinned },
+    prefix: '',
+    ignore: getString(source, 'spec', 'ignore'),
+  };
 }
 
 /**
@@ -79,8 +85,7 @@ function findGeneratedArtifact(
     throw new NotRendered(
       `ArtifactGenerator ${generator.metadata.name ?? ''} rearranges its files`,
     );
-  const { git } = findArtifact(source, generator, context);
-  return { git, prefix: root.directory };
+  return { ...findArtifact(source, generator, context), prefix: root.directory };
 }
 
 /**
@@ -121,9 +126,9 @@ export function locateInSource(
   path: string,
   referrer: KubeObject,
   context: GitOpsContext,
-): Location & { readonly prefix: string } {
-  const { git, prefix } = findArtifact(reference, referrer, context);
-  return { ...context.repository.locate(git, posix.join(prefix, path)), prefix };
+): Location & Omit<Artifact, 'git'> {
+  const { git, prefix, ignore } = findArtifact(reference, referrer, context);
+  return { ...context.repository.locate(git, posix.join(prefix, path)), prefix, ignore };
 }
 
 /**

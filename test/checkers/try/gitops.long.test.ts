@@ -69,6 +69,46 @@ describe('try with Flux', () => {
     timeoutMs,
   );
 
+  describe('and excluded files', () => {
+    const installApps = (files, ignore) => {
+      enterRepository({
+        'sync.yaml': [
+          gitRepository('fleet', { url, ignore }),
+          kustomization('apps', { path: 'apps' }),
+        ],
+        'apps/web/web.yaml': configMap('web'),
+        'apps/old/draft.yaml': 'kind: [',
+        ...files,
+      });
+      return install('sync.yaml');
+    };
+
+    it.each([
+      [{ '.sourceignore': '# Drafts\r\n\r\nold/\r\n' }, ''],
+      [{ '.sourceignore': '/*\n!/apps/web/' }, ''],
+      [{ 'apps/.sourceignore': '/old' }, ''],
+      [{ '.sourceignore': '*.yaml' }, '!web.yaml'],
+      [{ 'apps/old/kustomization.yaml': { resources: ['draft.yaml'] } }, '/apps/old'],
+    ])('skips an invalid file with %j and spec.ignore %j', async (files, ignore) => {
+      const report = await installApps(files, ignore);
+      expect(report).toMatchObject({ code: 0, errors: [] });
+      expect(namesOf(report, 'ConfigMap')).toEqual(['default/web']);
+    });
+
+    it.each(['/*\n!/apps/', '/old', 'OLD'])('fails on a file that %j keeps', async (patterns) => {
+      expect(await installApps({ '.sourceignore': patterns })).toMatchObject({
+        code: 1,
+        errors: [expect.stringContaining('apps/old/draft.yaml')],
+      });
+    });
+
+    it('says that a whole directory is excluded', async () => {
+      expect(reasonsOf(await installApps({ '.sourceignore': '/apps' }))).toEqual({
+        apps: '.sourceignore or spec.ignore excludes all of its files',
+      });
+    });
+  });
+
   it('warns about a near miss of a source, and says that the release was not rendered', async () => {
     const { stdout } = await runCli(['try', fixture('inputs/flux-release'), '--phases=install']);
     expect(stdout).toMatch(
