@@ -22,7 +22,7 @@ import { findProgram } from '../../../runtime/programs.js';
 import { fallBackOnError } from '../../command.js';
 import { findKustomizationFile, findUnsafeFlags } from '../../kustomize.js';
 import { toSource } from '../origins.js';
-import { portablePath } from '../repository-root.js';
+import { isInside, portablePath } from '../repository-root.js';
 import { baseFields, readYamlOrEmpty } from '../repository/project-inputs.js';
 import { renderWithPositions } from '../steps/kustomization.js';
 import type { StepError } from '../steps/step.js';
@@ -84,6 +84,8 @@ export interface Overlay {
   readonly entries: readonly string[];
   /** Fields of a kustomization. `components` are relative to `path`. */
   readonly fields: JsonObject;
+  /** Is called with each file of the repository that kustomize will read. It may throw. */
+  readonly onNeededFile?: (file: string) => void;
 }
 
 const isKustomization = (path: string): boolean => findKustomizationFile(path) !== undefined;
@@ -114,7 +116,8 @@ export async function renderOverlay(overlay: Overlay, context: RenderContext): P
   };
   const file = join(wrapper, 'kustomization.yaml');
   await writeFile(file, JSON.stringify(kustomization));
-  requireLocalBases(file, repository);
+  const neededFiles = listNeededFiles(file, repository).filter((it) => !isInside(wrapper, it));
+  for (const neededFile of neededFiles) overlay.onNeededFile?.(neededFile);
   return renderWrapper(wrapper, overlay.path, originalByCopy, context);
 }
 
@@ -187,32 +190,37 @@ function listFileReferences(value: Json | undefined, field = ''): string[] {
   return Object.entries(value).flatMap(([key, member]) => listFileReferences(member, key));
 }
 
+const isFile = (path: string): boolean => fallBackOnError(false, () => statSync(path).isFile());
+
 /**
- * Checks a kustomization file and, recursively, its bases: the entries of `resources`, `components`
- * and similar fields.
+ * Returns a kustomization file and the existing files that it names. It does the same for its bases:
+ * the entries of `resources`, `components` and similar fields.
  * @throws NotRendered if one of them needs anything from outside the repository.
  */
-function requireLocalBases(
+function listNeededFiles(
   file: string,
   repository: SourceResolver,
   visited = new Set<string>(),
-): void {
-  if (visited.has(file)) return;
+): string[] {
+  if (visited.has(file)) return [];
   visited.add(file);
   const content = readYamlOrEmpty(file);
   const bases = baseFields.flatMap((field) => getStrings(content, field));
+  const references = listFileReferences(content);
   // The paths of files need no check, because kustomize itself rejects a file outside the
   // kustomization's directory. It would download a URL, though.
   const remote =
-    bases.find((it) => remoteBase.test(it)) ??
-    listFileReferences(content).find((it) => /^https?:/i.test(it));
+    bases.find((it) => remoteBase.test(it)) ?? references.find((it) => /^https?:/i.test(it));
   if (remote !== undefined)
     throw new NotRendered(`its resource ${withoutCredentials(remote)} is remote`);
+  const namedPaths = [...bases, ...references].map((it) => resolve(dirname(file), it));
+  const files = [file, ...namedPaths.filter(isFile)];
   for (const base of bases) {
     const baseFile = findKustomizationFile(resolve(dirname(file), base));
     if (baseFile === undefined) continue;
     // Either the directory or the file may be a link that leaves the repository, so both are checked.
     repository.confine(dirname(baseFile));
-    requireLocalBases(repository.confine(baseFile), repository, visited);
+    files.push(...listNeededFiles(repository.confine(baseFile), repository, visited));
   }
+  return files;
 }

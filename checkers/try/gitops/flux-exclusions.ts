@@ -16,7 +16,8 @@ interface Rule {
 
 /** @param directory The directory to which the patterns are relative. */
 function parseRules(text: string, directory: string): Rule[] {
-  return text.split(/\r?\n/).map((line) => {
+  const lines = text.split('\n').map((line) => line.trimEnd());
+  return lines.map((line) => {
     const isNegated = line.startsWith('!');
     // A comment or an empty line matches nothing.
     const pattern = ignore({ ignorecase: false }).add(isNegated ? line.slice(1) : line);

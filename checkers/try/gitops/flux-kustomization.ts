@@ -30,7 +30,7 @@ import {
   type Rendering,
 } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
-import { listEntries, renderOverlay, type RenderContext } from './directories.js';
+import { listEntries, readFiles, renderOverlay, type RenderContext } from './directories.js';
 import { isExcluded } from './flux-exclusions.js';
 import { locateInSource } from './flux-sources.js';
 import { readVariables, substitute } from './flux-variables.js';
@@ -44,7 +44,7 @@ import { readVariables, substitute } from './flux-variables.js';
 async function renderDirectory(
   path: string,
   context: RenderContext,
-  ignore = '',
+  ignore: string,
   fields: JsonObject = {},
 ): Promise<Rendering> {
   const isIncluded = (file: string | undefined): boolean =>
@@ -55,10 +55,21 @@ async function renderDirectory(
     (it) => isKustomization(it) || /\.ya?ml$/.test(it),
   );
   const entries = candidates.filter((it) => isKustomization(it) || isIncluded(it));
-  if (entries.length === 0 && candidates.length > 0)
-    throw new NotRendered('.sourceignore or spec.ignore excludes all of its files');
-  const { manifests, errors } = await renderOverlay({ path, entries, fields }, context);
+  if (entries.length === 0 && candidates.length > 0) throw describeExclusion(path, context);
+  const onNeededFile = (file: string): void => {
+    if (!isIncluded(file)) throw describeExclusion(file, context);
+  };
+  const { manifests, errors } = await renderOverlay(
+    { path, entries, fields, onNeededFile },
+    context,
+  );
   return { manifests: manifests.map(withoutEncryption), errors };
+}
+
+/** Returns the error for a path that is needed, but that Flux would not find. */
+function describeExclusion(path: string, { repository }: RenderContext): NotRendered {
+  const message = `.sourceignore or spec.ignore excludes ${repository.describe(path)}`;
+  return new NotRendered(message, { rule: 'missing-path', message });
 }
 
 /**
@@ -68,17 +79,23 @@ export async function readClusterDirectory(
   path: string,
   context: RenderContext,
 ): Promise<ManifestSet | undefined> {
-  if (!existsSync(join(path, 'flux-system', 'gotk-sync.yaml'))) return undefined;
+  const syncFile = join(path, 'flux-system', 'gotk-sync.yaml');
+  if (!existsSync(syncFile)) return undefined;
   try {
-    const { manifests, errors } = await renderDirectory(await realpath(path), context);
+    const sync = await readFiles([syncFile], context.repository);
+    const source = sync.manifests.find(({ object }) => object.kind === 'GitRepository');
+    const ignore = getString(source?.object, 'spec', 'ignore');
+    const { manifests, errors } = await renderDirectory(await realpath(path), context, ignore);
     return {
       manifests: inApplyOrder(manifests),
       errors: errors.map(({ message }) => new ManifestError(message)),
     };
   } catch (error) {
+    if (!(error instanceof NotRendered)) throw error;
+    if (error.problem !== undefined)
+      return { manifests: [], errors: [new ManifestError(error.message)] };
     // The caller then reads the directory as plain manifests, and a finding names what that omits.
-    if (error instanceof NotRendered) return undefined;
-    throw error;
+    return undefined;
   }
 }
 

@@ -84,7 +84,7 @@ describe('try with Flux', () => {
     };
 
     it.each([
-      [{ '.sourceignore': '# Drafts\r\n\r\nold/\r\n' }, ''],
+      [{ '.sourceignore': '# Drafts\r\n\r\nold/ \r\n' }, ''],
       [{ '.sourceignore': '/*\n!/apps/web/' }, ''],
       [{ 'apps/.sourceignore': '/old' }, ''],
       [{ '.sourceignore': '*.yaml' }, '!web.yaml'],
@@ -102,10 +102,31 @@ describe('try with Flux', () => {
       });
     });
 
-    it('says that a whole directory is excluded', async () => {
-      expect(reasonsOf(await installApps({ '.sourceignore': '/apps' }))).toEqual({
-        apps: '.sourceignore or spec.ignore excludes all of its files',
+    it.each([
+      ['/*\n!/app/', 'apps'],
+      ['/apps/web', 'apps/web/kustomization.yaml'],
+      ['web.yaml', 'apps/web/web.yaml'],
+    ])('warns if %j excludes %s, which is needed', async (patterns, path) => {
+      const report = await installApps({
+        '.sourceignore': patterns,
+        'apps/kustomization.yaml': { resources: ['web'] },
+        'apps/web/kustomization.yaml': { resources: ['web.yaml'] },
       });
+      expect(report.findings).toMatchObject([{ rule: 'missing-path', severity: 'warning' }]);
+      expect(reasonsOf(report)).toEqual({ apps: `.sourceignore or spec.ignore excludes ${path}` });
+    });
+
+    it.each([
+      ['draft.yaml', 0, /Passed/],
+      ['other.yaml', 1, /draft\.yaml/],
+      ['/cluster', 1, /spec\.ignore excludes cluster/],
+    ])('reads a bootstrapped cluster with spec.ignore %j', async (ignore, exitCode, text) => {
+      enterRepository({
+        'cluster/flux-system/gotk-sync.yaml': gitRepository('flux-system', { url, ignore }),
+        'cluster/draft.yaml': 'kind: [',
+      });
+      const { code, stdout } = await runCli(['try', 'cluster', '--phases=install']);
+      expect({ code, stdout }).toEqual({ code: exitCode, stdout: expect.stringMatching(text) });
     });
   });
 
