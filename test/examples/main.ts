@@ -41,11 +41,7 @@ const pipInstall = (requirements: string): string =>
 const go = { name: 'Go', probe: 'go version' };
 
 const examples: readonly Example[] = [
-  { folder: 'node-test', steps: npm },
-  { folder: 'jest', steps: npm },
-  { folder: 'operator', steps: npm },
-  { folder: 'webhooks', needs: { name: 'openssl', probe: 'openssl version' }, steps: npm },
-  { folder: 'pytest', needs: python, steps: [pipInstall('requirements.txt'), '.venv/bin/pytest'] },
+  // The slowest comes first, so that the run does not end with one busy worker.
   {
     folder: 'python',
     parent: '.',
@@ -59,6 +55,11 @@ const examples: readonly Example[] = [
     ],
     stepMaxMs: 600_000,
   },
+  { folder: 'node-test', steps: npm },
+  { folder: 'jest', steps: npm },
+  { folder: 'operator', steps: npm },
+  { folder: 'webhooks', needs: { name: 'openssl', probe: 'openssl version' }, steps: npm },
+  { folder: 'pytest', needs: python, steps: [pipInstall('requirements.txt'), '.venv/bin/pytest'] },
   {
     folder: 'java',
     needs: { name: 'Java with Maven', probe: 'javac -version && mvn --version' },
