@@ -11,6 +11,8 @@ interface FinalizedBackend {
   readonly backend: SimulatedBackend;
 }
 
+const neverSettle = (): Promise<never> => new Promise(() => undefined);
+
 export class SimulatedBackendStorage {
   readonly #random: Random;
   readonly #commitMs: number;
@@ -49,9 +51,12 @@ export class SimulatedBackendStorage {
 
   mount(process: Process): BackendStorage {
     const open = (): Backend => this.#current.mount(process);
+    // The promises of a killed process can still settle, for example when a snapshot stream breaks.
+    // The code that then runs must not change the files of the process that has replaced it.
     return {
       open: () => Promise.resolve(open()),
       stage: () => {
+        if (!process.isAlive) return neverSettle();
         this.#finalized = undefined;
         this.#staged = new SimulatedBackend(this.#random, this.#commitMs);
         return Promise.resolve(this.#staged.mount(process));
@@ -75,6 +80,7 @@ export class SimulatedBackendStorage {
         return open();
       },
       discard: () => {
+        if (!process.isAlive) return neverSettle();
         this.#staged = undefined;
         this.#finalized = undefined;
         return Promise.resolve();
@@ -83,7 +89,7 @@ export class SimulatedBackendStorage {
   }
 
   #do(process: Process, change: () => void): Promise<void> {
-    if (!process.isAlive) return new Promise(() => undefined);
+    if (!process.isAlive) return neverSettle();
     this.#inFlight = change;
     return new Promise((resolve) => {
       process.later(this.#random.delayMs(this.#commitMs), () => {
