@@ -81,6 +81,12 @@ function readManifestFile(
       locateManifests(document, bytes, name, documents[index + 1]?.line),
     );
   } catch (cause) {
+    if (cause instanceof ManifestError && basename(name) === 'Chart.yaml') {
+      throw new ManifestError(
+        `${cause.message}; if this is a Helm chart, render it with \`helm template ${directory}\` and pipe the output to -f -`,
+        { cause, line: cause.line },
+      );
+    }
     // A kustomization does not need to state its apiVersion and kind.
     if (!/^kustomization(?:\.ya?ml)?$/i.test(basename(name))) throw cause;
     throw new ManifestError(advice, { cause });

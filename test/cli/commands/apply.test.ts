@@ -413,6 +413,16 @@ it.each([
   });
 });
 
+it('apply of a chart points to helm template', async () => {
+  const directory = dirname(await cli.write('chart/Chart.yaml', 'apiVersion: v2\nname: web'));
+  expect(await cli.run('apply', '-f', directory)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(
+      `kind not set; if this is a Helm chart, render it with \`helm template ${directory}\``,
+    ),
+  });
+});
+
 it.each(['...\n', '\u0085---\u0085', '\u2028---\u2028'])(
   'apply rejects a file instead of dropping the document after %j',
   async (separator) => {
