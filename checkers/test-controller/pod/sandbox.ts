@@ -121,6 +121,13 @@ export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
 
 const bind = ({ source, target }: Mount): string[] => ['--bind', source, target];
 
+/** Whether a text has a path or one below it. `/tmp/build2` does not mention `/tmp/build`. */
+export function mentionsPath(text: string, path: string): boolean {
+  const [, ...textsAfterPath] = text.split(path);
+  const continuesName = /^[\w.-]/;
+  return textsAfterPath.some((rest) => !continuesName.test(rest));
+}
+
 /**
  * Returns the arguments that show a directory of the host in the sandbox. A mount point cannot be
  * created in such a directory without changing the host. So for a volume at /etc/app, the sandbox
@@ -129,7 +136,7 @@ const bind = ({ source, target }: Mount): string[] => ['--bind', source, target]
 function rebuildDirectory(directory: string, options: SandboxOptions): string[] {
   const startsEmpty = privateDirectories.includes(directory) && directory !== process.cwd();
   const isMentioned = ({ name }: Dirent): boolean =>
-    options.mentions.some((text) => text.includes(join(directory, name)));
+    options.mentions.some((text) => mentionsPath(text, join(directory, name)));
   return readEntries(directory)
     .filter((entry) => !startsEmpty || isMentioned(entry))
     .flatMap((entry) => showEntry(directory, entry, options));

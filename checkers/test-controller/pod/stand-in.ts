@@ -211,7 +211,7 @@ export class StandIn {
 
 /**
  * Lets arguments and variables name the files of volumes that are not mounted. For example,
- * `--config=/etc/app/a.yaml` becomes `--config=RUN_DIRECTORY/root/etc/app/a.yaml`.
+ * `--config=/etc/app/a.yaml` then names `a.yaml` in the run's directory for the volume at /etc/app.
  */
 function relocate({ env, argumentsFor }: ContainerInput, mounts: readonly Mount[]): ContainerInput {
   const relocatePath = (path: string): string => {
