@@ -1,5 +1,5 @@
 // The checkers' part of the library. The code of a checker is loaded at its first call.
-import type { TestControllerOptions, TestControllerReport } from './test-controller/types.js';
+import type { TestControllerOptions, TestControllerReport } from './test-controller/model/types.js';
 import type { TryRepositoryOptions, TryRepositoryReport } from './try/repository/types.js';
 import type { TryOptions, TryReport } from './try/types.js';
 
@@ -12,7 +12,7 @@ export type {
   Severity,
   Source,
 } from './report.js';
-export type * from './test-controller/types.js';
+export type * from './test-controller/model/types.js';
 export type * from './try/repository/types.js';
 export type * from './try/types.js';
 

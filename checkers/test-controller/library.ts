@@ -4,10 +4,11 @@
 import { asClusterError, ClusterError } from '../../cluster/cluster-error.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { formatOptionValue } from '../../runtime/option-validation.js';
-import { OptionError, resolveOptions } from './options.js';
+import { resolveOptions } from './input/options.js';
+import { OptionError } from './model/errors.js';
+import type { TestControllerOptions, TestControllerReport } from './model/types.js';
 import { performSweep } from './perform-sweep.js';
-import { toArguments } from './replay-command.js';
-import type { TestControllerOptions, TestControllerReport } from './types.js';
+import { toArguments } from './report/replay-command.js';
 
 export async function testController(
   options: TestControllerOptions,

@@ -7,12 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { keepProcessAlive } from '../../cluster/keep-process-alive.js';
 import { systemClock } from '../../runtime/clock.js';
-import { CleanRunCache } from './clean-cache.js';
-import { chooseParallelism, readInputs, selectFaults } from './read-inputs.js';
-import { formatReplayCommand, type Invocation } from './replay-command.js';
-import type { KeptRun } from './run-pool.js';
+import { CleanRunCache } from './clean-runs/clean-cache.js';
+import { chooseParallelism, readInputs, selectFaults } from './input/read-inputs.js';
+import { formatReplayCommand, type Invocation } from './report/replay-command.js';
+import type { KeptRun } from './run/run-pool.js';
 import { Sweep, type SweepOptions } from './sweep.js';
-import type { TestControllerReport } from './types.js';
+import type { TestControllerReport } from './model/types.js';
 
 export interface SweepHooks {
   /** Ends the sweep early. The report's `diagnosis` then says so. */

@@ -11,32 +11,31 @@
 import { setMaxListeners } from 'node:events';
 import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { errorMessage } from '../../runtime/error-message.js';
-import { Baseline } from './baseline.js';
-import type { CleanRunCache } from './clean-cache.js';
-import { CleanRuns } from './clean-runs.js';
-import { Confirmation, type Attempt, type AttemptOptions, type Judgement } from './confirmation.js';
-import type { Deviation } from './deviation.js';
-import type { Subject } from './difference.js';
-import { collectEvidence } from './evidence.js';
-import { FaultRun } from './fault-run.js';
-import type { FaultType } from './fault-types.js';
-import { OptionError } from './options.js';
-import { judgeDenial, PermissionUse } from './permissions.js';
-import { interleave, isSelected, planRuns } from './plan.js';
-import type { PlannedRun } from './planned-run.js';
-import { cleanRunId, describeFault, Results, type ResultOptions } from './results.js';
-import { RunPool, type KeptRun, type RunPoolOptions } from './run-pool.js';
-import type { Run } from './run.js';
+import type { CleanRunCache } from './clean-runs/clean-cache.js';
+import { CleanRuns } from './clean-runs/clean-runs.js';
+import { Baseline } from './compare/baseline.js';
+import { interleave, isSelected, planRuns } from './faults/plan.js';
+import type { PlannedRun } from './faults/planned-run.js';
+import type { Subject } from './model/difference.js';
+import { DiagnosisError, diagnosisOf, InconclusiveError, OptionError } from './model/errors.js';
+import type { FaultType } from './model/fault-types.js';
+import type { SweepDiagnosis, SweepRun, TestControllerReport } from './model/types.js';
+import { describeFault, Results, type ResultOptions } from './report/results.js';
+import { assembleReport } from './report/sweep-report.js';
+import { collectEvidence } from './run/evidence.js';
+import { judgeDenial, PermissionUse } from './run/permissions.js';
+import { RunPool, type KeptRun, type RunPoolOptions } from './run/run-pool.js';
+import type { Run } from './run/run.js';
+import { cleanRunId, defaultTimeoutMs, type Settings } from './run/settings.js';
+import { seconds } from './run/stopwatch.js';
 import {
-  defaultTimeoutMs,
-  DiagnosisError,
-  diagnosisOf,
-  InconclusiveError,
-  type Settings,
-} from './settings.js';
-import { seconds } from './stopwatch.js';
-import { assembleReport } from './sweep-report.js';
-import type { SweepDiagnosis, SweepRun, TestControllerReport } from './types.js';
+  Confirmation,
+  type Attempt,
+  type AttemptOptions,
+  type Judgement,
+} from './verdict/confirmation.js';
+import type { Deviation } from './verdict/deviation.js';
+import { FaultRun } from './verdict/fault-run.js';
 
 export interface SweepOptions extends ResultOptions, RunPoolOptions {
   readonly faults: readonly FaultType[];
@@ -79,8 +78,8 @@ export class Sweep {
     this.#settings = { ...settings, signal };
     this.#options = options;
     this.#results = new Results(options);
-    const inspectEndedRun = (run: Run, planned: PlannedRun | undefined): void => {
-      if (settings.serviceAccount) this.#recordPermissions(run, planned);
+    const inspectEndedRun = (run: Run, id: string): void => {
+      if (settings.serviceAccount) this.#recordPermissions(run, id);
     };
     this.#pool = new RunPool(this.#settings, options, inspectEndedRun);
     this.#cleanRuns = new CleanRuns({
@@ -267,7 +266,8 @@ export class Sweep {
     const { accept, faults } = this.#options;
     const checksSkippedWork = faults.includes('skipped-work');
     const runOptions = { baseline, planned, timeoutMs, checksSkippedWork, accept, onSuspicion };
-    return this.#pool.withRun({ planned, isUrgent: isRepeat }, async (run): Promise<Attempt> => {
+    const id = planned?.id ?? cleanRunId;
+    return this.#pool.withRun({ id, isUrgent: isRepeat }, async (run): Promise<Attempt> => {
       if (planned && !this.#startTimesMs.has(planned.id))
         this.#startTimesMs.set(planned.id, this.#settings.clock.monotonic());
       const faultRun = new FaultRun(run, runOptions);
@@ -286,7 +286,7 @@ export class Sweep {
         const confirmsFinding =
           deviation.type !== 'warning' && deviation.stepIndex === confirmsIndex;
         // Both calls mark the run as failed. `keepFailed` may also keep its cluster open.
-        if (confirmsFinding) this.#pool.keepFailed(run, planned);
+        if (confirmsFinding) this.#pool.keepFailed(run, id);
         else this.#pool.markFailed(run);
         return { type: 'deviated', deviation };
       } catch (error) {
@@ -309,7 +309,7 @@ export class Sweep {
    * Records which permissions a run has used or was denied. In an upgrade, the roles are those of
    * the new version, so the requests of the old one do not count.
    */
-  #recordPermissions(run: Run, planned: PlannedRun | undefined): void {
+  #recordPermissions(run: Run, id: string): void {
     if (run.usesPreviousVersion) return;
     const { streamedResources } = run.tracker;
     const { recorder } = run.environment.cluster;
@@ -321,8 +321,8 @@ export class Sweep {
       if (denial.type !== 'finding' || this.#deniedPermissions.has(denial.permission)) continue;
       const { permission } = denial;
       this.#deniedPermissions.add(permission);
-      this.#pool.keepFailed(run, planned);
-      this.#results.addFailure(planned, {
+      this.#pool.keepFailed(run, id);
+      this.#results.addFailure(id, {
         type: 'denied-request',
         summary: `RBAC denied "${permission}"`,
         differences: [record.message ?? ''],
@@ -356,7 +356,7 @@ export class Sweep {
     // `never-at-rest` is still active, so it is not waiting.
     const mayBeWaiting =
       hasTimedOut && type !== 'never-at-rest' && this.#settings.timeoutMs < defaultTimeoutMs;
-    this.#results.addFailure(planned, { ...deviation, type, mayBeWaiting });
+    this.#results.addFailure(planned.id, { ...deviation, type, mayBeWaiting });
     return { result: 'failed', reason: summary };
   }
 

@@ -1,6 +1,6 @@
 // The flags of `frontdesk test-controller`. They have their own file so that help does not load the
 // server. `resolveOptions` checks their values, as it does for the library.
-import { faultTypes } from '../../checkers/test-controller/fault-types.js';
+import { faultTypes } from '../../checkers/test-controller/model/fault-types.js';
 import { boolean, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { flags } from '../../cluster/flags/server-flags.js';
 import { reportFlag } from '../output/report-flag.js';

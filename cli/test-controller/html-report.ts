@@ -1,8 +1,8 @@
 // The HTML form of a sweep's report: a grid of steps and faults, and for each finding the faulty run
 // beside a clean one.
-import type { EndedRun } from '../../checkers/test-controller/run-pool.js';
-import { cleanRunId } from '../../checkers/test-controller/results.js';
-import type { SweepRun, TestControllerReport } from '../../checkers/test-controller/types.js';
+import { cleanRunId } from '../../checkers/test-controller/run/settings.js';
+import type { SweepRun, TestControllerReport } from '../../checkers/test-controller/model/types.js';
+import type { EndedRun } from '../../checkers/test-controller/run/run-pool.js';
 import type { Recording } from '../../console/report/recording.js';
 import type {
   HoldPurpose,

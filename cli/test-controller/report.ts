@@ -1,17 +1,17 @@
 // The text and JUnit forms of a sweep's report.
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { printable } from '../../runtime/sanitize.js';
-import { excerptLog } from '../../checkers/test-controller/evidence.js';
+import { excerptLog } from '../../checkers/test-controller/run/evidence.js';
 import { append } from '../../checkers/append.js';
 import { pluralize, type Coverage } from '../../checkers/report.js';
-import { seconds } from '../../checkers/test-controller/stopwatch.js';
+import { seconds } from '../../checkers/test-controller/run/stopwatch.js';
 import type {
   ControllerFinding as Finding,
   ControllerWarning,
   SweepDiagnosis as Diagnosis,
   SweepRun as RunResult,
   TestControllerReport as Report,
-} from '../../checkers/test-controller/types.js';
+} from '../../checkers/test-controller/model/types.js';
 import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { formatCoverage, formatJson, formatNotes, joinSections } from '../output/checker-report.js';
 import { colorize } from '../output/colors.js';

@@ -1,12 +1,13 @@
 // `frontdesk test-controller` runs a controller through a scenario, first without faults and then
 // with one fault at a time, and reports the runs that end differently.
 import { join } from 'node:path';
-import { flagOf, flagOptions, resolveOptions } from '../../checkers/test-controller/options.js';
+import { flagOf } from '../../checkers/option-table.js';
+import { flagOptions, resolveOptions } from '../../checkers/test-controller/input/options.js';
+import { MissingProgramError } from '../../checkers/test-controller/input/setup.js';
+import type { TestControllerOptions } from '../../checkers/test-controller/model/types.js';
 import { performSweep } from '../../checkers/test-controller/perform-sweep.js';
-import { MissingProgramError } from '../../checkers/test-controller/setup.js';
-import { suggestProjectCommand } from '../../checkers/test-controller/setup-hints.js';
-import type { KeptRun } from '../../checkers/test-controller/run-pool.js';
-import type { TestControllerOptions } from '../../checkers/test-controller/types.js';
+import type { KeptRun } from '../../checkers/test-controller/run/run-pool.js';
+import { suggestProjectCommand } from '../../checkers/test-controller/run/setup-hints.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { parseArguments, requireFlag, UsageError } from '../../runtime/flag-parser.js';

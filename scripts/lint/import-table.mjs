@@ -1,9 +1,54 @@
 // The imports that each part of the source may have. `layers` gives the order of the layers that
 // docs/internals/architecture.md shows, and these tables restrict the imports within that order.
-import { layers } from '../project.mjs';
+import { readdirSync } from 'node:fs';
+import { fromRoot, layers } from '../project.mjs';
 
 const storeBase = ['runtime', 'store/kv', 'store/errors', 'store/trace', 'store/fault-injection'];
 const apiBase = ['apiserver/apimachinery', 'apiserver/paths', 'apiserver/releases', 'runtime'];
+
+const checkerBase = [
+  'cluster',
+  'console/report/redactor',
+  'console/report/secret-forms',
+  'simulation',
+  'controllers',
+  'apiserver',
+  'runtime',
+];
+/** The modules at the top of checkers/, which both engines share. */
+const checkerCores = readdirSync(fromRoot('checkers'))
+  .filter((name) => name.endsWith('.ts') && name !== 'index.ts')
+  .map((name) => `checkers/${name.slice(0, -'.ts'.length)}`);
+
+const controllerStages = [
+  'model',
+  'pod',
+  'normalize',
+  'compare',
+  'run',
+  'clean-runs',
+  'faults',
+  'verdict',
+  'input',
+  'report',
+];
+
+/**
+ * Returns the rows of a directory whose folders may each import `base` and the folders before them.
+ * The files at its top may import all of them.
+ *
+ * @param {string} directory
+ * @param {string[]} folders
+ * @param {string[]} base
+ * @returns {Record<string, string[]>}
+ */
+function inStages(directory, folders, base) {
+  const units = folders.map((folder) => `${directory}/${folder}`);
+  return {
+    ...Object.fromEntries(units.map((unit, index) => [unit, [...base, ...units.slice(0, index)]])),
+    [directory]: [...base, ...units],
+  };
+}
 
 /**
  * Maps each unit (a directory, or a file without its extension) to the units that it may import.
@@ -265,15 +310,9 @@ export const mayImport = {
     'cluster/test-controls/wait-for',
     'cluster/test-controls/wait-types',
   ],
-  checkers: [
-    'cluster',
-    'console/report/redactor',
-    'console/report/secret-forms',
-    'simulation',
-    'controllers',
-    'apiserver',
-    'runtime',
-  ],
+  checkers: checkerBase,
+  'checkers/index': [...checkerBase, 'checkers'],
+  ...inStages('checkers/test-controller', controllerStages, [...checkerBase, ...checkerCores]),
   cli: [
     ...apiBase,
     'checkers',

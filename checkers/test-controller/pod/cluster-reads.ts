@@ -5,7 +5,7 @@ import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getString, getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { controllerOf, type Objects, type Pod } from '../../../apiserver/kinds/objects.js';
-import { OptionError } from '../options.js';
+import { OptionError } from '../model/errors.js';
 import type { DataReader } from './container.js';
 import type { PodPlan } from './plan.js';
 

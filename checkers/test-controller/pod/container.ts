@@ -4,8 +4,8 @@
 import { posix } from 'node:path';
 import { parseQuantity } from '../../../apiserver/apimachinery/quantity.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { OptionError } from '../options.js';
 import { expand, readField } from '../../../simulation/behaviors/environment.js';
+import { OptionError } from '../model/errors.js';
 import { isReservedVariable, isShellScript, type Container } from './pod-spec.js';
 
 /** The values of a Secret or ConfigMap by key, or undefined if it does not exist. */

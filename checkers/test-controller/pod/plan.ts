@@ -8,9 +8,9 @@ import { getObjects, getString } from '../../../apiserver/apimachinery/field-acc
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Objects } from '../../../apiserver/kinds/objects.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { OptionError } from '../options.js';
-import type { SweepNote } from '../acceptance.js';
-import { clientConfigsOf } from '../webhooks.js';
+import type { SweepNote } from '../model/acceptance.js';
+import { OptionError } from '../model/errors.js';
+import { clientConfigsOf } from '../model/webhooks.js';
 import { findCertificateLimits } from './certificates.js';
 import { findInitHints, findLimits } from './limits.js';
 import { isFromApi, type Container, type PodSpec } from './pod-spec.js';

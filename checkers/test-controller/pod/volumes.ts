@@ -21,7 +21,7 @@ import {
 import { dirname, join, posix } from 'node:path';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import { isWindows } from '../../../runtime/programs.js';
-import { OptionError } from '../options.js';
+import { OptionError } from '../model/errors.js';
 import { readDownward, readRequired, type PodContext } from './container.js';
 import { isFromApi, type Volume } from './pod-spec.js';
 import type { Mount } from './sandbox.js';

@@ -2,13 +2,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { scenarioFromSamples } from '../../../checkers/test-controller/input/read-scenario.js';
+import { readSample } from '../../../checkers/test-controller/input/samples.js';
+import { Run } from '../../../checkers/test-controller/run/run.js';
+import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
+import { systemClock } from '../../../runtime/clock.js';
 import { exampleOperatorArguments } from '../../checkers/test-controller/example-operator.js';
 import { root, sweepReport } from '../../checkers/test-controller/sweep.js';
-import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
-import { readSample } from '../../../checkers/test-controller/samples.js';
-import { scenarioFromSamples } from '../../../checkers/test-controller/scenario.js';
-import { Run } from '../../../checkers/test-controller/run.js';
-import { systemClock } from '../../../runtime/clock.js';
 import { median, type Case } from '../case.js';
 
 /** Times what a run does besides waiting for the controller: set-up, steps, snapshots and shutdown. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { testController } from '../../../checkers/index.js';
-import { additionalFaultTypes } from '../../../checkers/test-controller/fault-types.js';
+import { additionalFaultTypes } from '../../../checkers/test-controller/model/fault-types.js';
 import { inputs, startSweep, sweepReport } from './sweep.js';
 
 const timeoutMs = 600_000;

@@ -1,7 +1,10 @@
 import { expect, it } from '@jest/globals';
-import { isAccepted, parseAcceptRules } from '../../../checkers/test-controller/acceptance.js';
-import { formatReplayCommand } from '../../../checkers/test-controller/replay-command.js';
-import { Results } from '../../../checkers/test-controller/results.js';
+import {
+  isAccepted,
+  parseAcceptRules,
+} from '../../../checkers/test-controller/model/acceptance.js';
+import { formatReplayCommand } from '../../../checkers/test-controller/report/replay-command.js';
+import { Results } from '../../../checkers/test-controller/report/results.js';
 import { formatters, reportWithoutRuns } from '../../../cli/test-controller/report.js';
 
 const textOf = (fields) => formatters.text({ ...reportWithoutRuns(''), ...fields });
@@ -11,7 +14,7 @@ it.each([[['--timeout', '1s']], [['--timeout=1s']]])(
   (args) => {
     const invocation = { options: { command: ['manager'] }, args: [...args, '-f', 'crd.yaml'] };
     const results = new Results({ replayCommand: formatReplayCommand.bind(undefined, invocation) });
-    results.addFailure(undefined, {
+    results.addFailure('clean', {
       subjects: [],
       differences: [],
       requests: [],

@@ -1,0 +1,100 @@
+// Finds what is worth reporting about the clean runs, which perform the test scenario without a
+// fault: objects that remain after the final deletion, watched kinds that the scenario never
+// creates, and steps that ended before a polling controller had seen them. Each run has one
+// checkpoint for each step of the scenario, with the objects and the controller's requests. The
+// `Baseline` holds all clean runs, and a "history" is the record of one object in a checkpoint.
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
+import { isKind } from '../../recorder.js';
+import type { Baseline } from '../compare/baseline.js';
+import type { Checkpoint } from '../compare/checkpoint.js';
+import type { SweepNote, WarningType } from '../model/acceptance.js';
+import { isWatch, resourceNameOf } from '../model/request-records.js';
+import { describeStep, type Step } from '../model/scenario.js';
+import type { Snapshot } from '../model/snapshot.js';
+import type { SweepDiagnosis } from '../model/types.js';
+import type { Inputs } from '../run/settings.js';
+import { seconds } from '../run/stopwatch.js';
+
+type Warning = Readonly<{ type: WarningType; message: string }>;
+
+/** If the scenario ends with a deletion, finds what that has left. */
+export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warning[] {
+  // Some faults append a step that creates the deleted objects again, which does not count here.
+  const index = steps.findLastIndex(({ isRecreation }) => isRecreation !== true);
+  if (steps[index]?.action.type !== 'delete') return [];
+  return baseline.runs.flatMap((run) => {
+    // Step 0 of every scenario only starts the controller.
+    const afterStart = run[0]?.snapshot;
+    const afterDeletion = run[index]?.snapshot;
+    return afterStart && afterDeletion ? leftoversOf(afterStart, afterDeletion, baseline) : [];
+  });
+}
+
+function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Baseline): Warning[] {
+  // An object that the controller creates at its start does not belong to the scenario's objects.
+  const initialUids = afterStart.histories.map(({ latest }) => latest.metadata.uid);
+  // `isTouched` selects the objects that the controller or a step has written.
+  const remaining = afterDeletion.histories.filter(({ exists, isTouched }) => exists && isTouched);
+  return remaining.flatMap((history): Warning[] => {
+    const { uid, deletionTimestamp, finalizers = [] } = history.latest.metadata;
+    const key = baseline.keyOf(history, afterDeletion);
+    if (deletionTimestamp !== undefined) {
+      const message = `${key} is still terminating, with finalizers [${finalizers.join(', ')}]`;
+      return [{ type: 'still-terminating', message }];
+    }
+    if (!history.isCreatedByController || initialUids.includes(uid)) return [];
+    return [{ type: 'left-after-deletion', message: `${key} is left after the deletion` }];
+  });
+}
+
+/**
+ * Returns a note if the controller watches kinds of which no object was created or changed. It has
+ * code for those kinds, which the scenario has probably not reached.
+ */
+export function findUnwrittenKinds(baseline: Baseline): SweepNote[] {
+  const written = baseline.runs
+    .flat()
+    .flatMap(({ snapshot }) => snapshot.histories)
+    .filter(({ isTouched, isNew }) => isTouched || isNew);
+  const unwritten = baseline.requests
+    .filter(isWatch)
+    .filter((watch) => !written.some((history) => isKind(history, watch)));
+  if (unwritten.length === 0) return [];
+  const names = [...new Set(unwritten.map(resourceNameOf))].sort().join(', ');
+  const message = `the controller watches ${names}, but nothing wrote any in the clean runs; assuming that the scenario need not get that far`;
+  return [{ assumption: 'watched-never-written', message }];
+}
+
+/**
+ * A step ends when nothing has happened for `quietMs` (--quiet-period). A controller that polls
+ * less often, such as every 10 s against 3 s, misses whole steps. Its work then counts towards a
+ * later step, and the clean runs cannot serve as the expected result.
+ */
+export function findShortSteps(
+  runs: readonly (readonly Checkpoint[])[],
+  { scenario: { steps }, quietMs }: Pick<Inputs, 'scenario' | 'quietMs'>,
+): SweepDiagnosis | undefined {
+  for (const run of runs) {
+    const requests = run.flatMap((checkpoint) => checkpoint.requests);
+    const missedStep = steps.find((_, index) => run[index]?.requests.length === 0);
+    const pauseMs = longestPauseMs(requests);
+    const pollsTooSlowly = !requests.some(isWatch) && pauseMs > quietMs;
+    if (missedStep === undefined || !pollsTooSlowly) continue;
+    return {
+      message: `without any fault: ${describeStep(missedStep)} ended too early, before the controller had looked at it`,
+      details: [
+        `The controller does not watch, and pauses for up to ${seconds(pauseMs)} between two requests.`,
+        `Raise --quiet-period from ${seconds(quietMs)} to more than that.`,
+      ],
+      requests: [],
+      log: [],
+    };
+  }
+  return undefined;
+}
+
+function longestPauseMs(requests: readonly RequestRecord[]): number {
+  const times = requests.map(({ time }) => Date.parse(time));
+  const pauses = times.slice(1).map((time, index) => time - (times[index] ?? time));
+  return pauses.reduce((longest, pause) => Math.max(longest, pause), 0);
+}

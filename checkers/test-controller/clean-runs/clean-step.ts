@@ -1,0 +1,209 @@
+// Performs one step of the test scenario, such as an apply, in a run without a fault, and records
+// its result. If the controller does not finish the step, the error says why.
+//
+// A step is finished once nothing has happened for the quiet period (`settings.quietMs`), and its
+// wait conditions hold. That period and the timeout count idle time, in which the controller could
+// act but does not; see idle-time.ts.
+import { describeUnreadyPods } from '../../../cluster/test-controls/diagnosis.js';
+import { writeVerbs } from '../../../cluster/test-controls/match.js';
+import type { Checkpoint } from '../compare/checkpoint.js';
+import { describeWrite } from '../compare/describe-change.js';
+import type { Difference } from '../model/difference.js';
+import { InconclusiveError } from '../model/errors.js';
+import { ignoreFlagFor } from '../model/rule-flags.js';
+import type { Step } from '../model/scenario.js';
+import type { Snapshot } from '../model/snapshot.js';
+import { formatKey } from '../model/state.js';
+import { unmetConditions } from '../run/actions.js';
+import { summarizeNotableRequests } from '../run/evidence.js';
+import type { Run } from '../run/run.js';
+import { findSetupHints } from '../run/setup-hints.js';
+import { seconds, Stopwatch } from '../run/stopwatch.js';
+
+const maxConnectMs = 15_000;
+/** A controller that exceeds this many writes and is still active at the timeout is in a loop. */
+const manyWrites = 200;
+/** A field that changes this often in one step is probably updated periodically. */
+const manyChanges = 4;
+
+/** A shorter quiet period, for when the controller is expected to have nothing left to do. */
+const shortQuietPeriodMs = (run: Run): number => run.settings.quietMs / 3;
+
+/** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
+export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint> {
+  await run.perform(step);
+  const stopwatch = new Stopwatch(run);
+  await waitUntilFinished(run, step, stopwatch);
+  return takeCheckpoint(run, stopwatch);
+}
+
+async function waitUntilFinished(run: Run, step: Step, stopwatch: Stopwatch): Promise<void> {
+  for (;;) {
+    await run.tick();
+    throwIfControllerCannotRun(run, stopwatch);
+    const isQuiet = hasQuietPeriodPassed(run, step);
+    const hasTimedOut =
+      isPastIdleTimeout(run, stopwatch) || (!isQuiet && isInWriteLoop(run, stopwatch));
+    // A process that has sent no request yet is quiet only because it is still starting.
+    const canJudgeStep = (isQuiet || hasTimedOut) && run.tracker.isConnected;
+    if (canJudgeStep) {
+      const unmet = await unmetConditions(run, step);
+      if (isQuiet && unmet.length === 0) return;
+      if (hasTimedOut) throw await diagnoseTimeout(run, unmet);
+    }
+    stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
+  }
+}
+
+function hasQuietPeriodPassed(run: Run, step: Step): boolean {
+  // The step `start` only launches the controller, which has little left to do once it watches.
+  const hasFinishedStarting = step.action.type === 'start' && run.tracker.watches().length > 0;
+  const quietPeriodMs = hasFinishedStarting ? shortQuietPeriodMs(run) : run.settings.quietMs;
+  return run.quietForMs >= quietPeriodMs;
+}
+
+/** A controller that finishes just at the timeout still gets the quiet period to show that. */
+const isPastIdleTimeout = ({ settings }: Run, stopwatch: Stopwatch): boolean =>
+  stopwatch.idleMs >= settings.timeoutMs + settings.quietMs;
+
+/** No idle time passes during a write loop, so the timeout counts real time for it. */
+const isInWriteLoop = ({ settings }: Run, stopwatch: Stopwatch): boolean =>
+  stopwatch.wallMs >= settings.timeoutMs && stopwatch.writeCount > manyWrites;
+
+async function takeCheckpoint(run: Run, { idleMs, writeCount }: Stopwatch): Promise<Checkpoint> {
+  const snapshot = await run.snapshot();
+  const requests = run.requests(run.stepStartId);
+  const { recorder } = run.environment.cluster;
+  const effectiveWrites = requests.filter(({ changed }) => changed === true);
+  return {
+    snapshot,
+    requests,
+    changesByRequest: new Map(effectiveWrites.map((it) => [it.id, describeWrite(it, recorder)])),
+    streamedResources: run.tracker.streamedResources,
+    log: [...run.controller.log],
+    idleMs,
+    writeCount,
+  };
+}
+
+/** @throws InconclusiveError if the controller does not start, does not connect, or keeps exiting. */
+function throwIfControllerCannotRun(run: Run, stopwatch: Stopwatch): void {
+  const { exits, log } = run.controller;
+  const exit = exits.at(-1);
+  const hasConnected = run.tracker.hasEverConnected;
+  const hints = (): string[] => findSetupHints(log, { pod: run.settings.pod, hasConnected });
+  // Once the controller has connected, an occasional exit is tolerated: it is restarted, as in a Pod.
+  if (exit !== undefined && (!hasConnected || stopwatch.isCrashLooping)) {
+    const message = `the controller ${exit.description}`;
+    // The program could not be launched at all, for example because it was not found.
+    if (!exit.hadStarted) throw new InconclusiveError(message, hints());
+    const when = hasConnected
+      ? `, and has now exited ${exits.length} times`
+      : ' before it connected';
+    throw new InconclusiveError(message + when, hints());
+  }
+  const connectTimeoutMs = Math.min(run.settings.timeoutMs, maxConnectMs);
+  if (!hasConnected && stopwatch.idleMs >= connectTimeoutMs)
+    throw new InconclusiveError(
+      `the controller did not connect within ${seconds(connectTimeoutMs)}`,
+      hints(),
+    );
+}
+
+/** Names the fields that the controller keeps changing, with the flags that ignore them. */
+async function adviseOnPeriodicWrites(run: Run): Promise<string[]> {
+  const { histories } = await run.snapshot();
+  const periodicFields = histories.flatMap(({ kindName, latest: { metadata }, changes }) => {
+    const object = formatKey(kindName, metadata.namespace, metadata.name ?? '');
+    const fields = [...changes].filter(([, count]) => count >= manyChanges);
+    return fields.map(([field]) => ({ object, field, name: `${kindName} ${field}` }));
+  });
+  if (periodicFields.length === 0) return [];
+  const shown = periodicFields.slice(0, 3);
+  const names = [...new Set(shown.map(({ name }) => name))].join(', ');
+  return [`If it updates ${names} periodically, pass ${shown.map(ignoreFlagFor).join(' ')}`];
+}
+
+/** If more than half of the writes are distinct, they are progress and not a loop. */
+function isMakingProgress(run: Run): boolean {
+  const writes = run
+    .requests(run.stepStartId)
+    .filter(({ verb, changed }) => writeVerbs.includes(verb) && changed !== false);
+  const distinct = new Set(writes.map(({ verb, path, name }) => `${verb} ${path} ${name}`));
+  return distinct.size > writes.length / 2;
+}
+
+async function diagnoseTimeout(run: Run, unmet: readonly Difference[]): Promise<InconclusiveError> {
+  const timeout = seconds(run.settings.timeoutMs);
+  const isSimulated = true;
+  const unreadyPods = await describeUnreadyPods(run.environment.client, isSimulated);
+  const details = [
+    ...unmet.map(({ message }) => message),
+    ...summarizeNotableRequests(run, run.stepStartId),
+    ...unreadyPods,
+  ];
+  if (unmet.length > 0)
+    return new InconclusiveError(`a wait condition was not met within ${timeout}`, details);
+  const advice = await adviseOnPeriodicWrites(run);
+  if (advice.length === 0 && isMakingProgress(run))
+    return new InconclusiveError(`the controller was still making progress after ${timeout}`, [
+      ...details,
+      'Raise --timeout, or use a smaller sample.',
+    ]);
+  return new InconclusiveError(`the controller did not settle within ${timeout}`, [
+    ...details,
+    ...advice,
+  ]);
+}
+
+/** Says what a step was still waiting for when the test was interrupted. */
+export async function describeUnfinishedStep(run: Run, step: Step): Promise<string[]> {
+  const { pod } = run.settings;
+  if (!run.tracker.hasEverConnected) {
+    const hints = findSetupHints(run.controller.log, { pod, hasConnected: false });
+    return ['The controller had not connected yet.', ...hints];
+  }
+  const unmet = await unmetConditions(run, step);
+  return [
+    ...unmet.map(({ message }) => `It was waiting for ${message}`),
+    ...(await adviseOnPeriodicWrites(run)),
+    ...summarizeNotableRequests(run, run.stepStartId),
+  ];
+}
+
+/** @throws InconclusiveError if the run gives nothing to test. */
+export function throwIfNothingToTest(run: Run): void {
+  if (run.controllerChangeCount > 0) return;
+  const attemptedWrites = summarizeNotableRequests(run);
+  throw new InconclusiveError('the controller changed nothing, so there is nothing to test', [
+    ...attemptedWrites,
+    attemptedWrites.length > 0
+      ? 'If it needs a namespace, a CRD or a role, add the manifest with -f.'
+      : 'Check that it watches the namespace of the samples. If it is slow to react, raise --quiet-period.',
+  ]);
+}
+
+/**
+ * Keeps watching after a step has seemed finished, to catch a controller that writes again after a
+ * long pause, such as a delayed requeue. It waits for all of `timeoutMs`, because a run with a fault
+ * may wait that long, and would then see those writes too.
+ * @returns The final objects, and the longest quiet time that a change has followed.
+ */
+export async function waitForLateWrites(
+  run: Run,
+  timeoutMs: number,
+): Promise<{ snapshot: Snapshot; longestPauseMs: number }> {
+  const stopwatch = new Stopwatch(run);
+  let longestPauseMs = 0;
+  // If the controller is at work when the time is up, the wait goes on until it pauses.
+  while (stopwatch.idleMs < timeoutMs || run.quietForMs < shortQuietPeriodMs(run)) {
+    // A change resets `quietForMs`, so the length of the pause is read before the tick.
+    const pauseMs = run.quietForMs;
+    const changeCountBefore = run.changeCount;
+    await run.tick();
+    const hasPauseEnded = run.changeCount > changeCountBefore;
+    if (hasPauseEnded) longestPauseMs = Math.max(longestPauseMs, pauseMs);
+    stopwatch.throwIfBusyTooLong(timeoutMs);
+  }
+  return { snapshot: await run.snapshot(), longestPauseMs };
+}

@@ -1,0 +1,165 @@
+// The baseline is the expected result of each step of the test scenario. It comes from three clean
+// runs, which perform the scenario without a fault and record a `Checkpoint` (the objects and
+// requests) after each step. Runs with a fault are compared with its states.
+//
+// A `State` holds a checkpoint's objects in normalized form: UIDs, times and random names are
+// replaced, so that `Pod default/web-x7k2p` becomes `Pod default/web-*`.
+//
+// A "long run" is a further clean run that keeps waiting after a step. It is added later, to show
+// what the controller does by itself if it has more time.
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
+import type { Difference, Subject } from '../model/difference.js';
+import { isWatch, resourceNameOf } from '../model/request-records.js';
+import type { Scenario } from '../model/scenario.js';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
+import { groupOf, type State } from '../model/state.js';
+import { digestSecrets, keyOf, normalize, type NormalizeOptions } from '../normalize/normalize.js';
+import { learnRandomSuffixes } from '../normalize/random-suffixes.js';
+import { findConstants, type Constants } from '../normalize/varying-text.js';
+import type { Checkpoint } from './checkpoint.js';
+import { writesBetween } from './compare-work.js';
+import { compare, isMaskedIn } from './compare.js';
+
+/** The controller's idle time and its number of writes in one step. */
+type Cost = Pick<Checkpoint, 'idleMs' | 'writeCount'>;
+
+/** Steps are identified by their index in `Scenario.steps`. */
+export class Baseline {
+  /** The checkpoints of the three clean runs, as `runs[run][step]`. Long runs are not added. */
+  readonly runs: readonly (readonly Checkpoint[])[];
+  /** The resources that the controller watches once it has started, such as `deployments.apps`. */
+  readonly watchedResources: readonly string[];
+  /** The objects and fields that the controller writes from time to time, without a cause. */
+  readonly periodicWrites: Subject[] = [];
+  readonly #normalizeOptions: NormalizeOptions;
+  /** The normalized states of all clean runs, including long runs, as `#states[step][run]`. */
+  readonly #states: State[][] = [];
+
+  constructor(
+    runs: readonly (readonly Checkpoint[])[],
+    { ignore, steps }: Pick<Scenario, 'ignore' | 'steps'>,
+  ) {
+    this.runs = runs;
+    // A time or a UID that the scenario itself contains is the same in each run, so it is kept.
+    const constants = findConstants(steps);
+    // A name that differs among the runs, such as `db-7f3a` and `db-c019`, is reduced to `db-*`.
+    const reduceKey = learnRandomSuffixes(runs.map((run) => listObjectKeys(run, constants)));
+    this.#normalizeOptions = { ignore, reduceKey, constants };
+    for (const run of runs) this.#addStates(run);
+    // Step 0 starts the controller.
+    this.watchedResources = findWatchedInAll(this.checkpoints(0));
+  }
+
+  /** Returns the checkpoint of each of the three clean runs after a step. */
+  checkpoints(stepIndex: number): Checkpoint[] {
+    return this.runs.flatMap((run) => run[stepIndex] ?? []);
+  }
+
+  /** Returns the state of each clean run after a step, including the long runs. */
+  states(stepIndex: number): readonly State[] {
+    return this.#states[stepIndex] ?? [];
+  }
+
+  /** The state of the first clean run after each step. */
+  get statesOfFirstRun(): State[] {
+    return this.#states.flatMap((statesOfStep) => statesOfStep.slice(0, 1));
+  }
+
+  /** Returns the most idle time and the most writes of any run, for a step or a range of steps. */
+  maxCost(firstIndex: number, lastIndex = firstIndex): Cost {
+    const ranges = this.runs.map((run) => run.slice(firstIndex, lastIndex + 1));
+    const maxTotalOf = (measure: keyof Cost): number => {
+      const totals = ranges.map((range) => range.reduce((sum, step) => sum + step[measure], 0));
+      return Math.max(...totals);
+    };
+    return { idleMs: maxTotalOf('idleMs'), writeCount: maxTotalOf('writeCount') };
+  }
+
+  /** Returns the objects that a step's own action has created, changed or deleted. */
+  changedByStep(stepIndex: number): ObjectHistory[] {
+    const histories = this.checkpoints(stepIndex)[0]?.snapshot.histories ?? [];
+    return histories.filter(({ stepChanges }) => stepChanges.length > 0);
+  }
+
+  /** The controller's requests in the three clean runs. */
+  get requests(): RequestRecord[] {
+    return this.runs.flat().flatMap(({ requests }) => requests);
+  }
+
+  /**
+   * Returns the name under which a normalized state lists the object, such as `Pod default/web-*`.
+   */
+  keyOf(history: ObjectHistory, { timeMs }: Snapshot): string {
+    const { reduceKey, constants } = this.#normalizeOptions;
+    return reduceKey(keyOf(history, { nowMs: timeMs, constants }));
+  }
+
+  normalize(snapshot: Snapshot): State {
+    return normalize(snapshot, this.#normalizeOptions);
+  }
+
+  /** Whether a field is set in all clean runs after some step, but with different values. */
+  readonly variesInSomeStep = ({ object, field = '' }: Subject): boolean =>
+    this.#states.some((states) => {
+      // Each run has one group, which holds its objects with the key `object`.
+      const groups = states.map((state) => groupOf(state, object));
+      const isSetInAllRuns = groups.every((group) => group.fields().has(field));
+      // A field is "masked" if its value differs among the runs.
+      return isSetInAllRuns && isMaskedIn(groups, field);
+    });
+
+  /** Returns `runs` with digests in place of the values of Secrets. They give the same baseline. */
+  runsWithDigests(): Checkpoint[][] {
+    return this.runs.map((run) =>
+      run.map((it) => ({ ...it, snapshot: digestSecrets(it.snapshot, this.#normalizeOptions) })),
+    );
+  }
+
+  #addStates(run: readonly Checkpoint[]): void {
+    for (const [stepIndex, { snapshot }] of run.entries())
+      (this.#states[stepIndex] ??= []).push(this.normalize(snapshot));
+  }
+
+  /**
+   * Adds a long run, and records the writes during its wait in `periodicWrites`.
+   * @param afterWait The state at the end of the wait that followed the run's last step.
+   * @returns The work that the controller did only during the wait. If there is any, the clean runs
+   * have ended that step too early.
+   */
+  addLongRun(run: readonly Checkpoint[], afterWait: State): Difference[] {
+    this.#addStates(run);
+    const statesOfLastStep = this.#states[run.length - 1] ?? [];
+    // The newest state is the one that was just added: this run's, before it began to wait.
+    const beforeWait = statesOfLastStep.at(-1) ?? afterWait;
+    const unfinishedWork = compare(statesOfLastStep, afterWait).filter(isUnfinishedWork);
+    this.periodicWrites.push(...writesBetween(beforeWait, afterWait));
+    // The controller reached this state without a fault, so it also counts as a clean result. It is
+    // added last, or the comparison above would have accepted everything in it.
+    statesOfLastStep.push(afterWait);
+    return unfinishedWork;
+  }
+}
+
+/** Returns the key of each object that has existed in a run, such as `Secret default/db-7f3a`. */
+function listObjectKeys(run: readonly Checkpoint[], constants: Constants): string[] {
+  const keys = run.flatMap(({ snapshot: { histories, timeMs } }) =>
+    histories.map((history) => keyOf(history, { nowMs: timeMs, constants })),
+  );
+  return [...new Set(keys)];
+}
+
+/** Returns the resources for which every one of the checkpoints has a watch request. */
+function findWatchedInAll(checkpoints: readonly Checkpoint[]): string[] {
+  return checkpoints
+    .map(({ requests }) => requests.filter(isWatch).map(resourceNameOf))
+    .reduce((common, watched) => common.filter((resource) => watched.includes(resource)));
+}
+
+function isUnfinishedWork({ type, excess = 0 }: Difference): boolean {
+  // `changes` only means that a random value, such as a token, has been generated again.
+  if (type === 'changes') return false;
+  // `surplus` means that more objects were created. `excess` is their number, without those that
+  // were garbage-collected because their owner had already been deleted.
+  if (type === 'surplus') return excess > 0;
+  return true;
+}

@@ -1,0 +1,19 @@
+// What a clean run records after each step.
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
+import type { Snapshot } from '../model/snapshot.js';
+
+/** The result of one step of a clean run, which is a run without a fault. */
+export interface Checkpoint {
+  readonly snapshot: Snapshot;
+  /** The controller's requests during the step. */
+  readonly requests: readonly RequestRecord[];
+  /** The changes that each of those requests made to an existing object, by the request's ID. */
+  readonly changesByRequest: ReadonlyMap<number, readonly string[]>;
+  /** The resources that the controller has read with streaming lists so far. */
+  readonly streamedResources: readonly string[];
+  /** The controller's latest output. */
+  readonly log: readonly string[];
+  /** The idle time that the step took, and the number of the controller's writes in it. */
+  readonly idleMs: number;
+  readonly writeCount: number;
+}

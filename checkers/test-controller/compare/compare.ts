@@ -1,0 +1,223 @@
+// Compares the objects of a run with a fault with those of the clean runs, which have no fault,
+// after the same step of the scenario. It checks three things, with results such as these:
+//
+//   which objects exist      Secret default/db: is missing
+//   how many were created    Job default/init-*: 2 created and 1 deleted, expected 1 and 0
+//   their fields             Deployment default/web: spec.replicas is 1, expected 3
+//
+// Objects are compared in groups with a key such as `Pod default/web-*`, and only if the controller
+// or a step has written to them (`isTouched`). A field whose value differs among the clean runs,
+// such as a generated password, is "masked": any value is accepted for it.
+import { isEmptyAgainstUnset, type Difference } from '../model/difference.js';
+import { wholeObject } from '../model/snapshot.js';
+import {
+  countCreated,
+  countExisting,
+  groupOf,
+  isGeneratedKey,
+  isSecret,
+  pathsOf,
+  selectKeys,
+  type ObjectGroup,
+  type State,
+} from '../model/state.js';
+import { isStatusPath, valueAt, wholeItemsSuffix } from '../normalize/flatten.js';
+import { learnRandomSuffixes } from '../normalize/random-suffixes.js';
+import { hideValues, shortenValues } from './shown-values.js';
+
+/** The objects with one key, in each clean run and in the run that is compared with them. */
+interface Comparison {
+  /** The key, such as `Pod default/web-*`. */
+  readonly object: string;
+  readonly clean: readonly ObjectGroup[];
+  readonly actual: ObjectGroup;
+}
+
+/** Fewer clean runs than this would not show which fields vary. */
+const minCleanRuns = 3;
+
+const isTouched = (group: ObjectGroup): boolean => group.isTouched;
+
+/** Returns how `state` differs from `cleanStates`. A `State` has the groups of one run. */
+export function compare(cleanStates: readonly State[], state: State): Difference[] {
+  const differences = selectKeys([...cleanStates, state], isTouched).flatMap((object) => {
+    const clean = cleanStates.map((each) => groupOf(each, object));
+    const actual = groupOf(state, object);
+    return compareGroup({ object, clean, actual });
+  });
+  // A report shows only the first differences, and a missing object says more than a field.
+  return [
+    ...differences.filter(({ field }) => field === undefined),
+    ...differences.filter(({ field }) => field !== undefined),
+  ];
+}
+
+function compareGroup(comparison: Comparison): Difference[] {
+  const { clean, actual } = comparison;
+  // A group merges the fields of its objects, so two Pods cannot be compared with three. Fields
+  // are therefore compared only with the clean runs that have as many objects, if enough of them do.
+  const withSameCount = clean.filter((group) => countExisting(group) === countExisting(actual));
+  const canCompareFields = withSameCount.length >= Math.min(clean.length, minCleanRuns);
+  return [
+    ...compareExisting(comparison),
+    ...compareCreated(comparison),
+    ...(canCompareFields ? compareFields({ ...comparison, clean: withSameCount }) : []),
+  ];
+}
+
+/** Returns text such as `2` or `1 to 3`. */
+const formatRange = (values: readonly number[]): string =>
+  [...new Set([Math.min(...values), Math.max(...values)])].join(' to ');
+
+/** The number of existing objects must be within the range of the clean runs. */
+function compareExisting({ object, clean, actual }: Comparison): Difference[] {
+  const counts = clean.map(countExisting);
+  const count = countExisting(actual);
+  if (count >= Math.min(...counts) && count <= Math.max(...counts)) return [];
+  const side = count < Math.min(...counts) ? 'missing' : 'extra';
+  const expected = formatRange(counts);
+  const textForFixedName = side === 'missing' ? 'is missing' : 'exists, but should not';
+  const text = isGeneratedKey(object) ? `${count} exist, expected ${expected}` : textForFixedName;
+  const message = `${object}: ${text}`;
+  return [{ type: 'count', object, side, actual: String(count), expected, message }];
+}
+
+/** A group has one history for each object that has ever existed. */
+const countAll = ({ histories }: ObjectGroup): number => histories.length;
+const countDeleted = (group: ObjectGroup): number => countAll(group) - countExisting(group);
+
+/** No more objects may have been created than in a clean run, even if they are gone again. */
+function compareCreated({ object, clean, actual }: Comparison): Difference[] {
+  // A controller with a stale cache may create an object for a deleted owner, and the garbage
+  // collector removes it again. `countAll` includes such harmless objects, and `countCreated` does
+  // not. If they are the only additional ones, the total is higher but there is no `excess`, and
+  // the difference later becomes a note.
+  const cleanTotals = clean.map(countAll);
+  const hasHigherTotal = countAll(actual) > Math.max(...cleanTotals);
+  const excess = countCreated(actual) - Math.max(...clean.map(countCreated));
+  if (!hasHigherTotal && excess <= 0) return [];
+  const message =
+    `${object}: ${countAll(actual)} created and ${countDeleted(actual)} deleted, ` +
+    `expected ${formatRange(cleanTotals)} and ${formatRange(clean.map(countDeleted))}`;
+  return [{ type: 'surplus', object, message, excess }];
+}
+
+export const isMaskedIn = (clean: readonly ObjectGroup[], field: string): boolean =>
+  new Set(clean.map((group) => valueAt(group.fields(), field))).size > 1;
+
+function compareFields(comparison: Comparison): Difference[] {
+  const cleanPaths = comparison.clean.map(pathsOf);
+  const paths = [...new Set([...cleanPaths.flat(), ...pathsOf(comparison.actual)])];
+  // A path with a random part, such as a generated map key, has no counterpart in other runs, and
+  // is skipped. `maskRandomSuffix` changes only such paths, as from `data.key-7f3a` to `data.key-*`.
+  const maskRandomSuffix = learnRandomSuffixes(cleanPaths);
+  const isConstantPath = (path: string): boolean => maskRandomSuffix(path) === path;
+  const differences = paths
+    .filter(isConstantPath)
+    .flatMap((field) => compareField(comparison, field));
+  return differences.filter((difference) => !isImplied(difference, differences, paths));
+}
+
+/** Values are JSON text, so `""` is the empty string. */
+const isBlank = (value: string | undefined): boolean => value === undefined || value === '""';
+
+/**
+ * Matches a Secret's `data`, and annotations such as `last-applied-configuration`, in which tools
+ * such as kubectl and kopf keep a copy of the whole Secret.
+ */
+const mayHoldSecretValues = (field: string): boolean =>
+  /^data\b|^metadata\.annotations\b.*(?:last-|original)/.test(field);
+
+function compareField(comparison: Comparison, field: string): Difference[] {
+  const { object, clean } = comparison;
+  const cleanValues = clean.map((group) => valueAt(group.fields(), field));
+  const value = valueAt(comparison.actual.fields(), field);
+  const isMasked = isMaskedIn(clean, field);
+  // A masked field may have any value, but it must have one if it does in every clean run.
+  const isLost = isBlank(value) && !cleanValues.some(isBlank);
+  if (isMasked && !isLost) return compareChangeCounts(comparison, field);
+
+  // The first clean run can stand for all: they either agree, or all have a value that was lost.
+  const [cleanValue] = cleanValues;
+  if (value === cleanValue) return [];
+  const isHidden = isMasked || (isSecret(comparison.actual) && mayHoldSecretValues(field));
+  const { actual, expected } = isHidden
+    ? hideValues(value, cleanValue)
+    : shortenValues(value, cleanValue);
+  const message = `${object}: ${field} is ${actual}, expected ${expected}`;
+  const side = sideOf(value, cleanValue);
+  const values = { actual: value, expected: cleanValue };
+  return [{ type: 'field', object, field, message, side, actual, expected, values }];
+}
+
+/** Says whether the run lacks a field or has it in addition. Undefined if both sides have it. */
+function sideOf(value: string | undefined, cleanValue: string | undefined): Difference['side'] {
+  if (cleanValue === undefined) return 'extra';
+  return value === undefined ? 'missing' : undefined;
+}
+
+/**
+ * Whether a difference in a map or a list only repeats what the paths inside it show. The first of
+ * these two adds nothing to the second:
+ *
+ *     spec.selector is {}, expected unset
+ *     spec.selector.app is unset, expected "web"
+ */
+function isImplied(
+  difference: Difference,
+  all: readonly Difference[],
+  paths: readonly string[],
+): boolean {
+  const { field = '' } = difference;
+  // `spec.rules[*] as a whole` differs whenever a path such as `spec.rules[*].host` does.
+  if (field.endsWith(wholeItemsSuffix)) {
+    const list = field.slice(0, -wholeItemsSuffix.length);
+    return all.some((other) => other !== difference && other.field?.startsWith(`${list}[`));
+  }
+  // Otherwise only a `{}` or `[]` on one side, with the field unset on the other, can be implied.
+  if (!isEmptyAgainstUnset(difference)) return false;
+  // All unnamed items share the path `list[*]`. In `[{}, { port: 80 }]`, `list[*].port` belongs to
+  // the second item, so it does not show that there is also an empty one.
+  if (field.endsWith('[*]')) return false;
+  // Only leaves have a path, so a map or list with content counts as unset. Paths inside it show
+  // that this is the case here.
+  return paths.some((path) => path.startsWith(`${field}.`) || path.startsWith(`${field}[`));
+}
+
+/** A masked value, such as a password, should not be generated more often than in the clean runs. */
+function compareChangeCounts({ object, clean, actual }: Comparison, field: string): Difference[] {
+  const changesIn = (group: ObjectGroup): number => group.changes().get(field) ?? 0;
+  const count = changesIn(actual);
+  const cleanCounts = clean.map(changesIn);
+  const expected = Math.max(...cleanCounts);
+  // How often a status changes depends on how many intermediate states the controller has seen.
+  const isRepeatable = cleanCounts.every((each) => each === expected) && !isStatusPath(field);
+  const hasSameObjects = clean.some((group) => countCreated(group) === countCreated(actual));
+  if (!isRepeatable || !hasSameObjects || count <= expected) return [];
+  const message = `${object}: ${field} was changed ${formatTimes(count)}, expected ${formatTimes(expected)}`;
+  return [{ type: 'changes', object, field, message }];
+}
+
+const formatTimes = (count: number): string => (count === 1 ? 'once' : `${count} times`);
+
+/** Returns the fields of each object that `compare` masks. `wholeObject` stands for all of them. */
+export function findMasked(cleanStates: readonly State[]): Map<string, string[]> {
+  const masked = new Map<string, string[]>();
+  for (const key of selectKeys(cleanStates, isTouched)) {
+    const fields = findMaskedFields(cleanStates.map((state) => groupOf(state, key)));
+    if (fields.length > 0) masked.set(key, fields);
+  }
+  return masked;
+}
+
+function findMaskedFields(clean: readonly ObjectGroup[]): string[] {
+  const hasVaryingCount = new Set(clean.map(countExisting)).size > 1;
+  if (hasVaryingCount) return [wholeObject];
+  const paths = clean.map(pathsOf);
+  const masked = paths
+    .flat()
+    .filter((path) => isMaskedIn(clean, path) && !path.endsWith(wholeItemsSuffix));
+  // Paths such as `data.key-7f3a` and `data.key-c019` are listed once, as `data.key-*`.
+  const maskRandomSuffix = learnRandomSuffixes(paths);
+  return [...new Set(masked.map(maskRandomSuffix))];
+}

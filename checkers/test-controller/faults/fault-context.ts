@@ -1,0 +1,137 @@
+// The input and the result of a fault's implementation, and the helpers that all faults share. A
+// fault is a function that performs one or two steps of the test scenario, and disturbs the
+// controller meanwhile. For example, `server-error` injects a 500 for one write and then performs
+// its step.
+//
+// Waits count idle time, in which the controller could act but does not (see idle-time.ts). The
+// controller is "quiet" while it changes nothing.
+import type {
+  FaultAction,
+  FaultHandle,
+  FaultRule,
+} from '../../../apiserver/apimachinery/test-control-types.js';
+import { InconclusiveError } from '../model/errors.js';
+import { describeStep, type Step } from '../model/scenario.js';
+import type { State } from '../model/state.js';
+import type { OnBlocked, Run } from '../run/run.js';
+import { Stopwatch } from '../run/stopwatch.js';
+import type { PlannedRun } from './planned-run.js';
+
+export interface FaultContext {
+  /** The cluster and the controller process that the fault acts on. */
+  readonly run: Run;
+  /** Says which fault to inject, in which step, and at which request. */
+  readonly planned: PlannedRun;
+  /** The steps that the fault performs. */
+  readonly steps: readonly Step[];
+  /**
+   * How much idle time the controller needs without a fault to start and to finish `steps[0]`. A
+   * fault uses it as a limit when it waits for the controller.
+   */
+  readonly cleanIdleMs: number;
+  /** Performs the planned step without a fault, and waits until it has its usual result. */
+  readonly finishStep: () => Promise<void>;
+  /**
+   * Records and returns the present state. A fault such as `restart` calls this just before it acts,
+   * so that the controller's reaction can be told from its earlier work.
+   */
+  readonly recordState: () => Promise<State>;
+  /** Whether the controller has opened its watches. */
+  readonly isReady: () => boolean;
+}
+
+export interface ActiveFault {
+  /** Whether the fault has affected the controller. */
+  hasFired(): boolean;
+  /** For how long the controller must be quiet before its state is compared. */
+  readonly requiredQuietMs: number;
+  /** Lines for a finding, which say what the controller was shown. */
+  readonly details?: readonly string[];
+}
+
+/** The run has shown that the scenario does not allow this fault. */
+export class NotApplicableError extends InconclusiveError {}
+
+export class NeverFiredError extends InconclusiveError {
+  constructor() {
+    super('the fault never applied, because the request was not sent');
+  }
+}
+
+/** The write was not sent, and the step has still ended as in the clean runs. */
+export class OptionalWriteError extends NeverFiredError {}
+
+/** The idle time in which the built-in controllers and the informers react to a write. */
+export const reactionMs = 100;
+/** Ends `passIdleTime` for a controller that keeps sending requests, and so is never idle. */
+const maxRequestsPerWait = 300;
+
+/**
+ * Builds the result of a fault to which a controller reacts at once, so that a third of
+ * --quiet-period is enough.
+ */
+export function expectPromptReaction(
+  { run }: FaultContext,
+  hasFired = (): boolean => true,
+): ActiveFault {
+  return { hasFired, requiredQuietMs: run.settings.quietMs / 3 };
+}
+
+/** Builds the result of a fault after which a controller may pause, as before a retry. */
+export function expectDelayedReaction(
+  { run }: FaultContext,
+  hasFired = (): boolean => true,
+): ActiveFault {
+  return { hasFired, requiredQuietMs: run.settings.quietMs };
+}
+
+/** Injects a rule that affects only the controller's requests. */
+export function inject(
+  { run }: FaultContext,
+  action: FaultAction,
+  rule: Partial<FaultRule> = {},
+): FaultHandle {
+  const { controls, user } = run.environment;
+  return controls.inject({ ...rule, match: { ...rule.match, user }, action });
+}
+
+/**
+ * Lets time pass in short ticks: at least one, and more for as long as `isWaiting` returns true.
+ */
+export async function waitWhile(
+  { run }: FaultContext,
+  isWaiting: (stopwatch: Stopwatch) => boolean,
+): Promise<void> {
+  const stopwatch = new Stopwatch(run);
+  do {
+    await run.tick();
+    stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
+  } while (isWaiting(stopwatch));
+}
+
+/** Lets idle time pass, so that the load of the machine does not decide what the controller does. */
+export const passIdleTime = (context: FaultContext, ms: number): Promise<void> =>
+  waitWhile(
+    context,
+    ({ idleMs, requestCount }) => idleMs < ms && requestCount < maxRequestsPerWait,
+  );
+
+/**
+ * Performs a step although the controller has not finished the previous one.
+ * @param onBlocked Is called if the step's action seems to be waiting for the controller.
+ * @throws NotApplicableError if the step fails for that reason.
+ */
+export async function performEarly(
+  { run }: FaultContext,
+  step: Step,
+  onBlocked: OnBlocked,
+): Promise<void> {
+  try {
+    await run.perform(step, onBlocked);
+  } catch (error) {
+    const hasStepFailed = error instanceof InconclusiveError && !run.settings.signal.aborted;
+    const isAlreadyExplained = error instanceof NotApplicableError;
+    if (!hasStepFailed || isAlreadyExplained) throw error;
+    throw new NotApplicableError(`${describeStep(step)} needs the result of an earlier step`);
+  }
+}

@@ -1,0 +1,199 @@
+// Reads the files that test-controller's options name, and rejects options that do not fit
+// together. The result is what all runs of the controller share: its command, the manifests to
+// install first, and the scenario. A scenario is a list of steps, which comes from a file
+// (--scenario), or applies each --sample in turn and then deletes them all.
+import { availableParallelism } from 'node:os';
+import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import { allFaultTypes, defaultFaultTypes, type FaultType } from '../model/fault-types.js';
+import type { Scenario } from '../model/scenario.js';
+import { hasPortPlaceholder, webhookPortPlaceholder } from '../run/placeholders.js';
+import { defaultTimeoutMs, type Inputs } from '../run/settings.js';
+import type { ResolvedOptions } from './options.js';
+import { loadScenario, scenarioFromSamples, splitPaths, withRecreation } from './read-scenario.js';
+import { findSampleConflicts, readSample, type Sample } from './samples.js';
+import { loadSetup, requireProgram } from './setup.js';
+import { inShellWithArguments, needsShell } from './shell-commands.js';
+
+/**
+ * A controller recovers from a stalled watch by renewing it, as client-go does within 10 minutes.
+ */
+const defaultStallTimeoutMs = 11 * 60_000;
+const maxDefaultParallelism = 8;
+
+/** @throws UsageError for an invalid file, conflicting options, or a program that cannot be run. */
+export async function readInputs(options: ResolvedOptions, signal?: AbortSignal): Promise<Inputs> {
+  const { command, namespace, nameOf } = options;
+  if (command.length === 0 || command[0] === '')
+    throw new UsageError(
+      `name the controller's command after --, as in ${quoteArgument('--')} ./bin/manager`,
+    );
+  const { scenario, samples } = await readScenario(options, signal);
+  if (options.fillVolume.length > 0 && options.asPod === false)
+    throw new UsageError(`${nameOf('fillVolume')} needs ${nameOf('asPod')}`, 'fillVolume');
+  const upgradeFrom = readUpgradeCommand(options);
+  const { manifests, pod, notes } = await loadSetup({
+    files: options.filename === undefined ? [] : splitPaths(options.filename),
+    kustomization: options.kustomize,
+    asPod: options.asPod,
+    fillVolume: options.fillVolume,
+    hasWebhooks: scenario.webhooks !== undefined,
+    namespace,
+    command,
+    signal,
+  });
+  requireProgram(command);
+  return {
+    command,
+    upgradeFrom,
+    setup: manifests,
+    pod,
+    setupNotes: [
+      ...notes,
+      ...samples.flatMap((each) => each.notes),
+      ...findSampleConflicts(samples, manifests, namespace),
+    ],
+    scenario,
+    namespace,
+    serviceAccount: chooseServiceAccount(options, pod, scenario),
+    kubernetesVersion: options.kubernetesVersion,
+    simulatedNodes: options.simulatedNodes,
+    podBehaviorFile: options.podBehaviorFile,
+    quietMs: options.quietPeriodMs,
+    timeoutMs: options.timeoutMs ?? defaultTimeoutMs,
+    stallTimeoutMs: options.timeoutMs ?? defaultStallTimeoutMs,
+  };
+}
+
+/** The first exec rule that matches wins, so those of the options come first. */
+const withRulesOf = (options: ResolvedOptions, scenario: Scenario): Scenario => ({
+  ...scenario,
+  ignore: [...options.ignore, ...scenario.ignore],
+  exec: [...options.exec, ...scenario.exec],
+  optionalPermissions: [...options.optionalPermission, ...scenario.optionalPermissions],
+});
+
+async function readScenario(
+  options: ResolvedOptions,
+  signal: AbortSignal | undefined,
+): Promise<{ scenario: Scenario; samples: Sample[] }> {
+  const { sample, scenario: path, nameOf } = options;
+  if (sample !== undefined && path !== undefined)
+    throw new UsageError(
+      `${nameOf('sample')} and ${nameOf('scenario')} cannot be combined`,
+      'sample',
+    );
+  if (sample === undefined && path === undefined)
+    throw new UsageError(
+      `name the objects to test with: ${nameOf('sample')} FILE or ${nameOf('scenario')} FILE`,
+      'sample',
+    );
+  const samplePaths = sample === undefined ? [] : splitPaths(sample);
+  const samples = await Promise.all(samplePaths.map((each) => readSample(each, signal)));
+  let scenario = path === undefined ? scenarioFromSamples(samples) : await loadScenario(path);
+  scenario = withRulesOf(options, scenario);
+  if (options.webhooks)
+    scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
+  const nextStepNumber = scenario.steps.length;
+  if (sample !== undefined && needsRecreation(options, nextStepNumber))
+    scenario = withRecreation(scenario);
+  return { scenario, samples };
+}
+
+/** Returns undefined if the controller runs as an administrator. */
+function chooseServiceAccount(
+  options: ResolvedOptions,
+  pod: Inputs['pod'],
+  { optionalPermissions }: Scenario,
+): Inputs['serviceAccount'] {
+  const { serviceAccount: account, nameOf } = options;
+  if (pod !== undefined && account !== undefined)
+    throw new UsageError(
+      `${nameOf('asPod')} and ${nameOf('serviceAccount')} cannot be combined`,
+      'asPod',
+    );
+  if (pod !== undefined) return { namespace: pod.namespace, name: pod.serviceAccount };
+  if (account !== undefined)
+    return { namespace: account.namespace ?? options.namespace, name: account.name };
+  if (optionalPermissions.length === 0) return undefined;
+  // An optional permission is one that RBAC may deny, and it denies nothing to an administrator.
+  const setting =
+    options.optionalPermission.length > 0
+      ? nameOf('optionalPermission')
+      : `${options.scenario ?? ''}: optionalPermissions`;
+  throw new UsageError(`${setting} needs ${nameOf('serviceAccount')}`, 'serviceAccount');
+}
+
+export function selectFaults(options: ResolvedOptions): readonly FaultType[] {
+  const isPod = options.asPod !== false;
+  const faults = options.faults ?? (isPod ? allFaultTypes : defaultFaultTypes);
+  // `skipped-work` and `every-write` have no runs of their own, and only extend those of other
+  // faults. If nothing else is selected, they extend the default faults.
+  const hasOnlyExtensions = faults.every(
+    (type) => type === 'skipped-work' || type === 'every-write',
+  );
+  return [
+    ...faults,
+    ...(hasOnlyExtensions ? defaultFaultTypes : []),
+    ...(options.upgradeFrom === undefined ? [] : (['upgrade'] as const)),
+  ];
+}
+
+/**
+ * Whether to append a step that creates the deleted samples again. It makes the runs longer, so it
+ * is added only for the faults that need it, or if --replay asks for a run at that step.
+ * @param stepNumber The number that the appended step would have.
+ */
+function needsRecreation(options: ResolvedOptions, stepNumber: number): boolean {
+  // The ID of a run starts with its step and its fault, as in `3/stale-list`.
+  const [replayedStep, replayedType] = options.replay?.split('/') ?? [];
+  const types = [...selectFaults(options), replayedType];
+  const isNeeded = ['recreate', 'stale-view', 'skipped-step'].some((type) => types.includes(type));
+  return isNeeded || replayedStep === String(stepNumber);
+}
+
+function readUpgradeCommand(options: ResolvedOptions): string[] | undefined {
+  const text = options.upgradeFrom?.trim();
+  if (text === undefined) {
+    if (options.faults?.includes('upgrade') !== true) return undefined;
+    throw new UsageError(`the fault upgrade needs ${options.nameOf('upgradeFrom')}`, 'upgradeFrom');
+  }
+  // The shell must pass arguments on, because --as-pod appends those of the container.
+  if (needsShell(text)) return inShellWithArguments(text);
+  const words = text.split(/ +/);
+  requireProgram(words);
+  return words;
+}
+
+/**
+ * Returns how many runs may be active at once. Concurrent controllers would compete for a fixed
+ * port, so the default is 1 unless each has its own network (the sandbox of --as-pod) or the
+ * command has a placeholder such as `{port}`.
+ * @throws UsageError if the webhook settings conflict with the placeholders or with --parallel.
+ */
+export function chooseParallelism(
+  { parallel, nameOf }: ResolvedOptions,
+  { command, pod, scenario: { webhooks } }: Inputs,
+): number {
+  if (pod?.sandbox.isAvailable === true) return parallel ?? maxDefaultParallelism;
+  const uses = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));
+  if (webhooks === undefined && uses('{cert-dir}'))
+    throw new UsageError(
+      `{cert-dir} needs ${nameOf('webhooks')}, or a scenario with "webhooks: {}"`,
+      'webhooks',
+    );
+  if (webhooks?.port !== undefined && uses(webhookPortPlaceholder))
+    throw new UsageError(`webhooks.port and ${webhookPortPlaceholder} cannot be combined`);
+
+  const hasWebhooks = webhooks !== undefined || Object.keys(pod?.webhookPorts ?? {}).length > 0;
+  const hasFixedWebhookPort = hasWebhooks && !uses(webhookPortPlaceholder);
+  if (hasFixedWebhookPort) {
+    if ((parallel ?? 1) === 1) return 1;
+    throw new UsageError(
+      `${nameOf('parallel')} with webhooks needs ${webhookPortPlaceholder} in the command`,
+      'parallel',
+    );
+  }
+  const machineLimit = Math.min(maxDefaultParallelism, 2 * availableParallelism());
+  return parallel ?? (hasPortPlaceholder(command) ? machineLimit : 1);
+}

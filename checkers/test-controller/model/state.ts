@@ -1,0 +1,82 @@
+// The objects of a cluster after one step of the test scenario, in a form in which two runs of the
+// controller can be compared (see normalize.ts). Generated names differ between runs, so objects
+// are grouped by a key: the Pods `web-x7k2p` and `web-9qd4z` both belong to `Pod default/web-*`.
+import type { ObjectHistory } from './snapshot.js';
+
+/** The objects that have the same kind and name, once generated names are reduced to a prefix. */
+export interface ObjectGroup {
+  /** One history for each object that has existed so far, including the deleted ones. */
+  readonly histories: readonly ObjectHistory[];
+  /** The UIDs of the objects that exist. */
+  readonly uids: readonly string[];
+  /** Whether the controller or a step has written one of them. Only such objects are compared. */
+  readonly isTouched: boolean;
+  /** Whether the names hold the current time, as those of a CronJob's Jobs do. */
+  readonly isScheduled: boolean;
+  /** The fields of all existing objects together. They are computed on first use. */
+  fields(): Fields;
+  /** How often the controller has changed each field. */
+  changes(): ReadonlyMap<string, number>;
+}
+
+export interface State {
+  /** The key is the kind and the name, as in `Pod default/web-*`. */
+  readonly objects: ReadonlyMap<string, ObjectGroup>;
+  /** The commands that the controller ran in Pods during the step. */
+  readonly commands: ReadonlySet<string>;
+}
+
+export const formatKey = (kind: string, namespace: string | undefined, name: string): string =>
+  `${kind} ${namespace ? `${namespace}/` : ''}${name}`;
+
+/** Returns `web-*` for `Pod default/web-*`. */
+export const nameInKey = (key: string): string => /[^ /]*$/.exec(key)?.[0] ?? '';
+
+export const isGeneratedKey = (key: string): boolean => key.includes('*');
+
+const emptyGroup: ObjectGroup = {
+  histories: [],
+  uids: [],
+  isTouched: false,
+  isScheduled: false,
+  fields: () => new Map(),
+  changes: () => new Map(),
+};
+
+/** Returns an empty group if the state has never had such an object. */
+export const groupOf = (state: State | undefined, key: string): ObjectGroup =>
+  state?.objects.get(key) ?? emptyGroup;
+
+/** Returns the sorted keys whose group is selected in at least one of the states. */
+export function selectKeys(
+  states: readonly State[],
+  isSelected: (group: ObjectGroup) => boolean,
+): string[] {
+  const entries = states.flatMap(({ objects }) => [...objects]);
+  const keys = entries.filter(([, group]) => isSelected(group)).map(([key]) => key);
+  return [...new Set(keys)].sort();
+}
+
+const hasCoreKind = ({ histories: [first] }: ObjectGroup, kind: string): boolean =>
+  first?.group === '' && first.kind === kind;
+
+export const isPod = (group: ObjectGroup): boolean => hasCoreKind(group, 'Pod');
+export const isSecret = (group: ObjectGroup): boolean => hasCoreKind(group, 'Secret');
+
+export const pathsOf = (group: ObjectGroup): string[] => [...group.fields().keys()];
+
+export const countExisting = ({ uids }: ObjectGroup): number => uids.length;
+
+/**
+ * Counts the objects that have ever existed. It leaves out those that were created after the
+ * deletion of their owner, and have been garbage-collected: a controller whose cache still has the
+ * owner may create them, and they do not last.
+ */
+export const countCreated = ({ histories }: ObjectGroup): number =>
+  histories.filter(({ exists, hadDeletedOwner }) => exists || !hadDeletedOwner).length;
+
+/**
+ * Maps a path such as `status.conditions[Ready].reason` to its JSON values, sorted. The items of a
+ * list without names or types share the path `list[*]`, which therefore has several values.
+ */
+export type Fields = ReadonlyMap<string, readonly string[]>;

@@ -1,0 +1,164 @@
+// Takes a snapshot of the cluster during a test of a controller, from the recorded writes. It holds
+// each object with a summary of its history, such as "the controller created this Secret during the
+// current step of the scenario, and has changed `data.password` twice". Snapshots of runs with and
+// without a fault are later normalized and compared. Objects that the user ignores and the locks of
+// leader election are left out.
+import type { Resource } from '../../../apiserver/kinds/resource.js';
+import {
+  isKind,
+  type ClusterRecorder,
+  type GroupKind,
+  type ObjectRecord,
+  type ObjectWrite,
+} from '../../recorder.js';
+import { isIgnored, stepUser, type IgnoreRule } from '../model/scenario.js';
+import { wholeObject, type ObjectHistory, type Snapshot } from '../model/snapshot.js';
+import { findAssignedValues } from './assigned-values.js';
+import { changedPaths, flatten } from './flatten.js';
+import { isLock } from './leader-lock.js';
+import { findRecordedVersions } from './recorded-versions.js';
+
+export interface JournalOptions {
+  readonly controllerUser: string;
+  readonly ignore: readonly IgnoreRule[];
+  readonly resources: readonly Resource[];
+  readonly commands: readonly string[];
+  readonly nowMs: number;
+  /** The start of the current step, on the recorder's clock. */
+  readonly stepStartMs: number;
+}
+
+/** Returns what an ignore rule is matched against. */
+const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
+  group,
+  kind,
+  name: latest.metadata.name,
+});
+
+/** Without this cache, each of a run's many snapshots would compare all versions again. */
+const changedFieldsCache = new WeakMap<ObjectWrite, string[]>();
+
+/** Returns paths such as `spec.replicas`. The first recorded write of an object has none. */
+function fieldsChangedBy({ writes }: ObjectRecord, write: ObjectWrite): string[] {
+  const cached = changedFieldsCache.get(write);
+  if (cached !== undefined) return cached;
+  const before = writes[writes.lastIndexOf(write) - 1]?.object ?? write.object;
+  // A write without effect keeps the resourceVersion.
+  const isNewer =
+    Number(write.object.metadata.resourceVersion) > Number(before.metadata.resourceVersion);
+  const paths = isNewer ? changedPaths(flatten([before]), flatten([write.object])) : [];
+  changedFieldsCache.set(write, paths);
+  return paths;
+}
+
+/** Whether a write changed something that is compared. */
+export function isChange(
+  record: ObjectRecord,
+  write: ObjectWrite,
+  ignore: readonly IgnoreRule[],
+): boolean {
+  const subject = subjectOf(record);
+  if (write.effect === 'unchanged') return false;
+  // The response to a scale does not show the object, so it is not known to have changed anything.
+  if (write.request.subresource === 'scale') return false;
+  if (isLock(record) || isIgnored(ignore, subject)) return false;
+  const isUpdate = write.effect === 'changed';
+  if (!isUpdate || ignore.length === 0) return true;
+  const paths = fieldsChangedBy(record, write);
+  // A write is left out only if the user ignores each field that it is known to have changed.
+  return paths.length === 0 || paths.some((path) => !isIgnored(ignore, subject, path));
+}
+
+/**
+ * Returns `Service` for the built-in kind, and `Service.serving.knative.dev` for a custom namesake.
+ */
+function kindNameOf(wanted: GroupKind, resources: readonly Resource[]): string {
+  const { group, kind } = wanted;
+  const withSameKind = resources.filter((resource) => resource.kind === kind);
+  const isBuiltIn = withSameKind.some((it) => it.group === group && it.isCustom !== true);
+  const isAmbiguous = withSameKind.some((it) => it.group !== group);
+  return isAmbiguous && !isBuiltIn ? `${kind}.${group}` : kind;
+}
+
+/** The caller must first call `recorder.refresh()`, so that the records hold the latest objects. */
+export function takeSnapshot(recorder: ClusterRecorder, options: JournalOptions): Snapshot {
+  const { controllerUser, ignore } = options;
+  const records = recorder.records.filter((it) => !isLock(it) && !isIgnored(ignore, subjectOf(it)));
+  const statusWrites = recorder.requests.filter(
+    ({ user, verb, subresource }) =>
+      user === controllerUser && subresource === 'status' && verb !== 'get',
+  );
+  // The status of a built-in kind is compared only if the controller under test writes it.
+  const kindsWithOwnStatus = [
+    ...options.resources.filter(({ isCustom }) => isCustom),
+    ...new Set(statusWrites.map(({ resource }) => resource)),
+  ];
+  const histories = records.map((record) => ({
+    ...historyOf(record, recorder, options),
+    hasOwnStatus: kindsWithOwnStatus.some((kind) => isKind(kind, record)),
+  }));
+  const compared = histories.filter(({ exists, isTouched }) => exists && isTouched);
+  return {
+    timeMs: options.nowMs,
+    histories,
+    assigned: findAssignedValues(recorder),
+    versions: findRecordedVersions(
+      compared.map(({ latest }) => latest),
+      recorder.records,
+    ),
+    commands: options.commands,
+  };
+}
+
+function historyOf(
+  record: ObjectRecord,
+  recorder: ClusterRecorder,
+  options: JournalOptions,
+): Omit<ObjectHistory, 'hasOwnStatus'> {
+  const { controllerUser, ignore, resources, stepStartMs } = options;
+  const { group, kind, latest, writes, isGone } = record;
+  const byController = writes.filter(({ request }) => request.user === controllerUser);
+  const bySteps = writes.filter(({ request }) => request.user === stepUser);
+  const byCurrentStep = bySteps.filter(({ request }) => request.startedAtMs >= stepStartMs);
+  // An object without a recorded creation is older than the run.
+  const creation = writes.find(({ effect }) => effect === 'created');
+  return {
+    group,
+    kind,
+    kindName: kindNameOf(record, resources),
+    latest,
+    exists: !isGone,
+    isNew: creation !== undefined && creation.request.endedAtMs >= stepStartMs,
+    isTouched: byController.length + bySteps.length > 0,
+    isCreatedByController: creation?.request.user === controllerUser,
+    hadDeletedOwner: creation !== undefined && followsOwnerDeletion(creation, recorder),
+    changes: countChanges(record, byController, ignore),
+    stepChanges: byCurrentStep
+      .filter(({ effect }) => effect !== 'unchanged')
+      .flatMap((write) =>
+        write.effect === 'changed' ? fieldsChangedBy(record, write) : wholeObject,
+      ),
+  };
+}
+
+/** Counts for each field, unless the user ignores it, how many of the writes have changed it. */
+function countChanges(
+  record: ObjectRecord,
+  writes: readonly ObjectWrite[],
+  ignore: readonly IgnoreRule[],
+): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const path of writes.flatMap((write) => fieldsChangedBy(record, write))) {
+    if (isIgnored(ignore, subjectOf(record), path)) continue;
+    counts.set(path, (counts.get(path) ?? 0) + 1);
+  }
+  return counts;
+}
+
+/** Whether the deletion of one of an object's owners had begun when its creation ended. */
+function followsOwnerDeletion(creation: ObjectWrite, recorder: ClusterRecorder): boolean {
+  const owners = creation.object.metadata.ownerReferences ?? [];
+  const isEarlierDeletion = ({ effect, request }: ObjectWrite): boolean =>
+    effect === 'deleted' && request.startedAtMs <= creation.request.endedAtMs;
+  return owners.some(({ uid }) => recorder.get(uid)?.writes.some(isEarlierDeletion));
+}

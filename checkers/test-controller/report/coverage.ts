@@ -1,0 +1,208 @@
+// Builds the "Checked" and "Not checked" sections of test-controller's report. The first lists the
+// faults that were applied, as in `create Secret default/db in step 1: crash, lost-response`.
+//
+// A run with a fault is compared with the baseline, which is the result of the clean runs (those
+// without a fault). Whatever that comparison leaves out has a line in "Not checked": ignored
+// fields, "masked" fields, whose values differ among the clean runs, and values that were replaced
+// by a placeholder such as `<time>`.
+import { append } from '../../append.js';
+import { canSeeBusyProcesses } from '../../command.js';
+import { pluralize, type Coverage } from '../../report.js';
+import type { Baseline } from '../compare/baseline.js';
+import { findMasked } from '../compare/compare.js';
+import type { PlannedRun } from '../faults/planned-run.js';
+import { findWrites } from '../faults/write-points.js';
+import type { Subject } from '../model/difference.js';
+import { additionalFaultTypes, defaultFaultTypes, type FaultType } from '../model/fault-types.js';
+import { maskDescriptions, masks } from '../model/masks.js';
+import { formatIgnoreRule } from '../model/rule-flags.js';
+import { describeStep, type Scenario, type Step } from '../model/scenario.js';
+import { wholeObject } from '../model/snapshot.js';
+import type { ObjectGroup } from '../model/state.js';
+import type { SweepRun } from '../model/types.js';
+import { wholeItemsSuffix } from '../normalize/flatten.js';
+
+export interface CoverageInput {
+  readonly baseline: Baseline;
+  readonly scenario: Scenario;
+  /** Each planned fault with its result. */
+  readonly runs: ReadonlyMap<PlannedRun, SweepRun>;
+  /** The selected faults, or undefined for a replay. */
+  readonly faults: readonly FaultType[] | undefined;
+  /** The objects and fields in which a run with a fault has differed from the baseline. */
+  readonly differing: readonly Subject[];
+}
+
+const undetectedComputingLine =
+  'whether the controller was still computing when a step ended, which only Linux shows; raise --quiet-period for a slow one';
+
+const joinUnique = (items: readonly string[]): string => [...new Set(items)].join(', ');
+
+/** Returns a line that lists the items, or no line if there are none. */
+const lineFor = (items: readonly string[], format: (list: string) => string): string[] =>
+  items.length === 0 ? [] : [format(joinUnique(items))];
+
+export function describeCoverage(input: CoverageInput): Coverage {
+  const { baseline, scenario, runs, faults, differing } = input;
+  const { steps, ignore, unlistedFiles = [] } = scenario;
+  return {
+    checked: describeChecked(runs),
+    notChecked: [
+      ...lineFor(unlistedFiles, (it) => `${it}, which the samples' kustomization does not list`),
+      ...(faults === undefined ? [] : describeUnselected(faults)),
+      ...describeUndecided(runs),
+      'the status that built-in controllers write, leader election records, and the order of most lists',
+      ...describeUntestedWrites(baseline, steps),
+      ...describeMasked(baseline, steps, differing),
+      ...lineFor(ignore.map(formatIgnoreRule), (it) => `what is ignored on request: ${it}`),
+      ...describePlaceholders(baseline, steps),
+      ...(canSeeBusyProcesses ? [] : [undetectedComputingLine]),
+    ],
+  };
+}
+
+/** Lists the faults of the runs that passed or failed, which a run does only if its fault fired. */
+function describeChecked(runs: CoverageInput['runs']): string[] {
+  const typesByPlace = new Map<string, string[]>();
+  for (const [{ step, write, type }, { result }] of runs) {
+    const place = write === undefined ? describeStep(step) : `${write} in step ${step.number}`;
+    if (result === 'passed' || result === 'failed') append(typesByPlace, place, type);
+  }
+  return [...typesByPlace].map(([place, types]) => `${place}: ${joinUnique(types)}`);
+}
+
+function describeUnselected(faults: readonly FaultType[]): string[] {
+  const isOmitted = (type: FaultType): boolean => !faults.includes(type);
+  return [
+    ...lineFor(defaultFaultTypes.filter(isOmitted), (it) => `${it}, which --faults default adds`),
+    ...lineFor(additionalFaultTypes.filter(isOmitted), (it) => `${it}, which --faults all adds`),
+  ];
+}
+
+/**
+ * Lists the runs that neither passed nor failed. A run that was skipped because similar writes were
+ * tested (`sampledOut`) is left out, because the report has a note for it.
+ */
+function describeUndecided(runs: CoverageInput['runs']): string[] {
+  const typesByReason = new Map<string, string[]>();
+  for (const [{ type }, { result, reason, sampledOut }] of runs) {
+    if (result === 'not-applicable') append(typesByReason, reason, type);
+    if (result === 'inconclusive') append(typesByReason, 'no attempt was conclusive', type);
+    if (result === 'not-run' && !sampledOut) append(typesByReason, 'the sweep ended early', type);
+  }
+  return [...typesByReason].map(
+    ([reason, types]) =>
+      `${joinUnique(types)} (${pluralize(types.length, 'run')}), because ${reason}`,
+  );
+}
+
+/**
+ * Lists the steps to which the controller did not react, and the writes that got no fault because
+ * only some clean runs sent them.
+ */
+function describeUntestedWrites(baseline: Baseline, steps: readonly Step[]): string[] {
+  return steps.flatMap((step, index) => {
+    // This step is not the user's. It was appended to create the deleted objects again.
+    if (step.isRecreation === true) return [];
+    const { points: repeatable, unrepeatable } = findWrites(baseline, index);
+    const asksForWork = step.action.type === 'apply' || step.action.type === 'patch';
+    if (asksForWork && repeatable.length + unrepeatable.length === 0)
+      return [`a reaction to ${describeStep(step)}, in which the controller changed nothing`];
+    return unrepeatable.map(
+      (write) => `${write} in step ${step.number}, which only some clean runs sent`,
+    );
+  });
+}
+
+/** A field whose value differs among the clean runs after a step. */
+interface MaskedField {
+  readonly step: Step;
+  readonly object: string;
+  /** A path, or `wholeObject` if the clean runs differ in how many such objects exist. */
+  readonly field: string;
+}
+
+function listMaskedFields(baseline: Baseline, steps: readonly Step[]): MaskedField[] {
+  return steps.flatMap((step, index) =>
+    [...findMasked(baseline.states(index))].flatMap(([object, fields]) =>
+      fields.map((field) => ({ step, object, field })),
+    ),
+  );
+}
+
+/**
+ * A masked field can still be reported as a difference, as when a password is lost or generated
+ * again. Calling it unchecked would contradict that report, so its line is more specific.
+ */
+function describeMasked(
+  baseline: Baseline,
+  steps: readonly Step[],
+  differing: readonly Subject[],
+): string[] {
+  const masked = listMaskedFields(baseline, steps);
+  const isReported = ({ object, field }: MaskedField): boolean =>
+    differing.some((it) => it.object === object && (field === wholeObject || it.field === field));
+  return [
+    ...describeFullyMasked(masked.filter((field) => !isReported(field))),
+    ...describeMaskedButReported(masked.filter(isReported)),
+  ];
+}
+
+function describeFullyMasked(masked: readonly MaskedField[]): string[] {
+  const fieldsByObject = new Map<string, string[]>();
+  for (const { object, field } of masked)
+    append(fieldsByObject, object, field === wholeObject ? 'its existence' : field);
+  return [...fieldsByObject].map(
+    ([object, fields]) => `masked in ${object}, as the clean runs differ: ${joinUnique(fields)}`,
+  );
+}
+
+function describeMaskedButReported(masked: readonly MaskedField[]): string[] {
+  const stepsBySubject = new Map<string, string[]>();
+  for (const { step, object, field } of masked) {
+    const subject =
+      field === wholeObject
+        ? `whether ${object} exists`
+        : `the exact value of ${field} in ${object}`;
+    append(stepsBySubject, subject, String(step.number));
+  }
+  return [...stepsBySubject].map(
+    ([subject, numbers]) =>
+      `${subject} after step ${joinUnique(numbers)}, as the clean runs differ`,
+  );
+}
+
+/** The API server sets these times in every object. */
+const serverTimes = ['metadata.creationTimestamp', 'metadata.deletionTimestamp'];
+
+/** Returns lines such as `the times in Secret default/stamp (data.at)`. */
+function describePlaceholders(baseline: Baseline, steps: readonly Step[]): string[] {
+  const objectsInFirstCleanRun = (stepIndex: number) =>
+    baseline.states(stepIndex)[0]?.objects ?? [];
+  // Only the objects that the controller or a step has written are compared at all.
+  const groups = steps
+    .flatMap((_, index) => [...objectsInFirstCleanRun(index)])
+    .filter(([, group]) => group.isTouched);
+  return [...maskDescriptions].flatMap(([placeholder, description]) => {
+    const fieldsByObject = new Map<string, string[]>();
+    for (const [object, group] of groups)
+      for (const field of findFieldsWith(placeholder, group)) append(fieldsByObject, object, field);
+    const places = [...fieldsByObject].map(
+      ([object, fields]) => `${object} (${joinUnique(fields)})`,
+    );
+    return lineFor(places, (it) => `${description} in ${it}`);
+  });
+}
+
+function findFieldsWith(placeholder: string, group: ObjectGroup): string[] {
+  const fields: string[] = [];
+  for (const [field, values] of group.fields()) {
+    // A path such as `spec.tolerations[*] as a whole` has the values of the fields below it again.
+    const repeatsOtherFields = field.endsWith(wholeItemsSuffix);
+    if (repeatsOtherFields || serverTimes.includes(field)) continue;
+    if ([field, ...values].some((text) => text.includes(placeholder))) fields.push(field);
+  }
+  // The name of a scheduled object, such as the Job of a CronJob, holds the time.
+  if (placeholder === masks.time && group.isScheduled) fields.push('its name');
+  return fields;
+}

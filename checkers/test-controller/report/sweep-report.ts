@@ -1,0 +1,81 @@
+// Assembles the report at the end of a sweep, which is one whole test of a controller. It adds the
+// notes that concern no single run, and decides whether the test has passed, has failed, or is
+// inconclusive. "Clean runs" are those without a fault, with which all others were compared.
+import { pluralize, type Coverage } from '../../report.js';
+import type { Baseline } from '../compare/baseline.js';
+import { findLeftovers, findUnwrittenKinds } from '../clean-runs/clean-remarks.js';
+import { describeCoverage, type CoverageInput } from './coverage.js';
+import type { Results } from './results.js';
+import type { Inputs } from '../run/settings.js';
+import { findStuckSteps } from '../clean-runs/stuck-steps.js';
+import type { SweepDiagnosis, SweepRun, TestControllerReport } from '../model/types.js';
+
+interface ReportInput extends Omit<CoverageInput, 'baseline'> {
+  /** The results of the clean runs. Undefined if the sweep ended before they were finished. */
+  readonly baseline: Baseline | undefined;
+  /**
+   * Whether the clean runs have proved unfit as the expected result, as when a step ended before the
+   * controller was done. Then no run has shown anything, so findings and coverage are left out.
+   */
+  readonly areCleanRunsUnfit: boolean;
+  /** Why the sweep ended early. Undefined if it ran to its end. */
+  readonly diagnosis: SweepDiagnosis | undefined;
+  readonly setupNotes: Inputs['setupNotes'];
+  readonly unusedPermissions: readonly string[] | undefined;
+}
+
+type UntimedReport = Omit<TestControllerReport, 'cleanRunsDurationMs' | 'durationMs'>;
+
+const noCoverage = (): Coverage => ({ checked: [], notChecked: [] });
+
+/** @param results The findings, warnings and notes of the runs. This function adds to them. */
+export function assembleReport(results: Results, input: ReportInput): UntimedReport {
+  const { baseline, areCleanRunsUnfit, diagnosis, scenario, setupNotes = [] } = input;
+  // `input.runs` maps each planned run to its result.
+  const plannedRuns = [...input.runs.keys()];
+  const runs = [...input.runs.values()];
+
+  // A step is "stuck" if the controller fails in it even without a fault.
+  const stuckSteps = baseline ? findStuckSteps(baseline, scenario.steps) : [];
+  for (const { note } of stuckSteps) results.addNote(note);
+  for (const note of setupNotes) results.addNote(note);
+  if (baseline !== undefined) {
+    for (const warning of findLeftovers(baseline, scenario.steps)) results.addWarning(warning);
+    for (const note of findUnwrittenKinds(baseline)) results.addNote(note);
+    addSamplingNote(results, runs);
+  }
+
+  const findings = areCleanRunsUnfit ? [] : results.findings(plannedRuns);
+  const hasCoverage = baseline !== undefined && !areCleanRunsUnfit;
+  return {
+    result: decideResult({ findings, diagnosis, runs }, results),
+    diagnosis,
+    stuckReason: stuckSteps.find(({ note }) => !results.isAcceptedNote(note))?.reason,
+    findings,
+    warnings: results.warnings,
+    notes: results.notes,
+    coverage: hasCoverage ? describeCoverage({ ...input, baseline }) : noCoverage(),
+    unusedPermissions: input.unusedPermissions,
+    runs,
+  };
+}
+
+function decideResult(
+  { findings, diagnosis, runs }: Pick<TestControllerReport, 'findings' | 'diagnosis' | 'runs'>,
+  results: Results,
+): TestControllerReport['result'] {
+  if (findings.length > 0) return 'failed';
+  if (diagnosis !== undefined) return 'inconclusive';
+  // A warning or a note fails the test only with --fail-on-warning or --fail-on-note.
+  if (results.hasFailingRemark) return 'failed';
+  return runs.some(({ result }) => result === 'inconclusive') ? 'inconclusive' : 'passed';
+}
+
+/** Only three of many similar writes, as to `shard-0` to `shard-99`, get faults by default. */
+function addSamplingNote(results: Results, runs: readonly SweepRun[]): void {
+  const omitted = runs.filter(({ sampledOut }) => sampledOut === true);
+  const [example] = omitted;
+  if (example === undefined) return;
+  const message = `sampled the first, middle and last of similar writes, and left out ${pluralize(omitted.length, 'run')} such as ${example.id}; assuming that they end alike (--faults every-write adds them)`;
+  results.addNote({ assumption: 'similar-writes', message });
+}

@@ -1,0 +1,236 @@
+// Prepares what one run of the controller under test needs: a new cluster with the set-up manifests
+// (those of -f and -k), kubeconfigs, free ports and serving certificates for webhooks.
+//
+// With --as-pod, `settings.pod` is defined, and the user's command "stands in" for the container of
+// a Deployment in those manifests: `StandIn` gives it that container's arguments, variables and
+// volumes.
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import { mastersGroup } from '../../../apiserver/apimachinery/user-info.js';
+import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
+import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
+import { describeFailure } from '../../../cluster/describe-failure.js';
+import type { RequestLog } from '../../../cluster/test-controls/request-log.js';
+import type { TestControls } from '../../../cluster/test-controls/test-controls.js';
+import { systemTimeMs } from '../../../runtime/clock.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import { startCheckedCluster, type CheckedCluster } from '../../checked-cluster.js';
+import { inNamespace, stepUser } from '../model/scenario.js';
+import type { ServiceAccountRef, Settings } from './settings.js';
+import { clientConfigsOf, serviceOf } from '../model/webhooks.js';
+import { randomInitialRevision } from '../normalize/recorded-versions.js';
+import { StandIn } from '../pod/stand-in.js';
+import { installSetup } from './install-setup.js';
+import { fillPaths, reservePorts, type Ports } from './placeholders.js';
+
+export interface Environment {
+  readonly cluster: CheckedCluster;
+  /** Injects faults into the cluster's API server. */
+  readonly controls: TestControls;
+  readonly requestLog: RequestLog;
+  /** The client that performs the steps of the test scenario. */
+  readonly client: LocalClient;
+  /** The controller's user name. */
+  readonly user: string;
+  /** The controller's command, with its placeholders filled in. */
+  readonly command: readonly string[];
+  /** The command of the version to upgrade from. It is empty if there is none. */
+  readonly previousCommand: readonly string[];
+  readonly controllerEnv: NodeJS.ProcessEnv;
+  /** The path of an administrator's kubeconfig, which the commands of `run` steps get. */
+  readonly kubeconfigPath: string;
+  close(): Promise<void>;
+}
+
+/** controller-runtime's defaults. The directory is relative to $TMPDIR. */
+const defaultWebhookPort = 9443;
+const certSubdirectory = 'k8s-webhook-server/serving-certs';
+
+/** @throws UsageError if the cluster rejects a setting or a set-up manifest. */
+export async function openEnvironment(settings: Settings): Promise<Environment> {
+  const { scenario } = settings;
+  const directory = await mkdtemp(join(settings.directory, 'run-'));
+  // The controller's command and that of --upgrade-from are joined while their placeholders are
+  // filled in, so that one such as `{port:metrics}` gets the same port in both.
+  const joinedCommands = [...settings.command, ...(settings.upgradeFrom ?? [])];
+  const ports = await reservePorts(joinedCommands);
+  const standIn = settings.pod && new StandIn(settings.pod, directory);
+  let cluster: CheckedCluster | undefined;
+  const close = async (): Promise<void> => {
+    await standIn?.close();
+    await cluster?.stop();
+    ports.release();
+    await rm(directory, { recursive: true, force: true });
+  };
+  try {
+    const objects = settings.setup.map(({ object }) =>
+      inNamespace(cloneJson(object), settings.namespace),
+    );
+    const webhookUrls = await routeWebhooks(settings, objects, ports, standIn);
+    cluster = await startCluster(settings, webhookUrls);
+    const controls = cluster.testControls;
+    assert(controls);
+    for (const rule of scenario.exec) controls.scriptExec(rule);
+    // With --as-pod, the manifests create the controller's Pod. `launch` adds that Pod's arguments
+    // and variables to a command.
+    const launch = await installSetup(cluster, settings, objects, standIn);
+    const { user, kubeconfig, stepKubeconfig, certDir } = await saveCredentials(
+      cluster,
+      settings,
+      directory,
+    );
+    const paths = { kubeconfig, 'cert-dir': certDir };
+    const { command, previousCommand } = completeCommands(settings, ports, paths);
+    return {
+      cluster,
+      controls,
+      requestLog: await cluster.startRequestLog(),
+      client: cluster.adminClient(stepUser),
+      user,
+      command: launch.wrap(command),
+      previousCommand: settings.upgradeFrom ? launch.wrap(previousCommand) : [],
+      controllerEnv: { ...defaultVariables(kubeconfig, directory), ...launch.env },
+      kubeconfigPath: stepKubeconfig,
+      close,
+    };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/**
+ * `ports.command` holds the two joined commands, with their ports filled in. This fills in the paths,
+ * such as `{kubeconfig}`, and separates the commands again.
+ */
+function completeCommands(settings: Settings, ports: Ports, paths: Record<string, string>) {
+  const words = fillPaths(ports.command, paths);
+  return {
+    command: words.slice(0, settings.command.length),
+    previousCommand: words.slice(settings.command.length),
+  };
+}
+
+const defaultVariables = (kubeconfig: string, directory: string): NodeJS.ProcessEnv => ({
+  ...isolatedEnvironment(kubeconfig),
+  // A killed controller cannot remove its temporary files, such as the binary of `go run`.
+  TMPDIR: directory,
+  // Python would buffer its output, which a kill then loses.
+  PYTHONUNBUFFERED: '1',
+});
+
+/**
+ * Writes a kubeconfig for the controller, one for the scenario's steps and, if needed, a certificate
+ * for webhooks. Returns the controller's user name and the paths.
+ */
+async function saveCredentials(cluster: CheckedCluster, settings: Settings, directory: string) {
+  const { user, groups } = identityOf(settings.serviceAccount);
+  const kubeconfig = join(directory, 'kubeconfig');
+  await saveKubeconfig(kubeconfig, await cluster.kubeconfigs.forUser(user, groups), settings);
+
+  const stepKubeconfig = join(directory, 'scenario.kubeconfig');
+  const stepCredential = await cluster.kubeconfigs.forUser(stepUser, [mastersGroup]);
+  await saveKubeconfig(stepKubeconfig, stepCredential, settings);
+
+  const certDir = join(directory, certSubdirectory);
+  if (settings.scenario.webhooks) await saveServingCertificate(certDir);
+  return { user, kubeconfig, stepKubeconfig, certDir };
+}
+
+/** Without a ServiceAccount, the controller is an administrator. */
+function identityOf(account: ServiceAccountRef | undefined): { user: string; groups: string[] } {
+  if (account === undefined) return { user: 'controller', groups: [mastersGroup] };
+  const { namespace, name } = account;
+  return {
+    user: `system:serviceaccount:${namespace}:${name}`,
+    groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`],
+  };
+}
+
+async function startCluster(
+  settings: Settings,
+  webhookServiceUrl: string[],
+): Promise<CheckedCluster> {
+  const { simulatedNodes, podBehaviorFile, scenario } = settings;
+  const options = {
+    kubernetesVersion: settings.kubernetesVersion,
+    simulatedNodes,
+    podBehaviorFile,
+    controllers: ['*', ...scenario.disableControllers.map((name) => `-${name}`)],
+    ...(webhookServiceUrl.length > 0 && { webhookServiceUrl }),
+  };
+  const deps = { alwaysHasTestControls: true, initialRevision: randomInitialRevision() };
+  return startCheckedCluster(options, deps).catch((error: unknown) => {
+    // The server names its own flag, and the user knows only the field of the scenario.
+    const { line } = describeFailure(error);
+    throw new UsageError(line.replace(/^--controllers:/, 'disableControllers:'));
+  });
+}
+
+/** Writes the kubeconfig `text` to `path`, with the default namespace added to its context. */
+async function saveKubeconfig(path: string, text: string, { namespace }: Settings): Promise<void> {
+  const context = `  context:\n    namespace: ${JSON.stringify(namespace)}\n`;
+  const withNamespace = text.replace('  context:\n', () => context);
+  await writeFile(path, withNamespace, { mode: 0o600 });
+}
+
+/**
+ * Returns the values of --webhook-service-url that lead the webhooks to the controller, such as
+ * `system/webhook=https://127.0.0.1:9443`. Without --as-pod, it removes their CA bundles in `objects`.
+ */
+async function routeWebhooks(
+  { pod, scenario: { webhooks } }: Settings,
+  objects: readonly KubeObject[],
+  ports: Ports,
+  standIn: StandIn | undefined,
+): Promise<string[]> {
+  // The user can choose the port with `{port:webhook}` in the command, or in the scenario.
+  const chosenPort = ports.webhook ?? webhooks?.port;
+  if (pod !== undefined && standIn !== undefined)
+    return routeWebhooksToPod(pod.webhookPorts, standIn, chosenPort);
+  if (webhooks === undefined) return [];
+  return routeWebhooksToHost(objects, chosenPort ?? defaultWebhookPort);
+}
+
+/** With --as-pod, the controller may have its own network, into which `expose` forwards a port. */
+function routeWebhooksToPod(
+  containerPortByService: Readonly<Record<string, number>>,
+  standIn: StandIn,
+  chosenPort: number | undefined,
+): Promise<string[]> {
+  return Promise.all(
+    Object.entries(containerPortByService).map(async ([service, containerPort]) => {
+      const hostPort = await standIn.expose(chosenPort ?? containerPort);
+      return formatServiceUrl(service, hostPort);
+    }),
+  );
+}
+
+/** Without --as-pod, the Services of all webhooks lead to one port of this machine. */
+function routeWebhooksToHost(objects: readonly KubeObject[], port: number): string[] {
+  const configs = objects.flatMap(clientConfigsOf);
+  if (configs.length === 0)
+    throw new UsageError('webhooks: no manifest of -f has a webhook that refers to a Service');
+  // The controller gets a self-signed certificate, which no CA bundle of the manifests would verify.
+  // Without a bundle, the server accepts any certificate from a Service that is routed this way.
+  for (const config of configs) delete config['caBundle'];
+  const services = [...new Set(configs.map(serviceOf))];
+  return services.map((service) => formatServiceUrl(service, port));
+}
+
+const formatServiceUrl = (service: string, hostPort: number): string =>
+  `${service}=https://127.0.0.1:${hostPort}`;
+
+async function saveServingCertificate(directory: string): Promise<void> {
+  await mkdir(directory, { recursive: true });
+  await openSelfSigned({
+    commonName: 'webhook',
+    hosts: ['127.0.0.1', 'localhost'],
+    nowMs: systemTimeMs(),
+    paths: { certificate: join(directory, 'tls.crt'), key: join(directory, 'tls.key') },
+  });
+}

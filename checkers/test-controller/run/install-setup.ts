@@ -1,0 +1,101 @@
+// Installs the set-up manifests (those of -f and -k), such as CRDs and RBAC, in a new test cluster.
+//
+// With --as-pod, the user's command "stands in" for the container of a Deployment in those manifests.
+// `settings.pod` then names that Deployment, and a `StandIn` gives the command the container's
+// arguments, variables and volumes.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { getOrCreateObject } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { describeFailure } from '../../../cluster/describe-failure.js';
+import { inApplyOrder, isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
+import { applyManifests } from '../../../cluster/server/initial-objects/initial-objects.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import type { CheckedCluster } from '../../checked-cluster.js';
+import { OptionError } from '../model/errors.js';
+import { isWebhookConfiguration } from '../model/webhooks.js';
+import { issueCertificates } from '../pod/certificates.js';
+import type { PodPlan } from '../pod/plan.js';
+import type { Launch, StandIn } from '../pod/stand-in.js';
+import type { ServiceAccountRef, Settings } from './settings.js';
+
+/** Without --as-pod, the command gets no further variables or arguments. */
+const plainLaunch: Launch = { env: {}, wrap: (command) => [...command] };
+
+/**
+ * Installs the manifests, and returns how to start the controller's command in that cluster.
+ * @param objects This run's own copies of the objects of `settings.setup`, in the same order. With
+ *   --as-pod, this function changes the Deployment among them.
+ * @throws UsageError if the cluster rejects a manifest.
+ */
+export async function installSetup(
+  cluster: CheckedCluster,
+  settings: Settings,
+  objects: readonly KubeObject[],
+  standIn: StandIn | undefined,
+): Promise<Launch> {
+  const { setup, serviceAccount, pod } = settings;
+  const client = cluster.adminClient('frontdesk-setup');
+  const manifests = [
+    ...objects.map((object, index) => ({ object, source: setup[index]?.source ?? '' })),
+    ...missingNamespaces(objects, settings),
+  ];
+  if (pod === undefined || standIn === undefined) {
+    await install(client, manifests);
+    if (serviceAccount !== undefined) await requireServiceAccount(client, serviceAccount);
+    return plainLaunch;
+  }
+
+  // cert-manager does not run in the test cluster, so the Secrets of Certificates are created here.
+  const secrets = issueCertificates(objects).map((object) => ({ object, source: 'cert-manager' }));
+  // The command runs as one process, so it can stand in for only one replica.
+  for (const object of objects)
+    if (isDeploymentOf(pod, object)) getOrCreateObject(object, 'spec')['replicas'] = 1;
+  // The webhooks come last, because nothing serves them until the Pod exists.
+  const webhooks = manifests.filter(({ object }) => isWebhookConfiguration(object));
+  const others = manifests.filter(({ object }) => !isWebhookConfiguration(object));
+  await install(client, [...others, ...secrets]);
+  const launch = await standIn.prepare(cluster, client);
+  await install(client, webhooks);
+  return launch;
+}
+
+/**
+ * Returns a manifest for --namespace, unless the objects have one. With --as-pod, it does the same
+ * for each object's namespace, because `helm template` does not print the release's Namespace.
+ */
+function missingNamespaces(
+  objects: readonly KubeObject[],
+  { namespace, pod }: Settings,
+): SourceManifest[] {
+  const used = pod ? objects.map(({ metadata }) => metadata.namespace ?? namespace) : [];
+  const defined = objects.filter(isNamespace).map(({ metadata }) => metadata.name);
+  const missing = [...new Set([namespace, ...used])].filter((name) => !defined.includes(name));
+  return missing.map((name) => ({
+    object: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } },
+    source: '--namespace',
+  }));
+}
+
+const isDeploymentOf = (pod: PodPlan, { kind, metadata }: KubeObject): boolean =>
+  kind === 'Deployment' && metadata.namespace === pod.namespace && metadata.name === pod.deployment;
+
+async function install(client: LocalClient, manifests: readonly SourceManifest[]): Promise<void> {
+  await applyManifests(client, inApplyOrder(manifests)).catch((error: unknown) => {
+    throw new UsageError(describeFailure(error).line);
+  });
+}
+
+async function requireServiceAccount(
+  client: LocalClient,
+  account: ServiceAccountRef,
+): Promise<void> {
+  await client
+    .get({ apiVersion: 'v1', kind: 'ServiceAccount', ...account })
+    .catch((error: unknown) => {
+      if (!(error instanceof ApiError)) throw error;
+      const name = `${account.namespace}/${account.name}`;
+      throw new OptionError('serviceAccount', `the manifests of -f have no ServiceAccount ${name}`);
+    });
+}

@@ -1,0 +1,307 @@
+// One pass through the steps of the test scenario, with a cluster and a controller process of its
+// own. A run makes no decisions: its caller calls `perform(step)`, then `tick()` until it has seen
+// enough, and then `snapshot()` to get the objects.
+//
+// Each tick sleeps briefly and updates two clocks. `idleMs` counts the time in which the controller
+// and the cluster could act but do not, and `quietForMs` the part of it since the last activity.
+// Timeouts use these, so that a slow machine does not change a result; see idle-time.ts.
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
+import { isRejected } from '../../../cluster/test-controls/match.js';
+import { sleep } from '../../../runtime/clock.js';
+import { InconclusiveError } from '../model/errors.js';
+import type { Step } from '../model/scenario.js';
+import type { Snapshot } from '../model/snapshot.js';
+import { isChange, takeSnapshot } from '../normalize/journal.js';
+import { releaseLocks } from '../normalize/leader-lock.js';
+import { performAction } from './actions.js';
+import { ControllerProcess } from './controller-process.js';
+import { openEnvironment, type Environment } from './environment.js';
+import {
+  addTick,
+  maxIdleMsOfTick,
+  nextTickMs,
+  noIdleTime,
+  restartQuietPeriod,
+  shortTickMs,
+} from './idle-time.js';
+import { RequestTracker } from './request-tracker.js';
+import type { Settings } from './settings.js';
+import { maxWallMs, seconds, Stopwatch } from './stopwatch.js';
+
+/** A simulated timer, such as a Pod's start, counts as work if it is due this soon. */
+const timerHorizonMs = 1000;
+/** After this much quiet time, a run counts as only waiting, and calls `onWaiting`. */
+const waitingAfterMs = 250;
+const actionRetryMs = 100;
+
+/**
+ * Matches client-go's errors for a server that is too slow. They point to an overloaded machine,
+ * because no injected fault delays a lease renewal or a handshake.
+ */
+const overloadPattern = /failed to renew lease|TLS handshake timeout/i;
+
+/** The controller exited because the machine was too slow. Its restart would be an unplanned fault. */
+export class OverloadError extends Error {}
+
+/** Is called at most once, if a step's action seems to be waiting for the controller. */
+export type OnBlocked = () => Promise<void> | void;
+
+/** Just before a step's action, or just after it, when the controller has not reacted yet. */
+export type ActionEdge = 'before' | 'after';
+
+/** A point in the cluster's history. A fault can later serve lists as they were at this revision. */
+export interface Moment {
+  readonly revision: number;
+  /** The monotonic time. */
+  readonly timeMs: number;
+}
+
+export class Run {
+  readonly settings: Settings;
+  readonly environment: Environment;
+  readonly controller: ControllerProcess;
+  readonly tracker: RequestTracker;
+  /** The number of writes, by any client, that changed a field which is compared between runs. */
+  changeCount = 0;
+  /** The number of those writes that the controller made. */
+  controllerChangeCount = 0;
+  /** The moments around the action of each step that has been performed. */
+  readonly actions = new Map<Step, Record<ActionEdge, Moment>>();
+
+  // The code of a fault sets the following four fields.
+
+  /** For the fault `crash`, the rule that holds the response while the controller is killed. */
+  crashRuleId: number | undefined;
+  /** For the fault `upgrade`, whether a start runs the old version (--upgrade-from). */
+  usesPreviousVersion = false;
+  /** The ID of the old version's last request, or 0 if there has been no upgrade. */
+  lastIdBeforeUpgrade = 0;
+  /** Is called at each tick, so that a fault can act at a certain moment. */
+  onTick: (() => Promise<void>) | undefined;
+
+  // `RunPool` sets the following two.
+
+  /** If true, the cluster outlives the run, and the caller must close its environment. */
+  isKept = false;
+  /** Is called at each tick in which the run is only waiting, so that another run can start. */
+  onWaiting: (() => void) | undefined;
+
+  #time = noIdleTime;
+  /** A tick compares these with the current values, to see whether anything has happened. */
+  #atLastTick = { activity: '', requestCount: 0 };
+  #stepStart = { timeMs: 0, afterId: 0 };
+  /** Cancels a step's action that is still pending when the run ends. */
+  readonly #ended = new AbortController();
+
+  /** Calls `use` with a new run, and then ends all of its processes. */
+  static async with<T>(settings: Settings, use: (run: Run) => Promise<T>): Promise<T> {
+    settings.signal.throwIfAborted();
+    const run = new Run(settings, await openEnvironment(settings));
+    try {
+      return await use(run);
+    } finally {
+      run.#ended.abort();
+      await run.controller.kill();
+      if (!run.isKept) await run.environment.close();
+    }
+  }
+
+  private constructor(settings: Settings, environment: Environment) {
+    this.settings = settings;
+    this.environment = environment;
+    this.tracker = new RequestTracker(environment);
+    this.controller = new ControllerProcess({
+      clock: settings.clock,
+      command: () => (this.usesPreviousVersion ? environment.previousCommand : environment.command),
+      env: environment.controllerEnv,
+      prepare: () => this.#prepareStart(),
+    });
+    environment.cluster.recorder.onWrite((record, write) => {
+      if (!isChange(record, write, settings.scenario.ignore)) return;
+      this.changeCount += 1;
+      if (write.request.user === environment.user) this.controllerChangeCount += 1;
+    });
+  }
+
+  /** The idle time since the run began. See idle-time.ts. */
+  get idleMs(): number {
+    return this.#time.idleMs;
+  }
+
+  /** The idle time since the last activity. */
+  get quietForMs(): number {
+    return this.#time.quietForMs;
+  }
+
+  /** The number of the controller's writes that changed something or failed. */
+  get writeCount(): number {
+    return this.controllerChangeCount + this.tracker.rejectionCount;
+  }
+
+  /**
+   * A fingerprint that differs whenever something has happened: an object has changed, a write was
+   * rejected, the controller has sent a request that it had not sent before, or a step has begun.
+   */
+  get activity(): string {
+    const { rejectionCount, distinctCount } = this.tracker;
+    return [this.changeCount, rejectionCount, distinctCount, this.#stepStart.timeMs].join(' ');
+  }
+
+  /** The ID of the controller's last request before the current step. */
+  get stepStartId(): number {
+    return this.#stepStart.afterId;
+  }
+
+  /** Returns the controller's requests, without leader election and Events. */
+  requests(afterId = 0): RequestRecord[] {
+    return this.tracker.foreground(afterId);
+  }
+
+  async snapshot(): Promise<Snapshot> {
+    const { cluster, client, user: controllerUser } = this.environment;
+    const { recorder } = cluster;
+    // The Nodes are older than the recorder, so it learns of them only from a list.
+    const lacksNodes = recorder.list({ group: '', kind: 'Node' }).length === 0;
+    const nodes = lacksNodes ? [{ apiVersion: 'v1', kind: 'Node' }] : [];
+    await recorder.refresh(client, [...recorder.writtenKinds, ...nodes]);
+    return takeSnapshot(recorder, {
+      controllerUser,
+      ignore: this.settings.scenario.ignore,
+      resources: cluster.resources(),
+      nowMs: this.settings.clock.now(),
+      stepStartMs: this.#stepStart.timeMs,
+      commands: this.#execCommandsOfStep(),
+    });
+  }
+
+  /** Lists the commands that the controller has run in Pods during the current step. */
+  #execCommandsOfStep(): string[] {
+    return this.tracker
+      .all(this.#stepStart.afterId)
+      .filter((record) => !isRejected(record))
+      .flatMap(({ name, command }) => (command ? `Pod ${name}: exec "${command.join(' ')}"` : []));
+  }
+
+  /** Lets a short time pass. Rejects if `settings.signal` aborts, or with an OverloadError. */
+  async tick(): Promise<void> {
+    const { clock, signal } = this.settings;
+    const startMs = clock.monotonic();
+    const loopAtStart = performance.eventLoopUtilization();
+    await sleep(clock, nextTickMs(this.#time));
+    signal.throwIfAborted();
+    this.#throwIfOverloaded();
+    await this.onTick?.();
+    await this.controller.restartIfDue();
+
+    const hadSpareTime = performance.eventLoopUtilization(loopAtStart).idle > 0;
+    this.#updateIdleTime(startMs, hadSpareTime);
+    if (this.quietForMs >= waitingAfterMs) this.onWaiting?.();
+  }
+
+  /** @param hadSpareTime Whether this process's event loop was idle at some point of the tick. */
+  #updateIdleTime(tickStartMs: number, hadSpareTime: boolean): void {
+    const current = { activity: this.activity, requestCount: this.tracker.finishedCount };
+    const hadActivity = current.activity !== this.#atLastTick.activity;
+    const hadRequest = current.requestCount !== this.#atLastTick.requestCount;
+    this.#atLastTick = current;
+    // `isRunnable` asks the operating system whether a thread of the controller wants the CPU. That is
+    // costly, so it is skipped if the tick adds no idle time anyway.
+    const canCountAsIdle = maxIdleMsOfTick(this.#time, hadSpareTime) > 0;
+    const isBusy =
+      hadRequest || this.#isClusterBusy() || (canCountAsIdle && this.controller.isRunnable);
+    const elapsedMs = this.settings.clock.monotonic() - tickStartMs;
+    this.#time = addTick(this.#time, { elapsedMs, hadSpareTime, isBusy, hadActivity, hadRequest });
+  }
+
+  #throwIfOverloaded(): void {
+    const lastExit = this.controller.exits.at(-1);
+    const line = lastExit?.log.find((text) => overloadPattern.test(text));
+    if (line !== undefined) throw new OverloadError(line);
+  }
+
+  #isClusterBusy(): boolean {
+    const { simulation } = this.environment.cluster;
+    const { busy = [], timers = [] } = simulation?.pendingWork(timerHorizonMs) ?? {};
+    return busy.length > 0 || timers.length > 0 || this.tracker.isBeingServed;
+  }
+
+  /**
+   * Performs a step's action, and keeps ticking meanwhile. `onBlocked` is called if the action
+   * seems to be waiting for the controller: a request is retried because a webhook has failed, or the
+   * command of a `run` step takes longer than the quiet period.
+   * @throws InconclusiveError if the action fails or does not end.
+   */
+  async perform(step: Step, onBlocked?: OnBlocked): Promise<void> {
+    const { environment, settings } = this;
+    const { clock } = settings;
+    const { action } = step;
+    this.#stepStart = { timeMs: clock.monotonic(), afterId: this.tracker.lastId };
+    const before = this.#now();
+    const recordMoments = (): void => {
+      this.actions.set(step, { before, after: this.#now() });
+    };
+    if (action.type === 'start') return this.controller.start().then(recordMoments);
+
+    const { signal } = this.#ended;
+    let hasRetried = false;
+    const waitBeforeRetry = async (): Promise<void> => {
+      hasRetried = true;
+      await sleep(clock, actionRetryMs, signal);
+      signal.throwIfAborted();
+    };
+    const isBlocked = (wallMs: number): boolean =>
+      hasRetried || (action.type === 'run' && wallMs >= settings.quietMs);
+    const pendingAction = performAction(action, { environment, settings, waitBeforeRetry, signal });
+    await this.#tickUntilActionEnds(pendingAction.then(recordMoments), isBlocked, onBlocked);
+    this.restartQuietPeriod();
+    // If the action has failed, this throws its error.
+    return pendingAction;
+  }
+
+  /** Ticks until the action has succeeded or failed. Calls `onBlocked` when it is first blocked. */
+  async #tickUntilActionEnds(
+    action: Promise<void>,
+    isBlocked: (wallMs: number) => boolean,
+    onBlocked: OnBlocked | undefined,
+  ): Promise<void> {
+    const { clock, timeoutMs } = this.settings;
+    const actionEnded = Promise.allSettled([action]).then(() => true);
+    const endsWithinTick = (): Promise<boolean> =>
+      Promise.race([actionEnded, sleep(clock, shortTickMs).then(() => false)]);
+    const stopwatch = new Stopwatch(this);
+    let hasReportedBlock = false;
+    while (!(await endsWithinTick())) {
+      await this.tick();
+      const { wallMs } = stopwatch;
+      if (wallMs > maxWallMs(timeoutMs))
+        throw new InconclusiveError(`the step did not end within ${seconds(wallMs)}`);
+      if (!hasReportedBlock && isBlocked(wallMs)) {
+        hasReportedBlock = true;
+        await onBlocked?.();
+      }
+    }
+  }
+
+  #now(): Moment {
+    const { revision } = this.environment.requestLog;
+    return { revision, timeMs: this.settings.clock.monotonic() };
+  }
+
+  /** Gives the controller time to react to something that is not a change to an object. */
+  restartQuietPeriod(): void {
+    this.#time = restartQuietPeriod(this.#time);
+  }
+
+  async restart(): Promise<void> {
+    await this.controller.kill();
+    await this.controller.start();
+  }
+
+  async #prepareStart(): Promise<void> {
+    const { client, cluster, user } = this.environment;
+    // The new process would otherwise wait for the old one's leader lock to expire.
+    await releaseLocks(client, cluster.recorder.records, user);
+    this.tracker.markProcessStart();
+    this.restartQuietPeriod();
+  }
+}

@@ -1,0 +1,53 @@
+// The settings that all runs of a sweep share.
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { SweepNote } from '../model/acceptance.js';
+import type { Scenario } from '../model/scenario.js';
+import type { PodPlan } from '../pod/plan.js';
+
+/**
+ * This outlasts the 60 s after which kopf, a Python operator framework, retries a failed handler.
+ */
+export const defaultTimeoutMs = 70_000;
+
+export interface ServiceAccountRef {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** The user's options and files. The clean runs depend on nothing else. */
+export interface Inputs {
+  /** The controller's command, with its placeholders. */
+  readonly command: readonly string[];
+  /** The command of the version to upgrade from. */
+  readonly upgradeFrom?: readonly string[] | undefined;
+  /** The manifests that each run installs first. */
+  readonly setup: readonly SourceManifest[];
+  /** Defined with --as-pod, where the command takes the place of a Deployment's container. */
+  readonly pod?: PodPlan | undefined;
+  /** The notes about the set-up, for the report. */
+  readonly setupNotes?: readonly SweepNote[];
+  readonly scenario: Scenario;
+  readonly namespace: string;
+  readonly serviceAccount: ServiceAccountRef | undefined;
+  readonly kubernetesVersion: string | undefined;
+  readonly simulatedNodes: number;
+  readonly podBehaviorFile: string | undefined;
+  /** A step of a clean run is finished once nothing has changed for this long (--quiet-period). */
+  readonly quietMs: number;
+  /** The idle time that the controller has to finish a step. */
+  readonly timeoutMs: number;
+  /** Replaces `timeoutMs` for the fault `watch-stall`, from which recovery can take minutes. */
+  readonly stallTimeoutMs: number;
+}
+
+export interface Settings extends Inputs {
+  readonly clock: Clock;
+  /** A temporary directory, in which each run creates its own. */
+  readonly directory: string;
+  /** Aborts on Ctrl-C, and when the time budget is spent. */
+  readonly signal: AbortSignal;
+}
+
+/** The run ID for whatever happens in the clean runs, which are those without a fault. */
+export const cleanRunId = 'clean';

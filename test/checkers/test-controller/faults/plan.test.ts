@@ -1,0 +1,65 @@
+import { expect, it } from '@jest/globals';
+import { Baseline } from '../../../../checkers/test-controller/compare/baseline.js';
+import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
+import { object, snapshotOf } from '../snapshots.js';
+
+const widgets = { group: '', resource: 'widgets' };
+const views = {
+  '1/stale-view/previous': [[widgets], 'after', 0],
+  '1/stale-view/settled': [[widgets], 'before', 1],
+  '1/stale-view/current': [[widgets], 'after', 1],
+};
+const everything = [[{}], 'after', 0];
+
+it.each([
+  [
+    'streams its lists',
+    { verb: 'watch' },
+    ['widgets'],
+    { ...views, '1/stale-view/all': everything },
+  ],
+  [
+    'accepts a stale list',
+    { verb: 'list', resourceVersion: '0' },
+    [],
+    { ...views, '1/stale-list': everything },
+  ],
+  ['lists consistently', { verb: 'list', resourceVersion: '' }, [], {}],
+])(
+  'planRuns selects the stale reads of a controller that %s',
+  (_, read, streamedResources, expected) => {
+    const checkpoint = {
+      snapshot: snapshotOf([{ latest: object('Widget', { name: 'demo' }), stepChanges: ['*'] }]),
+      requests: [{ ...widgets, kind: 'Widget', code: 200, ...read }],
+      streamedResources,
+    };
+    const steps = ['start', 'apply'].map((type, number) => ({ number, action: { type } }));
+    const baseline = new Baseline([[checkpoint, checkpoint]], { ignore: [], steps: [] });
+    const runs = planRuns(baseline, steps).filter(
+      (run) => run.type.startsWith('stale') && !run.notApplicable,
+    );
+    expect(
+      Object.fromEntries(
+        runs.map(({ id, staleView: { matches, edge, step } }) => [
+          id,
+          [matches, edge, step.number],
+        ]),
+      ),
+    ).toStrictEqual(expected);
+  },
+);
+
+it.each([
+  ['delete', [expect.stringContaining('each new object as an update of the old one')]],
+  ['patch', []],
+])('planRuns describes a skipped %s that an apply follows', (type, details) => {
+  const checkpoint = {
+    snapshot: snapshotOf([{ latest: object('Widget', { name: 'demo' }), stepChanges: ['*'] }]),
+    requests: [],
+    streamedResources: [],
+  };
+  const steps = ['start', type, 'apply'].map((type, number) => ({ number, action: { type } }));
+  const baseline = new Baseline([steps.map(() => checkpoint)], { ignore: [], steps: [] });
+  const run = planRuns(baseline, steps).find(({ id }) => id === '1/skipped-step');
+  expect(run.details).toEqual(details);
+});
