@@ -165,7 +165,7 @@ describe('npm start', () => {
 it('npm scripts use no syntax that cmd.exe lacks', async () => {
   const { scripts } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
   const commands = Object.values(scripts).flatMap((script) => script.split(' && '));
-  // cmd.exe takes everything after `set _=` as the value of a variable.
-  const executed = commands.filter((command) => !command.startsWith('set _='));
-  expect(executed.filter((command) => /^exec |^\w+=|['$;`]/.test(command))).toEqual([]);
+  expect(commands.filter((command) => /^\w+=|['$;`]/.test(command))).toEqual([]);
+  // npm quotes the arguments for exec.cmd only if that is the first word of the script.
+  expect(Object.values(scripts).filter((script) => script.includes(' exec '))).toEqual([]);
 });

@@ -1,0 +1,16 @@
+// Builds frontdesk if necessary, and runs it in this process: `node scripts/start.mjs COMMAND ...`.
+//
+// The npm scripts start this file with `exec`, because npm forwards a signal only to the shell that
+// runs a script, and Debian's sh does not pass it on. On Windows, exec.cmd provides that command.
+import { spawnSync } from 'node:child_process';
+import { pathToFileURL } from 'node:url';
+import { fromRoot } from './project.mjs';
+
+const build = [fromRoot('scripts/prepare.mjs'), '--no-types'];
+const { status } = spawnSync(process.execPath, build, { stdio: 'inherit' });
+if (status !== 0) process.exit(status ?? 1);
+
+// frontdesk uses this path to start further processes, and in the commands that it prints.
+const program = fromRoot('dist/bundle/frontdesk/main.js');
+process.argv[1] = program;
+await import(pathToFileURL(program).href);
