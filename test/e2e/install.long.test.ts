@@ -1,5 +1,5 @@
 // Installs the package as a user would, outside the checkout: from a git URL and from the tarball,
-// with npm and with pnpm. These tests need an npm registry.
+// with npm, pnpm and Yarn 1. These tests need an npm registry.
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -16,6 +16,7 @@ const timeoutMs = 600_000;
 const managers = {
   npm: ['npm', 'install', '--no-audit', '--no-fund'],
   pnpm: ['npx', '--yes', 'pnpm@10', 'add'],
+  yarn: ['npx', '--yes', 'yarn@1', 'add'],
 };
 
 // `npm test` puts the checkout's node_modules on the PATH and describes its project in variables.
@@ -84,6 +85,8 @@ it.concurrent.each([
   ['pnpm', 'the tarball'],
   ['npm', 'a git URL'],
   ['pnpm', 'a git URL'],
+  // Yarn 1 builds a package that has a workspace only if that package is private.
+  ['yarn', 'a git URL'],
 ])(
   '%s installs the command and the library from %s',
   async (manager, source) => {
