@@ -1,5 +1,6 @@
 // Applies a set of manifests as `kubectl apply` does.
 import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { kubectlManager } from '../../apiserver/patch/managed-fields/last-applied.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { isCrd, isNamespace, namesConflictOf } from '../server/initial-objects/apply-order.js';
 import { ServerError, type ApiClient } from './api-client.js';
@@ -92,7 +93,8 @@ export class Applier {
     // Scripts use these two flags without --server-side and rely on field ownership.
     const isServerSide = this.#options.serverSide ?? (manager ?? force) !== undefined;
     if (!isServerSide) return applyClientSide(endpoint, object);
-    const adoptsFromKubectl = this.#options.serverSide === true && manager === undefined;
+    const adoptsFromKubectl =
+      manager === kubectlManager || (this.#options.serverSide === true && manager === undefined);
     return applyServerSide(endpoint, object, { force: force ?? false, adoptsFromKubectl });
   }
 

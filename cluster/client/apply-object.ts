@@ -13,7 +13,10 @@ import {
 } from '../../apiserver/apimachinery/kube-object.js';
 import { hasPath, unionOf } from '../../apiserver/patch/managed-fields/field-set.js';
 import { goJson } from '../../apiserver/patch/managed-fields/go-format.js';
-import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
+import {
+  kubectlManager,
+  lastAppliedAnnotation,
+} from '../../apiserver/patch/managed-fields/last-applied.js';
 import { parseFieldsV1, toFieldsV1 } from '../../apiserver/patch/managed-fields/fields-v1.js';
 
 export type ApplyResult = 'created' | 'configured' | 'unchanged';
@@ -23,7 +26,9 @@ const maxAnnotationBytes = 256 * 1024;
 
 const maxPatchAttempts = 5;
 
-const kubectlManager = 'kubectl-client-side-apply';
+const kubectlClientSideManager = 'kubectl-client-side-apply';
+/** Owns the annotation after `kubectl apply --server-side`, so that no later apply removes it. */
+const kubectlAnnotationManager = 'kubectl-last-applied';
 
 /** Returns the configuration to record, and the annotations that include it. */
 function recordConfiguration(manifest: KubeObject) {
@@ -123,15 +128,18 @@ export async function applyServerSide(
     await endpoint.patch('apply', manifest, { force });
     return 'configured';
   }
-  const managers = adoptsFromKubectl ? [fieldManager, kubectlManager] : [fieldManager];
   if (live === undefined) {
     await endpoint.patch('apply', manifest, { force });
     return 'created';
   }
-  const adopted = await adoptClientSideFields(endpoint, live, managers);
+  const adopted = await adoptClientSideFields(endpoint, live, adoptsFromKubectl);
+  const current = adopted ?? live;
+  const updatesAnnotation =
+    fieldManager !== kubectlManager &&
+    entriesOf(current, fieldManager, 'Apply').some(ownsLastApplied);
   const applied = await endpoint.patch(
     'apply',
-    rebasePrecondition(manifest, live, adopted ?? live),
+    rebasePrecondition(updatesAnnotation ? withLastApplied(manifest) : manifest, live, current),
     {
       // A dry run does not store the adoption, so the adopted fields would still conflict.
       force: force || (adopted !== undefined && dryRun !== 'none'),
@@ -143,29 +151,47 @@ export async function applyServerSide(
 }
 
 /**
- * Moves the fields that `managers` set by client-side apply to this manager's Apply entry. Resolves
- * to undefined if no request was sent.
+ * Adds a current annotation, from which a later client-side apply learns which fields to remove. The
+ * server does this only for the manager "kubectl".
+ */
+function withLastApplied(manifest: KubeObject): KubeObject {
+  const { recorded, isTooLarge } = recordConfiguration(manifest);
+  if (isTooLarge) return manifest;
+  return { ...manifest, metadata: { ...manifest.metadata, annotations: recorded } };
+}
+
+/**
+ * Moves the fields of client-side applies, including their annotation, to this manager's Apply
+ * entry. Resolves to undefined if no request was sent.
  */
 async function adoptClientSideFields(
   endpoint: ObjectEndpoint,
   live: KubeObject,
-  managers: readonly string[],
+  adoptsFromKubectl: boolean,
 ): Promise<KubeObject | undefined> {
   const { fieldManager } = endpoint.options;
   const { managedFields = [], resourceVersion } = live.metadata;
-  const updates = managers.flatMap((name) => entriesOf(live, name, 'Update'));
-  if (!updates.some(ownsLastApplied)) return undefined;
-  const adopted = [...entriesOf(live, fieldManager, 'Apply'), ...updates];
+  const actsAsKubectl = fieldManager === kubectlManager;
+  const annotationEntries = entriesOf(live, kubectlAnnotationManager, 'Apply');
+  const clientSide = [
+    ...entriesOf(live, fieldManager, 'Update'),
+    ...(adoptsFromKubectl ? entriesOf(live, kubectlClientSideManager, 'Update') : []),
+    ...(adoptsFromKubectl && !actsAsKubectl ? annotationEntries : []),
+  ];
+  if (!clientSide.some(ownsLastApplied)) return undefined;
+  const adopted = [...entriesOf(live, fieldManager, 'Apply'), ...clientSide];
   const entry = {
     ...adopted[0],
     manager: fieldManager,
     operation: 'Apply',
     fieldsV1: toFieldsV1(unionOf(adopted.map(({ fieldsV1 }) => parseFieldsV1(fieldsV1)))),
   };
-  const others = managedFields.filter((other) => !adopted.includes(other));
-  return endpoint.patch('merge', {
-    metadata: { resourceVersion, managedFields: [entry, ...others] },
-  });
+  const entries: Json[] = [entry, ...managedFields.filter((other) => !adopted.includes(other))];
+  if (actsAsKubectl && annotationEntries.length === 0) {
+    const fieldsV1 = { 'f:metadata': { 'f:annotations': { [`f:${lastAppliedAnnotation}`]: {} } } };
+    entries.push({ ...entry, manager: kubectlAnnotationManager, fieldsV1 });
+  }
+  return endpoint.patch('merge', { metadata: { resourceVersion, managedFields: entries } });
 }
 
 /** Moves a manifest's resourceVersion precondition past a write that this command has made. */

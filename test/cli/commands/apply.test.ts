@@ -337,6 +337,46 @@ describe('server-side apply', () => {
     }
   });
 
+  // Each step is a tool and its flags. A key that a step drops must be gone after it.
+  it.each([
+    ['kubectl', 'frontdesk --server-side', 'kubectl'],
+    ['kubectl', 'frontdesk --server-side', 'frontdesk --server-side', 'kubectl'],
+    ['frontdesk', 'frontdesk --server-side', 'kubectl'],
+    ['kubectl --server-side', 'frontdesk --field-manager=kubectl', 'kubectl --server-side'],
+    ['kubectl', 'frontdesk --field-manager=kubectl', 'kubectl --server-side', 'kubectl'],
+  ])('shares an object with kubectl: %s, then %s, then %s', async (...steps) => {
+    for (const [index, step] of steps.entries()) {
+      const data = { [`only${index}`]: 'x', always: String(index) };
+      const file = await cli.write('shared.yaml', configMap('a', data));
+      const kubectl = await Kubectl.find(cli.kubeconfigPath(), dirname(file));
+      const [tool, ...flags] = step.split(' ');
+      const args = ['apply', '-f', file, ...flags];
+      const { stderr } = await (tool === 'kubectl' ? kubectl.run(args) : cli.run(...args));
+      expect([step, stderr, await dataOf('a')]).toEqual([step, '', data]);
+    }
+  });
+
+  it('keeps the annotation current that kubectl apply --server-side has preserved', async () => {
+    const file = await cli.write('shared.yaml', configMap('a', { x: '1' }));
+    const kubectl = await Kubectl.find(cli.kubeconfigPath(), dirname(file));
+    await kubectl.run(['apply', '-f', file]);
+    await kubectl.run(['apply', '-f', file, '--server-side']);
+    await cli.apply(configMap('a', { x: '1', added: '1' }), '--server-side');
+    await kubectl.run(['apply', '-f', file]);
+    expect(await dataOf('a')).toEqual({ x: '1' });
+  });
+
+  it('leaves the annotation alone for another manager, and adds none to a new object', async () => {
+    const annotationsOf = async (name) =>
+      (await cli.client().get(configMap(name))).metadata.annotations;
+    await cli.apply(configMap('a', { x: '1' }));
+    const before = await annotationsOf('a');
+    await cli.apply(configMap('a', { y: '1' }), '--field-manager=other');
+    expect(await annotationsOf('a')).toEqual(before);
+    for (const x of ['1', '2']) await cli.apply(configMap('b', { x }), '--server-side');
+    expect(await annotationsOf('b')).toBeUndefined();
+  });
+
   it('accepts an edited export across changes of mode, unless it is stale', async () => {
     await cli.apply(configMap('a', { x: '0' }), '--server-side');
     for (const [index, flags] of [[], ['--server-side']].entries()) {
