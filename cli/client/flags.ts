@@ -6,7 +6,12 @@ import {
   type FlagTable,
   type Parsed,
 } from '../../runtime/flag-parser.js';
-import { integerIn, nonEmpty, oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import {
+  durationIn,
+  integerIn,
+  nonEmpty,
+  oneOf,
+} from '../../cluster/flags/parser/value-parsers.js';
 import { flagNameOf, includesFlag, kubectlFlags, kubectlOnlyFlags } from '../kubectl-names.js';
 import { KubectlOnlyError } from './kubectl-advice.js';
 import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
@@ -28,12 +33,22 @@ function outputFormat(text: string): string {
   return oneOf('table', 'wide', 'yaml', 'json', 'name', 'jsonpath', 'custom-columns')(text);
 }
 
+/** As in kubectl, a bare number counts seconds. The limit is below that of a timer, 24.8 days. */
+const requestTimeout = (text: string): number =>
+  durationIn(0, 24 * 86_400_000)(/^\d+$/.test(text) ? `${text}s` : text);
+
 export const clientFlags = {
   kubeconfig: fileFlag(
     'Kubeconfig file. Defaults to $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config.',
   ),
   context: textFlag('NAME', 'Context of the kubeconfig to use instead of its current context.'),
   as: textFlag('USER', 'User to impersonate, such as system:serviceaccount:NAMESPACE:NAME.'),
+  'request-timeout': {
+    value: 'DURATION',
+    default: undefined,
+    help: 'Maximum duration of each request, including a watch, such as 5s. By default there is none.',
+    parse: requestTimeout,
+  },
   namespace: {
     shorthand: 'n',
     value: 'NAME',
@@ -137,7 +152,7 @@ export const clientFlags = {
 
 type FlagName = keyof typeof clientFlags;
 
-const connectionFlags = ['kubeconfig', 'context', 'as'] as const;
+const connectionFlags = ['kubeconfig', 'context', 'as', 'request-timeout'] as const;
 
 const manifestFlags = [
   ...connectionFlags,

@@ -1,7 +1,11 @@
 // Everything outside the process that a client command uses. local-host.ts provides it on this
 // machine, and the playground's shell provides it in a browser.
 import type { Shell } from '../../apiserver/apimachinery/shells.js';
-import { ApiClient } from '../../cluster/client/api-client.js';
+import {
+  ApiClient,
+  RequestTimeoutError,
+  type ApiRequest,
+} from '../../cluster/client/api-client.js';
 import type { ClientConfig, ConfigOverrides } from '../../cluster/client/kubeconfig-loader.js';
 import type { ManifestInputs } from '../../cluster/client/manifests.js';
 import type { ClientTransport } from '../../cluster/client/transport.js';
@@ -40,20 +44,29 @@ export interface Kubeconfigs {
   readonly temporaryDirectoryOf: (path: string) => string | undefined;
 }
 
-export async function createClient(host: ClientHost, config: ClientConfig): Promise<ApiClient> {
+interface TimeoutFlag {
+  readonly 'request-timeout'?: number | undefined;
+}
+
+export async function createClient(
+  host: ClientHost,
+  config: ClientConfig,
+  flags: TimeoutFlag,
+): Promise<ApiClient> {
   return new ApiClient(await host.connect(config), {
     namespace: config.namespace,
     userAgent: `${host.name}/0.1`,
     signal: host.signal,
+    requestTimeoutMs: flags['request-timeout'],
   });
 }
 
 /** Returns a client of the server that --kubeconfig, --context and --as select. */
 export async function connect(
   host: ClientHost,
-  flags: ConfigOverrides & { readonly kubeconfig?: string | undefined },
+  flags: ConfigOverrides & TimeoutFlag & { readonly kubeconfig?: string | undefined },
 ): Promise<ApiClient> {
-  return createClient(host, await host.kubeconfigs.read(flags.kubeconfig, flags));
+  return createClient(host, await host.kubeconfigs.read(flags.kubeconfig, flags), flags);
 }
 
 /** Prints an error, prefixed with the position of the manifest that caused it. */
@@ -70,6 +83,17 @@ export function reportWarning(host: ClientHost, text: string): void {
   host.stderr(`Warning: ${text}\n`);
 }
 
-export function reportWatchEnd(host: ClientHost): void {
-  host.stderr('frontdesk: the server ended the watch; it may have stopped\n');
+/** Yields the lines of a watch, and says why it ended. As in kubectl, a timeout is no failure. */
+export async function* watchLines(
+  host: ClientHost,
+  client: ApiClient,
+  request: ApiRequest,
+): AsyncGenerator<string> {
+  try {
+    yield* client.lines(request);
+    host.stderr('frontdesk: the server ended the watch; it may have stopped\n');
+  } catch (error) {
+    if (!(error instanceof RequestTimeoutError && error.hasResponse)) throw error;
+    host.stderr('frontdesk: --request-timeout ended the watch\n');
+  }
 }

@@ -10,6 +10,7 @@ const commonFlags = {
   kubeconfig,
   context,
   as,
+  'request-timeout': clientFlags['request-timeout'],
   namespace,
   'dry-run': clientFlags['dry-run'],
   output: {

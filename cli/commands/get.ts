@@ -3,7 +3,7 @@ import { withoutManagedFields } from '../../apiserver/apimachinery/without-manag
 import { UsageError } from '../../runtime/flag-parser.js';
 import { ServerError } from '../../cluster/client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
-import { connect, reportError, reportWatchEnd, type ClientHost } from '../client/host.js';
+import { connect, reportError, watchLines, type ClientHost } from '../client/host.js';
 import { formatDocument, formatValue } from './inspect-format.js';
 import { itemsOf } from '../client/list-items.js';
 import {
@@ -330,13 +330,12 @@ async function listAndWatch(
   };
   query.set('resourceVersion', String(flags['resource-version'] ?? (await showExisting())));
   query.set('watch', 'true');
-  for await (const line of client.lines(request())) {
+  for await (const line of watchLines(host, client, request())) {
     // Safe because each line of a watch is an event.
     const { type, object } = parseTrustedJson(line) as { type: string; object: unknown };
     if (type === 'ERROR') throw watchError(object);
     show(type, object);
   }
-  reportWatchEnd(host);
 }
 
 function watchError(status: unknown): Error {

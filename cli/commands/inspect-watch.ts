@@ -15,7 +15,7 @@ import {
 import { colorize } from '../output/colors.js';
 import { printable } from '../../runtime/sanitize.js';
 import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
-import { reportWatchEnd, type ClientHost } from '../client/host.js';
+import { watchLines, type ClientHost } from '../client/host.js';
 import { fitToLine, remainingColumns, type Screen } from '../output/screen.js';
 import type { KeySelection } from './inspect-selection.js';
 
@@ -41,7 +41,8 @@ export async function watchChanges(
   const query = new URLSearchParams({ prefix, watch: '1', before: '1' });
   const format = documentFormat(flags);
   let count = 0;
-  for await (const line of client.lines({ path: `${inspectKeysPath}?${query.toString()}` })) {
+  const path = `${inspectKeysPath}?${query.toString()}`;
+  for await (const line of watchLines(host, client, { path })) {
     // Safe because our own endpoint produces these lines.
     const change = parseTrustedJson(line) as Change | { message: string };
     if ('message' in change) throw new Error(change.message);
@@ -54,7 +55,6 @@ export async function watchChanges(
     if (flags.output === 'pretty') host.stdout(describeValue(kv, flags, host.screen));
     if (++count === flags.limit) return;
   }
-  reportWatchEnd(host);
 }
 
 function formatChange(

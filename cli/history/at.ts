@@ -3,6 +3,7 @@
 // and records the original $KUBECONFIG.
 import { formatAtCommand, shells, type Shell } from '../../apiserver/apimachinery/shells.js';
 import { UsageError } from '../../runtime/flag-parser.js';
+import type { ApiClient } from '../../cluster/client/api-client.js';
 import type { ClientConfig } from '../../cluster/client/kubeconfig-loader.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { createClient, type ClientHost } from '../client/host.js';
@@ -31,6 +32,8 @@ export async function at(argv: readonly string[], host: ClientHost): Promise<num
   }
 }
 
+type OpenClient = (config: ClientConfig) => Promise<ApiClient>;
+
 async function switchKubeconfig(
   { flags, positionals }: ClientArguments,
   shell: Shell,
@@ -41,14 +44,15 @@ async function switchKubeconfig(
   const target = parsePointInTime(when, new Date());
   const isNow = target.type === 'now';
   const config = await host.kubeconfigs.read(flags.kubeconfig, flags);
+  const open: OpenClient = (server) => createClient(host, server, flags);
   const activeExtension = readAtExtension(config);
   if (isNow && activeExtension === undefined) {
     host.stderr('kubectl already shows the live cluster\n');
     return 0;
   }
-  const revision = isNow ? 0 : await resolveRevision(target, config, host);
+  const revision = isNow ? 0 : await resolveRevision(target, config, open);
   if (host.screen.isTerminal) {
-    if (!isNow) await checkRevision(atRevision(config, revision, { back: '' }), host);
+    if (!isNow) await checkRevision(atRevision(config, revision, { back: '' }), open);
     host.stderr(`to switch this shell, run: ${formatAtCommand(shell, when)}\n`);
     return 0;
   }
@@ -56,7 +60,7 @@ async function switchKubeconfig(
   const originalPath = activeExtension?.back ?? currentPath;
   const nextPath = isNow
     ? originalPath
-    : await writeRevisionKubeconfig(config, revision, originalPath, host);
+    : await writeRevisionKubeconfig(config, revision, originalPath, host, open);
   const commands = [shell.setVariables({ KUBECONFIG: nextPath })];
   // The shell removes the previous temporary kubeconfig, because frontdesk cannot know whether its
   // output is evaluated.
@@ -71,8 +75,8 @@ async function switchKubeconfig(
 }
 
 /** Throws the server's error if the revision is not available. */
-async function checkRevision(historical: ClientConfig, host: ClientHost): Promise<void> {
-  const client = await createClient(host, historical);
+async function checkRevision(historical: ClientConfig, open: OpenClient): Promise<void> {
+  const client = await open(historical);
   await client.json({ path: '/api' });
   client.close();
 }
@@ -88,21 +92,22 @@ async function writeRevisionKubeconfig(
   revision: number,
   originalPath: string,
   host: ClientHost,
+  open: OpenClient,
 ): Promise<string> {
   const historical = atRevision(config, revision, { back: originalPath });
-  await checkRevision(historical, host);
+  await checkRevision(historical, open);
   return host.kubeconfigs.writeTemporary(historical, `revision-${revision}`);
 }
 
 async function resolveRevision(
   target: Exclude<PointInTime, { type: 'now' }>,
   config: ClientConfig,
-  host: ClientHost,
+  open: OpenClient,
 ): Promise<number> {
   if (target.type === 'revision') return target.revision;
   const { cluster } = config;
   const liveConfig = { ...config, cluster: { ...cluster, server: liveUrl(cluster.server) } };
-  const client = await createClient(host, liveConfig);
+  const client = await open(liveConfig);
   const query = new URLSearchParams({ time: target.time.toISOString() });
   const response = await client.json({ path: `/inspect/v1/moment?${query.toString()}` });
   client.close();

@@ -4,7 +4,7 @@ import { getObjects } from '../../apiserver/apimachinery/field-accessors.js';
 import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 import { isJsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import type { ClientTransport, HttpResponse } from './transport.js';
+import type { ClientTransport, HttpRequest, HttpResponse } from './transport.js';
 
 export interface ApiResponse {
   readonly code: number;
@@ -26,6 +26,8 @@ export interface ApiClientOptions {
   readonly userAgent?: string;
   /** Ends the client's requests and waits. */
   readonly signal?: AbortSignal | undefined;
+  /** The limit for each request, including its response's body. By default, or with 0, there is none. */
+  readonly requestTimeoutMs?: number | undefined;
 }
 
 export class ServerError extends Error {
@@ -41,17 +43,30 @@ export class ServerError extends Error {
   }
 }
 
+export class RequestTimeoutError extends Error {
+  /** Whether the response had begun, as that of a watch does at once. */
+  readonly hasResponse: boolean;
+
+  constructor(timeoutMs: number, hasResponse: boolean) {
+    super(`the request did not finish within ${timeoutMs / 1000}s (--request-timeout)`);
+    this.name = 'RequestTimeoutError';
+    this.hasResponse = hasResponse;
+  }
+}
+
 export class ApiClient {
   readonly namespace: string;
   readonly #transport: ClientTransport;
   readonly #userAgent: string;
   readonly #signal: AbortSignal;
+  readonly #requestTimeoutMs: number;
 
   constructor(transport: ClientTransport, options: ApiClientOptions) {
     this.namespace = options.namespace;
     this.#transport = transport;
     this.#userAgent = options.userAgent ?? 'frontdesk/0.1';
     this.#signal = options.signal ?? new AbortController().signal;
+    this.#requestTimeoutMs = options.requestTimeoutMs ?? 0;
   }
 
   /** Returns the parsed body. Throws a ServerError if the request fails. */
@@ -94,7 +109,7 @@ export class ApiClient {
     const { method = 'GET', path, body } = apiRequest;
     const { accept = 'application/json', contentType = 'application/json' } = apiRequest;
     this.#signal.throwIfAborted();
-    const response = await this.#transport.request({
+    const response = await this.#requestWithinTimeout({
       method,
       path,
       headers: {
@@ -107,6 +122,26 @@ export class ApiClient {
     });
     if (response.code >= 400) throw toServerError(await readBody(response), response.code);
     return response;
+  }
+
+  async #requestWithinTimeout(request: HttpRequest): Promise<HttpResponse> {
+    const timeoutMs = this.#requestTimeoutMs;
+    if (timeoutMs === 0) return this.#transport.request(request);
+    const timeout = AbortSignal.timeout(Math.ceil(timeoutMs));
+    const signal = AbortSignal.any([request.signal, timeout]);
+    const response = await this.#transport
+      .request({ ...request, signal })
+      .catch((error: unknown) => {
+        throw timeout.aborted ? new RequestTimeoutError(timeoutMs, false) : error;
+      });
+    async function* body(): AsyncGenerator<Uint8Array> {
+      try {
+        yield* response.body;
+      } catch (error) {
+        throw timeout.aborted ? new RequestTimeoutError(timeoutMs, true) : error;
+      }
+    }
+    return { ...response, body: body() };
   }
 }
 

@@ -1,7 +1,5 @@
 // Connects the API client to the server of a kubeconfig's current context, with its credentials.
-import { Agent as HttpAgent, request } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
-import { checkServerIdentity } from 'node:tls';
+import { checkServerIdentity, TLSSocket, type ConnectionOptions } from 'node:tls';
 import {
   basicAuthorization,
   impersonationHeaders,
@@ -10,11 +8,19 @@ import {
   type RequestHeaders,
   type ServerEndpoint,
 } from '../../apiserver/kubeconfig/connection.js';
+import { systemClock, type Clock } from '../../runtime/clock.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
 import { ApiClient } from './api-client.js';
+import { RequestRefusedError, type Connection, type ConnectionRequest } from './connection.js';
+import { dial } from './dial.js';
 import { runExecPlugin, type ExpiringCredentials } from './exec-plugin.js';
+import { Http1Connection } from './http1-connection.js';
+import { Http2Connection } from './http2-connection.js';
 import { readClientConfig, type ClientConfig } from './kubeconfig-loader.js';
 import type { ClientTransport, HttpRequest, HttpResponse } from './transport.js';
+
+/** A server refuses the requests that crossed its GOAWAY frame. */
+const maxAttempts = 3;
 
 /** Without a `path`, it reads $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config. */
 export async function openClient(path: string | undefined): Promise<ApiClient> {
@@ -24,7 +30,9 @@ export async function openClient(path: string | undefined): Promise<ApiClient> {
 
 /** The connections and headers that belong to one set of credentials. */
 interface Session {
-  readonly agent: HttpAgent;
+  /** Undefined for an http:// server. */
+  readonly tls: ConnectionOptions | undefined;
+  readonly connections: Set<Connection>;
   readonly headers: RequestHeaders;
   readonly expiresAtMs: number;
 }
@@ -32,58 +40,74 @@ interface Session {
 export class HttpTransport implements ClientTransport {
   readonly #config: ClientConfig;
   readonly #server: ServerEndpoint;
+  readonly #clock: Clock;
   #session: Session;
   #renewal: Promise<void> | undefined;
 
-  private constructor(config: ClientConfig, server: ServerEndpoint, session: Session) {
+  private constructor(
+    config: ClientConfig,
+    server: ServerEndpoint,
+    session: Session,
+    clock: Clock,
+  ) {
     this.#config = config;
     this.#server = server;
     this.#session = session;
+    this.#clock = clock;
   }
 
-  static async open(config: ClientConfig): Promise<HttpTransport> {
+  /** The clock times the handshakes and the pings. */
+  static async open(config: ClientConfig, clock = systemClock): Promise<HttpTransport> {
     const server = await readServerEndpoint(config.cluster);
-    return new HttpTransport(config, server, await openSession(config, server));
+    return new HttpTransport(config, server, await openSession(config, server), clock);
   }
 
   async request({ method, path, headers, body, signal }: HttpRequest): Promise<HttpResponse> {
     if (Date.now() >= this.#session.expiresAtMs) await (this.#renewal ??= this.#renew());
-    const { url, host, port } = this.#server;
-    return new Promise((resolve, reject) => {
-      const outgoing = request(
-        {
-          agent: this.#session.agent,
-          protocol: url.protocol,
-          host,
-          port,
-          defaultPort: url.protocol === 'https:' ? 443 : 80,
-          method,
-          path: `${url.pathname.replace(/\/$/, '')}${path}`,
-          headers: {
-            ...headers,
-            ...this.#session.headers,
-            ...(body !== undefined && { 'Content-Length': body.length }),
-          },
-          signal,
-        },
-        (response) => {
-          const warnings = response.headersDistinct['warning'] ?? [];
-          resolve({ code: response.statusCode ?? 0, warnings, body: response });
-        },
-      );
-      outgoing.once('error', reject);
-      outgoing.end(body);
-    });
+    const session = this.#session;
+    const request: ConnectionRequest = {
+      method,
+      path: `${this.#server.url.pathname.replace(/\/$/, '')}${path}`,
+      headers: {
+        ...headers,
+        ...session.headers,
+        ...(body !== undefined && { 'Content-Length': String(body.length) }),
+      },
+      body,
+      signal,
+    };
+    for (let attempt = 1; ; attempt++) {
+      const connection =
+        [...session.connections].find(({ isAvailable }) => isAvailable) ??
+        (await this.#connect(session, signal));
+      try {
+        return await connection.request(request);
+      } catch (error) {
+        if (!(error instanceof RequestRefusedError) || attempt === maxAttempts) throw error;
+      }
+    }
   }
 
   close(): void {
-    this.#session.agent.destroy();
+    for (const connection of this.#session.connections) connection.close();
+  }
+
+  async #connect({ tls, connections }: Session, signal: AbortSignal): Promise<Connection> {
+    const socket = await dial({ server: this.#server, tls, clock: this.#clock, signal });
+    const { url } = this.#server;
+    const connection =
+      socket instanceof TLSSocket && socket.alpnProtocol === 'h2'
+        ? new Http2Connection(socket, url, this.#clock)
+        : new Http1Connection(socket, url);
+    connections.add(connection);
+    socket.once('close', () => connections.delete(connection));
+    return connection;
   }
 
   /** Runs the exec plugin again, once for all concurrent requests. */
   async #renew(): Promise<void> {
     try {
-      // The old agent may still serve a watch. Its idle sockets do not keep the process alive.
+      // The old connections may still serve a watch. The idle ones do not keep the process alive.
       this.#session = await openSession(this.#config, this.#server);
     } finally {
       this.#renewal = undefined;
@@ -98,17 +122,15 @@ async function openSession(config: ClientConfig, server: ServerEndpoint): Promis
   // Like kubectl, the client never sends the user's credentials over plain HTTP.
   const credentials = isTls ? await obtainCredentials(config, ca) : {};
   const { authorization = authorizationInUrl(url), keyPair, expiresAtMs = Infinity } = credentials;
-  const agent = isTls
-    ? new HttpsAgent({
-        ...clientTlsOptions({ ca, cert: keyPair?.certificate, key: keyPair?.key }),
-        keepAlive: true,
-        rejectUnauthorized: !skipsVerification,
-        servername: serverNameOf(serverName),
-        checkServerIdentity: (_host, certificate) => checkServerIdentity(serverName, certificate),
-      })
-    : new HttpAgent({ keepAlive: true });
+  const tls: ConnectionOptions = {
+    ...clientTlsOptions({ ca, cert: keyPair?.certificate, key: keyPair?.key }),
+    ALPNProtocols: ['h2', 'http/1.1'],
+    rejectUnauthorized: !skipsVerification,
+    servername: serverNameOf(serverName),
+    checkServerIdentity: (_host, certificate) => checkServerIdentity(serverName, certificate),
+  };
   const headers = { ...(authorization && { Authorization: authorization }), ...impersonation };
-  return { agent, headers, expiresAtMs };
+  return { tls: isTls ? tls : undefined, connections: new Set(), headers, expiresAtMs };
 }
 
 /** As in kubectl, the exec plugin runs only if the user has no other credentials. */

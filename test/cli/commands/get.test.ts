@@ -112,3 +112,11 @@ it('get names a directory in KUBECONFIG', async () => {
     `frontdesk: ${directory} is a directory, not a kubeconfig file\n`,
   );
 });
+
+it('--request-timeout ends a watch without failing, as in kubectl', async () => {
+  expect(await cli.run('watch', 'ns/default', '-o', 'name', '--request-timeout', '1')).toEqual({
+    code: 0,
+    stdout: 'namespace/default\n',
+    stderr: 'frontdesk: --request-timeout ended the watch\n',
+  });
+});

@@ -1,0 +1,121 @@
+// How the client treats a server that is slow, frozen or gone. A proxy that drops all data stands
+// in for the frozen server.
+import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
+import { createSecureServer } from 'node:http2';
+import { expect, it } from '@jest/globals';
+import { ApiClient } from '../../../cluster/client/api-client.js';
+import { HttpTransport } from '../../../cluster/client/http-transport.js';
+import { serverOf, team } from '../../support/ca-hierarchy.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { FaultyPort } from '../../support/faulty-port.js';
+import { SteppedClock } from '../../support/stepped-clock.js';
+import { until } from '../../support/until.js';
+
+/** /watch sends one line and stays open, /slow sends nothing, and any other path is answered. */
+function respond(request, response) {
+  response.setHeader('Warning', ['299 - "a, b"', '299 - "c"']);
+  if (request.url === '/watch') response.write('first\n');
+  else if (request.url !== '/slow') response.end(request.httpVersion);
+}
+
+async function connect(scheme, requestTimeoutMs = 0) {
+  const { chain: cert, key } = serverOf(team, ['kubernetes']);
+  const server =
+    scheme === 'https' ? createSecureServer({ cert, key }, respond) : createHttpServer(respond);
+  const sessions = [];
+  let pings = 0;
+  server.on('session', (session) => sessions.push(session.on('ping', () => pings++)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const port = await FaultyPort.open(server.address().port);
+  const cluster = {
+    server: port.url.replace('http', scheme),
+    'certificate-authority-data': Buffer.from(team.certificate).toString('base64'),
+    'tls-server-name': 'kubernetes',
+  };
+  const clock = new SteppedClock();
+  const transport = await HttpTransport.open({ cluster, user: {} }, clock);
+  const client = new ApiClient(transport, { namespace: 'default', requestTimeoutMs });
+  onTestFinished(() => {
+    client.close();
+    port.close();
+    server.close();
+  });
+  async function watch() {
+    const lines = client.lines({ path: '/watch' });
+    expect((await lines.next()).value).toBe('first');
+    return lines;
+  }
+  return { client, port, clock, watch, sessions, pings: () => pings };
+}
+
+it('fails after 10 s if the server does not finish the TLS handshake', async () => {
+  const { client, port, clock } = await connect('https');
+  port.fault = 'silent';
+  const response = client.send({ path: '/' });
+  await until(() => port.accepted === 1);
+  await clock.settle(0);
+  clock.advance(10_000);
+  await expect(response).rejects.toThrow(
+    /^the TLS handshake with 127.0.0.1:\d+ timed out after 10s/,
+  );
+});
+
+it('fails a request and a watch after 45 s if the server freezes, and then reconnects', async () => {
+  const { client, port, clock, watch } = await connect('https');
+  const lines = await watch();
+  port.fault = 'silent';
+  const results = Promise.allSettled([lines.next(), client.send({ path: '/' })]);
+  await clock.settle(45_000);
+  const message = expect.stringMatching(/was lost: the server did not answer a ping within 15s$/);
+  expect((await results).map(({ reason }) => reason.message)).toEqual([message, message]);
+  port.fault = undefined;
+  expect((await client.send({ path: '/' })).body).toBe('2.0');
+});
+
+it('keeps an idle watch open while the server answers pings', async () => {
+  const { client, port, clock, watch, pings } = await connect('https');
+  await watch();
+  for (let round = 1; round <= 5; round++) {
+    await clock.settle(30_000);
+    await until(() => pings() === round);
+    await client.send({ path: '/' });
+  }
+  expect([port.accepted, port.ended]).toEqual([1, 0]);
+});
+
+it('opens a new connection after GOAWAY, and keeps the watch on the old one', async () => {
+  const { client, port, watch, sessions } = await connect('https');
+  await watch();
+  sessions[0].close();
+  expect((await client.send({ method: 'POST', path: '/', body: '{}' })).body).toBe('2.0');
+  expect([port.accepted, port.ended]).toEqual([2, 0]);
+});
+
+it.each([
+  ['https', '2.0'],
+  ['http', '1.1'],
+])('reuses an %s connection, and keeps each warning whole', async (scheme, body) => {
+  const { client, port } = await connect(scheme);
+  for (let count = 0; count < 3; count++) {
+    const response = await client.send({ path: '/' });
+    expect(response).toEqual({ code: 200, body, warnings: ['a, b', 'c'] });
+  }
+  expect(port.accepted).toBe(1);
+});
+
+it.each(['https', 'http'])('says that an %s connection was cut', async (scheme) => {
+  const { port, watch } = await connect(scheme);
+  const lines = await watch();
+  port.close();
+  await expect(lines.next()).rejects.toThrow(
+    /^the connection to 127.0.0.1:\d+ was lost before the response was complete$/,
+  );
+});
+
+it.each(['https', 'http'])('ends an %s request after the request timeout', async (scheme) => {
+  const { client } = await connect(scheme, 100);
+  await expect(client.send({ path: '/slow' })).rejects.toThrow(
+    'the request did not finish within 0.1s (--request-timeout)',
+  );
+});
