@@ -7,19 +7,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { keepProcessAlive } from '../../cluster/keep-process-alive.js';
 import { systemClock } from '../../runtime/clock.js';
-import { CleanRunCache } from './clean-runs/clean-cache.js';
 import { chooseParallelism, readInputs, selectFaults } from './input/read-inputs.js';
+import type { TestControllerReport } from './model/types.js';
 import { formatReplayCommand, type Invocation } from './report/replay-command.js';
 import type { KeptRun } from './run/run-pool.js';
 import { Sweep, type SweepOptions } from './sweep.js';
-import type { TestControllerReport } from './model/types.js';
 
 export interface SweepHooks {
   /** Ends the sweep early. The report's `diagnosis` then says so. */
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((line: string) => void) | undefined;
-  /** Where to store the clean runs, so that a later --replay of one fault need not repeat them. */
-  readonly cacheDirectory?: string;
   readonly onRunEnd?: SweepOptions['onRunEnd'];
   /** Receives the report as soon as it is complete, before `inspectFailedRun` is called. */
   readonly onReport?: (report: TestControllerReport) => Promise<void>;
@@ -36,17 +33,13 @@ export async function performSweep(
   hooks: SweepHooks,
 ): Promise<TestControllerReport> {
   const { options } = invocation;
-  const { signal = new AbortController().signal, inspectFailedRun, cacheDirectory } = hooks;
+  const { signal = new AbortController().signal, inspectFailedRun } = hooks;
   const inputs = await readInputs(options, signal);
   const sweepOptions: SweepOptions = {
     faults: selectFaults(options),
     accept: options.accept,
     failOnWarning: options.failOnWarning,
     failOnNote: options.failOnNote,
-    cache:
-      cacheDirectory === undefined
-        ? undefined
-        : new CleanRunCache(cacheDirectory, inputs, systemClock),
     replay: options.replay,
     budgetMs: options.timeBudgetMs,
     parallel: chooseParallelism(options, inputs),

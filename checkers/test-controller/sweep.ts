@@ -11,7 +11,6 @@
 import { setMaxListeners } from 'node:events';
 import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { errorMessage } from '../../runtime/error-message.js';
-import type { CleanRunCache } from './clean-runs/clean-cache.js';
 import { CleanRuns } from './clean-runs/clean-runs.js';
 import { Baseline } from './compare/baseline.js';
 import { interleave, isSelected, planRuns } from './faults/plan.js';
@@ -42,7 +41,6 @@ export interface SweepOptions extends ResultOptions, RunPoolOptions {
   /** The ID of the only run to perform, such as `2/restart`. `clean` selects only the clean runs. */
   readonly replay: string | undefined;
   readonly budgetMs: number | undefined;
-  readonly cache: CleanRunCache | undefined;
 }
 
 type Outcome = Pick<SweepRun, 'result' | 'reason' | 'details' | 'sampledOut'>;
@@ -105,12 +103,10 @@ export class Sweep {
     let baseline: Baseline | undefined;
     let plan: PlannedRun[] = [];
     try {
-      const cachedBaseline = await this.#replayFromCache();
-      const hasReplayPassed = cachedBaseline !== undefined;
-      baseline = cachedBaseline ?? (await this.#createBaseline());
+      baseline = await this.#createBaseline();
       this.#cleanRunsDurationMs = elapsedMs();
       plan = this.#selectRuns(baseline);
-      if (!hasReplayPassed) await this.#performFaultRuns(baseline, plan);
+      await this.#performFaultRuns(baseline, plan);
     } catch (error) {
       // The error becomes the signal's reason, from which `#whyEndedEarly` reads it.
       if (!signal.aborted) this.#ended.abort(error);
@@ -144,45 +140,12 @@ export class Sweep {
     return new InconclusiveError(`the sweep was ${errorMessage(reason)}`);
   }
 
-  /**
-   * Performs the run of --replay against the cached baseline, beside one run without a fault. If
-   * both pass, it records the pass and returns that baseline. Otherwise it returns undefined: the
-   * program may have changed since, so only new clean runs can tell whether it has a bug.
-   */
-  async #replayFromCache(): Promise<Baseline | undefined> {
-    const { cache, replay, onProgress } = this.#options;
-    const { scenario, timeoutMs, quietMs } = this.#settings;
-    if (replay === undefined) return undefined;
-    const runs = cache?.read();
-    if (runs === undefined) return undefined;
-    const baseline = new Baseline(runs, scenario);
-    const planned = planRuns(baseline, scenario.steps).find(({ id }) => id === replay);
-    if (planned === undefined || planned.notApplicable !== undefined) return undefined;
-    onProgress('Using the cached clean runs of the same command and inputs');
-    // A short timeout is safe here, because a failure only leads to new clean runs.
-    const options = { timeoutMs: Math.min(timeoutMs, quietMs), isRepeat: false };
-    const withFault = this.#attempt(baseline, planned, options);
-    const withoutFault = this.#attempt(baseline, undefined, options);
-    const attempts = await Promise.all([withFault, withoutFault]);
-    const passedWithoutExit = attempts.every((it) => it.type === 'passed' && it.exit === undefined);
-    if (!passedWithoutExit) {
-      onProgress('The result differs from the cached clean runs, so they are repeated');
-      return undefined;
-    }
-    this.#recordJudgement(planned, { result: 'passed' });
-    return baseline;
-  }
-
   async #createBaseline(): Promise<Baseline> {
     const { scenario, serviceAccount } = this.#settings;
     const runs = await this.#cleanRuns.performAll(async ({ environment }) => {
       if (serviceAccount) await this.#permissionUse.readGrants(environment.client, serviceAccount);
     });
-    const baseline = new Baseline(runs, scenario);
-    // Clean runs in which RBAC denied a request are not cached. A replay from the cache skips the
-    // clean runs, so it could miss that finding.
-    if (this.#deniedPermissions.size === 0) this.#options.cache?.write(baseline);
-    return baseline;
+    return new Baseline(runs, scenario);
   }
 
   #selectRuns(baseline: Baseline): PlannedRun[] {

@@ -1,6 +1,5 @@
 // `frontdesk test-controller` runs a controller through a scenario, first without faults and then
 // with one fault at a time, and reports the runs that end differently.
-import { join } from 'node:path';
 import { flagOf } from '../../checkers/option-table.js';
 import { flagOptions, resolveOptions } from '../../checkers/test-controller/input/options.js';
 import { MissingProgramError } from '../../checkers/test-controller/input/setup.js';
@@ -13,7 +12,6 @@ import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on
 import { parseArguments, requireFlag, UsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import { runInterruptibly } from '../process/interruption.js';
-import { userCacheDir } from '../process/user-cache-dir.js';
 import { testControllerFlags } from './flags.js';
 import { SweepRecorder } from './html-report.js';
 import { formatters, reportWithoutRuns } from './report.js';
@@ -67,7 +65,6 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
     { options, args },
     {
       signal,
-      cacheDirectory: join(userCacheDir(), 'frontdesk', 'clean-runs'),
       onProgress: (line) => process.stderr.write(`${printable(line)}\n`),
       onRunEnd: flags.report === undefined ? undefined : recorder.onRunEnd,
       onReport: async (report) => {

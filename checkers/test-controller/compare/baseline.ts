@@ -13,7 +13,7 @@ import { isWatch, resourceNameOf } from '../model/request-records.js';
 import type { Scenario } from '../model/scenario.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import { groupOf, type State } from '../model/state.js';
-import { digestSecrets, keyOf, normalize, type NormalizeOptions } from '../normalize/normalize.js';
+import { keyOf, normalize, type NormalizeOptions } from '../normalize/normalize.js';
 import { learnRandomSuffixes } from '../normalize/random-suffixes.js';
 import { findConstants, type Constants } from '../normalize/varying-text.js';
 import type { Checkpoint } from './checkpoint.js';
@@ -107,13 +107,6 @@ export class Baseline {
       // A field is "masked" if its value differs among the runs.
       return isSetInAllRuns && isMaskedIn(groups, field);
     });
-
-  /** Returns `runs` with digests in place of the values of Secrets. They give the same baseline. */
-  runsWithDigests(): Checkpoint[][] {
-    return this.runs.map((run) =>
-      run.map((it) => ({ ...it, snapshot: digestSecrets(it.snapshot, this.#normalizeOptions) })),
-    );
-  }
 
   #addStates(run: readonly Checkpoint[]): void {
     for (const [stepIndex, { snapshot }] of run.entries())

@@ -23,7 +23,6 @@ export interface ObjectHistory extends GroupKind {
   readonly stepChanges: readonly string[];
 }
 
-/** A snapshot is plain data, so that it can be cached on disk. */
 export interface Snapshot {
   readonly timeMs: number;
   readonly histories: readonly ObjectHistory[];

@@ -52,17 +52,6 @@ export function normalize(snapshot: Snapshot, options: NormalizeOptions): State 
   return { objects, commands: new Set(snapshot.commands.map(rewrite)) };
 }
 
-/** Returns a snapshot that has the same normalized state, but digests in place of Secrets' values. */
-export function digestSecrets(snapshot: Snapshot, options: NormalizeOptions): Snapshot {
-  const context = { nowMs: snapshot.timeMs, constants: options.constants };
-  const rewrite = createRewrite(snapshot, groupByKey(snapshot, options), context);
-  const histories = snapshot.histories.map((history) => ({
-    ...history,
-    latest: withSecretDigests(history.latest, rewrite),
-  }));
-  return { ...snapshot, histories };
-}
-
 function groupByKey(snapshot: Snapshot, options: NormalizeOptions): Map<string, ObjectHistory[]> {
   const context = { nowMs: snapshot.timeMs, constants: options.constants };
   const groups = new Map<string, ObjectHistory[]>();

@@ -1,14 +1,10 @@
 // Replaces the values of Secrets with digests, before two runs of a controller are compared. Each
 // value is decoded and normalized first, so `expires=2026-01-02T10:00:00Z` is hashed as
-// `expires=<time>`, and a time inside a Secret is ignored as in any other field. The digests also
-// keep the values out of the cache on disk.
+// `expires=<time>`, and a time inside a Secret is ignored as in any other field.
 import { createHash } from 'node:crypto';
 import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { placeholdersIn } from '../model/masks.js';
-
-/** Base64 has no colon, so a value with this prefix is already a digest. */
-const digestPrefix = 'sha256:';
 
 export const isSecretObject = ({ apiVersion, kind }: KubeObject): boolean =>
   apiVersion === 'v1' && kind === 'Secret';
@@ -40,11 +36,11 @@ export function withSecretDigests(
   const entries = dataOf(object);
   if (entries.length === 0) return object;
   const digestOf = (value: string): string => {
-    if (value === '' || value.startsWith(digestPrefix)) return value;
+    if (value === '') return value;
     const text = normalize(decode(value));
     const digest = createHash('sha256').update(text).digest('base64url');
     // The placeholders stay visible, so that the report can list what was not compared.
-    return [digestPrefix + digest, ...placeholdersIn(text)].join(' ');
+    return [`sha256:${digest}`, ...placeholdersIn(text)].join(' ');
   };
   const data = Object.fromEntries(entries.map(([key, value]) => [key, digestOf(value)]));
   return { ...object, data };

@@ -1,15 +1,10 @@
 // The faults and checks that --faults all adds, and what the report says about a sweep.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { testController } from '../../../checkers/index.js';
 import { additionalFaultTypes } from '../../../checkers/test-controller/model/fault-types.js';
 import { inputs, startSweep, sweepReport } from './sweep.js';
 
 const timeoutMs = 600_000;
-const directory = mkdtempSync(join(tmpdir(), 'frontdesk-faults-'));
-afterAll(() => rmSync(directory, { recursive: true }));
 
 const quick = ['--parallel=4', '--quiet-period=300ms', '--timeout=700ms'];
 const samples = (...names) => ['-f', 'crd.yaml', ...names.map((name) => `--sample=${name}.yaml`)];
@@ -131,36 +126,6 @@ describe('test-controller --faults all', () => {
       expect(report).toMatchObject({ result, findings: [] });
       const message = expect.stringMatching(/^ConfigMap default\/demo: is missing; /);
       expect(report.warnings).toEqual([{ type: 'drift', message, runs: [replay], ignored }]);
-    },
-    timeoutMs,
-  );
-
-  it.concurrent(
-    'replays from cached clean runs only while the controller behaves as it did',
-    async () => {
-      const bugs = join(directory, 'bugs');
-      const command = [
-        'sh',
-        '-c',
-        `exec "$0" server-controller.js $(cat ${bugs})`,
-        process.execPath,
-      ];
-      const replay = async (bug) => {
-        writeFileSync(bugs, bug);
-        const args = [
-          ...quick,
-          ...shrinking,
-          '--timeout=10s',
-          '--replay=2/restart',
-          '--',
-          ...command,
-        ];
-        const { code, stderr } = await startSweep(args, { XDG_CACHE_HOME: directory }).result;
-        return [code, /cached/.test(stderr), /3 times without faults/.test(stderr)];
-      };
-      expect(await replay('')).toEqual([0, false, true]);
-      expect(await replay('')).toEqual([0, true, false]);
-      expect(await replay('keeps-keys')).toEqual([0, true, true]);
     },
     timeoutMs,
   );

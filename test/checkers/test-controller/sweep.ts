@@ -8,13 +8,10 @@ import { program } from '../../support/program.js';
 export const root = fileURLToPath(new URL('../../../../', import.meta.url));
 export const inputs = `${root}test/checkers/test-controller/inputs`;
 
-/** No directory can be created below a file, so a test has no cached clean runs unless it asks. */
-const unwritableCache = `${inputs}/crd.yaml`;
-
 export function startSweep(args, env = {}) {
   const child = spawn(process.execPath, [program, 'test-controller', ...args], {
     cwd: inputs,
-    env: { ...process.env, NODE_OPTIONS: '', XDG_CACHE_HOME: unwritableCache, ...env },
+    env: { ...process.env, NODE_OPTIONS: '', ...env },
   });
   const ended = Promise.all([once(child, 'exit'), text(child.stdout), text(child.stderr)]);
   return { child, result: ended.then(([[code], stdout, stderr]) => ({ code, stdout, stderr })) };
