@@ -9,6 +9,7 @@
 // what the controller does by itself if it has more time.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Difference, Subject } from '../model/difference.js';
+import type { ObjectKey } from '../model/object-key.js';
 import { isWatch, resourceNameOf } from '../model/request-records.js';
 import type { Scenario } from '../model/scenario.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
@@ -89,7 +90,7 @@ export class Baseline {
   /**
    * Returns the name under which a normalized state lists the object, such as `Pod default/web-*`.
    */
-  keyOf(history: ObjectHistory, { timeMs }: Snapshot): string {
+  keyOf(history: ObjectHistory, { timeMs }: Snapshot): ObjectKey {
     const { reduceKey, constants } = this.#normalizeOptions;
     return reduceKey(keyOf(history, { nowMs: timeMs, constants }));
   }
@@ -99,12 +100,11 @@ export class Baseline {
   }
 
   /** Whether a field is set in all clean runs after some step, but with different values. */
-  readonly variesInSomeStep = ({ object, field = '' }: Subject): boolean =>
+  readonly variesInSomeStep = ({ object, field }: Subject): boolean =>
+    field !== undefined &&
     this.#states.some((states) => {
-      // Each run has one group, which holds its objects with the key `object`.
       const groups = states.map((state) => groupOf(state, object));
       const isSetInAllRuns = groups.every((group) => group.fields().has(field));
-      // A field is "masked" if its value differs among the runs.
       return isSetInAllRuns && isMaskedIn(groups, field);
     });
 
@@ -134,7 +134,7 @@ export class Baseline {
 }
 
 /** Returns the key of each object that has existed in a run, such as `Secret default/db-7f3a`. */
-function listObjectKeys(run: readonly Checkpoint[], constants: Constants): string[] {
+function listObjectKeys(run: readonly Checkpoint[], constants: Constants): ObjectKey[] {
   const keys = run.flatMap(({ snapshot: { histories, timeMs } }) =>
     histories.map((history) => keyOf(history, { nowMs: timeMs, constants })),
   );
@@ -148,11 +148,8 @@ function findWatchedInAll(checkpoints: readonly Checkpoint[]): string[] {
     .reduce((common, watched) => common.filter((resource) => watched.includes(resource)));
 }
 
-function isUnfinishedWork({ type, excess = 0 }: Difference): boolean {
-  // `changes` only means that a random value, such as a token, has been generated again.
-  if (type === 'changes') return false;
-  // `surplus` means that more objects were created. `excess` is their number, without those that
-  // were garbage-collected because their owner had already been deleted.
-  if (type === 'surplus') return excess > 0;
-  return true;
+function isUnfinishedWork(difference: Difference): boolean {
+  // A random value, such as a token, may be generated again at any time.
+  if (difference.type === 'changes') return false;
+  return difference.type !== 'surplus' || difference.excess > 0;
 }

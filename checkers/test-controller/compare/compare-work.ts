@@ -9,19 +9,19 @@
 // ever had, and is "touched" if the controller or a step has written one of them.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
-import { isMaskedIn } from './compare.js';
-import type { Difference } from '../model/difference.js';
-import { isStatusPath } from '../normalize/flatten.js';
+import { identityOf, type Difference } from '../model/difference.js';
+import { isStatusPath, type FieldPath } from '../model/field-path.js';
+import { formatKey } from '../model/object-key.js';
 import {
   countCreated,
   countExisting,
-  formatKey,
   groupOf,
   isPod,
   selectKeys,
   type ObjectGroup,
   type State,
 } from '../model/state.js';
+import { isMaskedIn } from './compare.js';
 
 /**
  * Selects the groups to compare. Pods count even if they are not touched, because a controller
@@ -29,12 +29,19 @@ import {
  */
 const isTouchedOrPod = (group: ObjectGroup): boolean => group.isTouched || isPod(group);
 
+const skippedWorkTexts = {
+  replacement: 'was not replaced',
+  deletion: 'was not deleted',
+  creation: 'was never created',
+};
+
 /** Finds the work of one step that every clean run did, and this run did not. */
 export function compareWork(cleanStates: readonly State[], state: State): Difference[] {
   const skippedWork = selectKeys(cleanStates, isTouchedOrPod).flatMap((object): Difference[] => {
     const clean = cleanStates.map((each) => groupOf(each, object));
-    const skipped = describeSkippedWork(clean, groupOf(state, object));
-    return skipped.map((text) => ({ type: 'skipped', object, message: `${object}: ${text}` }));
+    const work = findSkippedWork(clean, groupOf(state, object));
+    if (work === undefined) return [];
+    return [{ type: 'skipped', object, work, message: `${object}: ${skippedWorkTexts[work]}` }];
   });
   return [...skippedWork, ...compareCommands(cleanStates, state)];
 }
@@ -51,21 +58,24 @@ const hasNewObject = ({ histories }: ObjectGroup): boolean =>
   histories.some(({ isNew, hadDeletedOwner }) => isNew && !hadDeletedOwner);
 
 /** Compares one group of this run (`actual`) with the same group in each clean run. */
-function describeSkippedWork(clean: readonly ObjectGroup[], actual: ObjectGroup): string[] {
+function findSkippedWork(
+  clean: readonly ObjectGroup[],
+  actual: ObjectGroup,
+): keyof typeof skippedWorkTexts | undefined {
   const isTouched = clean.some((group) => group.isTouched);
   const hasOtherCount = clean.some((group) => countExisting(group) !== countExisting(actual));
   // compare.ts already reports a wrong number of touched objects.
-  if (isTouched && hasOtherCount) return [];
+  if (isTouched && hasOtherCount) return undefined;
 
   // Every clean run has removed an old object that this run still has.
   const hasKeptOldObject = clean.every((group) => countSurvivors(group) < countSurvivors(actual));
-  if (hasKeptOldObject) return [clean.some(hasNewObject) ? 'was not replaced' : 'was not deleted'];
-  if (!isTouched) return [];
+  if (hasKeptOldObject) return clean.some(hasNewObject) ? 'replacement' : 'deletion';
+  if (!isTouched) return undefined;
 
   // The first check has shown that all runs end with the same number of objects. So one that only
   // the clean runs have created was temporary, such as a Job that is deleted when it is done.
   const hasSkippedCreation = clean.every(hasNewObject) && !hasNewObject(actual);
-  return hasSkippedCreation ? ['was never created'] : [];
+  return hasSkippedCreation ? 'creation' : undefined;
 }
 
 /** Compares the commands that the controller ran in Pods, as with `kubectl exec`. */
@@ -76,7 +86,12 @@ function compareCommands(cleanStates: readonly State[], state: State): Differenc
   );
   const missing = inAllCleanRuns
     .filter((command) => !state.commands.has(command))
-    .map((object): Difference => ({ type: 'skipped', object, message: `${object} was not run` }));
+    .map((object): Difference => ({
+      type: 'skipped',
+      object,
+      work: 'command',
+      message: `${object} was not run`,
+    }));
   // If even the clean runs differ in their commands, an additional one in this run proves nothing.
   if (inAnyCleanRun.length > inAllCleanRuns.length) return missing;
   const additional = [...state.commands]
@@ -91,7 +106,7 @@ function compareCommands(cleanStates: readonly State[], state: State): Differenc
  * Returns the fields that the controller has changed between two states of one run. `changes()`
  * counts how often it has changed each field so far.
  */
-const fieldsChangedBetween = (before: ObjectGroup, after: ObjectGroup): string[] =>
+const fieldsChangedBetween = (before: ObjectGroup, after: ObjectGroup): FieldPath[] =>
   [...after.changes()]
     .filter(([field, count]) => count > (before.changes().get(field) ?? 0))
     .map(([field]) => field);
@@ -101,15 +116,13 @@ export function writesBetween(before: State, after: State): Difference[] {
   return selectKeys([after], ({ isTouched }) => isTouched).flatMap((object): Difference[] => {
     const earlier = groupOf(before, object);
     const later = groupOf(after, object);
-    const write = (text: string, field?: string): Difference => ({
-      type: 'write',
-      object,
-      field,
-      message: `${object}: ${text}`,
-    });
-    if (countCreated(later) > countCreated(earlier)) return [write('was created')];
-    if (countExisting(later) < countExisting(earlier)) return [write('was deleted')];
-    return fieldsChangedBetween(earlier, later).map((it) => write(`${it} was changed`, it));
+    const write = (effect: 'created' | 'deleted' | 'changed', field?: FieldPath): Difference => {
+      const message = `${object}: ${field === undefined ? '' : `${field} `}was ${effect}`;
+      return { type: 'write', object, field, effect, message };
+    };
+    if (countCreated(later) > countCreated(earlier)) return [write('created')];
+    if (countExisting(later) < countExisting(earlier)) return [write('deleted')];
+    return fieldsChangedBetween(earlier, later).map((field) => write('changed', field));
   });
 }
 
@@ -134,7 +147,7 @@ export function findReplaced(
     }
     const clean = cleanStates.map((state) => groupOf(state, object));
     // A field is masked if its value differs among the clean runs, as a generated password does.
-    const wasRandomValue = (field: string): boolean =>
+    const wasRandomValue = (field: FieldPath): boolean =>
       earlier.fields().has(field) && !isStatusPath(field) && isMaskedIn(clean, field);
     return fieldsChangedBetween(earlier, later)
       .filter(wasRandomValue)
@@ -164,6 +177,8 @@ export function findRejected(
     .map(([object, { verb, message = '' }]) => ({
       type: 'rejected',
       object,
+      verb,
+      reason: message,
       message: `${object}: ${verb} was rejected: ${message}`,
     }));
 }
@@ -185,5 +200,5 @@ export function isWriteOfNextStep(
   };
   const isObjectWrittenInStep = writesOfStep(index).some(({ object }) => object === write.object);
   if (isObjectWrittenInStep) return false;
-  return writesOfStep(index + 1).some(({ message }) => message === write.message);
+  return writesOfStep(index + 1).some((next) => identityOf(next) === identityOf(write));
 }

@@ -8,27 +8,36 @@
 // Objects are compared in groups with a key such as `Pod default/web-*`, and only if the controller
 // or a step has written to them (`isTouched`). A field whose value differs among the clean runs,
 // such as a generated password, is "masked": any value is accepted for it.
-import { isEmptyAgainstUnset, type Difference } from '../model/difference.js';
-import { wholeObject } from '../model/snapshot.js';
+import { isEmptyAgainstUnset, type Difference, type Side } from '../model/difference.js';
+import {
+  isInList,
+  isInside,
+  isStatusPath,
+  isUnnamedItem,
+  isWholeItems,
+  listOf,
+  mayHoldSecretValues,
+  wholeObject,
+  type FieldPath,
+} from '../model/field-path.js';
+import { isGeneratedKey, type ObjectKey } from '../model/object-key.js';
 import {
   countCreated,
   countExisting,
   groupOf,
-  isGeneratedKey,
   isSecret,
   pathsOf,
   selectKeys,
+  valueAt,
   type ObjectGroup,
   type State,
 } from '../model/state.js';
-import { isStatusPath, valueAt, wholeItemsSuffix } from '../normalize/flatten.js';
 import { learnRandomSuffixes } from '../normalize/random-suffixes.js';
 import { hideValues, shortenValues } from './shown-values.js';
 
 /** The objects with one key, in each clean run and in the run that is compared with them. */
 interface Comparison {
-  /** The key, such as `Pod default/web-*`. */
-  readonly object: string;
+  readonly object: ObjectKey;
   readonly clean: readonly ObjectGroup[];
   readonly actual: ObjectGroup;
 }
@@ -96,13 +105,15 @@ function compareCreated({ object, clean, actual }: Comparison): Difference[] {
   const hasHigherTotal = countAll(actual) > Math.max(...cleanTotals);
   const excess = countCreated(actual) - Math.max(...clean.map(countCreated));
   if (!hasHigherTotal && excess <= 0) return [];
+  const created = countAll(actual);
+  const deleted = countDeleted(actual);
   const message =
-    `${object}: ${countAll(actual)} created and ${countDeleted(actual)} deleted, ` +
+    `${object}: ${created} created and ${deleted} deleted, ` +
     `expected ${formatRange(cleanTotals)} and ${formatRange(clean.map(countDeleted))}`;
-  return [{ type: 'surplus', object, message, excess }];
+  return [{ type: 'surplus', object, message, created, deleted, excess }];
 }
 
-export const isMaskedIn = (clean: readonly ObjectGroup[], field: string): boolean =>
+export const isMaskedIn = (clean: readonly ObjectGroup[], field: FieldPath): boolean =>
   new Set(clean.map((group) => valueAt(group.fields(), field))).size > 1;
 
 function compareFields(comparison: Comparison): Difference[] {
@@ -111,7 +122,7 @@ function compareFields(comparison: Comparison): Difference[] {
   // A path with a random part, such as a generated map key, has no counterpart in other runs, and
   // is skipped. `maskRandomSuffix` changes only such paths, as from `data.key-7f3a` to `data.key-*`.
   const maskRandomSuffix = learnRandomSuffixes(cleanPaths);
-  const isConstantPath = (path: string): boolean => maskRandomSuffix(path) === path;
+  const isConstantPath = (path: FieldPath): boolean => maskRandomSuffix(path) === path;
   const differences = paths
     .filter(isConstantPath)
     .flatMap((field) => compareField(comparison, field));
@@ -121,14 +132,7 @@ function compareFields(comparison: Comparison): Difference[] {
 /** Values are JSON text, so `""` is the empty string. */
 const isBlank = (value: string | undefined): boolean => value === undefined || value === '""';
 
-/**
- * Matches a Secret's `data`, and annotations such as `last-applied-configuration`, in which tools
- * such as kubectl and kopf keep a copy of the whole Secret.
- */
-const mayHoldSecretValues = (field: string): boolean =>
-  /^data\b|^metadata\.annotations\b.*(?:last-|original)/.test(field);
-
-function compareField(comparison: Comparison, field: string): Difference[] {
+function compareField(comparison: Comparison, field: FieldPath): Difference[] {
   const { object, clean } = comparison;
   const cleanValues = clean.map((group) => valueAt(group.fields(), field));
   const value = valueAt(comparison.actual.fields(), field);
@@ -151,7 +155,7 @@ function compareField(comparison: Comparison, field: string): Difference[] {
 }
 
 /** Says whether the run lacks a field or has it in addition. Undefined if both sides have it. */
-function sideOf(value: string | undefined, cleanValue: string | undefined): Difference['side'] {
+function sideOf(value: string | undefined, cleanValue: string | undefined): Side | undefined {
   if (cleanValue === undefined) return 'extra';
   return value === undefined ? 'missing' : undefined;
 }
@@ -166,26 +170,28 @@ function sideOf(value: string | undefined, cleanValue: string | undefined): Diff
 function isImplied(
   difference: Difference,
   all: readonly Difference[],
-  paths: readonly string[],
+  paths: readonly FieldPath[],
 ): boolean {
-  const { field = '' } = difference;
+  if (difference.type !== 'field') return false;
+  const { field } = difference;
   // `spec.rules[*] as a whole` differs whenever a path such as `spec.rules[*].host` does.
-  if (field.endsWith(wholeItemsSuffix)) {
-    const list = field.slice(0, -wholeItemsSuffix.length);
-    return all.some((other) => other !== difference && other.field?.startsWith(`${list}[`));
-  }
+  if (isWholeItems(field))
+    return all.some((other) => other !== difference && isInList(other.field, listOf(field)));
   // Otherwise only a `{}` or `[]` on one side, with the field unset on the other, can be implied.
   if (!isEmptyAgainstUnset(difference)) return false;
   // All unnamed items share the path `list[*]`. In `[{}, { port: 80 }]`, `list[*].port` belongs to
   // the second item, so it does not show that there is also an empty one.
-  if (field.endsWith('[*]')) return false;
+  if (isUnnamedItem(field)) return false;
   // Only leaves have a path, so a map or list with content counts as unset. Paths inside it show
   // that this is the case here.
-  return paths.some((path) => path.startsWith(`${field}.`) || path.startsWith(`${field}[`));
+  return paths.some((path) => isInside(path, field));
 }
 
 /** A masked value, such as a password, should not be generated more often than in the clean runs. */
-function compareChangeCounts({ object, clean, actual }: Comparison, field: string): Difference[] {
+function compareChangeCounts(
+  { object, clean, actual }: Comparison,
+  field: FieldPath,
+): Difference[] {
   const changesIn = (group: ObjectGroup): number => group.changes().get(field) ?? 0;
   const count = changesIn(actual);
   const cleanCounts = clean.map(changesIn);
@@ -195,14 +201,14 @@ function compareChangeCounts({ object, clean, actual }: Comparison, field: strin
   const hasSameObjects = clean.some((group) => countCreated(group) === countCreated(actual));
   if (!isRepeatable || !hasSameObjects || count <= expected) return [];
   const message = `${object}: ${field} was changed ${formatTimes(count)}, expected ${formatTimes(expected)}`;
-  return [{ type: 'changes', object, field, message }];
+  return [{ type: 'changes', object, field, message, count }];
 }
 
 const formatTimes = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
 /** Returns the fields of each object that `compare` masks. `wholeObject` stands for all of them. */
-export function findMasked(cleanStates: readonly State[]): Map<string, string[]> {
-  const masked = new Map<string, string[]>();
+export function findMasked(cleanStates: readonly State[]): Map<ObjectKey, FieldPath[]> {
+  const masked = new Map<ObjectKey, FieldPath[]>();
   for (const key of selectKeys(cleanStates, isTouched)) {
     const fields = findMaskedFields(cleanStates.map((state) => groupOf(state, key)));
     if (fields.length > 0) masked.set(key, fields);
@@ -210,13 +216,11 @@ export function findMasked(cleanStates: readonly State[]): Map<string, string[]>
   return masked;
 }
 
-function findMaskedFields(clean: readonly ObjectGroup[]): string[] {
+function findMaskedFields(clean: readonly ObjectGroup[]): FieldPath[] {
   const hasVaryingCount = new Set(clean.map(countExisting)).size > 1;
   if (hasVaryingCount) return [wholeObject];
   const paths = clean.map(pathsOf);
-  const masked = paths
-    .flat()
-    .filter((path) => isMaskedIn(clean, path) && !path.endsWith(wholeItemsSuffix));
+  const masked = paths.flat().filter((path) => isMaskedIn(clean, path) && !isWholeItems(path));
   // Paths such as `data.key-7f3a` and `data.key-c019` are listed once, as `data.key-*`.
   const maskRandomSuffix = learnRandomSuffixes(paths);
   return [...new Set(masked.map(maskRandomSuffix))];

@@ -7,10 +7,12 @@
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { ClusterRecorder, ObjectRecord } from '../../recorder.js';
-import { changedPaths, flatten, isStatusPath, valueAt } from '../normalize/flatten.js';
+import { isMetadataPath, isStatusPath, type FieldPath } from '../model/field-path.js';
+import { formatKey } from '../model/object-key.js';
+import { valueAt } from '../model/state.js';
+import { changedPaths, flatten } from '../normalize/flatten.js';
 import { isSecretObject } from '../normalize/secret-data.js';
 import { shortenValues } from './shown-values.js';
-import { formatKey } from '../model/state.js';
 
 const maxFields = 3;
 const maxObjects = 3;
@@ -18,8 +20,8 @@ const maxObjects = 3;
 /**
  * Sorts the spec first, because it says most about a change, then the status, then the metadata.
  */
-function rankOf(path: string): number {
-  if (path.startsWith('metadata.')) return 2;
+function rankOf(path: FieldPath): number {
+  if (isMetadataPath(path)) return 2;
   return isStatusPath(path) ? 1 : 0;
 }
 

@@ -9,6 +9,7 @@ import { joinPath } from '../../../apiserver/apimachinery/json/diff.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { isKind } from '../../recorder.js';
 import { isMaskedIn } from '../compare/compare.js';
+import { toFieldPath, type FieldPath } from '../model/field-path.js';
 import type { ObjectHistory } from '../model/snapshot.js';
 import { countExisting, groupOf, type ObjectGroup } from '../model/state.js';
 import type { PlannedRun, StepContext } from './planned-run.js';
@@ -54,27 +55,31 @@ function planDriftOf(point: WritePoint, context: StepContext): PlannedRun[] {
   return edit === undefined ? [deletion] : [deletion, planChange('edit', { patch: edit.patch })];
 }
 
-function isCompared(field: string, cleanGroups: readonly ObjectGroup[]): boolean {
+function isCompared(field: FieldPath, cleanGroups: readonly ObjectGroup[]): boolean {
   // `fields()` lacks what the user ignores. A field is masked if it varies among the clean runs.
   const isInEveryRun = cleanGroups.every((group) => group.fields().has(field));
   return isInEveryRun && !isMaskedIn(cleanGroups, field);
 }
 
 /** Returns merge patches for the fields that a controller is sure to have set. */
-function listEdits({ latest, group, kind }: ObjectHistory): { field: string; patch: JsonObject }[] {
+function listEdits({
+  latest,
+  group,
+  kind,
+}: ObjectHistory): { field: FieldPath; patch: JsonObject }[] {
   const { replicas, selector } = getObject(latest, 'spec') ?? {};
   if (typeof replicas === 'number')
-    return [{ field: 'spec.replicas', patch: { spec: { replicas: replicas + 1 } } }];
+    return [{ field: toFieldPath('spec.replicas'), patch: { spec: { replicas: replicas + 1 } } }];
   const isCoreKind = group === '';
   if (!isCoreKind || latest['immutable'] === true) return [];
   if (kind === 'Service')
     return Object.keys(selector ?? {}).map((label) => ({
-      field: joinPath('spec.selector', label),
+      field: toFieldPath(joinPath('spec.selector', label)),
       patch: { spec: { selector: { [label]: 'drift' } } },
     }));
   // Base64 is valid in both a Secret and a ConfigMap.
   return Object.keys(getObject(latest, 'data') ?? {}).map((name) => ({
-    field: joinPath('data', name),
+    field: toFieldPath(joinPath('data', name)),
     patch: { data: { [name]: btoa('drift') } },
   }));
 }

@@ -9,13 +9,9 @@
 // The changes of each step come from the baseline, which records the clean runs (those without a
 // fault).
 import type { Baseline } from '../compare/baseline.js';
+import { wholeObject } from '../model/field-path.js';
 import type { Step } from '../model/scenario.js';
-import {
-  isDeletedByStep,
-  isUpdatedByStep,
-  wholeObject,
-  type ObjectHistory,
-} from '../model/snapshot.js';
+import { isDeletedByStep, isUpdatedByStep, type ObjectHistory } from '../model/snapshot.js';
 import type { PlannedRun, Span, StepContext } from './planned-run.js';
 import { findTargets } from './write-points.js';
 

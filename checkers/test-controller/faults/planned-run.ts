@@ -5,6 +5,7 @@ import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js'
 import type { RequestMatch } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { RunType } from '../model/fault-types.js';
+import type { ObjectKey } from '../model/object-key.js';
 import type { Step } from '../model/scenario.js';
 import type { State } from '../model/state.js';
 import type { ActionEdge } from '../run/run.js';
@@ -38,7 +39,7 @@ export interface PlannedRun {
   /**
    * For `drift`, the object that another client changes, and how. Without a patch, it is deleted.
    */
-  readonly drift?: { readonly key: string; readonly patch?: JsonObject };
+  readonly drift?: { readonly key: ObjectKey; readonly patch?: JsonObject };
   /** Why the fault cannot affect this controller. */
   readonly notApplicable?: string | undefined;
   /** True if the run is skipped by default, because similar writes are tested instead. */

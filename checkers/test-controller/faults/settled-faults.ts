@@ -100,7 +100,8 @@ function selectScenarioObjects(run: Run, matches: readonly RequestMatch[]): Obje
 export async function drift(context: FaultContext): Promise<ActiveFault> {
   const { run, planned } = context;
   // A key such as `Pod default/web-*` can stand for several objects, including deleted ones.
-  const { key = '', patch } = planned.drift ?? {};
+  assert(planned.drift);
+  const { key, patch } = planned.drift;
   await context.finishStep();
   const state = await context.recordState();
   const child = groupOf(state, key).histories.find(({ exists }) => exists);

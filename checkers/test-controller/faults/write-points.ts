@@ -12,9 +12,10 @@ import { matchesRequest } from '../../../cluster/test-controls/match.js';
 import { append } from '../../append.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
+import { withoutItemNames } from '../model/field-path.js';
+import { formatKey, nameInKey, namespaceInKey, type ObjectKey } from '../model/object-key.js';
 import { resourceNameOf } from '../model/request-records.js';
 import type { ObjectHistory } from '../model/snapshot.js';
-import { formatKey, nameInKey } from '../model/state.js';
 import { flatten } from '../normalize/flatten.js';
 
 /** A write is identified by its verb, resource and name, because the order of requests varies. */
@@ -25,8 +26,7 @@ export interface WritePoint {
   readonly label: string;
   /** Selects the write's requests in a fault rule. */
   readonly match: RequestMatch;
-  /** The object's kind and name, with `*` for a generated part, such as `Pod default/web-*`. */
-  readonly key: string;
+  readonly key: ObjectKey;
   /** The written object. Undefined for a deletecollection. */
   readonly history: ObjectHistory | undefined;
 }
@@ -110,7 +110,7 @@ function pointsOf({ snapshot, requests }: Checkpoint, baseline: Baseline): Map<s
  */
 function createPoint(
   record: RequestRecord,
-  key: string,
+  key: ObjectKey,
   history: ObjectHistory | undefined,
 ): WritePoint {
   const { verb, group, resource, subresource, kind } = record;
@@ -129,9 +129,9 @@ function createPoint(
 
 const joinNonEmpty = (parts: readonly string[]): string => parts.filter(Boolean).join('/');
 
-function namespacePatternOf(key: string, record: RequestRecord): string {
-  const namespaceInKey = /^\S+ (.*)\//.exec(key)?.[1];
-  if (namespaceInKey !== undefined) return namespaceInKey;
+function namespacePatternOf(key: ObjectKey, record: RequestRecord): string {
+  const namespace = namespaceInKey(key);
+  if (namespace !== undefined) return namespace;
   // The key has no slash, so the object is cluster-scoped or its namespace has a random name.
   const isClusterScoped = !record.namespace;
   return isClusterScoped ? '' : '*';
@@ -164,8 +164,7 @@ const labelWithoutNumbers = ({ label }: WritePoint): string => label.replace(/\d
 /** Writes of the same kind, to objects with the same fields, probably come from one loop. */
 function shapeOf({ match: { verb, resource, subresource }, history }: WritePoint): string {
   const paths = history === undefined ? [] : [...flatten([history.latest]).keys()];
-  // The names of list items do not count, so `spec.ports[http].port` becomes `spec.ports.port`.
-  const outline = new Set(paths.map((path) => path.replace(/\[.*?\]/g, '')));
+  const outline = new Set(paths.map(withoutItemNames));
   return JSON.stringify([verb, resource, subresource, [...outline].sort()]);
 }
 

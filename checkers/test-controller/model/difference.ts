@@ -1,74 +1,87 @@
-// The ways in which a run with a fault can differ from the clean runs, which perform the same steps
-// without one. An example is the `field` difference `Deployment default/web: spec.replicas is 1,
-// expected 3`. A run waits for the controller to repair a correctable difference, but not for an
-// irreversible one.
-
-/** These describe the present state, which the controller can still correct. */
-const correctableTypes = [
-  /** The number of existing objects differs. */
-  'count',
-  /** A field has another value, or is set on only one side. */
-  'field',
-  /** A wait condition of the scenario does not hold. */
-  'condition',
-  /** The clean runs replaced, deleted or created an object, or ran a command, but this run did not. */
-  'skipped',
-  /** The last write to an object was rejected. */
-  'rejected',
-] as const;
-
-/** These describe what the controller has done, and cannot undo. */
-type IrreversibleType =
-  /** More objects have been created. */
-  | 'surplus'
-  /** A field with a random value, such as a password, has been generated more often. */
-  | 'changes'
-  /** The controller changed an object merely because it was restarted. */
-  | 'write'
-  /** An upgrade replaced an object. */
-  | 'replaced'
-  /** The controller ran a command in a Pod that it ran in no clean run. */
-  | 'command';
-
-export type DifferenceType = (typeof correctableTypes)[number] | IrreversibleType;
+// The ways in which a run can differ from the clean runs after a step.
+import type { FieldPath } from './field-path.js';
+import type { ObjectKey } from './object-key.js';
 
 /** The object and the field that differ, without the values. */
 export interface Subject {
-  /** The object's key in a State, such as `Secret default/db`, or a command. */
-  readonly object: string;
-  /** A path such as `status.conditions[Ready].reason`. Undefined for the whole object. */
-  readonly field?: string | undefined;
+  readonly object: ObjectKey;
+  /** Undefined for the whole object. */
+  readonly field?: FieldPath | undefined;
 }
 
-export interface Difference extends Subject {
-  readonly type: DifferenceType;
-  /** A sentence that starts with the object. */
-  readonly message: string;
-  /** For `count` and `field`, whether this run lacks what the clean runs have, or has it in addition. */
-  readonly side?: 'missing' | 'extra' | undefined;
-  /** For `count` and `field`, the texts that the message shows. */
-  readonly actual?: string;
-  readonly expected?: string;
-  /** For `field`, the normalized values of this run and of the clean runs. Undefined means unset. */
-  readonly values?: Readonly<{ actual: string | undefined; expected: string | undefined }>;
+/** Whether this run lacks what the clean runs have, or has it in addition. */
+export type Side = 'missing' | 'extra';
+
+/** These describe the present state, which the controller can still correct. */
+type Correctable =
+  /** The number of existing objects differs. `expected` may be a range, such as `1 to 3`. */
+  | Readonly<{ type: 'count'; side: Side; actual: string; expected: string }>
+  /** A field has another value, or is set on only one side. */
+  | Readonly<{
+      type: 'field';
+      field: FieldPath;
+      side: Side | undefined;
+      /** The values as a report may show them, which is shortened or hidden. */
+      actual: string;
+      expected: string;
+      /** The normalized values. Undefined means unset. */
+      values: Readonly<{ actual: string | undefined; expected: string | undefined }>;
+    }>
+  /** A wait condition of the scenario does not hold. */
+  | Readonly<{ type: 'condition'; mismatch: string }>
+  /** Every clean run did some work that this run did not do. */
+  | Readonly<{ type: 'skipped'; work: 'replacement' | 'deletion' | 'creation' | 'command' }>
+  /** The last write to an object was rejected. `reason` is the API server's. */
+  | Readonly<{ type: 'rejected'; verb: string; reason: string }>;
+
+/** These describe what the controller has done, and cannot undo. */
+type Irreversible =
   /**
-   * For `surplus`, the number of additional objects. It leaves out those that were created after
+   * More objects have been created. `excess` is their number, without those that were created after
    * the deletion of their owner, and were therefore garbage-collected.
    */
-  readonly excess?: number;
-}
+  | Readonly<{ type: 'surplus'; created: number; deleted: number; excess: number }>
+  /** A field with a random value, such as a password, has been generated more often. */
+  | Readonly<{ type: 'changes'; field: FieldPath; count: number }>
+  /** The controller wrote an object merely because it was restarted. */
+  | Readonly<{ type: 'write'; effect: 'created' | 'deleted' | 'changed' }>
+  /** An upgrade replaced an object, or generated a random value again. */
+  | Readonly<{ type: 'replaced' }>
+  /** The controller ran a command in a Pod that it ran in no clean run. */
+  | Readonly<{ type: 'command' }>;
+
+/** `message` is a sentence that starts with the object. It is only shown, and decides nothing. */
+export type Difference = Subject & { readonly message: string } & (Correctable | Irreversible);
+
+const correctableTypes: Record<Correctable['type'], true> = {
+  count: true,
+  field: true,
+  condition: true,
+  skipped: true,
+  rejected: true,
+};
+
+export const isCorrectable = ({ type }: Difference): boolean => type in correctableTypes;
+
+export const isIrreversible = (difference: Difference): boolean => !isCorrectable(difference);
 
 export const messagesOf = (differences: readonly Difference[]): string[] =>
   differences.map(({ message }) => message);
 
-export const isCorrectable = ({ type }: Difference): boolean =>
-  correctableTypes.some((correctable) => correctable === type);
+/**
+ * Returns a text that is equal for the same difference in two runs. It leaves out the normalized
+ * values, because a hidden one, such as a password, differs between any two runs.
+ */
+export const identityOf = (difference: Difference): string =>
+  JSON.stringify({ ...difference, message: undefined, values: undefined });
 
-export const isIrreversible = (difference: Difference): boolean => !isCorrectable(difference);
+/** Whether the run lacks an object or a field, or has it in addition. */
+export const isOnSide = (difference: Difference, side: Side): boolean =>
+  'side' in difference && difference.side === side;
 
 /** Whether one side of a field is unset, and the other an empty map or list. */
-export const isEmptyAgainstUnset = ({ values }: Difference): boolean =>
-  values !== undefined && isEmptyOrUnset(values.actual) && isEmptyOrUnset(values.expected);
+export const isEmptyAgainstUnset = (difference: Difference): boolean =>
+  difference.type === 'field' && Object.values(difference.values).every(isEmptyOrUnset);
 
 const isEmptyOrUnset = (value: string | undefined): boolean =>
   value === undefined || value === '{}' || value === '[]';

@@ -6,8 +6,9 @@ import type { ExecRule } from '../../../apiserver/apimachinery/test-control-type
 import { validateInput } from '../../../apiserver/schema/validate-input.js';
 import { quoteArgument } from '../../../cluster/terminal-shell.js';
 import type { Subject } from './difference.js';
+import { listOf } from './field-path.js';
+import { kindInKey, nameInKey } from './object-key.js';
 import type { IgnoreRule } from './scenario.js';
-import { nameInKey } from './state.js';
 
 /** Parses `KIND[/NAME][:FIELD]`, such as `Secret/stamp:data.at`. */
 export function parseIgnoreRule(text: string): IgnoreRule {
@@ -26,12 +27,10 @@ export function formatIgnoreRule({ kind = '*', name, field }: IgnoreRule): strin
  */
 export function ignoreFlagFor({ object, field }: Subject): string {
   const rule = {
-    kind: object.replace(/ .*/, ''),
+    kind: kindInKey(object),
     // A colon would start the FIELD, so one in a name such as `system:viewer` becomes a wildcard.
     name: nameInKey(object).replaceAll(':', '*'),
-    // A difference in a list's items is reported as `spec.rules[*] as a whole`. The rule for it
-    // names the list, `spec.rules`.
-    field: field?.replace(/\[\*\] .*/, ''),
+    field: field && listOf(field),
   };
   return `--ignore ${quoteArgument(formatIgnoreRule(rule))}`;
 }

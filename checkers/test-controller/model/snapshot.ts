@@ -1,6 +1,8 @@
 // The objects of a cluster at the end of a step, before they are normalized.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { GroupKind } from '../../recorder.js';
+import { wholeObject, type FieldPath } from './field-path.js';
+import type { ObjectKey } from './object-key.js';
 
 /** The history of one object. An object that is deleted and created again has two, one per UID. */
 export interface ObjectHistory extends GroupKind {
@@ -18,9 +20,9 @@ export interface ObjectHistory extends GroupKind {
   /** Whether its status is compared. It is not if only built-in controllers write it. */
   readonly hasOwnStatus: boolean;
   /** How often the controller has changed each field. */
-  readonly changes: ReadonlyMap<string, number>;
+  readonly changes: ReadonlyMap<FieldPath, number>;
   /** The fields that the current step has changed. A creation or a deletion is `wholeObject`. */
-  readonly stepChanges: readonly string[];
+  readonly stepChanges: readonly FieldPath[];
 }
 
 export interface Snapshot {
@@ -33,12 +35,9 @@ export interface Snapshot {
   readonly assigned: ReadonlyMap<string, string>;
   /** The resourceVersions that occur in the compared objects, each with the object that had it. */
   readonly versions: ReadonlyMap<string, VersionTarget>;
-  /** The commands that the controller ran in this step, as in `Pod db-0: exec "pg_ctl reload"`. */
-  readonly commands: readonly string[];
+  /** The commands that the controller ran in this step. */
+  readonly commands: readonly ObjectKey[];
 }
-
-/** In a list of changed fields, this means that the object itself was created or deleted. */
-export const wholeObject = '*';
 
 /** Whether the current step has changed the object, and has neither created nor deleted it. */
 export const isUpdatedByStep = ({ isNew, stepChanges }: ObjectHistory): boolean =>

@@ -1,6 +1,9 @@
 // The objects of a cluster after one step of the test scenario, in a form in which two runs of the
 // controller can be compared (see normalize.ts). Generated names differ between runs, so objects
 // are grouped by a key: the Pods `web-x7k2p` and `web-9qd4z` both belong to `Pod default/web-*`.
+import type { Subject } from './difference.js';
+import type { FieldPath } from './field-path.js';
+import type { ObjectKey } from './object-key.js';
 import type { ObjectHistory } from './snapshot.js';
 
 /** The objects that have the same kind and name, once generated names are reduced to a prefix. */
@@ -16,23 +19,14 @@ export interface ObjectGroup {
   /** The fields of all existing objects together. They are computed on first use. */
   fields(): Fields;
   /** How often the controller has changed each field. */
-  changes(): ReadonlyMap<string, number>;
+  changes(): ReadonlyMap<FieldPath, number>;
 }
 
 export interface State {
-  /** The key is the kind and the name, as in `Pod default/web-*`. */
-  readonly objects: ReadonlyMap<string, ObjectGroup>;
+  readonly objects: ReadonlyMap<ObjectKey, ObjectGroup>;
   /** The commands that the controller ran in Pods during the step. */
-  readonly commands: ReadonlySet<string>;
+  readonly commands: ReadonlySet<ObjectKey>;
 }
-
-export const formatKey = (kind: string, namespace: string | undefined, name: string): string =>
-  `${kind} ${namespace ? `${namespace}/` : ''}${name}`;
-
-/** Returns `web-*` for `Pod default/web-*`. */
-export const nameInKey = (key: string): string => /[^ /]*$/.exec(key)?.[0] ?? '';
-
-export const isGeneratedKey = (key: string): boolean => key.includes('*');
 
 const emptyGroup: ObjectGroup = {
   histories: [],
@@ -44,14 +38,14 @@ const emptyGroup: ObjectGroup = {
 };
 
 /** Returns an empty group if the state has never had such an object. */
-export const groupOf = (state: State | undefined, key: string): ObjectGroup =>
+export const groupOf = (state: State | undefined, key: ObjectKey): ObjectGroup =>
   state?.objects.get(key) ?? emptyGroup;
 
 /** Returns the sorted keys whose group is selected in at least one of the states. */
 export function selectKeys(
   states: readonly State[],
   isSelected: (group: ObjectGroup) => boolean,
-): string[] {
+): ObjectKey[] {
   const entries = states.flatMap(({ objects }) => [...objects]);
   const keys = entries.filter(([, group]) => isSelected(group)).map(([key]) => key);
   return [...new Set(keys)].sort();
@@ -63,7 +57,7 @@ const hasCoreKind = ({ histories: [first] }: ObjectGroup, kind: string): boolean
 export const isPod = (group: ObjectGroup): boolean => hasCoreKind(group, 'Pod');
 export const isSecret = (group: ObjectGroup): boolean => hasCoreKind(group, 'Secret');
 
-export const pathsOf = (group: ObjectGroup): string[] => [...group.fields().keys()];
+export const pathsOf = (group: ObjectGroup): FieldPath[] => [...group.fields().keys()];
 
 export const countExisting = ({ uids }: ObjectGroup): number => uids.length;
 
@@ -79,4 +73,11 @@ export const countCreated = ({ histories }: ObjectGroup): number =>
  * Maps a path such as `status.conditions[Ready].reason` to its JSON values, sorted. The items of a
  * list without names or types share the path `list[*]`, which therefore has several values.
  */
-export type Fields = ReadonlyMap<string, readonly string[]>;
+export type Fields = ReadonlyMap<FieldPath, readonly string[]>;
+
+/** Returns undefined if the field is unset. */
+export const valueIn = (state: State | undefined, { object, field }: Subject): string | undefined =>
+  field && valueAt(groupOf(state, object).fields(), field);
+
+export const valueAt = (fields: Fields, path: FieldPath): string | undefined =>
+  fields.get(path)?.join(', ');

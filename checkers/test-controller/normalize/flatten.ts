@@ -16,8 +16,15 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { append } from '../../append.js';
+import {
+  isWholeItems,
+  toFieldPath,
+  unnamedItem,
+  wholeItemsSuffix,
+  type FieldPath,
+} from '../model/field-path.js';
 import { masks } from '../model/masks.js';
-import type { Fields } from '../model/state.js';
+import { valueAt, type Fields } from '../model/state.js';
 
 type Leaf = readonly [path: string, value: string];
 
@@ -25,7 +32,7 @@ export interface FlattenOptions {
   /** Is applied to each path and value, for example to replace a timestamp with `<time>`. */
   readonly rewrite?: (text: string) => string;
   /** Selects the paths to keep. Default: all. */
-  readonly isCompared?: (path: string) => boolean;
+  readonly isCompared?: (path: FieldPath) => boolean;
 }
 
 /** These identify the object, or depend on how many writes and rollouts led to its state. */
@@ -46,23 +53,11 @@ const ownGenerationPath = /^status\.(?:conditions\[[^\]]*\]\.)?observedGeneratio
 const currentGeneration = '<current>';
 const outdatedGeneration = '<outdated>';
 
-/**
- * A list of unnamed items gets one more path, with this suffix, whose values are the whole items.
- * The paths `list[*].a` and `list[*].b` do not show which values belong together, so by them alone,
- * `[{a: 1, b: 1}, {a: 2, b: 2}]` would equal `[{a: 1, b: 2}, {a: 2, b: 1}]`.
- */
-export const wholeItemsSuffix = '[*] as a whole';
-
-/** The key of a list item that has neither a name nor a type, as in `spec.tolerations[*]`. */
-export const unnamedItem = '*';
-
-export const isStatusPath = (path: string): boolean => /^status(?:$|[.[])/.test(path);
-
 /** Merges the fields of objects that have the same key, such as the Pods of a ReplicaSet. */
 export function flatten(objects: readonly KubeObject[], options: FlattenOptions = {}): Fields {
-  const fields = new Map<string, string[]>();
+  const fields = new Map<FieldPath, string[]>();
   for (const object of objects)
-    for (const [path, value] of leavesOf(object, options)) append(fields, path, value);
+    for (const [path, value] of leavesOf(object, options)) append(fields, toFieldPath(path), value);
   for (const values of fields.values()) values.sort();
   return fields;
 }
@@ -71,7 +66,7 @@ export function flatten(objects: readonly KubeObject[], options: FlattenOptions 
 function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
   const { rewrite = (text: string) => text, isCompared = () => true } = options;
   const leafIfCompared = (path: string, text: string): Leaf[] =>
-    isCompared(rewrite(path)) ? [[rewrite(path), rewrite(text)]] : [];
+    isCompared(toFieldPath(rewrite(path))) ? [[rewrite(path), rewrite(text)]] : [];
 
   function visit(path: string, value: Json | undefined): Leaf[] {
     if (value === undefined || value === null || droppedPaths.has(path)) return [];
@@ -137,11 +132,8 @@ export function keyOfItem(item: Json): string {
   return typeof key === 'string' ? key : unnamedItem;
 }
 
-export const valueAt = (fields: Fields, path: string): string | undefined =>
-  fields.get(path)?.join(', ');
-
 /** Returns the paths whose values differ, apart from the extra paths for whole list items. */
-export const changedPaths = (before: Fields, after: Fields): string[] =>
+export const changedPaths = (before: Fields, after: Fields): FieldPath[] =>
   [...new Set([...before.keys(), ...after.keys()])].filter(
-    (path) => valueAt(before, path) !== valueAt(after, path) && !path.endsWith(wholeItemsSuffix),
+    (path) => valueAt(before, path) !== valueAt(after, path) && !isWholeItems(path),
   );

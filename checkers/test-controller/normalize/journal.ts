@@ -11,8 +11,10 @@ import {
   type ObjectRecord,
   type ObjectWrite,
 } from '../../recorder.js';
+import { wholeObject, type FieldPath } from '../model/field-path.js';
+import type { ObjectKey } from '../model/object-key.js';
 import { isIgnored, stepUser, type IgnoreRule } from '../model/scenario.js';
-import { wholeObject, type ObjectHistory, type Snapshot } from '../model/snapshot.js';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import { findAssignedValues } from './assigned-values.js';
 import { changedPaths, flatten } from './flatten.js';
 import { isLock } from './leader-lock.js';
@@ -22,7 +24,7 @@ export interface JournalOptions {
   readonly controllerUser: string;
   readonly ignore: readonly IgnoreRule[];
   readonly resources: readonly Resource[];
-  readonly commands: readonly string[];
+  readonly commands: readonly ObjectKey[];
   readonly nowMs: number;
   /** The start of the current step, on the recorder's clock. */
   readonly stepStartMs: number;
@@ -36,10 +38,10 @@ const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
 });
 
 /** Without this cache, each of a run's many snapshots would compare all versions again. */
-const changedFieldsCache = new WeakMap<ObjectWrite, string[]>();
+const changedFieldsCache = new WeakMap<ObjectWrite, FieldPath[]>();
 
 /** Returns paths such as `spec.replicas`. The first recorded write of an object has none. */
-function fieldsChangedBy({ writes }: ObjectRecord, write: ObjectWrite): string[] {
+function fieldsChangedBy({ writes }: ObjectRecord, write: ObjectWrite): FieldPath[] {
   const cached = changedFieldsCache.get(write);
   if (cached !== undefined) return cached;
   const before = writes[writes.lastIndexOf(write) - 1]?.object ?? write.object;
@@ -146,8 +148,8 @@ function countChanges(
   record: ObjectRecord,
   writes: readonly ObjectWrite[],
   ignore: readonly IgnoreRule[],
-): Map<string, number> {
-  const counts = new Map<string, number>();
+): Map<FieldPath, number> {
+  const counts = new Map<FieldPath, number>();
   for (const path of writes.flatMap((write) => fieldsChangedBy(record, write))) {
     if (isIgnored(ignore, subjectOf(record), path)) continue;
     counts.set(path, (counts.get(path) ?? 0) + 1);

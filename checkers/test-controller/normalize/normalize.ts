@@ -9,17 +9,13 @@
 // Objects are grouped by a key such as `Pod default/web-*`, so one group can hold several. The
 // snapshot has an `ObjectHistory` for each object, even a deleted one, with its `latest` version.
 import { append } from '../../append.js';
+import { isStatusPath, toFieldPath, type FieldPath } from '../model/field-path.js';
 import { masks } from '../model/masks.js';
+import { formatKey, nameInKey, rewriteKey, type ObjectKey } from '../model/object-key.js';
 import { isIgnored, type IgnoreRule } from '../model/scenario.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import {
-  formatKey,
-  isGeneratedKey,
-  nameInKey,
-  type ObjectGroup,
-  type State,
-} from '../model/state.js';
-import { flatten, isStatusPath } from './flatten.js';
+import type { ObjectGroup, State } from '../model/state.js';
+import { flatten } from './flatten.js';
 import { versionPattern } from './recorded-versions.js';
 import { withSecretDigests } from './secret-data.js';
 import {
@@ -34,7 +30,7 @@ import {
 export interface NormalizeOptions {
   readonly ignore: readonly IgnoreRule[];
   /** Replaces a random suffix that the controller itself has chosen: `db-7f3a` becomes `db-*`. */
-  readonly reduceKey: (key: string) => string;
+  readonly reduceKey: (key: ObjectKey) => ObjectKey;
   /** The values that the test scenario itself contains, which are never replaced. */
   readonly constants: Constants;
 }
@@ -46,29 +42,35 @@ export function normalize(snapshot: Snapshot, options: NormalizeOptions): State 
   const context = { nowMs: snapshot.timeMs, constants: options.constants };
   const groups = groupByKey(snapshot, options);
   const rewrite = createRewrite(snapshot, groups, context);
-  const objects = new Map<string, ObjectGroup>();
+  const objects = new Map<ObjectKey, ObjectGroup>();
   for (const [key, histories] of groups)
     objects.set(key, normalizeGroup(histories, rewrite, options.ignore, context));
-  return { objects, commands: new Set(snapshot.commands.map(rewrite)) };
+  const commands = snapshot.commands.map((key) => rewriteKey(key, rewrite));
+  return { objects, commands: new Set(commands) };
 }
 
-function groupByKey(snapshot: Snapshot, options: NormalizeOptions): Map<string, ObjectHistory[]> {
+function groupByKey(
+  snapshot: Snapshot,
+  options: NormalizeOptions,
+): Map<ObjectKey, ObjectHistory[]> {
   const context = { nowMs: snapshot.timeMs, constants: options.constants };
-  const groups = new Map<string, ObjectHistory[]>();
+  const groups = new Map<ObjectKey, ObjectHistory[]>();
   for (const history of snapshot.histories)
     append(groups, options.reduceKey(keyOf(history, context)), history);
   return groups;
 }
 
 /** Returns a key such as `Job default/backup-*`, with `*` for a generated suffix, a UID or a time. */
-export function keyOf({ kindName, latest }: ObjectHistory, context: TimeContext): string {
+export function keyOf({ kindName, latest }: ObjectHistory, context: TimeContext): ObjectKey {
   const { namespace, name = '', generateName } = latest.metadata;
   // A StatefulSet's Pods have `generateName`, but their names end in an ordinal.
   const isOrdinal = (suffix: string): boolean => /^\d{1,4}$/.test(suffix);
   const isGenerated = generateName && !isOrdinal(name.slice(generateName.length));
   const key = formatKey(kindName, namespace, isGenerated ? `${generateName}*` : name);
-  const withoutUids = key.replace(uidPattern, (uid) => (context.constants.has(uid) ? uid : '*'));
-  return replaceCurrentTimes(withoutUids, '*', context);
+  return rewriteKey(key, (text) => {
+    const withoutUids = text.replace(uidPattern, (uid) => (context.constants.has(uid) ? uid : '*'));
+    return replaceCurrentTimes(withoutUids, '*', context);
+  });
 }
 
 function normalizeGroup(
@@ -84,7 +86,7 @@ function normalizeGroup(
   // Their names may differ. That of a deleted object is used only if none exists.
   const representative = existing[0] ?? first?.latest;
   const name = representative?.metadata.name ?? '';
-  const isCompared = (path: string): boolean => {
+  const isCompared = (path: FieldPath): boolean => {
     // A status that only built-in controllers write, such as a Deployment's, is not compared.
     if (!hasOwnStatus && isStatusPath(path)) return false;
     return !isIgnored(ignore, { group: apiGroup, kind, name }, path);
@@ -113,7 +115,7 @@ function normalizeGroup(
  */
 function createRewrite(
   { assigned, versions }: Snapshot,
-  groups: ReadonlyMap<string, readonly ObjectHistory[]>,
+  groups: ReadonlyMap<ObjectKey, readonly ObjectHistory[]>,
   context: TimeContext,
 ): Rewrite {
   const keysByUid = new Map<string, string>();
@@ -142,14 +144,14 @@ function createRewrite(
 
 /** Replaces generated names with texts such as `web-*`, and existing objects' UIDs with `<uid of …>`. */
 function createNameAndUidReplacer(
-  groups: ReadonlyMap<string, readonly ObjectHistory[]>,
+  groups: ReadonlyMap<ObjectKey, readonly ObjectHistory[]>,
 ): (text: string) => string {
   const replacements = new Map<string, string>();
   for (const [key, histories] of groups) {
     const stableName = nameInKey(key);
     for (const { latest, exists } of histories) {
       const { name = '', uid = '' } = latest.metadata;
-      if (isGeneratedKey(stableName)) replacements.set(name, stableName);
+      if (stableName.includes('*')) replacements.set(name, stableName);
       if (exists) replacements.set(uid, `<uid of ${key}>`);
     }
   }
@@ -172,10 +174,10 @@ function patternMatchingAny(namesAndUids: readonly string[]): RegExp {
 }
 
 /** Counts how often the controller has changed each field, in all objects of a group. */
-function sumChanges(histories: readonly ObjectHistory[], rewrite: Rewrite): Map<string, number> {
-  const sums = new Map<string, number>();
+function sumChanges(histories: readonly ObjectHistory[], rewrite: Rewrite): Map<FieldPath, number> {
+  const sums = new Map<FieldPath, number>();
   for (const [path, count] of histories.flatMap(({ changes }) => [...changes])) {
-    const field = rewrite(path);
+    const field = toFieldPath(rewrite(path));
     sums.set(field, (sums.get(field) ?? 0) + count);
   }
   return sums;

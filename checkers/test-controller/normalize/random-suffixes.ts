@@ -7,9 +7,9 @@
  * and keeps all other strings.
  * @param runs The strings that each run has.
  */
-export function learnRandomSuffixes(
-  runs: readonly (readonly string[])[],
-): (text: string) => string {
+export function learnRandomSuffixes<Text extends string>(
+  runs: readonly (readonly Text[])[],
+): (text: Text) => Text {
   const runCountByText = new Map<string, number>();
   for (const run of runs)
     for (const text of new Set(run)) runCountByText.set(text, (runCountByText.get(text) ?? 0) + 1);
@@ -22,7 +22,8 @@ export function learnRandomSuffixes(
     .sort((a, b) => b.length - a.length);
   return (text) => {
     const prefix = prefixes.find((candidate) => text.startsWith(candidate));
-    return prefix === undefined || isConstant(text) ? text : `${prefix}*`;
+    // Safe because a key or a path may end in `*`.
+    return prefix === undefined || isConstant(text) ? text : (`${prefix}*` as Text);
   };
 }
 

@@ -6,8 +6,9 @@ import { randomInt } from 'node:crypto';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { ObjectRecord } from '../../recorder.js';
+import { isMetadataPath, isOwnLabel, isStatusPath, type FieldPath } from '../model/field-path.js';
 import type { VersionTarget } from '../model/snapshot.js';
-import { changedPaths, flatten, isStatusPath } from './flatten.js';
+import { changedPaths, flatten } from './flatten.js';
 import { secretTextsOf } from './secret-data.js';
 
 /**
@@ -45,8 +46,8 @@ export function findRecordedVersions(
  * An object's content is its labels and everything outside `metadata` and `status`. A controller
  * need not record a new version when only the status, a finalizer or an annotation has changed.
  */
-const isContent = (path: string): boolean =>
-  path.startsWith('metadata.labels') || (!path.startsWith('metadata.') && !isStatusPath(path));
+const isContent = (path: FieldPath): boolean =>
+  isOwnLabel(path) || (!isMetadataPath(path) && !isStatusPath(path));
 
 const hasSameContent = (a: KubeObject, b: KubeObject): boolean =>
   a === b || !changedPaths(flatten([a]), flatten([b])).some(isContent);

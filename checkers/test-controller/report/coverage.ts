@@ -14,13 +14,13 @@ import type { PlannedRun } from '../faults/planned-run.js';
 import { findWrites } from '../faults/write-points.js';
 import type { Subject } from '../model/difference.js';
 import { additionalFaultTypes, defaultFaultTypes, type FaultType } from '../model/fault-types.js';
+import { isServerTime, isWholeItems, wholeObject, type FieldPath } from '../model/field-path.js';
 import { maskDescriptions, masks } from '../model/masks.js';
+import type { ObjectKey } from '../model/object-key.js';
 import { formatIgnoreRule } from '../model/rule-flags.js';
 import { describeStep, type Scenario, type Step } from '../model/scenario.js';
-import { wholeObject } from '../model/snapshot.js';
 import type { ObjectGroup } from '../model/state.js';
 import type { SweepRun } from '../model/types.js';
-import { wholeItemsSuffix } from '../normalize/flatten.js';
 
 export interface CoverageInput {
   readonly baseline: Baseline;
@@ -117,9 +117,9 @@ function describeUntestedWrites(baseline: Baseline, steps: readonly Step[]): str
 /** A field whose value differs among the clean runs after a step. */
 interface MaskedField {
   readonly step: Step;
-  readonly object: string;
+  readonly object: ObjectKey;
   /** A path, or `wholeObject` if the clean runs differ in how many such objects exist. */
-  readonly field: string;
+  readonly field: FieldPath;
 }
 
 function listMaskedFields(baseline: Baseline, steps: readonly Step[]): MaskedField[] {
@@ -172,9 +172,6 @@ function describeMaskedButReported(masked: readonly MaskedField[]): string[] {
   );
 }
 
-/** The API server sets these times in every object. */
-const serverTimes = ['metadata.creationTimestamp', 'metadata.deletionTimestamp'];
-
 /** Returns lines such as `the times in Secret default/stamp (data.at)`. */
 function describePlaceholders(baseline: Baseline, steps: readonly Step[]): string[] {
   const objectsInFirstCleanRun = (stepIndex: number) =>
@@ -198,8 +195,8 @@ function findFieldsWith(placeholder: string, group: ObjectGroup): string[] {
   const fields: string[] = [];
   for (const [field, values] of group.fields()) {
     // A path such as `spec.tolerations[*] as a whole` has the values of the fields below it again.
-    const repeatsOtherFields = field.endsWith(wholeItemsSuffix);
-    if (repeatsOtherFields || serverTimes.includes(field)) continue;
+    const repeatsOtherFields = isWholeItems(field);
+    if (repeatsOtherFields || isServerTime(field)) continue;
     if ([field, ...values].some((text) => text.includes(placeholder))) fields.push(field);
   }
   // The name of a scheduled object, such as the Job of a CronJob, holds the time.

@@ -1,15 +1,18 @@
 // Decides which findings of test-controller probably show the same bug, so that a report prints it
 // once. For example, a controller that generates a password again after a crash does so after a
 // lost response too, and both findings name the same field of the same Secret.
-import type { Subject } from '../model/difference.js';
 import type { RunType } from '../model/fault-types.js';
+import type { FieldPath } from '../model/field-path.js';
 import type { ControllerFindingType } from '../model/types.js';
+
+/** A `Subject`, or for a denied request, its permission in place of an object. */
+type Damage = Readonly<{ object: string; field?: FieldPath | undefined }>;
 
 /** The parts of a finding that decide its group. */
 export interface Symptom {
   readonly type: ControllerFindingType;
   /** The objects and fields that differ from the runs without a fault. */
-  readonly subjects: readonly Subject[];
+  readonly subjects: readonly Damage[];
   readonly fault: RunType | undefined;
   /** For a fault at a write, its label, such as `create Secret default/db`. */
   readonly write: string | undefined;
@@ -45,7 +48,7 @@ function isSameBug(a: Symptom, b: Symptom): boolean {
 }
 
 /** Whether `all` has each of `some`. */
-function includesAll(all: readonly Subject[], some: readonly Subject[]): boolean {
+function includesAll(all: readonly Damage[], some: readonly Damage[]): boolean {
   // A finding without subjects matches only others without any, or it would join every group.
   if (some.length === 0) return all.length === 0;
   return some.every(({ object, field }) =>

@@ -5,13 +5,12 @@
 import { causesFailure, type FailOptions, type Note } from '../../report.js';
 import type { PlannedRun } from '../faults/planned-run.js';
 import { isAccepted, type AcceptRule, type SweepNote } from '../model/acceptance.js';
-import type { Subject } from '../model/difference.js';
 import { describeStep } from '../model/scenario.js';
-import { cleanRunId } from '../run/settings.js';
 import type { ControllerFinding, ControllerWarning } from '../model/types.js';
 import type { Exit } from '../run/controller-process.js';
 import { findLastError } from '../run/evidence.js';
-import { groupByBug } from './finding-groups.js';
+import { cleanRunId } from '../run/settings.js';
+import { groupByBug, type Symptom } from './finding-groups.js';
 
 export const describeFault = ({ description, step }: PlannedRun): string =>
   `${description}, in ${describeStep(step)}`;
@@ -21,7 +20,7 @@ export interface Failure extends Omit<ControllerFinding, 'run' | 'fault' | 'repl
   /** Whether a shortened --timeout ran out, so that the controller may only be waiting to retry. */
   readonly mayBeWaiting?: boolean;
   /** The objects and fields that differ, without their values. */
-  readonly subjects: readonly Subject[];
+  readonly subjects: Symptom['subjects'];
 }
 
 export interface ResultOptions extends FailOptions {

@@ -16,8 +16,10 @@ import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
 import { Command } from '../../command.js';
 import type { Difference } from '../model/difference.js';
 import { InconclusiveError } from '../model/errors.js';
+import { unnamedItem } from '../model/field-path.js';
+import { formatKey } from '../model/object-key.js';
 import { inNamespace, type Action, type Step, type WaitCondition } from '../model/scenario.js';
-import { keyOfItem, unnamedItem } from '../normalize/flatten.js';
+import { keyOfItem } from '../normalize/flatten.js';
 import type { Environment } from './environment.js';
 import type { Settings } from './settings.js';
 
@@ -125,11 +127,12 @@ export async function unmetConditions(
   const check = async (condition: WaitCondition): Promise<Difference[]> => {
     const { object } = condition;
     const live = await getOrError(run, object);
-    const subject = `${object.kind} ${object.metadata.name ?? ''}`;
-    return describeUnmet(condition, live).map((line) => ({
+    const key = formatKey(object.kind, undefined, object.metadata.name ?? '');
+    return describeUnmet(condition, live).map((mismatch) => ({
       type: 'condition',
-      object: subject,
-      message: `${subject}: ${line}`,
+      object: key,
+      mismatch,
+      message: `${key}: ${mismatch}`,
     }));
   };
   return (await Promise.all(conditions.map(check))).flat();

@@ -2,13 +2,13 @@
 // can produce thousands of each, so the excerpts keep the last few, the errors, and the request
 // that met the injected fault, as in `create Secret default/db: committed, then the controller was
 // killed`. Stack traces and JSON log lines are shortened.
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { summarizeByCount } from '../../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { matchesPattern } from '../../../runtime/wildcard.js';
-import { formatKey } from '../model/state.js';
-import type { Run } from './run.js';
+import { formatKey, type ObjectKey } from '../model/object-key.js';
 import type { Evidence } from '../model/types.js';
+import type { Run } from './run.js';
 
 const maxRequests = 8;
 const maxLogLines = 30;
@@ -157,7 +157,7 @@ export function excerptLog(lines: readonly string[], count: number): string[] {
 export function excerptRequests(
   records: readonly RequestRecord[],
   crashRuleId?: number,
-  differingKeys: readonly string[] = [],
+  differingKeys: readonly ObjectKey[] = [],
 ): string[] {
   const entries = records.filter(isNotable).map((record, index) => ({
     record,
@@ -190,7 +190,7 @@ export function excerptRequests(
 
 /** @param keys Such as `Pod default/web-*`. A key has the group only if the kind is ambiguous. */
 const targetsOneOf = (
-  keys: readonly string[],
+  keys: readonly ObjectKey[],
   { kind, group, namespace, name }: RequestRecord,
 ): boolean =>
   [kind, `${kind}.${group}`].some((kindName) =>
@@ -214,7 +214,7 @@ export function excerptFaultLog(
 
 interface EvidenceFocus {
   /** The keys of the objects that differ from a run without a fault. */
-  readonly objects?: readonly string[];
+  readonly objects?: readonly ObjectKey[];
   /** The log of a run without a fault, after each step. */
   readonly cleanLogs?: readonly (readonly string[])[] | undefined;
   /** The number of log lines before the fault, which are left out. */

@@ -9,6 +9,7 @@ import type { RequestRecord } from '../../../apiserver/apimachinery/test-control
 import { isRejected } from '../../../cluster/test-controls/match.js';
 import { sleep } from '../../../runtime/clock.js';
 import { InconclusiveError } from '../model/errors.js';
+import { formatCommandKey, type ObjectKey } from '../model/object-key.js';
 import type { Step } from '../model/scenario.js';
 import type { Snapshot } from '../model/snapshot.js';
 import { isChange, takeSnapshot } from '../normalize/journal.js';
@@ -175,11 +176,11 @@ export class Run {
   }
 
   /** Lists the commands that the controller has run in Pods during the current step. */
-  #execCommandsOfStep(): string[] {
+  #execCommandsOfStep(): ObjectKey[] {
     return this.tracker
       .all(this.#stepStart.afterId)
       .filter((record) => !isRejected(record))
-      .flatMap(({ name, command }) => (command ? `Pod ${name}: exec "${command.join(' ')}"` : []));
+      .flatMap(({ name, command }) => (command ? [formatCommandKey(name, command)] : []));
   }
 
   /** Lets a short time pass. Rejects if `settings.signal` aborts, or with an OverloadError. */

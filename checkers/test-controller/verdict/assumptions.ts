@@ -23,12 +23,20 @@ import type { NoteType, WarningType } from '../model/acceptance.js';
 import {
   isEmptyAgainstUnset,
   isIrreversible,
+  isOnSide,
   type Difference,
   type Subject,
 } from '../model/difference.js';
 import type { RunType } from '../model/fault-types.js';
-import { countExisting, groupOf, isGeneratedKey, isPod, type State } from '../model/state.js';
-import { isStatusPath, valueAt } from '../normalize/flatten.js';
+import {
+  isAnnotation,
+  isLabelOrAnnotation,
+  isOwnAnnotation,
+  isStatusPath,
+  isUnnamedItem,
+} from '../model/field-path.js';
+import { isGeneratedKey } from '../model/object-key.js';
+import { countExisting, groupOf, isPod, valueIn, type State } from '../model/state.js';
 
 /** The facts about the run in which a difference occurs. */
 export interface Circumstances {
@@ -78,9 +86,10 @@ const noteRules: readonly NoteRule[] = [
     reason: 'the clean runs had no reason to write it again',
     // An `observedGeneration` or a recorded resourceVersion is normalized to `<current…>` or
     // `<outdated…>`. Here this run is up to date where the clean runs are not.
-    applies: ({ values }) =>
-      values?.actual !== undefined &&
-      values.actual === values.expected?.replaceAll('<outdated', '<current'),
+    applies: (difference) =>
+      difference.type === 'field' &&
+      difference.values.actual !== undefined &&
+      difference.values.actual === difference.values.expected?.replaceAll('<outdated', '<current'),
   },
   {
     name: 'varying-number',
@@ -93,17 +102,17 @@ const noteRules: readonly NoteRule[] = [
     reason: 'the controller saw a dependent disappear before it saw that the owner was gone',
     // More objects were created than in the clean runs. Those that were created after their owner's
     // deletion, and then garbage-collected, are harmless. `excess` is the number of the others.
-    applies: ({ type, excess = 0 }) => type === 'surplus' && excess <= 0,
+    applies: (difference) => difference.type === 'surplus' && difference.excess <= 0,
   },
   {
     name: 'unknown-generated-name',
     reason: 'the controller could not know the name of the object whose response it never got',
     // Exactly one more object with a generated name was created.
-    applies: ({ type, object, excess }, { fault }) =>
+    applies: (difference, { fault }) =>
       (fault === 'crash' || fault === 'lost-response') &&
-      type === 'surplus' &&
-      excess === 1 &&
-      isGeneratedKey(object),
+      difference.type === 'surplus' &&
+      difference.excess === 1 &&
+      isGeneratedKey(difference.object),
   },
   {
     name: 'stale-repeats-work',
@@ -120,8 +129,10 @@ const noteRules: readonly NoteRule[] = [
     name: 'deleted-before-seen',
     reason: 'nothing needs it after the deletion',
     // The deletion came so soon that the controller never created an object that would outlive it.
-    applies: ({ type, side }, { span }) =>
-      span?.endsWithDeletion === true && type === 'count' && side === 'missing',
+    applies: (difference, { span }) =>
+      span?.endsWithDeletion === true &&
+      difference.type === 'count' &&
+      difference.side === 'missing',
   },
   {
     name: 'upgrade-metadata',
@@ -144,7 +155,7 @@ const warningRules: readonly WarningRule[] = [
   },
   {
     name: 'status-after-restart',
-    applies: ({ type, field = '' }) => type === 'write' && isStatusPath(field),
+    applies: ({ type, field }) => type === 'write' && isStatusPath(field),
     describe: ({ message }) => `${message} after a restart`,
   },
   {
@@ -217,22 +228,20 @@ export function classify(
   return { errors, warnings, notes };
 }
 
-const isLabelOrAnnotation = (field = ''): boolean =>
-  /(?:^|\.)metadata\.(?:labels|annotations)\b/.test(field);
-
 /**
  * Whether the field that differs has the same value in the states `a` and `b`. This is true for a
  * difference without a field, such as `count`.
  */
-const hasSameValue = ({ object, field = '' }: Difference, a?: State, b?: State): boolean =>
-  valueAt(groupOf(a, object).fields(), field) === valueAt(groupOf(b, object).fields(), field);
+const hasSameValue = (subject: Subject, a?: State, b?: State): boolean =>
+  valueIn(a, subject) === valueIn(b, subject);
 
 /**
  * Whether the values are equal apart from numbers of three digits or more, such as `1500` or
  * `1.25`. Times and durations are that long, and most counts of replicas are not.
  */
-function differsOnlyInLongNumber({ values }: Difference): boolean {
-  const { actual, expected } = values ?? {};
+function differsOnlyInLongNumber(difference: Difference): boolean {
+  if (difference.type !== 'field') return false;
+  const { actual, expected } = difference.values;
   if (actual === undefined || expected === undefined) return false;
   const withoutLongNumbers = (text: string): string => text.replace(/\d(?:[.:]?\d){2,}/g, '0');
   return withoutLongNumbers(actual) === withoutLongNumbers(expected);
@@ -244,10 +253,10 @@ function differsOnlyInLongNumber({ values }: Difference): boolean {
  * traffic.
  */
 function isMeaninglessEmptyValue(difference: Difference): boolean {
-  const { field = '', values } = difference;
-  const isListItem = field.endsWith('[*]');
-  if (!isEmptyAgainstUnset(difference) || isListItem) return false;
-  const isList = values?.actual === '[]' || values?.expected === '[]';
+  if (difference.type !== 'field') return false;
+  const { field, values } = difference;
+  if (!isEmptyAgainstUnset(difference) || isUnnamedItem(field)) return false;
+  const isList = values.actual === '[]' || values.expected === '[]';
   return isList || isStatusPath(field) || isLabelOrAnnotation(field);
 }
 
@@ -256,7 +265,7 @@ function isLeftByOldVersion(
   difference: Difference,
   { fault, before, state }: Circumstances,
 ): boolean {
-  if (fault !== 'upgrade' || difference.side !== 'extra') return false;
+  if (fault !== 'upgrade' || !isOnSide(difference, 'extra')) return false;
   const existedBefore = countExisting(groupOf(before, difference.object)) > 0;
   return existedBefore && hasSameValue(difference, before, state);
 }
@@ -287,18 +296,18 @@ function isHarmlessRepetition(
  */
 function dependsOnHistory(difference: Difference, { span }: Circumstances): boolean {
   if (span === undefined) return false;
-  const { type, field = '', side } = difference;
+  const { type, field } = difference;
   // An irreversible difference, such as an additional creation, concerns the controller's actions.
   // Those may differ if it never saw the first step.
   if (isIrreversible(difference)) return true;
   // A status or an annotation often counts generations, or records the last transition.
-  if (isStatusPath(field) || /metadata\.annotations\b/.test(field)) return true;
+  if (isStatusPath(field) || isAnnotation(field)) return true;
   // The deletion may have come before the controller acted on the first step. An object that
   // outlives the deletion then has a field's older value, or lacks the field.
-  if (span.endsWithDeletion) return type === 'field' && side !== 'extra';
+  if (span.endsWithDeletion) return type === 'field' && !isOnSide(difference, 'extra');
   if (span.startsWithCreation) return isKeptFromFirstStep(difference, span);
   // A missing field or object may result from the first step's value, which the controller never saw.
-  return span.isOverwritten && side === 'missing';
+  return span.isOverwritten && isOnSide(difference, 'missing');
 }
 
 /**
@@ -307,12 +316,12 @@ function dependsOnHistory(difference: Difference, { span }: Circumstances): bool
  * the second step, it then ends with another size than in the clean runs.
  */
 function isKeptFromFirstStep(difference: Difference, span: Span): boolean {
-  const { type, object, side } = difference;
+  const { type, object } = difference;
   const { intermediate, final, isOverwritten } = span;
   if (type === 'field') return hasSameValue(difference, intermediate, final);
   // A whole object may be missing if only the first spec asks for it: the clean runs created it and
   // never deleted it, while in this run the second step overwrote that spec before it was seen.
-  const isObjectMissing = type === 'count' && side === 'missing';
+  const isObjectMissing = type === 'count' && isOnSide(difference, 'missing');
   const wasKept =
     countExisting(groupOf(intermediate, object)) === countExisting(groupOf(final, object));
   return isObjectMissing && wasKept && isOverwritten;
@@ -324,11 +333,11 @@ function isKeptFromFirstStep(difference: Difference, span: Span): boolean {
  */
 function isTraceOfRollback(difference: Difference, { hidesUpdate, state }: Circumstances): boolean {
   if (hidesUpdate !== true) return false;
-  const { type, object, field = '' } = difference;
+  const { type, object, field } = difference;
   const group = groupOf(state, object);
   if (type === 'surplus') return isPod(group);
   const isRevision = group.histories[0]?.kind === 'ControllerRevision' && field === 'revision';
-  return type === 'field' && (isRevision || field.startsWith('metadata.annotations'));
+  return type === 'field' && (isRevision || isOwnAnnotation(field));
 }
 
 /**
@@ -336,9 +345,9 @@ function isTraceOfRollback(difference: Difference, { hidesUpdate, state }: Circu
  * updates. If the results differ, the clean runs are the likelier ones to be wrong.
  */
 function describeFreshCreation(difference: Difference): string {
-  const { type, object, field, actual = '', expected = '', message } = difference;
-  if (type !== 'field' && type !== 'count')
-    return `${message} in a fresh creation of the same spec`;
+  if (difference.type !== 'field' && difference.type !== 'count')
+    return `${difference.message} in a fresh creation of the same spec`;
+  const { object, field, actual, expected } = difference;
   const subject = `${object}: ${field ?? 'the number of objects'}`;
   return `${subject} is ${expected} after an update, but ${actual} after a fresh creation of the same spec`;
 }

@@ -3,13 +3,14 @@
 // a change counts after `restart`, because the controller had finished its work. After `upgrade`,
 // writes are expected, but a replaced Pod counts.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { classify, type Classification } from './assumptions.js';
 import type { Baseline } from '../compare/baseline.js';
 import { compareWork, findRejected, findReplaced, writesBetween } from '../compare/compare-work.js';
 import { compare } from '../compare/compare.js';
-import { isCorrectable, type Difference } from '../model/difference.js';
 import type { PlannedRun } from '../faults/planned-run.js';
+import { isCorrectable, type Difference } from '../model/difference.js';
+import { isOwnAnnotation } from '../model/field-path.js';
 import type { State } from '../model/state.js';
+import { classify, type Classification } from './assumptions.js';
 
 export interface StepResult {
   readonly stepIndex: number;
@@ -62,8 +63,7 @@ function findDifferences(result: StepResult, context: ComparisonContext): Differ
       // Another client has changed one object. Only that object counts, without its annotations,
       // which may record the repair.
       return inPresentState.filter(
-        ({ object, field = '' }) =>
-          object === fault.drift?.key && !field.startsWith('metadata.annotations'),
+        ({ object, field }) => object === fault.drift?.key && !isOwnAnnotation(field),
       );
     case 'fresh-creation':
       // The controller has seen only the final spec, and not the updates that led to it.

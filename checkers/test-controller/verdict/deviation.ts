@@ -6,16 +6,18 @@
 // Job, whose creation the controller cannot undo. After each step, a run waits up to the timeout for
 // the controller to repair the correctable ones. Independently of that, each difference has a
 // severity: an error fails the test, and a warning does not.
-import type { Classification, Remark } from './assumptions.js';
 import {
+  identityOf,
   isCorrectable,
   isIrreversible,
   messagesOf,
   type Difference,
   type Subject,
 } from '../model/difference.js';
+import type { ObjectKey } from '../model/object-key.js';
 import { groupOf, type State } from '../model/state.js';
 import type { ControllerFindingType, Evidence } from '../model/types.js';
+import type { Classification, Remark } from './assumptions.js';
 import type { Observation } from './verdict.js';
 
 /** A step that differs from the clean runs, while the controller may still have time to recover. */
@@ -63,7 +65,7 @@ interface DeviationInput extends Pick<
   /** Compares `state` with the clean runs that are known at the time of the call. */
   readonly compareAgain: () => Classification;
   /** Returns excerpts of the log and the requests, with a focus on the given objects. */
-  readonly collectEvidence: (objects: readonly string[]) => Evidence;
+  readonly collectEvidence: (objects: readonly ObjectKey[]) => Evidence;
   /** Returns lines such as `40 x update Website/status default/shop: 200`. */
   readonly summarizeNotableRequests: () => string[];
 }
@@ -73,7 +75,7 @@ export function createSuspicion(stepIndex: number, observation: Observation): Su
   const isControllerHealthy = controller === 'ready' && phase !== 'write-loop';
   return {
     stepIndex,
-    signature: JSON.stringify([stepIndex, messagesOf([...errors, ...warnings])]),
+    signature: JSON.stringify([stepIndex, [...errors, ...warnings].map(identityOf)]),
     isWarning: errors.length === 0 && isControllerHealthy,
   };
 }
