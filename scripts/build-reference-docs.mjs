@@ -12,6 +12,7 @@ import { createInterface } from 'node:readline';
 import { text as readText } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { format, resolveConfig } from 'prettier';
+import { controllerFiles } from './controller-reference.mjs';
 import { fromRoot } from './project.mjs';
 
 const program = fromRoot('dist/bundle/frontdesk/main.js');
@@ -288,10 +289,14 @@ async function metricsPage() {
   ].join('\n\n');
 }
 
-const pages = { 'docs/reference/cli.md': cliPage, 'docs/reference/metrics.md': metricsPage };
+const pages = {
+  'docs/reference/cli.md': cliPage,
+  'docs/reference/metrics.md': metricsPage,
+  ...controllerFiles,
+};
 for (const [name, generate] of Object.entries(pages)) {
   const path = fromRoot(name);
-  const options = { ...(await resolveConfig(path)), parser: 'markdown' };
+  const options = { ...(await resolveConfig(path)), filepath: path };
   const page = await format(await generate(), options);
   if (!process.argv.includes('--check')) await writeFile(path, page);
   else if (page !== (await readFile(path, 'utf8'))) {

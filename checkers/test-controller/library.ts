@@ -7,8 +7,8 @@ import { formatOptionValue } from '../../runtime/option-validation.js';
 import { resolveOptions } from './input/options.js';
 import { OptionError } from './model/errors.js';
 import type { TestControllerOptions, TestControllerReport } from './model/types.js';
-import { performSweep } from './perform-sweep.js';
 import { toArguments } from './report/replay-command.js';
+import { performSweep } from './sweep.js';
 
 export async function testController(
   options: TestControllerOptions,

@@ -1,12 +1,12 @@
 // `frontdesk test-controller` runs a controller through a scenario, first without faults and then
 // with one fault at a time, and reports the runs that end differently.
-import { flagOf } from '../../checkers/option-table.js';
-import { flagOptions, resolveOptions } from '../../checkers/test-controller/input/options.js';
+import { flagOf, optionsFromFlags } from '../../checkers/option-table.js';
+import { optionTable, resolveOptions } from '../../checkers/test-controller/input/options.js';
 import { MissingProgramError } from '../../checkers/test-controller/input/setup.js';
 import type { TestControllerOptions } from '../../checkers/test-controller/model/types.js';
-import { performSweep } from '../../checkers/test-controller/perform-sweep.js';
 import type { KeptRun } from '../../checkers/test-controller/run/run-pool.js';
 import { suggestProjectCommand } from '../../checkers/test-controller/run/setup-hints.js';
+import { performSweep } from '../../checkers/test-controller/sweep.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { parseArguments, requireFlag, UsageError } from '../../runtime/flag-parser.js';
@@ -27,13 +27,6 @@ export async function testController(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Each option of the library has the flag with the same name. */
-function toOptions(flags: object, command: readonly string[]): TestControllerOptions {
-  const valueOf = (flag: string): unknown => Reflect.get(flags, flag.slice('--'.length));
-  const entries = flagOptions.map((option) => [option, valueOf(flagOf(option))] as const);
-  return { ...Object.fromEntries(entries), command };
-}
-
 async function run(argv: readonly string[], signal: AbortSignal): Promise<number> {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
   const [args, command] = [argv.slice(0, end), argv.slice(end + 1)];
@@ -42,9 +35,12 @@ async function run(argv: readonly string[], signal: AbortSignal): Promise<number
     throw new UsageError(
       `unexpected argument ${JSON.stringify(positionals[0])}: put -f or --sample before each file`,
     );
-  const options = resolveOptions(toOptions(flags, command), flagOf);
+  const options = resolveOptions(
+    { ...optionsFromFlags<TestControllerOptions>(optionTable, flags), command },
+    flagOf,
+  );
   const suggestion = suggestProjectCommand();
-  if (suggestion !== undefined && flags.kustomize === undefined && flags['as-pod'] === undefined)
+  if (suggestion !== undefined && options.kustomize === undefined && options.asPod === false)
     process.stderr.write(
       `frontdesk: this looks like a kubebuilder project. To use its own manifests, run:\n  ${suggestion}\n`,
     );

@@ -7,7 +7,7 @@ import type { RequestRecord } from '../../../apiserver/apimachinery/test-control
 import { isKind } from '../../recorder.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
-import type { SweepNote, WarningType } from '../model/acceptance.js';
+import type { SweepNote, WarningType } from '../model/remark-types.js';
 import { isWatch, resourceNameOf } from '../model/request-records.js';
 import { describeStep, type Step } from '../model/scenario.js';
 import type { Snapshot } from '../model/snapshot.js';

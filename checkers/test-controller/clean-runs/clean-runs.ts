@@ -8,7 +8,7 @@
 // later without any fault.
 import assert from 'node:assert/strict';
 import { sleep } from '../../../runtime/clock.js';
-import type { Baseline } from '../compare/baseline.js';
+import { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { DiagnosisError, InconclusiveError } from '../model/errors.js';
 import { ignoreFlagFor } from '../model/rule-flags.js';
@@ -33,6 +33,8 @@ export interface CleanRunsDeps {
   readonly pool: RunPool;
   readonly isParallel: boolean;
   readonly onProgress: (line: string) => void;
+  /** Is called when an initial run has finished its steps, while its cluster is still up. */
+  readonly onInitialRunEnd: (run: Run) => Promise<void>;
   /** Is called with an object whose name holds the current time, such as the Job of a CronJob. */
   readonly onScheduledWork: (object: string) => void;
 }
@@ -70,10 +72,10 @@ export class CleanRuns {
   }
 
   /**
-   * Returns the checkpoints of the initial runs. `inspect` is called at the end of each.
+   * Performs the initial runs.
    * @throws DiagnosisError if the controller does not get through the scenario.
    */
-  async performAll(inspect: (run: Run) => Promise<void>): Promise<Checkpoint[][]> {
+  async createBaseline(): Promise<Baseline> {
     const { settings, isParallel, onProgress } = this.#deps;
     onProgress(`Running the scenario ${initialRunCount} times without faults`);
     const runs: Checkpoint[][] = [];
@@ -82,7 +84,7 @@ export class CleanRuns {
         await sleep(settings.clock, lateStartMs, settings.signal);
       await this.#performSteps(settings.scenario.steps, async (run, checkpoints) => {
         throwIfNothingToTest(run);
-        await inspect(run);
+        await this.#deps.onInitialRunEnd(run);
         runs.push(checkpoints);
         this.#finishedCount = runs.length;
         onProgress(`[${runs.length}/${initialRunCount}] clean run finished`);
@@ -94,7 +96,7 @@ export class CleanRuns {
     // A controller that polls less often than --quiet-period may have missed a whole step.
     const diagnosis = findShortSteps(runs, settings);
     if (diagnosis !== undefined) throw new DiagnosisError(diagnosis);
-    return runs;
+    return new Baseline(runs, settings.scenario);
   }
 
   /** Says why the initial runs have used up the time budget, and what to do about it. */

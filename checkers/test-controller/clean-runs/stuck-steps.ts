@@ -9,8 +9,8 @@ import { getObjects, getString } from '../../../apiserver/apimachinery/field-acc
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
-import type { SweepNote } from '../model/acceptance.js';
 import { masks } from '../model/masks.js';
+import type { SweepNote } from '../model/remark-types.js';
 import { describeStep, type Step } from '../model/scenario.js';
 import { condenseLine, describeRequest, isErrorLine, shapeOfLine } from '../run/evidence.js';
 

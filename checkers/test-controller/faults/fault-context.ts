@@ -1,10 +1,5 @@
-// The input and the result of a fault's implementation, and the helpers that all faults share. A
-// fault is a function that performs one or two steps of the test scenario, and disturbs the
-// controller meanwhile. For example, `server-error` injects a 500 for one write and then performs
-// its step.
-//
-// Waits count idle time, in which the controller could act but does not (see idle-time.ts). The
-// controller is "quiet" while it changes nothing.
+// The input and the result of `Fault.apply`, and the helpers that all faults share. For example,
+// `server-error` injects a 500 for one write, performs its step, and expects a delayed reaction.
 import type {
   FaultAction,
   FaultHandle,
@@ -15,7 +10,7 @@ import { describeStep, type Step } from '../model/scenario.js';
 import type { State } from '../model/state.js';
 import type { OnBlocked, Run } from '../run/run.js';
 import { Stopwatch } from '../run/stopwatch.js';
-import type { PlannedRun } from './planned-run.js';
+import type { PlannedRun } from './fault.js';
 
 export interface FaultContext {
   /** The cluster and the controller process that the fault acts on. */
@@ -45,24 +40,34 @@ export interface ActiveFault {
   hasFired(): boolean;
   /** For how long the controller must be quiet before its state is compared. */
   readonly requiredQuietMs: number;
-  /** Lines for a finding, which say what the controller was shown. */
-  readonly details?: readonly string[];
+  /** Replaces the planned `faultDetails`, for example to say what the controller was shown. */
+  readonly faultDetails?: readonly string[];
 }
 
-/** The run has shown that the scenario does not allow this fault. */
-export class NotApplicableError extends InconclusiveError {}
+/** The ways in which an attempt can end without its fault. */
+export type MissedFault =
+  /** The run has shown that the scenario does not allow this fault. */
+  | { readonly type: 'not-applicable'; readonly reason: string }
+  /** The request never came. `isOptional` says that the step has still ended as in the clean runs. */
+  | { readonly type: 'never-fired'; readonly isOptional: boolean };
 
-export class NeverFiredError extends InconclusiveError {
-  constructor() {
-    super('the fault never applied, because the request was not sent');
+/** Ends the attempt from inside a fault, with the given result. */
+export class MissedFaultError extends Error {
+  readonly result: MissedFault;
+
+  constructor(result: MissedFault) {
+    super(result.type);
+    this.result = result;
   }
 }
 
-/** The write was not sent, and the step has still ended as in the clean runs. */
-export class OptionalWriteError extends NeverFiredError {}
+export const notApplicableError = (reason: string): MissedFaultError =>
+  new MissedFaultError({ type: 'not-applicable', reason });
 
 /** The idle time in which the built-in controllers and the informers react to a write. */
 export const reactionMs = 100;
+/** The time for which the faults that delay watch events hold them back. */
+export const watchLagMs = 500;
 /** Ends `passIdleTime` for a controller that keeps sending requests, and so is never idle. */
 const maxRequestsPerWait = 300;
 
@@ -119,7 +124,7 @@ export const passIdleTime = (context: FaultContext, ms: number): Promise<void> =
 /**
  * Performs a step although the controller has not finished the previous one.
  * @param onBlocked Is called if the step's action seems to be waiting for the controller.
- * @throws NotApplicableError if the step fails for that reason.
+ * @throws MissedFaultError if the step fails for that reason.
  */
 export async function performEarly(
   { run }: FaultContext,
@@ -130,8 +135,7 @@ export async function performEarly(
     await run.perform(step, onBlocked);
   } catch (error) {
     const hasStepFailed = error instanceof InconclusiveError && !run.settings.signal.aborted;
-    const isAlreadyExplained = error instanceof NotApplicableError;
-    if (!hasStepFailed || isAlreadyExplained) throw error;
-    throw new NotApplicableError(`${describeStep(step)} needs the result of an earlier step`);
+    if (!hasStepFailed) throw error;
+    throw notApplicableError(`${describeStep(step)} needs the result of an earlier step`);
   }
 }

@@ -1,197 +1,293 @@
-// Validates the options of test-controller and fills in their defaults, for both the library and
-// the command line. Each value is first turned into the text of its flag, so that `timeout: 5000`
-// and `--timeout 5s` go through the same parser. types.ts documents the options.
-import type { ExecRule } from '../../../apiserver/apimachinery/test-control-types.js';
+// The options of test-controller, for both the library and the command line. model/types.ts
+// documents them for the library's users.
 import { parseRelease } from '../../../apiserver/releases/release.js';
+import { switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
 import {
   boolean,
   durationIn,
   integerIn,
   list,
   nonEmpty,
-  oneOf,
 } from '../../../cluster/flags/parser/value-parsers.js';
 import { releaseFromEnvironment } from '../../../cluster/flags/runtime-config.js';
-import { errorMessage } from '../../../runtime/error-message.js';
-import { UsageError } from '../../../runtime/flag-parser.js';
+import { flags } from '../../../cluster/flags/server-flags.js';
 import {
   aFunction,
   aSignal,
   aString,
-  checkOptionTypes,
   oneOfTypes,
   stringOrStrings,
   strings,
-  type OptionType,
 } from '../../../runtime/option-validation.js';
 import { dayMs } from '../../../runtime/time-units.js';
-import type { OptionNamer } from '../../option-table.js';
-import { parseAcceptRules, type AcceptRule } from '../model/acceptance.js';
 import {
-  allFaultTypes,
-  defaultFaultTypes,
-  faultTypes,
-  type FaultType,
-} from '../model/fault-types.js';
+  aDuration,
+  parseOptions,
+  separateValues,
+  type Option,
+  type OptionNamer,
+  type OptionTable,
+  type ParsedOptions,
+} from '../../option-table.js';
+import { faultChoices } from '../faults/catalog.js';
+import { parseFaults, selectFaults, type FaultSelection } from '../faults/selection.js';
 import { parseExecRule, parseIgnoreRule } from '../model/rule-flags.js';
-import type { IgnoreRule } from '../model/scenario.js';
 import type { TestControllerOptions } from '../model/types.js';
+import { parseAcceptRules } from './accept-rules.js';
 
-export type OptionName = keyof TestControllerOptions;
-
-/** The options with their defaults and parsed values. See `TestControllerOptions`. */
-export interface ResolvedOptions {
-  readonly nameOf: OptionNamer;
-  readonly command: readonly string[];
-  /** Comma-separated paths. */
-  readonly filename: string | undefined;
-  /** Comma-separated paths. */
-  readonly sample: string | undefined;
-  readonly kustomize: string | undefined;
-  /** A string selects one of several Deployments. */
-  readonly asPod: boolean | string;
-  /** Each is `VOLUME=DIRECTORY`. */
-  readonly fillVolume: readonly string[];
-  readonly webhooks: boolean;
-  readonly scenario: string | undefined;
-  readonly namespace: string;
-  readonly serviceAccount: { namespace: string | undefined; name: string } | undefined;
-  /**
-   * Undefined if the user has named none. The sets `default` and `all` are replaced by their
-   * faults.
-   */
-  readonly faults: readonly FaultType[] | undefined;
-  readonly upgradeFrom: string | undefined;
-  readonly replay: string | undefined;
-  readonly accept: readonly AcceptRule[];
-  readonly ignore: readonly IgnoreRule[];
-  readonly exec: readonly ExecRule[];
-  readonly optionalPermission: readonly string[];
-  readonly failOnWarning: boolean;
-  readonly failOnNote: boolean;
-  readonly parallel: number | undefined;
-  readonly timeBudgetMs: number | undefined;
-  readonly timeoutMs: number | undefined;
-  readonly quietPeriodMs: number;
-  readonly kubernetesVersion: string | undefined;
-  readonly simulatedNodes: number;
-  readonly podBehaviorFile: string | undefined;
-}
+import type { Flag } from '../../../runtime/flag-parser.js';
 
 // Each of these also accepts the text of its flag, such as the value of an environment variable.
 const aSwitch = oneOfTypes('true or false', 'boolean', 'string');
 const aCount = oneOfTypes('a number', 'number', 'string');
-const aDuration = oneOfTypes('a duration or milliseconds', 'string', 'number');
 
-const optionTypes: Readonly<Record<OptionName, OptionType>> = {
-  command: strings,
-  filename: stringOrStrings,
-  kustomize: aString,
-  asPod: aSwitch,
-  fillVolume: stringOrStrings,
-  webhooks: aSwitch,
-  sample: stringOrStrings,
-  scenario: aString,
-  namespace: aString,
-  serviceAccount: aString,
-  faults: stringOrStrings,
-  upgradeFrom: aString,
-  replay: aString,
-  accept: stringOrStrings,
-  ignore: stringOrStrings,
-  exec: stringOrStrings,
-  optionalPermission: stringOrStrings,
-  failOnWarning: aSwitch,
-  failOnNote: aSwitch,
-  parallel: aCount,
-  timeBudget: aDuration,
-  timeout: aDuration,
-  quietPeriod: aDuration,
-  kubernetesVersion: aString,
-  simulatedNodes: aCount,
-  podBehaviorFile: aString,
-  onProgress: aFunction,
-  signal: aSignal,
-};
+/** The flag passes its text on, so that the row's parser checks it as it does for the library. */
+const rawFlag = (value: string, help: string): Flag<string> => ({
+  ...textFlag(value, help),
+  parse: String,
+});
+
+/** A duration is parsed to milliseconds. */
+export const optionTable = {
+  command: { type: strings },
+  filename: {
+    type: stringOrStrings,
+    flag: {
+      ...rawFlag(
+        'FILE|DIR',
+        'Manifests to install before the controller starts, such as CRDs and RBAC. A directory includes its subdirectories. Repeatable.',
+      ),
+      shorthand: 'f',
+      isRepeated: true,
+    },
+    parseEach: nonEmpty,
+  },
+  kustomize: {
+    type: aString,
+    flag: {
+      ...rawFlag(
+        'DIR',
+        'Kustomization to render and install, such as config/default. Needs kubectl or kustomize.',
+      ),
+      shorthand: 'k',
+    },
+    parse: nonEmpty,
+  },
+  asPod: {
+    type: aSwitch,
+    flag: rawFlag(
+      '',
+      "Run the command in place of the Deployment's container, with its ServiceAccount, arguments, variables, volumes and webhooks. With several Deployments, use --as-pod=NAMESPACE/NAME.",
+    ),
+    parse: parsePodSelection,
+  },
+  fillVolume: {
+    type: stringOrStrings,
+    flag: {
+      ...rawFlag(
+        'VOLUME=DIR',
+        "With --as-pod, copy a directory's files to an empty volume, in place of an init container. Repeatable.",
+      ),
+      isRepeated: true,
+    },
+    parseEach: nonEmpty,
+  },
+  webhooks: {
+    type: aSwitch,
+    flag: switchFlag(
+      'Without --as-pod, send the webhooks of the manifests to the command, on port 9443 or {port:webhook}.',
+    ),
+    parse: boolean,
+  },
+  sample: {
+    type: stringOrStrings,
+    flag: {
+      ...rawFlag(
+        'FILE|DIR',
+        'Manifests to apply as one step. A directory with a kustomization is rendered. Repeatable. The last step deletes all samples.',
+      ),
+      isRepeated: true,
+    },
+    parseEach: nonEmpty,
+  },
+  scenario: {
+    type: aString,
+    flag: rawFlag('FILE', 'File with the steps to run, in place of --sample.'),
+    parse: nonEmpty,
+  },
+  namespace: {
+    type: aString,
+    flag: {
+      ...rawFlag(
+        'NAME',
+        "Namespace to create first, for manifests that name none and for the controller's kubeconfig.",
+      ),
+      shorthand: 'n',
+      default: 'default',
+    },
+    parse: nonEmpty,
+  },
+  serviceAccount: {
+    type: aString,
+    flag: rawFlag(
+      '[NAMESPACE/]NAME',
+      'Run the controller with the permissions of this ServiceAccount, not as an administrator.',
+    ),
+    parse: parseServiceAccount,
+  },
+  faults: {
+    type: stringOrStrings,
+    flag: {
+      ...rawFlag(
+        'LIST',
+        `Faults to apply: default, all, or any of ${faultChoices.map(({ name }) => name).join(', ')}. Without this flag, --as-pod selects all.`,
+      ),
+      isRepeated: true,
+    },
+    parseEach: parseFaults,
+  },
+  upgradeFrom: {
+    type: aString,
+    flag: rawFlag(
+      'COMMAND',
+      'Shell command of an older version. After each step, the controller takes over from it.',
+    ),
+    parse: nonEmpty,
+  },
+  replay: {
+    type: aString,
+    flag: rawFlag('RUN', 'After the clean runs, perform only the run with this ID.'),
+    parse: nonEmpty,
+  },
+  accept: {
+    type: stringOrStrings,
+    flag: {
+      ...rawFlag(
+        'TYPE[=PATTERN]',
+        'Accept the warnings or notes of a type, or those whose message starts with the pattern. Repeatable.',
+      ),
+      ...separateValues,
+    },
+    parseEach: parseAcceptRules,
+  },
+  ignore: {
+    type: stringOrStrings,
+    flag: {
+      ...rawFlag(
+        'KIND[/NAME][:FIELD]',
+        'Do not compare these objects or this field, as in App:status.lastCheck. * is any text. Repeatable.',
+      ),
+      ...separateValues,
+    },
+    parseEach: (text) => list(text).map(parseIgnoreRule),
+  },
+  exec: {
+    type: stringOrStrings,
+    flag: {
+      ...rawFlag(
+        'RULE',
+        "Result of the commands that the controller runs in Pods, as in '{match: {command: pg_isready*}, stdout: ok}'. Repeatable.",
+      ),
+      ...separateValues,
+    },
+    parseEach: parseExecRule,
+  },
+  optionalPermission: {
+    type: stringOrStrings,
+    flag: {
+      ...rawFlag(
+        "'VERB RESOURCE'",
+        "Request that RBAC may deny without a finding, such as 'list namespaces'. Repeatable.",
+      ),
+      ...separateValues,
+    },
+    parseEach: parsePermissions,
+  },
+  failOnWarning: {
+    type: aSwitch,
+    flag: switchFlag('Exit with 1 if there is a warning.'),
+    parse: boolean,
+  },
+  failOnNote: {
+    type: aSwitch,
+    flag: switchFlag('Exit with 1 if there is a note or a warning.'),
+    parse: boolean,
+  },
+  parallel: {
+    type: aCount,
+    flag: rawFlag(
+      'COUNT',
+      'Number of active runs; above 1, runs that only wait do not count. Defaults to 1, to 8 in the sandbox of --as-pod, and to twice the number of cores (at most 8) with a {port} placeholder.',
+    ),
+    parse: integerIn(1, 64),
+  },
+  timeBudget: {
+    type: aDuration,
+    flag: rawFlag('DURATION', 'Stop after this time. An unfinished sweep is inconclusive.'),
+    parse: durationIn(1, dayMs),
+  },
+  timeout: {
+    type: aDuration,
+    flag: rawFlag(
+      'DURATION',
+      'Time that the controller has to finish a step. Defaults to 70s, and to 11m after a stalled watch.',
+    ),
+    parse: durationIn(100, dayMs),
+  },
+  quietPeriod: {
+    type: aDuration,
+    flag: {
+      ...rawFlag(
+        'DURATION',
+        'Time without a change after which a step of a clean run is finished.',
+      ),
+      default: '3s',
+    },
+    parse: durationIn(100, 3600_000),
+  },
+  kubernetesVersion: {
+    type: aString,
+    flag: { ...flags['kubernetes-version'], default: undefined },
+    parse: parseRelease,
+  },
+  simulatedNodes: {
+    type: aCount,
+    flag: { ...rawFlag('COUNT', 'Number of simulated nodes.'), default: '3' },
+    parse: integerIn(1, 5000),
+  },
+  podBehaviorFile: {
+    type: aString,
+    flag: flags['pod-behavior-file'],
+    parse: nonEmpty,
+  },
+  onProgress: { type: aFunction },
+  signal: { type: aSignal },
+} satisfies OptionTable<TestControllerOptions>;
 
 /** Whether the flag works without a value, as `--as-pod` does. It then takes one only after `=`. */
-export const isSwitch = (option: OptionName): boolean => optionTypes[option] === aSwitch;
+export const isSwitch = ({ type }: Option): boolean => type === aSwitch;
 
-/** The options that have a flag. The cast is safe because `optionTypes` has no other keys. */
-export const flagOptions = (Object.keys(optionTypes) as OptionName[]).filter(
-  (option) => !['command', 'onProgress', 'signal'].includes(option),
-);
-
-/** Returns the values of an option as they would follow its flag, one for each repetition. */
-export function textsOf(options: TestControllerOptions, option: OptionName): string[] {
-  const values: unknown[] = [options[option] ?? []].flat();
-  const isMilliseconds = (value: unknown): boolean =>
-    typeof value === 'number' && optionTypes[option] === aDuration;
-  return values.map((value) => `${String(value)}${isMilliseconds(value) ? 'ms' : ''}`);
+export interface ResolvedOptions extends ParsedOptions<typeof optionTable> {
+  readonly nameOf: OptionNamer;
+  readonly command: readonly string[];
+  /** A string selects one of several Deployments. */
+  readonly asPod: boolean | string;
+  readonly selection: FaultSelection;
 }
-
-type Parser<T> = (text: string) => T;
 
 /** @throws UsageError for an unknown or invalid option. */
 export function resolveOptions(
   options: TestControllerOptions,
   nameOf: OptionNamer,
 ): ResolvedOptions {
-  checkOptionTypes(options, optionTypes);
-  const parseEach = <T>(option: OptionName, parser: Parser<T>): T[] =>
-    textsOf(options, option).map((text) => {
-      try {
-        return parser(text);
-      } catch (error) {
-        const problem = `invalid value ${JSON.stringify(text)} for ${nameOf(option)}`;
-        throw new UsageError(`${problem}: ${errorMessage(error)}`, option);
-      }
-    });
-  const parseOne = <T>(option: OptionName, parser: Parser<T>): T | undefined =>
-    parseEach(option, parser)[0];
-  const parsePaths = (option: OptionName): string | undefined =>
-    parseEach(option, nonEmpty).join(',') || undefined;
-  const faults = parseEach('faults', parseFaultTypes).flat();
-  return {
-    nameOf,
-    command: options.command,
-    filename: parsePaths('filename'),
-    sample: parsePaths('sample'),
-    kustomize: parseOne('kustomize', nonEmpty),
-    asPod: parseOne('asPod', parsePodSelection) ?? false,
-    fillVolume: parseEach('fillVolume', nonEmpty),
-    webhooks: parseOne('webhooks', boolean) ?? false,
-    scenario: parseOne('scenario', nonEmpty),
-    namespace: parseOne('namespace', nonEmpty) ?? 'default',
-    serviceAccount: parseOne('serviceAccount', parseServiceAccount),
-    faults: faults.length === 0 ? undefined : faults,
-    upgradeFrom: parseOne('upgradeFrom', nonEmpty),
-    replay: parseOne('replay', nonEmpty),
-    accept: parseEach('accept', parseAcceptRules).flat(),
-    ignore: parseEach('ignore', (text) => list(text).map(parseIgnoreRule)).flat(),
-    exec: parseEach('exec', parseExecRule),
-    optionalPermission: parseEach('optionalPermission', parsePermissions).flat(),
-    failOnWarning: parseOne('failOnWarning', boolean) ?? false,
-    failOnNote: parseOne('failOnNote', boolean) ?? false,
-    parallel: parseOne('parallel', integerIn(1, 64)),
-    timeBudgetMs: parseOne('timeBudget', durationIn(1, dayMs)),
-    timeoutMs: parseOne('timeout', durationIn(100, dayMs)),
-    quietPeriodMs: parseOne('quietPeriod', durationIn(100, 3600_000)) ?? 3000,
-    kubernetesVersion:
-      parseOne('kubernetesVersion', parseRelease) ?? releaseFromEnvironment(process.env),
-    simulatedNodes: parseOne('simulatedNodes', integerIn(1, 5000)) ?? 3,
-    podBehaviorFile: parseOne('podBehaviorFile', nonEmpty),
-  };
+  const parsed = parseOptions(optionTable, options, nameOf);
+  const { asPod = false, kubernetesVersion = releaseFromEnvironment(process.env) } = parsed;
+  const selection = selectFaults({ ...parsed, asPod });
+  return { ...parsed, nameOf, command: options.command, asPod, kubernetesVersion, selection };
 }
 
-const parsePodSelection = (text: string): boolean | string =>
-  text === 'true' || text === 'false' ? boolean(text) : nonEmpty(text);
-
-function parseFaultTypes(text: string): readonly FaultType[] {
-  const names = list(text).map(oneOf(...faultTypes, 'default', 'all'));
-  if (names.length === 0) throw new Error('name at least one fault');
-  const sets = { default: defaultFaultTypes, all: allFaultTypes };
-  return names.flatMap((name) => (name === 'default' || name === 'all' ? sets[name] : name));
+function parsePodSelection(text: string): boolean | string {
+  return text === 'true' || text === 'false' ? boolean(text) : nonEmpty(text);
 }
 
 function parsePermissions(text: string): readonly string[] {
@@ -201,7 +297,7 @@ function parsePermissions(text: string): readonly string[] {
 }
 
 /** Parses `NAME`, `NAMESPACE/NAME` or `NAMESPACE:NAME`. */
-function parseServiceAccount(text: string): ResolvedOptions['serviceAccount'] {
+function parseServiceAccount(text: string): { namespace: string | undefined; name: string } {
   const [, namespace, name] = /^(?:([^/:]+)[/:])?([^/:]+)$/.exec(text) ?? [];
   if (name === undefined) throw new Error('expected NAME or NAMESPACE/NAME');
   return { namespace, name };

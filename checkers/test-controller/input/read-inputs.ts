@@ -5,7 +5,8 @@
 import { availableParallelism } from 'node:os';
 import { quoteArgument } from '../../../cluster/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { allFaultTypes, defaultFaultTypes, type FaultType } from '../model/fault-types.js';
+import { allFaults } from '../faults/catalog.js';
+import { needsRecreation } from '../faults/selection.js';
 import type { Scenario } from '../model/scenario.js';
 import { hasPortPlaceholder, webhookPortPlaceholder } from '../run/placeholders.js';
 import { defaultTimeoutMs, type Inputs } from '../run/settings.js';
@@ -15,10 +16,6 @@ import { findSampleConflicts, readSample, type Sample } from './samples.js';
 import { loadSetup, requireProgram } from './setup.js';
 import { inShellWithArguments, needsShell } from './shell-commands.js';
 
-/**
- * A controller recovers from a stalled watch by renewing it, as client-go does within 10 minutes.
- */
-const defaultStallTimeoutMs = 11 * 60_000;
 const maxDefaultParallelism = 8;
 
 /** @throws UsageError for an invalid file, conflicting options, or a program that cannot be run. */
@@ -31,9 +28,10 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
   const { scenario, samples } = await readScenario(options, signal);
   if (options.fillVolume.length > 0 && options.asPod === false)
     throw new UsageError(`${nameOf('fillVolume')} needs ${nameOf('asPod')}`, 'fillVolume');
+  requireOptionsOfFaults(options);
   const upgradeFrom = readUpgradeCommand(options);
   const { manifests, pod, notes } = await loadSetup({
-    files: options.filename === undefined ? [] : splitPaths(options.filename),
+    files: pathsIn(options.filename),
     kustomization: options.kustomize,
     asPod: options.asPod,
     fillVolume: options.fillVolume,
@@ -59,11 +57,14 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
     kubernetesVersion: options.kubernetesVersion,
     simulatedNodes: options.simulatedNodes,
     podBehaviorFile: options.podBehaviorFile,
-    quietMs: options.quietPeriodMs,
-    timeoutMs: options.timeoutMs ?? defaultTimeoutMs,
-    stallTimeoutMs: options.timeoutMs ?? defaultStallTimeoutMs,
+    quietMs: options.quietPeriod,
+    timeoutMs: options.timeout ?? defaultTimeoutMs,
   };
 }
+
+/** Each value of an option may be a comma-separated list. */
+const pathsIn = (values: readonly string[]): string[] =>
+  values.length === 0 ? [] : splitPaths(values.join(','));
 
 /** The first exec rule that matches wins, so those of the options come first. */
 const withRulesOf = (options: ResolvedOptions, scenario: Scenario): Scenario => ({
@@ -77,25 +78,26 @@ async function readScenario(
   options: ResolvedOptions,
   signal: AbortSignal | undefined,
 ): Promise<{ scenario: Scenario; samples: Sample[] }> {
-  const { sample, scenario: path, nameOf } = options;
-  if (sample !== undefined && path !== undefined)
+  const { scenario: path, nameOf } = options;
+  const samplePaths = pathsIn(options.sample);
+  const hasSamples = samplePaths.length > 0;
+  if (hasSamples && path !== undefined)
     throw new UsageError(
       `${nameOf('sample')} and ${nameOf('scenario')} cannot be combined`,
       'sample',
     );
-  if (sample === undefined && path === undefined)
+  if (!hasSamples && path === undefined)
     throw new UsageError(
       `name the objects to test with: ${nameOf('sample')} FILE or ${nameOf('scenario')} FILE`,
       'sample',
     );
-  const samplePaths = sample === undefined ? [] : splitPaths(sample);
   const samples = await Promise.all(samplePaths.map((each) => readSample(each, signal)));
   let scenario = path === undefined ? scenarioFromSamples(samples) : await loadScenario(path);
   scenario = withRulesOf(options, scenario);
-  if (options.webhooks)
+  if (options.webhooks === true)
     scenario = { ...scenario, webhooks: scenario.webhooks ?? { port: undefined } };
   const nextStepNumber = scenario.steps.length;
-  if (sample !== undefined && needsRecreation(options, nextStepNumber))
+  if (hasSamples && needsRecreation(options.selection, nextStepNumber))
     scenario = withRecreation(scenario);
   return { scenario, samples };
 }
@@ -124,40 +126,19 @@ function chooseServiceAccount(
   throw new UsageError(`${setting} needs ${nameOf('serviceAccount')}`, 'serviceAccount');
 }
 
-export function selectFaults(options: ResolvedOptions): readonly FaultType[] {
-  const isPod = options.asPod !== false;
-  const faults = options.faults ?? (isPod ? allFaultTypes : defaultFaultTypes);
-  // `skipped-work` and `every-write` have no runs of their own, and only extend those of other
-  // faults. If nothing else is selected, they extend the default faults.
-  const hasOnlyExtensions = faults.every(
-    (type) => type === 'skipped-work' || type === 'every-write',
-  );
-  return [
-    ...faults,
-    ...(hasOnlyExtensions ? defaultFaultTypes : []),
-    ...(options.upgradeFrom === undefined ? [] : (['upgrade'] as const)),
-  ];
-}
-
-/**
- * Whether to append a step that creates the deleted samples again. It makes the runs longer, so it
- * is added only for the faults that need it, or if --replay asks for a run at that step.
- * @param stepNumber The number that the appended step would have.
- */
-function needsRecreation(options: ResolvedOptions, stepNumber: number): boolean {
-  // The ID of a run starts with its step and its fault, as in `3/stale-list`.
-  const [replayedStep, replayedType] = options.replay?.split('/') ?? [];
-  const types = [...selectFaults(options), replayedType];
-  const isNeeded = ['recreate', 'stale-view', 'skipped-step'].some((type) => types.includes(type));
-  return isNeeded || replayedStep === String(stepNumber);
+function requireOptionsOfFaults({
+  selection: { choices, available },
+  nameOf,
+}: ResolvedOptions): void {
+  const unavailable = allFaults.find((fault) => choices.has(fault) && !available.includes(fault));
+  if (unavailable?.selectedBy === undefined) return;
+  const { name, selectedBy } = unavailable;
+  throw new UsageError(`the fault ${name} needs ${nameOf(selectedBy)}`, selectedBy);
 }
 
 function readUpgradeCommand(options: ResolvedOptions): string[] | undefined {
   const text = options.upgradeFrom?.trim();
-  if (text === undefined) {
-    if (options.faults?.includes('upgrade') !== true) return undefined;
-    throw new UsageError(`the fault upgrade needs ${options.nameOf('upgradeFrom')}`, 'upgradeFrom');
-  }
+  if (text === undefined) return undefined;
   // The shell must pass arguments on, because --as-pod appends those of the container.
   if (needsShell(text)) return inShellWithArguments(text);
   const words = text.split(/ +/);

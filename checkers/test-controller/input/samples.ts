@@ -20,7 +20,7 @@ import { loadSources } from '../../../cluster/server/initial-objects/manifests.j
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { append } from '../../append.js';
 import { findKustomizationFile, renderKustomization } from '../../kustomize.js';
-import type { SweepNote } from '../model/acceptance.js';
+import type { SweepNote } from '../model/remark-types.js';
 
 export interface Sample {
   readonly path: string;

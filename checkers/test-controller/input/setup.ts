@@ -13,7 +13,7 @@ import { UsageError } from '../../../runtime/flag-parser.js';
 import { findProgram, isWindows } from '../../../runtime/programs.js';
 import { findKustomization, renderKustomization } from '../../kustomize.js';
 import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
-import type { SweepNote } from '../model/acceptance.js';
+import type { SweepNote } from '../model/remark-types.js';
 import { inNamespace } from '../model/scenario.js';
 import { clientConfigsOf, serviceOf } from '../model/webhooks.js';
 import { isEmulatedKind } from '../pod/certificates.js';

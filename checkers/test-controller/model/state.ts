@@ -76,8 +76,12 @@ export const countCreated = ({ histories }: ObjectGroup): number =>
 export type Fields = ReadonlyMap<FieldPath, readonly string[]>;
 
 /** Returns undefined if the field is unset. */
-export const valueIn = (state: State | undefined, { object, field }: Subject): string | undefined =>
+const valueIn = (state: State | undefined, { object, field }: Subject): string | undefined =>
   field && valueAt(groupOf(state, object).fields(), field);
 
 export const valueAt = (fields: Fields, path: FieldPath): string | undefined =>
   fields.get(path)?.join(', ');
+
+/** Whether the field has the same value in both states. This is true for a subject without a field. */
+export const hasSameValue = (subject: Subject, a?: State, b?: State): boolean =>
+  valueIn(a, subject) === valueIn(b, subject);

@@ -4,7 +4,7 @@
 // and deleting a sample: first without a fault (the clean runs), and then once for each fault. A
 // finding is a run whose result differs from that of the clean runs.
 import type { CheckerReport, FailOptions } from '../../report.js';
-import type { FaultType } from './fault-types.js';
+import type { FaultName } from './fault-name.js';
 
 /**
  * The controller's command, and one option for each flag of `frontdesk test-controller`. A duration
@@ -69,8 +69,6 @@ export interface TestControllerOptions extends FailOptions {
   /** Ends all runs. The call then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
-
-type FaultName = FaultType | 'default' | 'all';
 
 export type ControllerFindingType =
   | 'different-end-state'

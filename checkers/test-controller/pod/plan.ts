@@ -8,8 +8,8 @@ import { getObjects, getString } from '../../../apiserver/apimachinery/field-acc
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Objects } from '../../../apiserver/kinds/objects.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import type { SweepNote } from '../model/acceptance.js';
 import { OptionError } from '../model/errors.js';
+import type { SweepNote } from '../model/remark-types.js';
 import { clientConfigsOf } from '../model/webhooks.js';
 import { findCertificateLimits } from './certificates.js';
 import { findInitHints, findLimits } from './limits.js';

@@ -10,10 +10,11 @@ import { canSeeBusyProcesses } from '../../command.js';
 import { pluralize, type Coverage } from '../../report.js';
 import type { Baseline } from '../compare/baseline.js';
 import { findMasked } from '../compare/compare.js';
-import type { PlannedRun } from '../faults/planned-run.js';
+import { choicesAddedBy } from '../faults/catalog.js';
+import type { PlannedRun } from '../faults/fault.js';
+import type { FaultSelection } from '../faults/selection.js';
 import { findWrites } from '../faults/write-points.js';
 import type { Subject } from '../model/difference.js';
-import { additionalFaultTypes, defaultFaultTypes, type FaultType } from '../model/fault-types.js';
 import { isServerTime, isWholeItems, wholeObject, type FieldPath } from '../model/field-path.js';
 import { maskDescriptions, masks } from '../model/masks.js';
 import type { ObjectKey } from '../model/object-key.js';
@@ -27,8 +28,7 @@ export interface CoverageInput {
   readonly scenario: Scenario;
   /** Each planned fault with its result. */
   readonly runs: ReadonlyMap<PlannedRun, SweepRun>;
-  /** The selected faults, or undefined for a replay. */
-  readonly faults: readonly FaultType[] | undefined;
+  readonly selection: FaultSelection;
   /** The objects and fields in which a run with a fault has differed from the baseline. */
   readonly differing: readonly Subject[];
 }
@@ -43,13 +43,13 @@ const lineFor = (items: readonly string[], format: (list: string) => string): st
   items.length === 0 ? [] : [format(joinUnique(items))];
 
 export function describeCoverage(input: CoverageInput): Coverage {
-  const { baseline, scenario, runs, faults, differing } = input;
+  const { baseline, scenario, runs, selection, differing } = input;
   const { steps, ignore, unlistedFiles = [] } = scenario;
   return {
     checked: describeChecked(runs),
     notChecked: [
       ...lineFor(unlistedFiles, (it) => `${it}, which the samples' kustomization does not list`),
-      ...(faults === undefined ? [] : describeUnselected(faults)),
+      ...(selection.replay === undefined ? describeUnselected(selection) : []),
       ...describeUndecided(runs),
       'the status that built-in controllers write, leader election records, and the order of most lists',
       ...describeUntestedWrites(baseline, steps),
@@ -63,20 +63,23 @@ export function describeCoverage(input: CoverageInput): Coverage {
 
 /** Lists the faults of the runs that passed or failed, which a run does only if its fault fired. */
 function describeChecked(runs: CoverageInput['runs']): string[] {
-  const typesByPlace = new Map<string, string[]>();
-  for (const [{ step, write, type }, { result }] of runs) {
-    const place = write === undefined ? describeStep(step) : `${write} in step ${step.number}`;
-    if (result === 'passed' || result === 'failed') append(typesByPlace, place, type);
+  const faultsByPlace = new Map<string, string[]>();
+  for (const [{ step, write, fault }, { result }] of runs) {
+    const place =
+      write === undefined ? describeStep(step) : `${write.label} in step ${step.number}`;
+    if (result === 'passed' || result === 'failed') append(faultsByPlace, place, fault.name);
   }
-  return [...typesByPlace].map(([place, types]) => `${place}: ${joinUnique(types)}`);
+  return [...faultsByPlace].map(([place, names]) => `${place}: ${joinUnique(names)}`);
 }
 
-function describeUnselected(faults: readonly FaultType[]): string[] {
-  const isOmitted = (type: FaultType): boolean => !faults.includes(type);
-  return [
-    ...lineFor(defaultFaultTypes.filter(isOmitted), (it) => `${it}, which --faults default adds`),
-    ...lineFor(additionalFaultTypes.filter(isOmitted), (it) => `${it}, which --faults all adds`),
-  ];
+function describeUnselected({ choices }: FaultSelection): string[] {
+  return (['default', 'all'] as const).flatMap((set) => {
+    const omitted = choicesAddedBy(set).filter((choice) => !choices.has(choice));
+    return lineFor(
+      omitted.map(({ name }) => name),
+      (it) => `${it}, which --faults ${set} adds`,
+    );
+  });
 }
 
 /**
@@ -84,15 +87,16 @@ function describeUnselected(faults: readonly FaultType[]): string[] {
  * tested (`sampledOut`) is left out, because the report has a note for it.
  */
 function describeUndecided(runs: CoverageInput['runs']): string[] {
-  const typesByReason = new Map<string, string[]>();
-  for (const [{ type }, { result, reason, sampledOut }] of runs) {
-    if (result === 'not-applicable') append(typesByReason, reason, type);
-    if (result === 'inconclusive') append(typesByReason, 'no attempt was conclusive', type);
-    if (result === 'not-run' && !sampledOut) append(typesByReason, 'the sweep ended early', type);
+  const faultsByReason = new Map<string, string[]>();
+  for (const [{ fault }, { result, reason, sampledOut }] of runs) {
+    if (result === 'not-applicable') append(faultsByReason, reason, fault.name);
+    if (result === 'inconclusive') append(faultsByReason, 'no attempt was conclusive', fault.name);
+    if (result === 'not-run' && !sampledOut)
+      append(faultsByReason, 'the sweep ended early', fault.name);
   }
-  return [...typesByReason].map(
-    ([reason, types]) =>
-      `${joinUnique(types)} (${pluralize(types.length, 'run')}), because ${reason}`,
+  return [...faultsByReason].map(
+    ([reason, names]) =>
+      `${joinUnique(names)} (${pluralize(names.length, 'run')}), because ${reason}`,
   );
 }
 

@@ -1,7 +1,6 @@
 // Decides which findings of test-controller probably show the same bug, so that a report prints it
 // once. For example, a controller that generates a password again after a crash does so after a
 // lost response too, and both findings name the same field of the same Secret.
-import type { RunType } from '../model/fault-types.js';
 import type { FieldPath } from '../model/field-path.js';
 import type { ControllerFindingType } from '../model/types.js';
 
@@ -13,7 +12,7 @@ export interface Symptom {
   readonly type: ControllerFindingType;
   /** The objects and fields that differ from the runs without a fault. */
   readonly subjects: readonly Damage[];
-  readonly fault: RunType | undefined;
+  readonly fault: string | undefined;
   /** For a fault at a write, its label, such as `create Secret default/db`. */
   readonly write: string | undefined;
 }

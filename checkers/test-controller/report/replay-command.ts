@@ -2,8 +2,8 @@
 // each finding. It is the user's own command with `--replay ID` added, such as `--replay
 // 2/restart`. It keeps the user's spelling of each argument, so that the user recognizes it.
 import { quoteArgument } from '../../../cluster/terminal-shell.js';
-import { flagOf } from '../../option-table.js';
-import { flagOptions, isSwitch, textsOf, type ResolvedOptions } from '../input/options.js';
+import { flagOf, textsOf, type Option } from '../../option-table.js';
+import { isSwitch, optionTable, type ResolvedOptions } from '../input/options.js';
 import type { TestControllerOptions } from '../model/types.js';
 
 export interface Invocation {
@@ -12,12 +12,16 @@ export interface Invocation {
   readonly args: readonly string[];
 }
 
+const optionsWithFlag = Object.entries<Option>(optionTable).filter(
+  ([, { flag }]) => flag !== undefined,
+);
+
 /** Returns the arguments that mean the same as the options of `testController()`. */
 export function toArguments(options: TestControllerOptions): string[] {
-  return flagOptions.flatMap((option) =>
-    textsOf(options, option).flatMap((text) => {
-      if (isSwitch(option) && text === 'false') return [];
-      if (isSwitch(option) && text === 'true') return [flagOf(option)];
+  return optionsWithFlag.flatMap(([option, row]) =>
+    textsOf(row, Reflect.get(options, option)).flatMap((text) => {
+      if (isSwitch(row) && text === 'false') return [];
+      if (isSwitch(row) && text === 'true') return [flagOf(option)];
       return [`${flagOf(option)}=${text}`];
     }),
   );
@@ -30,7 +34,9 @@ interface Argument {
 }
 
 /** The flags that need no value. */
-const switches = flagOptions.filter(isSwitch).map(flagOf);
+const switches = optionsWithFlag
+  .filter(([, row]) => isSwitch(row))
+  .map(([option]) => flagOf(option));
 
 /** Groups the words by flag, and turns `--flag=value` into two words, which need less quoting. */
 function groupArguments(args: readonly string[]): Argument[] {
@@ -62,9 +68,9 @@ const droppedFlags = ['--faults', '--replay', '--time-budget', '--output', '-o',
  * whether `skipped-work` is on, which is an extra check in every run. `--faults all` turns it on, and
  * `--faults default` does not.
  */
-function faultArguments({ faults, asPod }: ResolvedOptions): string[] {
-  if (faults === undefined) return [];
-  if (faults.includes('skipped-work')) return ['--faults', 'all'];
+function faultArguments({ faults, selection, asPod }: ResolvedOptions): string[] {
+  if (faults.length === 0) return [];
+  if (selection.checksSkippedWork) return ['--faults', 'all'];
   // Without the flag, --as-pod would select all faults.
   return asPod === false ? [] : ['--faults', 'default'];
 }

@@ -1,37 +1,42 @@
-// Collects what all runs of test-controller have shown, for its report. A finding fails the test,
-// and comes with the command that replays its run. Warnings and notes (together, "remarks") fail it
-// only with --fail-on-warning or --fail-on-note, and are marked as `ignored` if --accept covers
-// them. The `assumption` of a note is its type, such as `scheduled-work`.
+// Collects what all runs have shown, for the report. A warning or a note is marked as `ignored` if
+// --accept covers it.
 import { causesFailure, type FailOptions, type Note } from '../../report.js';
-import type { PlannedRun } from '../faults/planned-run.js';
-import { isAccepted, type AcceptRule, type SweepNote } from '../model/acceptance.js';
+import type { PlannedRun } from '../faults/fault.js';
+import { isAccepted, type AcceptRule } from '../model/acceptance.js';
+import type { Subject } from '../model/difference.js';
+import type { SweepNote } from '../model/remark-types.js';
 import { describeStep } from '../model/scenario.js';
-import type { ControllerFinding, ControllerWarning } from '../model/types.js';
+import type { ControllerFinding, ControllerWarning, SweepRun } from '../model/types.js';
 import type { Exit } from '../run/controller-process.js';
 import { findLastError } from '../run/evidence.js';
 import { cleanRunId } from '../run/settings.js';
+import type { ExcusedDifference } from '../verdict/assumptions.js';
+import { resultIfOmitted, type RunResult } from '../verdict/confirmation.js';
+import { hasTimedOut } from '../verdict/deviation.js';
 import { groupByBug, type Symptom } from './finding-groups.js';
 
-export const describeFault = ({ description, step }: PlannedRun): string =>
+const describeFault = ({ description, step }: PlannedRun): string =>
   `${description}, in ${describeStep(step)}`;
 
-/** A finding, before it is tied to its run. */
-export interface Failure extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
-  /** Whether a shortened --timeout ran out, so that the controller may only be waiting to retry. */
-  readonly mayBeWaiting?: boolean;
-  /** The objects and fields that differ, without their values. */
+/** What a finding says, apart from its run. */
+interface FindingContent extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
   readonly subjects: Symptom['subjects'];
 }
 
 export interface ResultOptions extends FailOptions {
   readonly accept: readonly AcceptRule[];
+  /** Whether --timeout is below its default, so that a correct controller may not have retried yet. */
+  readonly hasShortTimeout: boolean;
   /** Returns the shell command that repeats one run. */
   readonly replayCommand: (id: string, usesDefaultTimeout?: boolean) => string;
 }
 
 export class Results {
+  /** The objects and fields in which some attempt has differed from the clean runs. */
+  readonly differing: Subject[] = [];
   readonly #options: ResultOptions;
-  readonly #failures: { run: string; failure: Failure }[] = [];
+  readonly #findings: { run: string; content: FindingContent }[] = [];
+  readonly #runs = new Map<string, Omit<RunResult, 'deviation'> & { durationMs: number }>();
   /** Warnings and notes are keyed by their message, because many runs can have the same one. */
   readonly #warnings = new Map<string, ControllerWarning>();
   readonly #notes = new Map<string, Note>();
@@ -63,8 +68,34 @@ export class Results {
     );
   }
 
-  addFailure(run: string, failure: Failure): void {
-    this.#failures.push({ run, failure });
+  addFinding(run: string, content: FindingContent): void {
+    this.#findings.push({ run, content });
+  }
+
+  /** @param durationMs The time from the run's first attempt until its result. */
+  addRunResult(id: string, { deviation, ...result }: RunResult, durationMs: number): void {
+    this.#runs.set(id, { ...result, durationMs });
+    if (deviation === undefined) return;
+    const { type, summary, subjects, differences, faultDetails, requests, log } = deviation;
+    if (type === 'warning') {
+      this.addRemarks(id, deviation.warnings);
+      return;
+    }
+    // A controller that is `never-at-rest` is still active, so it is not waiting.
+    const mayBeWaiting =
+      this.#options.hasShortTimeout && hasTimedOut(deviation) && type !== 'never-at-rest';
+    const content = { type, summary, subjects, differences, faultDetails, requests, log };
+    this.addFinding(
+      id,
+      mayBeWaiting ? { ...content, hint: this.#adviseDefaultTimeout(id) } : content,
+    );
+  }
+
+  addRemarks(id: string, differences: readonly ExcusedDifference[]): void {
+    for (const { severity, assumption, remark: message } of differences) {
+      if (severity === 'warning') this.addWarning({ type: assumption, message }, id);
+      else this.#addNote({ assumption, message });
+    }
   }
 
   addWarning({ type, message, lastError }: Omit<ControllerWarning, 'runs'>, id = cleanRunId): void {
@@ -104,6 +135,10 @@ export class Results {
   };
 
   addNote(note: SweepNote): void {
+    this.#addNote(note);
+  }
+
+  #addNote(note: Note): void {
     this.#notes.set(note.message, {
       ...note,
       ...this.#ignoredIfAccepted(note.assumption, note.message),
@@ -122,22 +157,21 @@ export class Results {
   findings(plan: readonly PlannedRun[]): ControllerFinding[] {
     // A clean run is not in the plan, so its rank is -1.
     const rankOf = (run: string): number => plan.findIndex(({ id }) => id === run);
-    const sorted = this.#failures
+    const sorted = this.#findings
       .toSorted((a, b) => rankOf(a.run) - rankOf(b.run))
-      .map(({ run, failure }) => ({ planned: plan[rankOf(run)], failure }));
-    // Failures that seem to come from the same bug get the same number.
+      .map(({ run, content }) => ({ planned: plan[rankOf(run)], content }));
+    // Findings that seem to come from the same bug get the same number.
     const groupNumbers = groupByBug(
-      sorted.map(({ planned, failure: { type, subjects } }) => ({
+      sorted.map(({ planned, content: { type, subjects } }) => ({
         type,
         subjects,
-        fault: planned?.type,
-        write: planned?.write,
+        fault: planned?.fault.name,
+        write: planned?.write?.label,
       })),
     );
-    return sorted.map(({ planned, failure }, index) => {
-      const { type, summary, faultDetails = [], differences, requests, log } = failure;
+    return sorted.map(({ planned, content }, index) => {
+      const { type, summary, faultDetails = [], differences, requests, log, hint } = content;
       const run = planned?.id ?? cleanRunId;
-      const hint = failure.mayBeWaiting === true ? this.#adviseDefaultTimeout(run) : failure.hint;
       return {
         type,
         summary,
@@ -152,6 +186,20 @@ export class Results {
         group: groupNumbers[index] ?? 0,
       };
     });
+  }
+
+  describeRun(planned: PlannedRun): SweepRun {
+    const { id } = planned;
+    const result = this.#runs.get(id) ?? {
+      ...(resultIfOmitted(planned) ?? { result: 'not-run' }),
+      durationMs: 0,
+    };
+    return {
+      id,
+      fault: describeFault(planned),
+      ...result,
+      replay: this.#options.replayCommand(id),
+    };
   }
 
   #adviseDefaultTimeout(id: string): string {

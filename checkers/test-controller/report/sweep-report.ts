@@ -2,15 +2,17 @@
 // notes that concern no single run, and decides whether the test has passed, has failed, or is
 // inconclusive. "Clean runs" are those without a fault, with which all others were compared.
 import { pluralize, type Coverage } from '../../report.js';
-import type { Baseline } from '../compare/baseline.js';
 import { findLeftovers, findUnwrittenKinds } from '../clean-runs/clean-remarks.js';
+import { findStuckSteps } from '../clean-runs/stuck-steps.js';
+import type { Baseline } from '../compare/baseline.js';
+import type { PlannedRun } from '../faults/fault.js';
+import type { SweepDiagnosis, SweepRun, TestControllerReport } from '../model/types.js';
+import type { Inputs } from '../run/settings.js';
 import { describeCoverage, type CoverageInput } from './coverage.js';
 import type { Results } from './results.js';
-import type { Inputs } from '../run/settings.js';
-import { findStuckSteps } from '../clean-runs/stuck-steps.js';
-import type { SweepDiagnosis, SweepRun, TestControllerReport } from '../model/types.js';
 
-interface ReportInput extends Omit<CoverageInput, 'baseline'> {
+interface ReportInput extends Pick<CoverageInput, 'scenario' | 'selection'> {
+  readonly plan: readonly PlannedRun[];
   /** The results of the clean runs. Undefined if the sweep ended before they were finished. */
   readonly baseline: Baseline | undefined;
   /**
@@ -30,12 +32,18 @@ const noCoverage = (): Coverage => ({ checked: [], notChecked: [] });
 
 /** @param results The findings, warnings and notes of the runs. This function adds to them. */
 export function assembleReport(results: Results, input: ReportInput): UntimedReport {
-  const { baseline, areCleanRunsUnfit, diagnosis, scenario, setupNotes = [] } = input;
-  // `input.runs` maps each planned run to its result.
-  const plannedRuns = [...input.runs.keys()];
-  const runs = [...input.runs.values()];
+  const {
+    baseline,
+    areCleanRunsUnfit,
+    diagnosis,
+    scenario,
+    selection,
+    plan,
+    setupNotes = [],
+  } = input;
+  const runsByPlan = new Map(plan.map((planned) => [planned, results.describeRun(planned)]));
+  const runs = [...runsByPlan.values()];
 
-  // A step is "stuck" if the controller fails in it even without a fault.
   const stuckSteps = baseline ? findStuckSteps(baseline, scenario.steps) : [];
   for (const { note } of stuckSteps) results.addNote(note);
   for (const note of setupNotes) results.addNote(note);
@@ -45,7 +53,7 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
     addSamplingNote(results, runs);
   }
 
-  const findings = areCleanRunsUnfit ? [] : results.findings(plannedRuns);
+  const findings = areCleanRunsUnfit ? [] : results.findings(plan);
   const hasCoverage = baseline !== undefined && !areCleanRunsUnfit;
   return {
     result: decideResult({ findings, diagnosis, runs }, results),
@@ -54,7 +62,15 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
     findings,
     warnings: results.warnings,
     notes: results.notes,
-    coverage: hasCoverage ? describeCoverage({ ...input, baseline }) : noCoverage(),
+    coverage: hasCoverage
+      ? describeCoverage({
+          baseline,
+          scenario,
+          selection,
+          runs: runsByPlan,
+          differing: results.differing,
+        })
+      : noCoverage(),
     unusedPermissions: input.unusedPermissions,
     runs,
   };

@@ -2,19 +2,19 @@
 // `judgeDenial` decides whether a denied request shows that a permission such as `list namespaces`
 // is missing. `PermissionUse` finds the permissions that are granted but never used.
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { PolicyRule } from '../../../apiserver/auth/authorization/authorizer.js';
-import { readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { matchesPattern } from '../../../runtime/wildcard.js';
-import { resourceNameOf } from '../model/request-records.js';
-import type { ServiceAccountRef } from './settings.js';
+import type { PolicyRule } from '../../../apiserver/auth/authorization/authorizer.js';
 import {
   deniedPermissionOf,
   formatPermission,
   formatResource,
 } from '../../../apiserver/auth/authorization/denial.js';
+import { readRules } from '../../../apiserver/auth/authorization/rbac/policy-rule.js';
+import { matchesPattern } from '../../../runtime/wildcard.js';
 import type { ClusterRecorder } from '../../recorder.js';
-import type { SweepNote } from '../model/acceptance.js';
+import type { SweepNote } from '../model/remark-types.js';
+import { resourceNameOf } from '../model/request-records.js';
+import type { ServiceAccountRef } from './settings.js';
 
 interface Binding {
   readonly subjects?: readonly { kind: string; name: string; namespace?: string }[];

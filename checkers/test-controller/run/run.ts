@@ -5,7 +5,10 @@
 // Each tick sleeps briefly and updates two clocks. `idleMs` counts the time in which the controller
 // and the cluster could act but do not, and `quietForMs` the part of it since the last activity.
 // Timeouts use these, so that a slow machine does not change a result; see idle-time.ts.
-import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
+import type {
+  FaultHandle,
+  RequestRecord,
+} from '../../../apiserver/apimachinery/test-control-types.js';
 import { isRejected } from '../../../cluster/test-controls/match.js';
 import { sleep } from '../../../runtime/clock.js';
 import { InconclusiveError } from '../model/errors.js';
@@ -69,17 +72,6 @@ export class Run {
   /** The moments around the action of each step that has been performed. */
   readonly actions = new Map<Step, Record<ActionEdge, Moment>>();
 
-  // The code of a fault sets the following four fields.
-
-  /** For the fault `crash`, the rule that holds the response while the controller is killed. */
-  crashRuleId: number | undefined;
-  /** For the fault `upgrade`, whether a start runs the old version (--upgrade-from). */
-  usesPreviousVersion = false;
-  /** The ID of the old version's last request, or 0 if there has been no upgrade. */
-  lastIdBeforeUpgrade = 0;
-  /** Is called at each tick, so that a fault can act at a certain moment. */
-  onTick: (() => Promise<void>) | undefined;
-
   // `RunPool` sets the following two.
 
   /** If true, the cluster outlives the run, and the caller must close its environment. */
@@ -87,6 +79,11 @@ export class Run {
   /** Is called at each tick in which the run is only waiting, so that another run can start. */
   onWaiting: (() => void) | undefined;
 
+  #crashRuleId: number | undefined;
+  #usesPreviousVersion = false;
+  /** The ID of the old version's last request, or 0 if there has been no upgrade. */
+  #lastIdBeforeUpgrade = 0;
+  #onTick: (() => Promise<void>) | undefined;
   #time = noIdleTime;
   /** A tick compares these with the current values, to see whether anything has happened. */
   #atLastTick = { activity: '', requestCount: 0 };
@@ -113,7 +110,8 @@ export class Run {
     this.tracker = new RequestTracker(environment);
     this.controller = new ControllerProcess({
       clock: settings.clock,
-      command: () => (this.usesPreviousVersion ? environment.previousCommand : environment.command),
+      command: () =>
+        this.#usesPreviousVersion ? environment.previousCommand : environment.command,
       env: environment.controllerEnv,
       prepare: () => this.#prepareStart(),
     });
@@ -191,7 +189,7 @@ export class Run {
     await sleep(clock, nextTickMs(this.#time));
     signal.throwIfAborted();
     this.#throwIfOverloaded();
-    await this.onTick?.();
+    await this.#onTick?.();
     await this.controller.restartIfDue();
 
     const hadSpareTime = performance.eventLoopUtilization(loopAtStart).idle > 0;
@@ -296,6 +294,38 @@ export class Run {
   async restart(): Promise<void> {
     await this.controller.kill();
     await this.controller.start();
+  }
+
+  /** Restarts the controller while the rule holds a response. The evidence marks that request. */
+  crashAt(rule: FaultHandle): Promise<void> {
+    this.#crashRuleId = rule.id;
+    return this.restart();
+  }
+
+  get crashRuleId(): number | undefined {
+    return this.#crashRuleId;
+  }
+
+  /** Makes each start run the command of --upgrade-from, until `upgrade` is called. */
+  startWithPreviousVersion(): void {
+    this.#usesPreviousVersion = true;
+  }
+
+  async upgrade(): Promise<void> {
+    await this.controller.kill();
+    this.#usesPreviousVersion = false;
+    this.#lastIdBeforeUpgrade = this.tracker.lastId;
+    await this.controller.start();
+  }
+
+  /** Returns all requests of the controller, apart from those of its previous version. */
+  requestsOfCurrentVersion(): RequestRecord[] {
+    return this.#usesPreviousVersion ? [] : this.tracker.all(this.#lastIdBeforeUpgrade);
+  }
+
+  /** Sets the function that each tick calls, so that a fault can act at a certain moment. */
+  onEachTick(onTick: () => Promise<void>): void {
+    this.#onTick = onTick;
   }
 
   async #prepareStart(): Promise<void> {

@@ -1,7 +1,7 @@
 // The settings that all runs of a sweep share.
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { Clock } from '../../../runtime/clock.js';
-import type { SweepNote } from '../model/acceptance.js';
+import type { SweepNote } from '../model/remark-types.js';
 import type { Scenario } from '../model/scenario.js';
 import type { PodPlan } from '../pod/plan.js';
 
@@ -15,7 +15,7 @@ export interface ServiceAccountRef {
   readonly name: string;
 }
 
-/** The user's options and files. The clean runs depend on nothing else. */
+/** The user's options and files. */
 export interface Inputs {
   /** The controller's command, with its placeholders. */
   readonly command: readonly string[];
@@ -37,8 +37,6 @@ export interface Inputs {
   readonly quietMs: number;
   /** The idle time that the controller has to finish a step. */
   readonly timeoutMs: number;
-  /** Replaces `timeoutMs` for the fault `watch-stall`, from which recovery can take minutes. */
-  readonly stallTimeoutMs: number;
 }
 
 export interface Settings extends Inputs {

@@ -24,7 +24,6 @@ async function measureOverheadMs(directory: string, count: number): Promise<numb
     podBehaviorFile: undefined,
     quietMs: 0,
     timeoutMs: 60_000,
-    stallTimeoutMs: 0,
     clock: systemClock,
     directory,
     signal: new AbortController().signal,

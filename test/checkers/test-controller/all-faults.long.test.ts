@@ -1,7 +1,7 @@
 // The faults and checks that --faults all adds, and what the report says about a sweep.
 import { describe, expect, it } from '@jest/globals';
 import { testController } from '../../../checkers/index.js';
-import { additionalFaultTypes } from '../../../checkers/test-controller/model/fault-types.js';
+import { choicesAddedBy } from '../../../checkers/test-controller/faults/catalog.js';
 import { inputs, startSweep, sweepReport } from './sweep.js';
 
 const timeoutMs = 600_000;
@@ -20,7 +20,7 @@ describe('test-controller --faults all', () => {
   it.concurrent(
     'has no finding and no warning for a correct controller',
     async () => {
-      const faults = ['crash', ...additionalFaultTypes];
+      const faults = ['crash', ...choicesAddedBy('all').map(({ name }) => name)];
       const args = [...quick, '--timeout=10s', `--faults=${faults}`, fromOld, '--fail-on-warning'];
       const report = await sweepReport([...args, ...growing, ...servers()]);
       expect(report).toMatchObject({ code: 0, findings: [], warnings: [] });

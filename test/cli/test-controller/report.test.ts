@@ -1,8 +1,6 @@
 import { expect, it } from '@jest/globals';
-import {
-  isAccepted,
-  parseAcceptRules,
-} from '../../../checkers/test-controller/model/acceptance.js';
+import { parseAcceptRules } from '../../../checkers/test-controller/input/accept-rules.js';
+import { isAccepted } from '../../../checkers/test-controller/model/acceptance.js';
 import { formatReplayCommand } from '../../../checkers/test-controller/report/replay-command.js';
 import { Results } from '../../../checkers/test-controller/report/results.js';
 import { formatters, reportWithoutRuns } from '../../../cli/test-controller/report.js';
@@ -12,15 +10,17 @@ const textOf = (fields) => formatters.text({ ...reportWithoutRuns(''), ...fields
 it.each([[['--timeout', '1s']], [['--timeout=1s']]])(
   'the replay keeps %j, and the hint has the command without it',
   (args) => {
-    const invocation = { options: { command: ['manager'] }, args: [...args, '-f', 'crd.yaml'] };
-    const results = new Results({ replayCommand: formatReplayCommand.bind(undefined, invocation) });
-    results.addFailure('clean', {
-      subjects: [],
-      differences: [],
-      requests: [],
-      log: [],
-      mayBeWaiting: true,
+    const invocation = {
+      options: { command: ['manager'], faults: [] },
+      args: [...args, '-f', 'crd.yaml'],
+    };
+    const results = new Results({
+      hasShortTimeout: true,
+      replayCommand: formatReplayCommand.bind(undefined, invocation),
     });
+    const observation = { phase: 'timed-out', errors: [] };
+    const deviation = { type: 'no-recovery', observation, subjects: [] };
+    results.addRunResult('clean', { result: 'failed', deviation }, 0);
     const [{ replay, hint }] = results.findings([]);
     expect(replay).toBe(
       'frontdesk test-controller --timeout 1s -f crd.yaml --replay clean -- manager',

@@ -235,7 +235,13 @@ describe('the normalization of values', () => {
     ]);
     const scenario = { steps, ignore: [{ kind: 'Pod', field: 'spec' }] };
     const linesWith = (differing) =>
-      describeCoverage({ baseline, scenario, runs: new Map(), differing }).notChecked.slice(2);
+      describeCoverage({
+        selection: { replay: 'clean' },
+        baseline,
+        scenario,
+        runs: new Map(),
+        differing,
+      }).notChecked.slice(2);
     expect(linesWith([])).toEqual([
       'masked in Widget default/w, as the clean runs differ: status.id',
       'what is ignored on request: Pod:spec',

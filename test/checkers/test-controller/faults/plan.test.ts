@@ -1,5 +1,10 @@
 import { expect, it } from '@jest/globals';
 import { Baseline } from '../../../../checkers/test-controller/compare/baseline.js';
+import { allFaults } from '../../../../checkers/test-controller/faults/catalog.js';
+import {
+  staleList,
+  staleView,
+} from '../../../../checkers/test-controller/faults/catalog/stale-data.js';
 import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
 import { object, snapshotOf } from '../snapshots.js';
 
@@ -35,15 +40,12 @@ it.each([
     };
     const steps = ['start', 'apply'].map((type, number) => ({ number, action: { type } }));
     const baseline = new Baseline([[checkpoint, checkpoint]], { ignore: [], steps: [] });
-    const runs = planRuns(baseline, steps).filter(
-      (run) => run.type.startsWith('stale') && !run.notApplicable,
+    const runs = planRuns(baseline, steps, [staleList, staleView]).filter(
+      (run) => !run.notApplicable,
     );
     expect(
       Object.fromEntries(
-        runs.map(({ id, staleView: { matches, edge, step } }) => [
-          id,
-          [matches, edge, step.number],
-        ]),
+        runs.map(({ id, params: { matches, edge, step } }) => [id, [matches, edge, step.number]]),
       ),
     ).toStrictEqual(expected);
   },
@@ -60,6 +62,6 @@ it.each([
   };
   const steps = ['start', type, 'apply'].map((type, number) => ({ number, action: { type } }));
   const baseline = new Baseline([steps.map(() => checkpoint)], { ignore: [], steps: [] });
-  const run = planRuns(baseline, steps).find(({ id }) => id === '1/skipped-step');
-  expect(run.details).toEqual(details);
+  const run = planRuns(baseline, steps, allFaults).find(({ id }) => id === '1/skipped-step');
+  expect(run.faultDetails).toEqual(details);
 });

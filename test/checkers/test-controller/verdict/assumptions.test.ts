@@ -1,10 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
-import { classify } from '../../../../checkers/test-controller/verdict/assumptions.js';
 import { findUnwrittenKinds } from '../../../../checkers/test-controller/clean-runs/clean-remarks.js';
-import { writesBetween } from '../../../../checkers/test-controller/compare/compare-work.js';
-import { compare } from '../../../../checkers/test-controller/compare/compare.js';
-import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
 import { findStuckSteps } from '../../../../checkers/test-controller/clean-runs/stuck-steps.js';
+import {
+  compareWork,
+  writesBetween,
+} from '../../../../checkers/test-controller/compare/compare-work.js';
+import { compare } from '../../../../checkers/test-controller/compare/compare.js';
+import { allFaults } from '../../../../checkers/test-controller/faults/catalog.js';
+import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.js';
+import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
+import { allAssumptions, rate } from '../../../../checkers/test-controller/verdict/assumptions.js';
 import { baselineOf, object, snapshotOf } from '../snapshots.js';
 
 const widget = (fields, metadata = {}) => object('Widget', { name: 'w', ...metadata }, fields);
@@ -34,8 +39,8 @@ function judge({
   clean,
   actual,
   before,
-  fault = 'crash',
   span,
+  fault = span ? 'overlap' : 'crash',
   hidesUpdate,
   periodic = [],
   varies,
@@ -43,20 +48,23 @@ function judge({
   const baseline = baselineOf(typeof clean === 'function' ? clean : () => clean);
   const [state, earlier] = [actual, before ?? []].map((it) => baseline.normalize(snapshotOf(it)));
   const writes = fault === 'restart' ? writesBetween(earlier, state) : [];
-  const { errors, warnings, notes } = classify([...writes, ...compare(baseline.states(0), state)], {
-    fault,
-    span,
-    hidesUpdate,
+  const circumstances = {
+    baseline: { periodicWrites: periodic, variesInSomeStep: () => varies === true },
     state,
     before: earlier,
-    periodicWrites: periodic,
-    variesInSomeStep: () => varies === true,
-  });
-  return [...errors.map(() => 'error'), ...[...warnings, ...notes].map(({ type }) => type)];
+    params: span ?? { hidesUpdate },
+  };
+  const applied = allFaults.find(({ name }) => name === fault);
+  const commands = compareWork(baseline.states(0), state).filter(({ object }) =>
+    object.includes('exec'),
+  );
+  return [...writes, ...compare(baseline.states(0), state), ...commands]
+    .map((difference) => rate(difference, applied, circumstances))
+    .map((rated) => rated.assumption ?? rated.severity);
 }
 
-// Each row has a case that the rule is for, and the change that makes it a mistake.
-it.each([
+// Each row has a case that the assumption is for, and the change that makes it a mistake.
+const cases = [
   [
     'empty-is-unset',
     { clean: spec({}), actual: spec({ list: [] }) },
@@ -164,7 +172,25 @@ it.each([
     { ...rollback, clean: [widget({})], actual: [widget({}, { annotations: { history: '1' } })] },
     { clean: spec({ size: 2 }), actual: spec({ size: 1 }) },
   ],
-])('%s covers its case, and not a nearby mistake (%#)', (name, accepted, mistake) => {
+  ['drift', { fault: 'drift', clean: [part()], actual: [] }, { fault: 'crash' }],
+  [
+    'fresh-creation',
+    { fault: 'fresh-creation', clean: spec({ a: 1 }), actual: spec({}) },
+    { fault: 'crash' },
+  ],
+  [
+    'other-command',
+    { clean: [], actual: [{ pod: 'db', command: 'repair' }] },
+    { clean: [{ pod: 'db', command: 'repair' }], actual: [] },
+  ],
+];
+
+it('each assumption has a case and a nearby mistake', () => {
+  const tested = new Set(cases.map(([name]) => name));
+  expect(tested).toEqual(new Set(allAssumptions.map(({ name }) => name)));
+});
+
+it.each(cases)('%s covers its case, and not a nearby mistake (%#)', (name, accepted, mistake) => {
   expect(judge(accepted)).toEqual([name]);
   expect(judge({ ...accepted, ...mistake })).toEqual(['error']);
 });
@@ -233,7 +259,7 @@ describe('the notes about the clean runs', () => {
     const baseline = baselineOf(() => names.map((name) => object('Secret', { name })), {
       requests,
     });
-    const crashes = planRuns(baseline, steps).filter(({ type }) => type === 'crash');
+    const crashes = planRuns(baseline, steps, [crash]);
     expect(crashes).toHaveLength(101);
     expect(crashes.filter(({ isSampledOut }) => !isSampledOut).map(({ id }) => id)).toEqual(
       ['copy-0', 'copy-50', 'copy-99', 'marker'].map(

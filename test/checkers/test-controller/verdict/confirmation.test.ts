@@ -1,46 +1,42 @@
 import { expect, it } from '@jest/globals';
-import { Confirmation } from '../../../../checkers/test-controller/verdict/confirmation.js';
-import {
-  NeverFiredError,
-  OptionalWriteError,
-} from '../../../../checkers/test-controller/faults/fault-context.js';
+import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.js';
 import { Slots } from '../../../../checkers/test-controller/run/slots.js';
+import { Confirmation } from '../../../../checkers/test-controller/verdict/confirmation.js';
 
+const duplicate = { type: 'surplus', object: 'Job default/backup-*' };
 function deviated(fields = {}) {
-  const differences = { summary: '', differences: [], subjects: [] };
-  const deviation = {
-    stepIndex: 1,
-    signature: 'a',
-    ...differences,
-    recheck: () => deviation,
-    ...fields,
+  const observation = {
+    phase: 'timed-out',
+    controller: 'ready',
+    errors: [duplicate],
+    warnings: [],
   };
+  const deviation = { stepIndex: 1, observation, differences: [], subjects: [], ...fields };
   return { type: 'deviated', deviation };
 }
 const passed = { type: 'passed' };
 const exited = { type: 'passed', exit: { description: 'exited with code 2' } };
-const scheduled = deviated({ scheduledObject: 'Job default/backup-*' });
-const notNeeded = { type: 'inconclusive', error: new OptionalWriteError() };
-const notSent = { type: 'inconclusive', error: new NeverFiredError() };
+const scheduled = deviated({
+  subjects: [duplicate],
+  stepResult: { state: { objects: new Map([[duplicate.object, { isScheduled: true }]]) } },
+});
+const notNeeded = { type: 'never-fired', isOptional: true };
+const notSent = { type: 'never-fired', isOptional: false };
 
 it.each([
   ['a pass', [passed], ['passed']],
-  ['a repeated deviation', [deviated(), deviated()], ['confirmed']],
+  ['a repeated deviation', [deviated(), deviated()], ['failed']],
   ['a single deviation', [deviated(), passed, passed, passed], ['inconclusive']],
-  [
-    'a deviation that the long run explains',
-    [deviated({ recheck: () => undefined }), passed],
-    ['passed'],
-  ],
+  ['a deviation that the long run explains', [deviated({ isExplained: true }), passed], ['passed']],
   ['a schedule that was due once', [scheduled, passed], ['passed']],
-  ['a duplicate with the time in its name', Array(4).fill(scheduled), ['confirmed']],
-  ['the same difference in two runs', Array(3).fill(deviated()), ['confirmed', 'confirmed']],
+  ['a duplicate with the time in its name', Array(4).fill(scheduled), ['failed']],
+  ['the same difference in two runs', Array(3).fill(deviated()), ['failed', 'failed']],
   ['an optional write that never comes', Array(4).fill(notNeeded), ['not-applicable']],
-  ['an optional write that comes later', [notNeeded, deviated(), deviated()], ['confirmed']],
+  ['an optional write that comes later', [notNeeded, deviated(), deviated()], ['failed']],
   ['a needed write that never comes', Array(4).fill(notSent), ['inconclusive']],
   ['a repeated exit', [exited, exited], ['passed'], [true]],
   ['a single exit', [exited, passed], ['passed'], [false]],
-  ['a deviation that a restart hid', [exited, deviated(), deviated()], ['confirmed']],
+  ['a deviation that a restart hid', [exited, deviated(), deviated()], ['failed']],
 ])('Confirmation judges %s with the fewest attempts', async (...row) => {
   const [, attempts, results, areExitsRepeated = []] = row;
   const exits = [];
@@ -50,13 +46,14 @@ it.each([
     attempt: async () => remaining.shift(),
     startLongRun: ignore,
     addLongRun: ignore,
+    recheck: (deviation) => (deviation.isExplained ? undefined : deviation),
     onScheduledWork: ignore,
     onExit: (_planned, _exit, isRepeated) => exits.push(isRepeated),
     onProgress: ignore,
     startsEarly: false,
   });
   for (const result of results)
-    expect(await confirmation.judge({ type: 'crash' }, 1000)).toMatchObject({ result });
+    expect(await confirmation.judge({ fault: crash }, 1000)).toMatchObject({ result });
   expect(remaining).toEqual([]);
   expect(exits).toEqual(areExitsRepeated);
 });

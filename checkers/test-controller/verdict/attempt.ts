@@ -1,29 +1,37 @@
-// Performs the steps of the test scenario once, with one fault, such as a crash after a certain
-// write. After each step, it waits until the cluster's state matches the baseline, which holds the
-// states of the clean runs (those without a fault). A step that still differs at the timeout, or in
-// a way that cannot be undone, ends the run with a `Deviation`.
+// Performs one attempt at a planned run. After each step, it waits until the state matches the
+// baseline. A step that still differs at the timeout, or in a way that cannot be undone, ends the
+// attempt with a deviation.
 //
 // This file gathers the observations. compare-step.ts finds the differences, and verdict.ts decides
-// whether to keep waiting. Times are idle time, in which the controller could act but does not; see
-// idle-time.ts.
+// whether to keep waiting.
 import type { Baseline } from '../compare/baseline.js';
 import { isWriteOfNextStep } from '../compare/compare-work.js';
-import { NeverFiredError, OptionalWriteError, type ActiveFault } from '../faults/fault-context.js';
-import { applyFault } from '../faults/faults.js';
-import type { PlannedRun } from '../faults/planned-run.js';
-import { isAccepted, type AcceptRule, type NoteType } from '../model/acceptance.js';
-import { messagesOf, type Difference, type Subject } from '../model/difference.js';
+import {
+  MissedFaultError,
+  type ActiveFault,
+  type FaultContext,
+  type MissedFault,
+} from '../faults/fault-context.js';
+import type { PlannedRun } from '../faults/fault.js';
+import { isAccepted, type AcceptRule } from '../model/acceptance.js';
+import { isIrreversible, messagesOf, type Subject } from '../model/difference.js';
 import { InconclusiveError } from '../model/errors.js';
 import { resourceNameOf } from '../model/request-records.js';
 import { describeStep, type Step } from '../model/scenario.js';
 import type { State } from '../model/state.js';
 import { unmetConditions } from '../run/actions.js';
+import type { Exit } from '../run/controller-process.js';
 import { collectEvidence, summarizeNotableRequests } from '../run/evidence.js';
 import type { Run } from '../run/run.js';
 import { seconds, Stopwatch } from '../run/stopwatch.js';
-import type { Classification, Remark } from './assumptions.js';
+import {
+  errorsIn,
+  excusedAs,
+  type ExcusedDifference,
+  type RatedDifference,
+} from './assumptions.js';
 import { compareStep, type StepResult } from './compare-step.js';
-import { createDeviation, createSuspicion, type Deviation, type Suspicion } from './deviation.js';
+import { selectShown, type Deviation, type Suspicion } from './deviation.js';
 import { VariationError } from './variation-error.js';
 import {
   judgeStep,
@@ -35,10 +43,16 @@ import {
   type StepVerdict,
 } from './verdict.js';
 
-export interface FaultRunOptions {
+export type AttemptResult =
+  /** `exit` is defined if the controller exited by itself, and recovered after its restart. */
+  | { readonly type: 'passed'; readonly exit?: Exit | undefined }
+  | { readonly type: 'deviated'; readonly deviation: Deviation }
+  | { readonly type: 'inconclusive'; readonly error: InconclusiveError }
+  | MissedFault;
+
+interface AttemptOptions {
   readonly baseline: Baseline;
-  /** The fault to inject. Without one, the run only verifies that the baseline still holds. */
-  readonly planned: PlannedRun | undefined;
+  readonly planned: PlannedRun;
   /** The idle time that the controller has to recover, on top of what a step normally takes. */
   readonly timeoutMs: number;
   /** Whether to also report work that only the clean runs did (`--faults skipped-work`). */
@@ -53,8 +67,9 @@ export interface FaultRunOptions {
 const noFault: ActiveFault = { hasFired: () => true, requiredQuietMs: minQuietMs };
 
 /** A state, and what its differences from the clean runs mean. */
-interface ComparedState extends Classification {
-  readonly state: State;
+interface ComparedState {
+  readonly result: StepResult;
+  readonly differences: readonly RatedDifference[];
 }
 
 /** Where the run stood when its fault began. A finding shows only later requests and log lines. */
@@ -65,14 +80,13 @@ interface BeforeFault {
   state?: State;
 }
 
-export class FaultRun {
+export class Attempt {
   /** The warnings and notes about the steps that have passed. */
-  readonly warnings: Remark[] = [];
-  readonly notes: Remark<NoteType>[] = [];
+  readonly remarks: ExcusedDifference[] = [];
   /** The objects and fields that differed at the end of a step, as an error, a warning or a note. */
   readonly subjects: Subject[] = [];
   readonly #run: Run;
-  readonly #options: FaultRunOptions;
+  readonly #options: AttemptOptions;
   /** `options.planned` once its fault has been applied, and undefined until then. */
   #appliedPlan: PlannedRun | undefined;
   /** Further lines for a finding, such as the old data that the fault showed the controller. */
@@ -81,46 +95,50 @@ export class FaultRun {
   /** The latest state. It is valid until `Run.activity` changes, as it does after a write. */
   #cached: { readonly activity: string; readonly state: State } | undefined;
 
-  constructor(run: Run, options: FaultRunOptions) {
+  constructor(run: Run, options: AttemptOptions) {
     this.#run = run;
     this.#options = options;
   }
 
-  /**
-   * Performs the steps before the fault, the fault, and the steps after it. Returns the first deviation.
-   * @throws InconclusiveError if the run deviates before the fault, or the fault never fires.
-   */
-  async perform(): Promise<Deviation | undefined> {
+  async perform(): Promise<AttemptResult> {
+    try {
+      return await this.#performSteps();
+    } catch (error) {
+      if (this.#run.settings.signal.aborted) throw error;
+      if (error instanceof MissedFaultError) return error.result;
+      if (error instanceof InconclusiveError) return { type: 'inconclusive', error };
+      throw error;
+    }
+  }
+
+  /** Performs the steps before the fault, the fault, and the steps after it, until one does not pass. */
+  async #performSteps(): Promise<AttemptResult> {
     const run = this.#run;
     const { planned } = this.#options;
     const { steps } = run.settings.scenario;
-    const stepsBeforeFault = planned === undefined ? steps : steps.slice(0, planned.index);
-    for (const [stepIndex, step] of stepsBeforeFault.entries())
+    for (const [stepIndex, step] of steps.slice(0, planned.index).entries())
       await this.#performCleanStep(stepIndex, step);
-    if (planned === undefined) return undefined;
 
     // The fault itself performs the steps from `planned.index` to `planned.endIndex`.
     const fault = await this.#applyFault(planned);
     this.#appliedPlan = planned;
-    this.#faultDetails = fault.details ?? planned.details ?? [];
+    this.#faultDetails = fault.faultDetails ?? planned.faultDetails ?? [];
 
-    // The last of those steps, and each later one, must now end as in the clean runs.
+    // The last of those steps must now end as in the clean runs. So must each later one, in case the
+    // fault has a delayed effect.
     for (const [stepIndex, step] of steps.entries()) {
       if (stepIndex < planned.endIndex) continue;
-      let deviation: Deviation | undefined;
-      if (stepIndex === planned.endIndex) {
-        // The fault has already performed this step, so only its result is left to check.
-        deviation = await this.#waitForVerdict(stepIndex, step, fault);
-      } else {
-        if (!continuesWith(planned, step)) break;
-        await run.perform(step);
-        deviation = await this.#waitForVerdict(stepIndex, step, noFault);
-      }
-      if (deviation !== undefined) return deviation;
+      const isAfterFault = stepIndex > planned.endIndex;
+      // The recreation step is performed only by the runs whose fault is in it.
+      if (isAfterFault && (planned.fault.stopsAfterItsStep === true || step.isRecreation === true))
+        break;
+      if (isAfterFault) await run.perform(step);
+      const result = await this.#waitForVerdict(stepIndex, step, isAfterFault ? noFault : fault);
+      if (result.type !== 'passed') return result;
       // The fault's rules in the API server must not affect the next step.
       for (const rule of run.environment.controls.faults()) rule.remove();
     }
-    return undefined;
+    return { type: 'passed', exit: run.controller.exits[0] };
   }
 
   /**
@@ -129,20 +147,23 @@ export class FaultRun {
    */
   async #performCleanStep(stepIndex: number, step: Step): Promise<void> {
     await this.#run.perform(step);
-    const deviation = await this.#waitForVerdict(stepIndex, step, noFault);
-    if (deviation === undefined) return;
-    throw new VariationError('the run differed from the clean runs before the fault', deviation);
+    const result = await this.#waitForVerdict(stepIndex, step, noFault);
+    if (result.type !== 'deviated') return;
+    throw new VariationError(
+      'the run differed from the clean runs before the fault',
+      result.deviation,
+    );
   }
 
   #applyFault(planned: PlannedRun): Promise<ActiveFault> {
     const run = this.#run;
     const { baseline } = this.#options;
-    const { type, index: stepIndex, endIndex, step } = planned;
+    const { index: stepIndex, endIndex, step } = planned;
     // Step 0 starts the controller.
     const startUpMs = baseline.maxCost(0).idleMs;
     this.#beforeFault.lastRequestId = run.tracker.lastId;
     this.#beforeFault.logLineCount = run.controller.lineCount;
-    return applyFault[type]({
+    const context: FaultContext = {
       run,
       planned,
       steps: run.settings.scenario.steps.slice(stepIndex, endIndex + 1),
@@ -154,7 +175,8 @@ export class FaultRun {
         return this.#beforeFault.state;
       },
       isReady: () => this.#isControllerReady(),
-    });
+    };
+    return planned.fault.apply(context, planned.params);
   }
 
   #limitsOf(stepIndex: number, fault: ActiveFault): Limits {
@@ -175,12 +197,7 @@ export class FaultRun {
     };
   }
 
-  /** Waits until the step has a verdict, and returns undefined if it has passed. */
-  async #waitForVerdict(
-    stepIndex: number,
-    step: Step,
-    fault: ActiveFault,
-  ): Promise<Deviation | undefined> {
+  async #waitForVerdict(stepIndex: number, step: Step, fault: ActiveFault): Promise<AttemptResult> {
     const run = this.#run;
     const limits = this.#limitsOf(stepIndex, fault);
     const stopwatch = new Stopwatch(run);
@@ -196,38 +213,39 @@ export class FaultRun {
       compared = await this.#compareIfChanged(stepIndex, step, compared);
       const observation = this.#observe(phase, compared, fault, stopwatch);
       const verdict = judgeStep(observation);
-      if (verdict.type !== 'wait')
-        return this.#concludeStep(stepIndex, verdict, observation, compared);
+      if (verdict.type !== 'wait') return this.#concludeStep(verdict, observation, compared);
       const isAfterFault = this.#appliedPlan !== undefined && observation.fault === 'fired';
       if (isAfterFault && this.#hasQuietPeriodPassed())
-        this.#options.onSuspicion?.(createSuspicion(stepIndex, observation));
+        this.#options.onSuspicion?.({ stepIndex, observation });
     }
   }
 
-  /** Records what differed, and returns the step's deviation, or undefined if it has passed. */
+  /** Records what differed, and turns the step's verdict into a result. */
   #concludeStep(
-    stepIndex: number,
     verdict: Exclude<StepVerdict, { type: 'wait' }>,
     observation: Observation,
     compared: ComparedState,
-  ): Deviation | undefined {
-    this.subjects.push(...differencesOf(compared));
+  ): AttemptResult {
+    const { differences, result } = compared;
+    this.subjects.push(...differences);
     switch (verdict.type) {
       case 'never-fired':
-        throw differencesOf(compared).length === 0
-          ? new OptionalWriteError()
-          : new NeverFiredError();
+        return { type: 'never-fired', isOptional: differences.length === 0 };
       case 'never-ready':
         throw new InconclusiveError('the controller did not start its watches again');
       case 'passed':
-        if (this.#appliedPlan !== undefined) this.warnings.push(...compared.warnings);
-        this.notes.push(...compared.notes);
-        return undefined;
+        if (this.#appliedPlan !== undefined)
+          this.remarks.push(...excusedAs('warning', differences));
+        this.remarks.push(...excusedAs('note', differences));
+        return { type: 'passed' };
       case 'warning':
-        return this.#createDeviation(stepIndex, 'warning', observation, compared);
+        return { type: 'deviated', deviation: this.#describe('warning', observation, compared) };
       case 'finding':
-        this.#throwIfStepEndedEarly(stepIndex, observation);
-        return this.#createDeviation(stepIndex, verdict.finding, observation, compared);
+        this.#throwIfStepEndedEarly(result.stepIndex, observation);
+        return {
+          type: 'deviated',
+          deviation: this.#describe(verdict.finding, observation, compared),
+        };
     }
   }
 
@@ -239,9 +257,17 @@ export class FaultRun {
     const state = await this.#currentState();
     // A step's wait conditions are checked every time, because they may read a field that the
     // state leaves out.
-    if (previous?.state === state && step.conditions.length === 0) return previous;
-    const unmet = await unmetConditions(this.#run, step);
-    return this.#compare({ stepIndex, state, unmetConditions: unmet });
+    if (previous?.result.state === state && step.conditions.length === 0) return previous;
+    const result: StepResult = {
+      stepIndex,
+      state,
+      unmetConditions: await unmetConditions(this.#run, step),
+      planned: this.#appliedPlan,
+      stateBeforeFault: this.#beforeFault.state,
+      requestsSinceFault: this.#run.requests(this.#beforeFault.lastRequestId),
+      checksSkippedWork: this.#options.checksSkippedWork,
+    };
+    return { result, differences: compareStep(result, this.#options.baseline) };
   }
 
   #hasQuietPeriodPassed(): boolean {
@@ -250,7 +276,7 @@ export class FaultRun {
 
   #observe(
     phase: Observation['phase'],
-    { errors, warnings }: Classification,
+    { differences }: ComparedState,
     fault: ActiveFault,
     stopwatch: Stopwatch,
   ): Observation {
@@ -263,11 +289,11 @@ export class FaultRun {
       controller: this.#isControllerReady() ? 'ready' : whyNotReady,
       // Only a verdict at the timeout needs this, and reading all requests at each tick is costly.
       hasResumed: hasTimedOut && this.#hasResumed(),
-      errors,
+      errors: errorsIn(differences),
       // There is no need to wait for the controller to correct what the user has accepted.
-      warnings: warnings
-        .filter(({ type, message }) => !isAccepted(this.#options.accept, type, message))
-        .map(({ difference }) => difference),
+      warnings: excusedAs('warning', differences).filter(
+        ({ assumption, remark }) => !isAccepted(this.#options.accept, assumption, remark),
+      ),
     };
   }
 
@@ -302,17 +328,6 @@ export class FaultRun {
     );
   }
 
-  #compare(result: StepResult): ComparedState {
-    const classification = compareStep(result, {
-      baseline: this.#options.baseline,
-      fault: this.#appliedPlan,
-      stateBeforeFault: this.#beforeFault.state,
-      requestsSinceFault: () => this.#run.requests(this.#beforeFault.lastRequestId),
-      checksSkippedWork: this.#options.checksSkippedWork,
-    });
-    return { state: result.state, ...classification };
-  }
-
   /**
    * An error of type `write` says that the controller wrote merely because it was restarted. But if
    * --quiet-period is too short, the step ends while work is left, and the write is just that work.
@@ -331,28 +346,39 @@ export class FaultRun {
     );
   }
 
-  #createDeviation(
-    stepIndex: number,
+  #describe(
     type: Deviation['type'],
     observation: Observation,
-    { state, warnings }: ComparedState,
+    { result, differences }: ComparedState,
   ): Deviation {
     const run = this.#run;
     const { lastRequestId, logLineCount } = this.#beforeFault;
-    const cleanLogs = this.#options.baseline.runs[0]?.map(({ log }) => log);
-    return createDeviation({
-      stepIndex,
-      type,
-      summary: this.#summarize(stepIndex, type, observation),
-      warnings,
-      faultDetails: this.#faultDetails,
+    const shown = selectShown(observation.errors, observation.warnings);
+    // If the controller keeps writing, the correctable differences depend on the moment at which the
+    // wait ended. Its writes are shown in their place.
+    const lines =
+      type === 'never-at-rest'
+        ? [
+            ...messagesOf(shown.filter(isIrreversible)),
+            ...summarizeNotableRequests(run, lastRequestId),
+          ]
+        : messagesOf(shown);
+    return {
+      stepIndex: result.stepIndex,
       observation,
-      state,
-      compareAgain: () => this.#compare({ stepIndex, state, unmetConditions: [] }),
-      collectEvidence: (objects) =>
-        collectEvidence(run, lastRequestId, { objects, cleanLogs, earlierLines: logLineCount }),
-      summarizeNotableRequests: () => summarizeNotableRequests(run, lastRequestId),
-    });
+      stepResult: result,
+      type,
+      summary: this.#summarize(result.stepIndex, type, observation),
+      subjects: shown,
+      differences: lines,
+      warnings: excusedAs('warning', differences),
+      faultDetails: this.#faultDetails,
+      ...collectEvidence(run, lastRequestId, {
+        objects: shown.map(({ object }) => object),
+        cleanLogs: this.#options.baseline.runs[0]?.map(({ log }) => log),
+        earlierLines: logLineCount,
+      }),
+    };
   }
 
   /** Returns a line such as `no recovery within 70 s, at the end of step 3 (delete the samples)`. */
@@ -368,17 +394,3 @@ export class FaultRun {
     return isAtOtherStep ? `${summary}, at the end of ${describeStep(step)}` : summary;
   }
 }
-
-/** Whether a run goes on with a step after its fault, to see if the fault has a delayed effect. */
-function continuesWith({ type }: PlannedRun, step: Step): boolean {
-  // The damage of these two faults is only a warning, and would cause errors in later steps.
-  if (type === 'drift' || type === 'fresh-creation') return false;
-  // The scenario may end with an added step that creates the deleted samples again. It is performed
-  // only by the runs whose fault is in that step.
-  return step.isRecreation !== true;
-}
-
-const differencesOf = ({ errors, warnings, notes }: Classification): Difference[] => [
-  ...errors,
-  ...[...warnings, ...notes].map(({ difference }) => difference),
-];

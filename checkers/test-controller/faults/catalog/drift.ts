@@ -1,0 +1,140 @@
+// After a step, another client deletes or edits an object that the controller has just created, and
+// the controller should restore it. For example, a new Deployment gets one run that deletes it and
+// one that raises its `spec.replicas`.
+import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
+import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { joinPath } from '../../../../apiserver/apimachinery/json/diff.js';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { isKind } from '../../../recorder.js';
+import { isMaskedIn } from '../../compare/compare.js';
+import { isCorrectable } from '../../model/difference.js';
+import { InconclusiveError } from '../../model/errors.js';
+import { isOwnAnnotation, toFieldPath, type FieldPath } from '../../model/field-path.js';
+import type { ObjectKey } from '../../model/object-key.js';
+import type { ObjectHistory } from '../../model/snapshot.js';
+import { countExisting, groupOf, type ObjectGroup } from '../../model/state.js';
+import {
+  expectPromptReaction,
+  notApplicableError,
+  type ActiveFault,
+  type FaultContext,
+} from '../fault-context.js';
+import { defineFault, type PlanContext, type RunPlan } from '../fault.js';
+import type { WritePoint } from '../write-points.js';
+
+/** The other client's change. Without a patch, it deletes the object. */
+interface Change {
+  readonly key: ObjectKey;
+  readonly patch: JsonObject | undefined;
+}
+
+/** These kinds are left out, because their deletion waits for other objects or deletes them too. */
+const excludedKinds = [
+  { group: '', kind: 'Namespace' },
+  { group: '', kind: 'PersistentVolume' },
+  { group: '', kind: 'PersistentVolumeClaim' },
+  { group: 'apiextensions.k8s.io', kind: 'CustomResourceDefinition' },
+];
+
+export const drift = defineFault<Change>({
+  name: 'drift',
+  set: 'all',
+  summary:
+    'Another client deletes the StatefulSet, or changes its replicas. If the operator does not undo that, you get a warning.',
+  stopsAfterItsStep: true,
+  skipsLongRun: true,
+  isSlow: true,
+  plan: planDrift,
+  apply: changeObject,
+  // Only the present state of the changed object counts, without its annotations, which may record
+  // the repair.
+  differences: ({ found }, { key }) =>
+    found.filter((it) => isCorrectable(it) && it.object === key && !isOwnAnnotation(it.field)),
+  assumptions: [
+    {
+      name: 'drift',
+      severity: 'warning',
+      summary:
+        'Another client deleted or changed the StatefulSet, and the operator did not undo that.',
+      explain: ({ message }) =>
+        `${message}; the controller did not undo the change of another client`,
+    },
+  ],
+});
+
+function planDrift(context: PlanContext): RunPlan<Change>[] {
+  const { points } = context.writes;
+  const isFirstWriteToObject = (point: WritePoint): boolean =>
+    points.find(({ key }) => key === point.key) === point;
+  return points.filter(isFirstWriteToObject).flatMap((point) => planDriftOf(point, context));
+}
+
+function planDriftOf(point: WritePoint, context: PlanContext): RunPlan<Change>[] {
+  const { baseline, index: stepIndex, writes } = context;
+  const { key, history } = point;
+  const cleanGroups = baseline.states(stepIndex).map((state) => groupOf(state, key));
+  const controllerCreatedItInStep = history?.isNew === true && history.isCreatedByController;
+  const existsAfterStep = cleanGroups.every((group) => countExisting(group) > 0);
+  if (!controllerCreatedItInStep || !existsAfterStep) return [];
+  if (excludedKinds.some((kind) => isKind(kind, history))) return [];
+  // A run's ID ends in the write's path, with the verb replaced: `create/secrets/default/db`
+  // becomes `delete/secrets/default/db` or `edit/secrets/default/db`.
+  const planChange = (verb: 'delete' | 'edit', patch?: JsonObject): RunPlan<Change> => ({
+    idSuffix: point.path.replace(/^\w+/, verb),
+    description: `another client ${verb}s ${key} when the step is finished`,
+    params: { key, patch },
+    isSampledOut: writes.sampledOut.has(point),
+  });
+  // An edit would always pass if its field is not compared.
+  const edit = listEdits(history).find(({ field }) => isCompared(field, cleanGroups));
+  const deletion = planChange('delete');
+  return edit === undefined ? [deletion] : [deletion, planChange('edit', edit.patch)];
+}
+
+function isCompared(field: FieldPath, cleanGroups: readonly ObjectGroup[]): boolean {
+  // `fields()` lacks what the user ignores.
+  const isInEveryRun = cleanGroups.every((group) => group.fields().has(field));
+  return isInEveryRun && !isMaskedIn(cleanGroups, field);
+}
+
+/** Returns merge patches for the fields that a controller is sure to have set. */
+function listEdits({
+  latest,
+  group,
+  kind,
+}: ObjectHistory): { field: FieldPath; patch: JsonObject }[] {
+  const { replicas, selector } = getObject(latest, 'spec') ?? {};
+  if (typeof replicas === 'number')
+    return [{ field: toFieldPath('spec.replicas'), patch: { spec: { replicas: replicas + 1 } } }];
+  const isCoreKind = group === '';
+  if (!isCoreKind || latest['immutable'] === true) return [];
+  if (kind === 'Service')
+    return Object.keys(selector ?? {}).map((label) => ({
+      field: toFieldPath(joinPath('spec.selector', label)),
+      patch: { spec: { selector: { [label]: 'drift' } } },
+    }));
+  // Base64 is valid in both a Secret and a ConfigMap.
+  return Object.keys(getObject(latest, 'data') ?? {}).map((name) => ({
+    field: toFieldPath(joinPath('data', name)),
+    patch: { data: { [name]: btoa('drift') } },
+  }));
+}
+
+async function changeObject(context: FaultContext, { key, patch }: Change): Promise<ActiveFault> {
+  const { run } = context;
+  await context.finishStep();
+  const state = await context.recordState();
+  // A key such as `Pod default/web-*` can stand for several objects, including deleted ones.
+  const child = groupOf(state, key).histories.find(({ exists }) => exists);
+  if (child === undefined) throw new InconclusiveError(`${key} does not exist`);
+  const client = run.environment.cluster.adminClient('frontdesk-drift');
+  try {
+    if (patch) await client.patch(child.latest, patch);
+    else await client.delete(child.latest, { propagationPolicy: 'Background' });
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    throw notApplicableError(`the change was rejected: ${error.message}`);
+  }
+  run.restartQuietPeriod();
+  return expectPromptReaction(context);
+}

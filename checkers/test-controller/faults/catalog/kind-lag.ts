@@ -1,0 +1,88 @@
+// Only the watch of one resource lags. This finds a controller that relies on the order of events
+// of different kinds, which `watch-lag` cannot, because it delays all watches equally.
+import { setImmediate } from 'node:timers/promises';
+import type { RequestMatch } from '../../../../apiserver/apimachinery/test-control-types.js';
+import { isWatch, resourcesOf } from '../../model/request-records.js';
+import {
+  expectPromptReaction,
+  inject,
+  passIdleTime,
+  watchLagMs,
+  type ActiveFault,
+  type FaultContext,
+} from '../fault-context.js';
+import { defineFault, type PlanContext, type RunPlan } from '../fault.js';
+
+/** `deliverInRounds` ends after this many, even if each has led to further events. */
+const maxRounds = 5;
+
+export const kindLag = defineFault<RequestMatch>({
+  name: 'kind-lag',
+  set: 'all',
+  summary:
+    'The operator has created the Secret, but only its watch of Secrets lags, so its cache lacks the Secret.',
+  plan: planKindLag,
+  apply: lagKind,
+});
+
+/** Plans one run for each watched resource that the controller writes. */
+function planKindLag({ baseline, index }: PlanContext): RunPlan<RequestMatch>[] {
+  // A watch that is open during this step may have started in an earlier one.
+  const checkpointsSoFar = baseline.runs[0]?.slice(0, index + 1) ?? [];
+  const watched = resourcesOf(checkpointsSoFar.flatMap(({ requests }) => requests).filter(isWatch));
+  const requests = baseline.checkpoints(index).flatMap((checkpoint) => checkpoint.requests);
+  const written = resourcesOf(requests.filter(({ changed }) => changed === true));
+  return [...written]
+    .filter(([name]) => watched.has(name))
+    .map(([name, match]) => ({
+      idSuffix: name,
+      description: `only the watch of ${name} lags`,
+      params: match,
+    }));
+}
+
+/** Delays only the events of one resource, so that the controller sees other kinds change first. */
+function lagKind(context: FaultContext, match: RequestMatch): Promise<ActiveFault> {
+  let eventCount = 0;
+  context.run.environment.cluster.recorder.onWrite((_, { request: { resource }, effect }) => {
+    const isLagging = resource.plural === match.resource && resource.group === match.group;
+    if (isLagging && effect !== 'unchanged') eventCount += 1;
+  });
+  return deliverInRounds(context, { match, countEvents: () => eventCount });
+}
+
+interface LagOptions {
+  /** Selects the watches. */
+  readonly match: RequestMatch;
+  /** Returns the number of events so far for those watches. */
+  readonly countEvents: () => number;
+}
+
+/**
+ * Performs the step, and delivers events in rounds. Each round holds them until the controller has
+ * been idle for `watchLagMs`, so it acts on its outdated cache however slow the machine is. Its
+ * reaction to the released events can cause new ones, which the next round holds in turn.
+ */
+async function deliverInRounds(context: FaultContext, options: LagOptions): Promise<ActiveFault> {
+  const { run, planned } = context;
+  const { match, countEvents } = options;
+  let hasFired = false;
+  for (let round = 0; round < maxRounds; round++) {
+    const earlierEvents = countEvents();
+    const stall = inject(context, { type: 'watch-stall' }, { match });
+    const release = (): void => {
+      stall.remove();
+    };
+    // If the action itself waits for the controller, the events are released early.
+    if (round === 0) await run.perform(planned.step, release);
+    await passIdleTime(context, watchLagMs);
+    hasFired ||= stall.count > 0;
+    release();
+    // The queued events are sent before the next stall begins.
+    await setImmediate();
+    const hadNewEvents = countEvents() !== earlierEvents;
+    if (!hadNewEvents) break;
+  }
+  run.restartQuietPeriod();
+  return expectPromptReaction(context, () => hasFired);
+}

@@ -1,0 +1,69 @@
+// The faults that affect all watches of the controller during a step.
+import { isWatch } from '../../model/request-records.js';
+import {
+  expectPromptReaction,
+  inject,
+  watchLagMs,
+  type ActiveFault,
+  type FaultContext,
+} from '../fault-context.js';
+import { defineFault, type PlanContext, type RunPlan } from '../fault.js';
+import { performAndEndWatches, stallOpenWatches } from '../shared/suspension.js';
+
+export const watchLag = defineFault({
+  name: 'watch-lag',
+  set: 'default',
+  summary:
+    'All watch events arrive 500 ms late. On a slow machine, that may be too short to show a bug.',
+  plan: (context) => planIfWatching(context, `watch events arrive ${watchLagMs} ms late`),
+  apply: lagWatches,
+});
+
+export const watchClose = defineFault({
+  name: 'watch-close',
+  set: 'default',
+  summary: "The controller's watches end before they deliver the step's events.",
+  plan: (context) => planIfWatching(context, 'watches are closed'),
+  apply: (context) => performAndEndWatches(context, 'watch-close'),
+});
+
+export const watchExpiry = defineFault({
+  name: 'watch-expiry',
+  set: 'default',
+  summary:
+    'As with `watch-close`, but the watches end with 410, so the controller must list again.',
+  plan: (context) => planIfWatching(context, 'watches expire, and their events are lost'),
+  apply: (context) => performAndEndWatches(context, 'watch-expiry'),
+});
+
+export const watchStall = defineFault({
+  name: 'watch-stall',
+  // A run takes too long for either set.
+  set: 'explicit',
+  summary: 'Watches stay open, but deliver nothing. The controller has 11 minutes to notice.',
+  // A controller recovers by renewing its watch, as client-go does within 10 minutes.
+  defaultTimeoutMs: 11 * 60_000,
+  plan: (context) => planIfWatching(context, 'watches stall'),
+  async apply(context) {
+    const stall = stallOpenWatches(context);
+    await context.run.perform(context.planned.step);
+    return expectPromptReaction(context, () => stall.count > 0);
+  },
+});
+
+function planIfWatching({ baseline }: PlanContext, description: string): RunPlan[] {
+  const isWatching = baseline.requests.some(isWatch);
+  return [{ description, notApplicable: isWatching ? undefined : 'the controller does not watch' }];
+}
+
+/**
+ * Delays all events by a fixed real time, which keeps the intervals between them. Holding them and
+ * releasing them at once, as `kind-lag` does, would send an outdated event together with its
+ * successor. A framework such as kopf then skips the outdated one.
+ */
+async function lagWatches(context: FaultContext): Promise<ActiveFault> {
+  const rule = inject(context, { type: 'watch-lag', ms: watchLagMs });
+  await context.run.perform(context.planned.step);
+  const fault = expectPromptReaction(context, () => rule.count > 0);
+  return { ...fault, requiredQuietMs: fault.requiredQuietMs + watchLagMs };
+}

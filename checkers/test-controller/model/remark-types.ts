@@ -1,0 +1,38 @@
+// The warnings and notes that do not come from an assumption about a difference. Each type is a
+// public name, which --accept takes, and has the example that the reference shows for it.
+import type { Note } from '../../report.js';
+
+export const warningTypes = {
+  'controller-exit':
+    'The operator exited by itself in both attempts at a run, and recovered after a restart.',
+  'exit-not-repeated':
+    'The operator exited in only one of two attempts, which often shows a race. `--accept controller-exit` covers this too.',
+  'left-after-deletion': 'The Secret still exists after the Database was deleted.',
+  'still-terminating': 'The deleted Database still has its finalizer.',
+};
+
+/** These notes say that the sweep tested less than the user may expect. */
+export const limitNoteTypes = {
+  'clean-runs-stuck':
+    'Even without a fault, the operator cannot connect to its Pods, repeats an error, has a write rejected, or reports `Ready=False`.',
+  'watched-never-written': 'The operator watches Jobs, but no run created one.',
+  'similar-writes': 'Of 20 similar writes, only three got the faults. See `every-write`.',
+  'unknown-kind': 'The manifests have a ServiceMonitor but not its CRD, so it was not validated.',
+  'kustomization-not-rendered': 'A directory with a kustomization was read as plain files.',
+  'sample-defined-twice': 'Two files of one `--sample` define the Database.',
+  'sample-already-installed': '`-f` has already created the Database.',
+  'webhook-not-called': 'The manifests have a webhook that does not reach the controller.',
+  'not-as-in-pod': "With `--as-pod`, the Deployment's init container did not run.",
+};
+
+/** These notes name an event that is assumed to be harmless. */
+export const harmlessNoteTypes = {
+  'scheduled-work': 'A backup Job with the current time in its name was created in only some runs.',
+  'object-stays-deleted': 'RBAC denied an apply that would have restored the deleted Database.',
+};
+
+export type WarningType = keyof typeof warningTypes;
+
+export interface SweepNote extends Note {
+  readonly assumption: keyof typeof limitNoteTypes | keyof typeof harmlessNoteTypes;
+}
