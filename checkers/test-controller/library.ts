@@ -1,6 +1,5 @@
 // Implements `testController()`, the library's form of `frontdesk test-controller`. It validates
-// the options, performs the sweep (all runs of the controller, with and without faults), and turns
-// each error into a ClusterError.
+// the options, performs the sweep, and turns each error into a ClusterError.
 import { asClusterError, ClusterError } from '../../cluster/cluster-error.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { formatOptionValue } from '../../runtime/option-validation.js';

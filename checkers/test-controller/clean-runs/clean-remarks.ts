@@ -1,8 +1,6 @@
-// Finds what is worth reporting about the clean runs, which perform the test scenario without a
-// fault: objects that remain after the final deletion, watched kinds that the scenario never
-// creates, and steps that ended before a polling controller had seen them. Each run has one
-// checkpoint for each step of the scenario, with the objects and the controller's requests. The
-// `Baseline` holds all clean runs, and a "history" is the record of one object in a checkpoint.
+// Finds what is worth reporting about the clean runs: objects that remain after the final deletion,
+// watched kinds that the scenario never creates, and steps that ended before a polling controller
+// had seen them.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isKind } from '../../recorder.js';
 import type { Baseline } from '../compare/baseline.js';
@@ -19,11 +17,9 @@ type Warning = Readonly<{ type: WarningType; message: string }>;
 
 /** If the scenario ends with a deletion, finds what that has left. */
 export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warning[] {
-  // Some faults append a step that creates the deleted objects again, which does not count here.
   const index = steps.findLastIndex(({ isRecreation }) => isRecreation !== true);
   if (steps[index]?.action.type !== 'delete') return [];
   return baseline.runs.flatMap((run) => {
-    // Step 0 of every scenario only starts the controller.
     const afterStart = run[0]?.snapshot;
     const afterDeletion = run[index]?.snapshot;
     return afterStart && afterDeletion ? leftoversOf(afterStart, afterDeletion, baseline) : [];
@@ -33,7 +29,6 @@ export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warni
 function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Baseline): Warning[] {
   // An object that the controller creates at its start does not belong to the scenario's objects.
   const initialUids = afterStart.histories.map(({ latest }) => latest.metadata.uid);
-  // `isTouched` selects the objects that the controller or a step has written.
   const remaining = afterDeletion.histories.filter(({ exists, isTouched }) => exists && isTouched);
   return remaining.flatMap((history): Warning[] => {
     const { uid, deletionTimestamp, finalizers = [] } = history.latest.metadata;

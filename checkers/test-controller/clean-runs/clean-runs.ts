@@ -1,11 +1,4 @@
-// Performs the clean runs, which go through the steps of the test scenario without a fault. A sweep
-// (one invocation of test-controller) starts with three, the "initial runs". Each records a
-// checkpoint after each step. Together these form the baseline: the expected result, with which
-// each run with a fault is compared.
-//
-// If a run with a fault differs after a step, one more clean run follows, the "long run". It stops
-// at that step and waits for the whole timeout, to see whether the controller makes the same change
-// later without any fault.
+// Performs the three initial clean runs, and the long runs.
 import assert from 'node:assert/strict';
 import { sleep } from '../../../runtime/clock.js';
 import { Baseline } from '../compare/baseline.js';

@@ -1,9 +1,5 @@
-// Performs one step of the test scenario, such as an apply, in a run without a fault, and records
-// its result. If the controller does not finish the step, the error says why.
-//
-// A step is finished once nothing has happened for the quiet period (`settings.quietMs`), and its
-// wait conditions hold. That period and the timeout count idle time, in which the controller could
-// act but does not; see idle-time.ts.
+// Performs one step of a clean run, and records its checkpoint. The step is finished once the quiet
+// period has passed and its wait conditions hold. If that does not happen, the error says why.
 import { describeUnreadyPods } from '../../../cluster/test-controls/diagnosis.js';
 import { writeVerbs } from '../../../cluster/test-controls/match.js';
 import type { Checkpoint } from '../compare/checkpoint.js';

@@ -1,10 +1,7 @@
-// Finds the steps of the test scenario that end in a failure even in the clean runs, which have no
-// fault. For example, a database operator may wait forever for a connection to its Pods, in which
-// no container runs. The faults are then tested against that failure, and "Passed" says little
-// about the code that comes after it, so the report says so.
-//
-// The `baseline` has a `Checkpoint` for each clean run and step, with its requests, log and
-// objects.
+// Finds the steps that end in a failure even in the clean runs. For example, a database operator
+// may wait forever for a connection to its Pods, in which no container runs. The faults are then
+// tested against that failure, and "Passed" says little about the code that comes after it, so the
+// report says so.
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
 import type { Baseline } from '../compare/baseline.js';
@@ -88,7 +85,7 @@ function findUnreachablePods({ log, snapshot }: Checkpoint): Sign[] {
   const services = snapshot.histories
     .filter(({ group, kind }) => group === '' && kind === 'Service')
     .map(({ latest: { metadata } }) => `${metadata.name ?? ''}.${metadata.namespace ?? ''}`);
-  // `assigned` maps each value that the cluster has chosen to a placeholder for its type.
+  // `assigned` maps each value that the cluster has chosen to a mask for its type.
   const isAssignedIp = (host: string): boolean => snapshot.assigned.get(host) === masks.address;
   // A host is an IP address, or a name such as `db.default.svc` or `db.default`.
   const isInCluster = (host: string): boolean =>
@@ -129,7 +126,6 @@ const failingConditions = new Set([
 ]);
 
 function findFailingConditions({ snapshot }: Checkpoint, baseline: Baseline): Sign[] {
-  // An object is "touched" if the controller or a step has written it.
   const live = snapshot.histories.filter(
     ({ exists, isTouched, latest }) => exists && isTouched && !latest.metadata.deletionTimestamp,
   );

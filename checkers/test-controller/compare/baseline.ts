@@ -1,12 +1,4 @@
-// The baseline is the expected result of each step of the test scenario. It comes from three clean
-// runs, which perform the scenario without a fault and record a `Checkpoint` (the objects and
-// requests) after each step. Runs with a fault are compared with its states.
-//
-// A `State` holds a checkpoint's objects in normalized form: UIDs, times and random names are
-// replaced, so that `Pod default/web-x7k2p` becomes `Pod default/web-*`.
-//
-// A "long run" is a further clean run that keeps waiting after a step. It is added later, to show
-// what the controller does by itself if it has more time.
+// The expected result of each step, and what else the clean runs have shown about the controller.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Difference, Subject } from '../model/difference.js';
 import type { ObjectKey } from '../model/object-key.js';
@@ -19,7 +11,7 @@ import { learnRandomSuffixes } from '../normalize/random-suffixes.js';
 import { findConstants, type Constants } from '../normalize/varying-text.js';
 import type { Checkpoint } from './checkpoint.js';
 import { writesBetween } from './compare-work.js';
-import { compare, isMaskedIn } from './compare.js';
+import { compare, variesIn } from './compare.js';
 
 /** The controller's idle time and its number of writes in one step. */
 type Cost = Pick<Checkpoint, 'idleMs' | 'writeCount'>;
@@ -105,7 +97,7 @@ export class Baseline {
     this.#states.some((states) => {
       const groups = states.map((state) => groupOf(state, object));
       const isSetInAllRuns = groups.every((group) => group.fields().has(field));
-      return isSetInAllRuns && isMaskedIn(groups, field);
+      return isSetInAllRuns && variesIn(groups, field);
     });
 
   #addStates(run: readonly Checkpoint[]): void {

@@ -2,7 +2,6 @@
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Snapshot } from '../model/snapshot.js';
 
-/** The result of one step of a clean run, which is a run without a fault. */
 export interface Checkpoint {
   readonly snapshot: Snapshot;
   /** The controller's requests during the step. */

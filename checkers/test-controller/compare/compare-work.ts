@@ -1,12 +1,7 @@
 // Finds differences in what a controller has done, where the final fields would not show them. For
-// example, the clean runs (those without a fault) replaced a Pod after a change to its
-// configuration, and the run with a fault kept the old, identical Pod. Other cases are a write
-// after a restart, an object that an upgrade replaced, and a write that keeps being rejected.
-//
-// A `State` holds the objects after one step of the scenario. Generated names differ between runs,
-// so objects are compared in groups, with keys such as `Pod default/web-*`. Each variable or field
-// named `object` is such a key. A group has one entry in `histories` for each object that it has
-// ever had, and is "touched" if the controller or a step has written one of them.
+// example, the clean runs replaced a Pod after a change to its configuration, and the run with a
+// fault kept the old, identical Pod. Other cases are a write after a restart, an object that an
+// upgrade replaced, and a write that keeps being rejected.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
 import { identityOf, type Difference } from '../model/difference.js';
@@ -21,7 +16,7 @@ import {
   type ObjectGroup,
   type State,
 } from '../model/state.js';
-import { isMaskedIn } from './compare.js';
+import { variesIn } from './compare.js';
 
 /**
  * Selects the groups to compare. Pods count even if they are not touched, because a controller
@@ -146,9 +141,8 @@ export function findReplaced(
       return [{ type: 'replaced', object, message: `${object}: was replaced` }];
     }
     const clean = cleanStates.map((state) => groupOf(state, object));
-    // A field is masked if its value differs among the clean runs, as a generated password does.
     const wasRandomValue = (field: FieldPath): boolean =>
-      earlier.fields().has(field) && !isStatusPath(field) && isMaskedIn(clean, field);
+      earlier.fields().has(field) && !isStatusPath(field) && variesIn(clean, field);
     return fieldsChangedBetween(earlier, later)
       .filter(wasRandomValue)
       .map((field) => {

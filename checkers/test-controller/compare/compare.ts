@@ -1,13 +1,9 @@
-// Compares the objects of a run with a fault with those of the clean runs, which have no fault,
-// after the same step of the scenario. It checks three things, with results such as these:
+// Compares the touched objects of a run with those of the clean runs after the same step. It checks
+// three things, with results such as these:
 //
 //   which objects exist      Secret default/db: is missing
 //   how many were created    Job default/init-*: 2 created and 1 deleted, expected 1 and 0
 //   their fields             Deployment default/web: spec.replicas is 1, expected 3
-//
-// Objects are compared in groups with a key such as `Pod default/web-*`, and only if the controller
-// or a step has written to them (`isTouched`). A field whose value differs among the clean runs,
-// such as a generated password, is "masked": any value is accepted for it.
 import { isEmptyAgainstUnset, type Difference, type Side } from '../model/difference.js';
 import {
   isInList,
@@ -113,16 +109,16 @@ function compareCreated({ object, clean, actual }: Comparison): Difference[] {
   return [{ type: 'surplus', object, message, created, deleted, excess }];
 }
 
-export const isMaskedIn = (clean: readonly ObjectGroup[], field: FieldPath): boolean =>
+export const variesIn = (clean: readonly ObjectGroup[], field: FieldPath): boolean =>
   new Set(clean.map((group) => valueAt(group.fields(), field))).size > 1;
 
 function compareFields(comparison: Comparison): Difference[] {
   const cleanPaths = comparison.clean.map(pathsOf);
   const paths = [...new Set([...cleanPaths.flat(), ...pathsOf(comparison.actual)])];
   // A path with a random part, such as a generated map key, has no counterpart in other runs, and
-  // is skipped. `maskRandomSuffix` changes only such paths, as from `data.key-7f3a` to `data.key-*`.
-  const maskRandomSuffix = learnRandomSuffixes(cleanPaths);
-  const isConstantPath = (path: FieldPath): boolean => maskRandomSuffix(path) === path;
+  // is skipped. `reduceRandomSuffix` changes only such paths, as from `data.key-7f3a` to `data.key-*`.
+  const reduceRandomSuffix = learnRandomSuffixes(cleanPaths);
+  const isConstantPath = (path: FieldPath): boolean => reduceRandomSuffix(path) === path;
   const differences = paths
     .filter(isConstantPath)
     .flatMap((field) => compareField(comparison, field));
@@ -136,15 +132,15 @@ function compareField(comparison: Comparison, field: FieldPath): Difference[] {
   const { object, clean } = comparison;
   const cleanValues = clean.map((group) => valueAt(group.fields(), field));
   const value = valueAt(comparison.actual.fields(), field);
-  const isMasked = isMaskedIn(clean, field);
-  // A masked field may have any value, but it must have one if it does in every clean run.
+  const isVarying = variesIn(clean, field);
+  // A varying field may have any value, but it must have one if it does in every clean run.
   const isLost = isBlank(value) && !cleanValues.some(isBlank);
-  if (isMasked && !isLost) return compareChangeCounts(comparison, field);
+  if (isVarying && !isLost) return compareChangeCounts(comparison, field);
 
   // The first clean run can stand for all: they either agree, or all have a value that was lost.
   const [cleanValue] = cleanValues;
   if (value === cleanValue) return [];
-  const isHidden = isMasked || (isSecret(comparison.actual) && mayHoldSecretValues(field));
+  const isHidden = isVarying || (isSecret(comparison.actual) && mayHoldSecretValues(field));
   const { actual, expected } = isHidden
     ? hideValues(value, cleanValue)
     : shortenValues(value, cleanValue);
@@ -187,7 +183,7 @@ function isImplied(
   return paths.some((path) => isInside(path, field));
 }
 
-/** A masked value, such as a password, should not be generated more often than in the clean runs. */
+/** A varying value, such as a password, should not be generated more often than in the clean runs. */
 function compareChangeCounts(
   { object, clean, actual }: Comparison,
   field: FieldPath,
@@ -206,22 +202,22 @@ function compareChangeCounts(
 
 const formatTimes = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
-/** Returns the fields of each object that `compare` masks. `wholeObject` stands for all of them. */
-export function findMasked(cleanStates: readonly State[]): Map<ObjectKey, FieldPath[]> {
-  const masked = new Map<ObjectKey, FieldPath[]>();
+/** Returns the fields of each object that vary among the clean runs. `wholeObject` stands for all of them. */
+export function findVaryingFields(cleanStates: readonly State[]): Map<ObjectKey, FieldPath[]> {
+  const varying = new Map<ObjectKey, FieldPath[]>();
   for (const key of selectKeys(cleanStates, isTouched)) {
-    const fields = findMaskedFields(cleanStates.map((state) => groupOf(state, key)));
-    if (fields.length > 0) masked.set(key, fields);
+    const fields = findVaryingFieldsOf(cleanStates.map((state) => groupOf(state, key)));
+    if (fields.length > 0) varying.set(key, fields);
   }
-  return masked;
+  return varying;
 }
 
-function findMaskedFields(clean: readonly ObjectGroup[]): FieldPath[] {
+function findVaryingFieldsOf(clean: readonly ObjectGroup[]): FieldPath[] {
   const hasVaryingCount = new Set(clean.map(countExisting)).size > 1;
   if (hasVaryingCount) return [wholeObject];
   const paths = clean.map(pathsOf);
-  const masked = paths.flat().filter((path) => isMaskedIn(clean, path) && !isWholeItems(path));
+  const varying = paths.flat().filter((path) => variesIn(clean, path) && !isWholeItems(path));
   // Paths such as `data.key-7f3a` and `data.key-c019` are listed once, as `data.key-*`.
-  const maskRandomSuffix = learnRandomSuffixes(paths);
-  return [...new Set(masked.map(maskRandomSuffix))];
+  const reduceRandomSuffix = learnRandomSuffixes(paths);
+  return [...new Set(varying.map(reduceRandomSuffix))];
 }

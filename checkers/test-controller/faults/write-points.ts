@@ -1,9 +1,4 @@
-// Finds the "write points" of a step of the test scenario: the controller's writes at which a fault
-// can be injected, such as `create ConfigMap default/web`. They come from the clean runs, which
-// have no fault. The `baseline` holds a `Checkpoint` with the requests of each such run and step.
-//
-// A write is "effective" if it changed something, and only those count. Many similar writes, as to
-// `shard-0` to `shard-99`, are "sampled": by default, only the first, middle and last are tested.
+// Finds the write points of a step in the clean runs, and decides which of them are sampled out.
 import type {
   RequestMatch,
   RequestRecord,
@@ -154,8 +149,8 @@ function withUniquePath(point: WritePoint, all: readonly WritePoint[]): WritePoi
 }
 
 function findSampledOut(points: readonly WritePoint[]): Set<WritePoint> {
-  const keptByName = sample(points, maxNumberedWrites, labelWithoutNumbers);
-  const kept = sample(keptByName, maxSimilarWrites, shapeOf);
+  const keptByName = thinOut(points, maxNumberedWrites, labelWithoutNumbers);
+  const kept = thinOut(keptByName, maxSimilarWrites, shapeOf);
   return new Set(points.filter((point) => !kept.includes(point)));
 }
 
@@ -169,7 +164,7 @@ function shapeOf({ match: { verb, resource, subresource }, history }: WritePoint
 }
 
 /** Reduces each group of more than `maxSize` items to its first, middle and last. */
-export function sample<T>(
+export function thinOut<T>(
   items: readonly T[],
   maxSize: number,
   groupOf: (item: T) => string = () => '',

@@ -1,7 +1,4 @@
-// Reads the files that test-controller's options name, and rejects options that do not fit
-// together. The result is what all runs of the controller share: its command, the manifests to
-// install first, and the scenario. A scenario is a list of steps, which comes from a file
-// (--scenario), or applies each --sample in turn and then deletes them all.
+// Reads the files that the options name, and rejects options that do not fit together.
 import { availableParallelism } from 'node:os';
 import { quoteArgument } from '../../../cluster/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';

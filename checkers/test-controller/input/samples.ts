@@ -1,9 +1,6 @@
 // Reads the objects of one --sample, which is a file or a directory that test-controller applies to
 // give the controller work. A directory with a kustomization stands for what `kubectl apply -k`
 // applies, because kubebuilder projects keep alternatives and drafts beside it.
-//
-// A `SweepNote` is a note for the report. Its `assumption` names the type of note, such as
-// `sample-defined-twice`.
 import { readFile } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import {

@@ -1,7 +1,7 @@
 // Reads the set-up manifests (-f and -k), such as CRDs and RBAC, which are installed in each test
 // cluster before the controller starts. With --as-pod, it also chooses the container whose place
-// the user's command takes. Where the test will differ from a real installation, it returns a
-// `SweepNote` for the report. Its `assumption` names the type of note, such as `unknown-kind`.
+// the user's command takes. Where the test will differ from a real installation, it returns a note
+// for the report.
 import { existsSync } from 'node:fs';
 import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';

@@ -30,7 +30,7 @@ export interface Snapshot {
   readonly histories: readonly ObjectHistory[];
   /**
    * The IP addresses, Nodes and zones that the simulated cluster has assigned, each with the
-   * placeholder that replaces it in a comparison, such as `<address>`.
+   * mask that replaces it in a comparison, such as `<address>`.
    */
   readonly assigned: ReadonlyMap<string, string>;
   /** The resourceVersions that occur in the compared objects, each with the object that had it. */

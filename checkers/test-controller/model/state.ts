@@ -1,6 +1,4 @@
-// The objects of a cluster after one step of the test scenario, in a form in which two runs of the
-// controller can be compared (see normalize.ts). Generated names differ between runs, so objects
-// are grouped by a key: the Pods `web-x7k2p` and `web-9qd4z` both belong to `Pod default/web-*`.
+// The state after one step, and the questions that comparisons ask about it.
 import type { Subject } from './difference.js';
 import type { FieldPath } from './field-path.js';
 import type { ObjectKey } from './object-key.js';

@@ -1,5 +1,5 @@
 // Finds the values that the simulated cluster assigns by chance: IP addresses, Nodes and zones. A
-// controller may copy them into its own objects, so they are replaced with placeholders before two
+// controller may copy them into its own objects, so they are replaced with masks before two
 // runs are compared. For example, `primary: 10.244.0.7` becomes `primary: <address>`.
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -8,7 +8,7 @@ import { masks } from '../model/masks.js';
 
 const zoneLabel = 'topology.kubernetes.io/zone';
 
-/** Maps each assigned value to its placeholder. The recorder must have listed the Nodes. */
+/** Maps each assigned value to its mask. The recorder must have listed the Nodes. */
 export function findAssignedValues(recorder: ClusterRecorder): Map<string, string> {
   const objectsOf = (kind: string, group = '') =>
     recorder.list({ group, kind }).map(({ latest }) => latest);
@@ -16,7 +16,7 @@ export function findAssignedValues(recorder: ClusterRecorder): Map<string, strin
   const services = objectsOf('Service');
   const ingresses = objectsOf('Ingress', 'networking.k8s.io');
   // Another run may schedule a Pod on another Node. So once any Pod is scheduled, every Node gets a
-  // placeholder, and not only those in use.
+  // mask, and not only those in use.
   const isAnyPodScheduled = pods.some((pod) => getString(pod, 'spec', 'nodeName') !== '');
   const nodes = isAnyPodScheduled ? objectsOf('Node') : [];
   const zones = nodes.flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? []);
@@ -29,12 +29,12 @@ export function findAssignedValues(recorder: ClusterRecorder): Map<string, strin
   // A Pod's DNS name has its address with dashes, as in `10-244-0-7.default.pod`.
   const dashedAddresses = addresses.map((address) => address.replaceAll('.', '-'));
 
-  const placeholders = new Map<string, string>();
+  const masksByValue = new Map<string, string>();
   for (const address of [...addresses, ...dashedAddresses])
-    placeholders.set(address, masks.address);
-  for (const { metadata } of nodes) placeholders.set(metadata.name, masks.node);
-  for (const zone of zones) placeholders.set(zone, masks.zone);
-  return placeholders;
+    masksByValue.set(address, masks.address);
+  for (const { metadata } of nodes) masksByValue.set(metadata.name, masks.node);
+  for (const zone of zones) masksByValue.set(zone, masks.zone);
+  return masksByValue;
 }
 
 /** The fields of addresses can also be empty, or hold a host name or `None`. */

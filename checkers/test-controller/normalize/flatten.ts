@@ -5,8 +5,7 @@
 //   spec.ports[http].name  "http"
 //   spec.ports[http].port  80
 //
-// Values that depend on chance, such as a Pod's Node, become placeholders (`masks`) such as
-// `<node>`.
+// Values that depend on chance, such as a Pod's Node, become masks.
 import { joinPath } from '../../../apiserver/apimachinery/json/diff.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import {

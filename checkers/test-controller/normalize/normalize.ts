@@ -5,9 +5,6 @@
 //   a UID                          <uid of Secret default/db>
 //   a resourceVersion              <current version of Secret default/db>
 //   a time, a Pod's IP, a Node     <time>, <address>, <node>
-//
-// Objects are grouped by a key such as `Pod default/web-*`, so one group can hold several. The
-// snapshot has an `ObjectHistory` for each object, even a deleted one, with its `latest` version.
 import { append } from '../../append.js';
 import { isStatusPath, toFieldPath, type FieldPath } from '../model/field-path.js';
 import { masks } from '../model/masks.js';
@@ -111,7 +108,7 @@ function normalizeGroup(
  * candidates, such as any number of seven digits. Two maps of the snapshot decide which are replaced:
  *
  *   versions   from a resourceVersion to the object that had it
- *   assigned   from an IP address, Node or zone of this cluster to a placeholder such as `<node>`
+ *   assigned   from an IP address, Node or zone of this cluster to a mask such as `<node>`
  */
 function createRewrite(
   { assigned, versions }: Snapshot,

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { getObject } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { placeholdersIn } from '../model/masks.js';
+import { masksIn } from '../model/masks.js';
 
 export const isSecretObject = ({ apiVersion, kind }: KubeObject): boolean =>
   apiVersion === 'v1' && kind === 'Secret';
@@ -27,7 +27,7 @@ export const secretTextsOf = (object: KubeObject): string[] =>
 
 /**
  * Replaces each value of a Secret with a digest. Empty values and other kinds stay as they are.
- * @param normalize Replaces what varies between runs with placeholders such as `<time>`.
+ * @param normalize Replaces what varies between runs with masks such as `<time>`.
  */
 export function withSecretDigests(
   object: KubeObject,
@@ -39,8 +39,8 @@ export function withSecretDigests(
     if (value === '') return value;
     const text = normalize(decode(value));
     const digest = createHash('sha256').update(text).digest('base64url');
-    // The placeholders stay visible, so that the report can list what was not compared.
-    return [`sha256:${digest}`, ...placeholdersIn(text)].join(' ');
+    // The masks stay visible, so that the report can list what was not compared.
+    return [`sha256:${digest}`, ...masksIn(text)].join(' ');
   };
   const data = Object.fromEntries(entries.map(([key, value]) => [key, digestOf(value)]));
   return { ...object, data };

@@ -38,5 +38,5 @@ async function main({ api, exposed, command }: SandboxInput): Promise<void> {
     .on('exit', (code, signal) => process.exit(code ?? exitCodeOfSignal(signal ?? 'SIGKILL')));
 }
 
-// Safe because stand-in.ts writes the argument.
+// Safe because pod-launcher.ts writes the argument.
 void main(JSON.parse(process.argv.at(-1) ?? '') as SandboxInput);

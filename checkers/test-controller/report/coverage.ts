@@ -1,15 +1,11 @@
-// Builds the "Checked" and "Not checked" sections of test-controller's report. The first lists the
-// faults that were applied, as in `create Secret default/db in step 1: crash, lost-response`.
-//
-// A run with a fault is compared with the baseline, which is the result of the clean runs (those
-// without a fault). Whatever that comparison leaves out has a line in "Not checked": ignored
-// fields, "masked" fields, whose values differ among the clean runs, and values that were replaced
-// by a placeholder such as `<time>`.
+// Builds the "Checked" and "Not checked" sections of the report. The first lists the faults that
+// were applied, as in `create Secret default/db in step 1: crash, lost-response`. Whatever the
+// comparison leaves out has a line in the second: ignored fields, varying fields and masked values.
 import { append } from '../../append.js';
 import { canSeeBusyProcesses } from '../../command.js';
 import { pluralize, type Coverage } from '../../report.js';
 import type { Baseline } from '../compare/baseline.js';
-import { findMasked } from '../compare/compare.js';
+import { findVaryingFields } from '../compare/compare.js';
 import { choicesAddedBy } from '../faults/catalog.js';
 import type { PlannedRun } from '../faults/fault.js';
 import type { FaultSelection } from '../faults/selection.js';
@@ -53,9 +49,9 @@ export function describeCoverage(input: CoverageInput): Coverage {
       ...describeUndecided(runs),
       'the status that built-in controllers write, leader election records, and the order of most lists',
       ...describeUntestedWrites(baseline, steps),
-      ...describeMasked(baseline, steps, differing),
+      ...describeVarying(baseline, steps, differing),
       ...lineFor(ignore.map(formatIgnoreRule), (it) => `what is ignored on request: ${it}`),
-      ...describePlaceholders(baseline, steps),
+      ...describeMasks(baseline, steps),
       ...(canSeeBusyProcesses ? [] : [undetectedComputingLine]),
     ],
   };
@@ -106,7 +102,6 @@ function describeUndecided(runs: CoverageInput['runs']): string[] {
  */
 function describeUntestedWrites(baseline: Baseline, steps: readonly Step[]): string[] {
   return steps.flatMap((step, index) => {
-    // This step is not the user's. It was appended to create the deleted objects again.
     if (step.isRecreation === true) return [];
     const { points: repeatable, unrepeatable } = findWrites(baseline, index);
     const asksForWork = step.action.type === 'apply' || step.action.type === 'patch';
@@ -118,52 +113,51 @@ function describeUntestedWrites(baseline: Baseline, steps: readonly Step[]): str
   });
 }
 
-/** A field whose value differs among the clean runs after a step. */
-interface MaskedField {
+interface VaryingField {
   readonly step: Step;
   readonly object: ObjectKey;
   /** A path, or `wholeObject` if the clean runs differ in how many such objects exist. */
   readonly field: FieldPath;
 }
 
-function listMaskedFields(baseline: Baseline, steps: readonly Step[]): MaskedField[] {
+function listVaryingFields(baseline: Baseline, steps: readonly Step[]): VaryingField[] {
   return steps.flatMap((step, index) =>
-    [...findMasked(baseline.states(index))].flatMap(([object, fields]) =>
+    [...findVaryingFields(baseline.states(index))].flatMap(([object, fields]) =>
       fields.map((field) => ({ step, object, field })),
     ),
   );
 }
 
 /**
- * A masked field can still be reported as a difference, as when a password is lost or generated
+ * A varying field can still be reported as a difference, as when a password is lost or generated
  * again. Calling it unchecked would contradict that report, so its line is more specific.
  */
-function describeMasked(
+function describeVarying(
   baseline: Baseline,
   steps: readonly Step[],
   differing: readonly Subject[],
 ): string[] {
-  const masked = listMaskedFields(baseline, steps);
-  const isReported = ({ object, field }: MaskedField): boolean =>
+  const varying = listVaryingFields(baseline, steps);
+  const isReported = ({ object, field }: VaryingField): boolean =>
     differing.some((it) => it.object === object && (field === wholeObject || it.field === field));
   return [
-    ...describeFullyMasked(masked.filter((field) => !isReported(field))),
-    ...describeMaskedButReported(masked.filter(isReported)),
+    ...describeUnchecked(varying.filter((field) => !isReported(field))),
+    ...describeVaryingButReported(varying.filter(isReported)),
   ];
 }
 
-function describeFullyMasked(masked: readonly MaskedField[]): string[] {
+function describeUnchecked(varying: readonly VaryingField[]): string[] {
   const fieldsByObject = new Map<string, string[]>();
-  for (const { object, field } of masked)
+  for (const { object, field } of varying)
     append(fieldsByObject, object, field === wholeObject ? 'its existence' : field);
   return [...fieldsByObject].map(
     ([object, fields]) => `masked in ${object}, as the clean runs differ: ${joinUnique(fields)}`,
   );
 }
 
-function describeMaskedButReported(masked: readonly MaskedField[]): string[] {
+function describeVaryingButReported(varying: readonly VaryingField[]): string[] {
   const stepsBySubject = new Map<string, string[]>();
-  for (const { step, object, field } of masked) {
+  for (const { step, object, field } of varying) {
     const subject =
       field === wholeObject
         ? `whether ${object} exists`
@@ -177,17 +171,17 @@ function describeMaskedButReported(masked: readonly MaskedField[]): string[] {
 }
 
 /** Returns lines such as `the times in Secret default/stamp (data.at)`. */
-function describePlaceholders(baseline: Baseline, steps: readonly Step[]): string[] {
+function describeMasks(baseline: Baseline, steps: readonly Step[]): string[] {
   const objectsInFirstCleanRun = (stepIndex: number) =>
     baseline.states(stepIndex)[0]?.objects ?? [];
   // Only the objects that the controller or a step has written are compared at all.
   const groups = steps
     .flatMap((_, index) => [...objectsInFirstCleanRun(index)])
     .filter(([, group]) => group.isTouched);
-  return [...maskDescriptions].flatMap(([placeholder, description]) => {
+  return [...maskDescriptions].flatMap(([mask, description]) => {
     const fieldsByObject = new Map<string, string[]>();
     for (const [object, group] of groups)
-      for (const field of findFieldsWith(placeholder, group)) append(fieldsByObject, object, field);
+      for (const field of findFieldsWith(mask, group)) append(fieldsByObject, object, field);
     const places = [...fieldsByObject].map(
       ([object, fields]) => `${object} (${joinUnique(fields)})`,
     );
@@ -195,15 +189,15 @@ function describePlaceholders(baseline: Baseline, steps: readonly Step[]): strin
   });
 }
 
-function findFieldsWith(placeholder: string, group: ObjectGroup): string[] {
+function findFieldsWith(mask: string, group: ObjectGroup): string[] {
   const fields: string[] = [];
   for (const [field, values] of group.fields()) {
     // A path such as `spec.tolerations[*] as a whole` has the values of the fields below it again.
     const repeatsOtherFields = isWholeItems(field);
     if (repeatsOtherFields || isServerTime(field)) continue;
-    if ([field, ...values].some((text) => text.includes(placeholder))) fields.push(field);
+    if ([field, ...values].some((text) => text.includes(mask))) fields.push(field);
   }
   // The name of a scheduled object, such as the Job of a CronJob, holds the time.
-  if (placeholder === masks.time && group.isScheduled) fields.push('its name');
+  if (mask === masks.time && group.isScheduled) fields.push('its name');
   return fields;
 }

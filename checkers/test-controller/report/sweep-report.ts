@@ -1,6 +1,5 @@
-// Assembles the report at the end of a sweep, which is one whole test of a controller. It adds the
-// notes that concern no single run, and decides whether the test has passed, has failed, or is
-// inconclusive. "Clean runs" are those without a fault, with which all others were compared.
+// Assembles the report at the end of a sweep. It adds the notes that concern no single run, and
+// decides whether the sweep has passed, has failed, or is inconclusive.
 import { pluralize, type Coverage } from '../../report.js';
 import { findLeftovers, findUnwrittenKinds } from '../clean-runs/clean-remarks.js';
 import { findStuckSteps } from '../clean-runs/stuck-steps.js';

@@ -1,9 +1,5 @@
 // Prepares what one run of the controller under test needs: a new cluster with the set-up manifests
 // (those of -f and -k), kubeconfigs, free ports and serving certificates for webhooks.
-//
-// With --as-pod, `settings.pod` is defined, and the user's command "stands in" for the container of
-// a Deployment in those manifests: `StandIn` gives it that container's arguments, variables and
-// volumes.
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -23,7 +19,7 @@ import { inNamespace, stepUser } from '../model/scenario.js';
 import type { ServiceAccountRef, Settings } from './settings.js';
 import { clientConfigsOf, serviceOf } from '../model/webhooks.js';
 import { randomInitialRevision } from '../normalize/recorded-versions.js';
-import { StandIn } from '../pod/stand-in.js';
+import { PodLauncher } from '../pod/pod-launcher.js';
 import { installSetup } from './install-setup.js';
 import { fillPaths, reservePorts, type Ports } from './placeholders.js';
 
@@ -58,10 +54,10 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
   // filled in, so that one such as `{port:metrics}` gets the same port in both.
   const joinedCommands = [...settings.command, ...(settings.upgradeFrom ?? [])];
   const ports = await reservePorts(joinedCommands);
-  const standIn = settings.pod && new StandIn(settings.pod, directory);
+  const launcher = settings.pod && new PodLauncher(settings.pod, directory);
   let cluster: CheckedCluster | undefined;
   const close = async (): Promise<void> => {
-    await standIn?.close();
+    await launcher?.close();
     await cluster?.stop();
     ports.release();
     await rm(directory, { recursive: true, force: true });
@@ -70,14 +66,14 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     const objects = settings.setup.map(({ object }) =>
       inNamespace(cloneJson(object), settings.namespace),
     );
-    const webhookUrls = await routeWebhooks(settings, objects, ports, standIn);
+    const webhookUrls = await routeWebhooks(settings, objects, ports, launcher);
     cluster = await startCluster(settings, webhookUrls);
     const controls = cluster.testControls;
     assert(controls);
     for (const rule of scenario.exec) controls.scriptExec(rule);
     // With --as-pod, the manifests create the controller's Pod. `launch` adds that Pod's arguments
     // and variables to a command.
-    const launch = await installSetup(cluster, settings, objects, standIn);
+    const launch = await installSetup(cluster, settings, objects, launcher);
     const { user, kubeconfig, stepKubeconfig, certDir } = await saveCredentials(
       cluster,
       settings,
@@ -186,12 +182,12 @@ async function routeWebhooks(
   { pod, scenario: { webhooks } }: Settings,
   objects: readonly KubeObject[],
   ports: Ports,
-  standIn: StandIn | undefined,
+  launcher: PodLauncher | undefined,
 ): Promise<string[]> {
   // The user can choose the port with `{port:webhook}` in the command, or in the scenario.
   const chosenPort = ports.webhook ?? webhooks?.port;
-  if (pod !== undefined && standIn !== undefined)
-    return routeWebhooksToPod(pod.webhookPorts, standIn, chosenPort);
+  if (pod !== undefined && launcher !== undefined)
+    return routeWebhooksToPod(pod.webhookPorts, launcher, chosenPort);
   if (webhooks === undefined) return [];
   return routeWebhooksToHost(objects, chosenPort ?? defaultWebhookPort);
 }
@@ -199,12 +195,12 @@ async function routeWebhooks(
 /** With --as-pod, the controller may have its own network, into which `expose` forwards a port. */
 function routeWebhooksToPod(
   containerPortByService: Readonly<Record<string, number>>,
-  standIn: StandIn,
+  launcher: PodLauncher,
   chosenPort: number | undefined,
 ): Promise<string[]> {
   return Promise.all(
     Object.entries(containerPortByService).map(async ([service, containerPort]) => {
-      const hostPort = await standIn.expose(chosenPort ?? containerPort);
+      const hostPort = await launcher.expose(chosenPort ?? containerPort);
       return formatServiceUrl(service, hostPort);
     }),
   );

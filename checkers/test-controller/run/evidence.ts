@@ -25,7 +25,7 @@ export const isErrorLine = (line: string): boolean =>
 const maxShapeLength = 300;
 
 /**
- * Masks each word that contains a digit, such as a time or an ID, so that two occurrences of a
+ * Replaces each word that contains a digit, such as a time or an ID, so that two occurrences of a
  * message are equal: `retry 3 of web-7f9c` becomes `retry 0 of web-0`.
  */
 export const shapeOfLine = (line: string): string =>

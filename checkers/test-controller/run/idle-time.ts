@@ -1,6 +1,4 @@
-// Estimates idle time: the time in which the controller and the cluster could act, but do not. Every
-// timeout and quiet period of a run is measured in it. A slow machine therefore makes a run longer,
-// and does not make a busy controller look finished.
+// Estimates idle time.
 //
 // A run proceeds in ticks: it sleeps for `nextTickMs`, and passes what it has observed to `addTick`.
 // These functions read no clock and no process state. For example, with ticks of 25 ms:

@@ -1,8 +1,4 @@
 // Installs the set-up manifests (those of -f and -k), such as CRDs and RBAC, in a new test cluster.
-//
-// With --as-pod, the user's command "stands in" for the container of a Deployment in those manifests.
-// `settings.pod` then names that Deployment, and a `StandIn` gives the command the container's
-// arguments, variables and volumes.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getOrCreateObject } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -17,7 +13,7 @@ import { OptionError } from '../model/errors.js';
 import { isWebhookConfiguration } from '../model/webhooks.js';
 import { issueCertificates } from '../pod/certificates.js';
 import type { PodPlan } from '../pod/plan.js';
-import type { Launch, StandIn } from '../pod/stand-in.js';
+import type { Launch, PodLauncher } from '../pod/pod-launcher.js';
 import type { ServiceAccountRef, Settings } from './settings.js';
 
 /** Without --as-pod, the command gets no further variables or arguments. */
@@ -33,7 +29,7 @@ export async function installSetup(
   cluster: CheckedCluster,
   settings: Settings,
   objects: readonly KubeObject[],
-  standIn: StandIn | undefined,
+  launcher: PodLauncher | undefined,
 ): Promise<Launch> {
   const { setup, serviceAccount, pod } = settings;
   const client = cluster.adminClient('frontdesk-setup');
@@ -41,7 +37,7 @@ export async function installSetup(
     ...objects.map((object, index) => ({ object, source: setup[index]?.source ?? '' })),
     ...missingNamespaces(objects, settings),
   ];
-  if (pod === undefined || standIn === undefined) {
+  if (pod === undefined || launcher === undefined) {
     await install(client, manifests);
     if (serviceAccount !== undefined) await requireServiceAccount(client, serviceAccount);
     return plainLaunch;
@@ -56,7 +52,7 @@ export async function installSetup(
   const webhooks = manifests.filter(({ object }) => isWebhookConfiguration(object));
   const others = manifests.filter(({ object }) => !isWebhookConfiguration(object));
   await install(client, [...others, ...secrets]);
-  const launch = await standIn.prepare(cluster, client);
+  const launch = await launcher.prepare(cluster, client);
   await install(client, webhooks);
   return launch;
 }

@@ -1,10 +1,6 @@
-// One pass through the steps of the test scenario, with a cluster and a controller process of its
-// own. A run makes no decisions: its caller calls `perform(step)`, then `tick()` until it has seen
-// enough, and then `snapshot()` to get the objects.
-//
-// Each tick sleeps briefly and updates two clocks. `idleMs` counts the time in which the controller
-// and the cluster could act but do not, and `quietForMs` the part of it since the last activity.
-// Timeouts use these, so that a slow machine does not change a result; see idle-time.ts.
+// One run, with its cluster and its controller process. It makes no decisions: its caller calls
+// `perform(step)`, then `tick()` until it has seen enough, and then `snapshot()` to get the
+// objects. Each tick sleeps briefly and updates the idle time.
 import type {
   FaultHandle,
   RequestRecord,
@@ -15,7 +11,7 @@ import { InconclusiveError } from '../model/errors.js';
 import { formatCommandKey, type ObjectKey } from '../model/object-key.js';
 import type { Step } from '../model/scenario.js';
 import type { Snapshot } from '../model/snapshot.js';
-import { isChange, takeSnapshot } from '../normalize/journal.js';
+import { isChange, takeSnapshot } from '../normalize/take-snapshot.js';
 import { releaseLocks } from '../normalize/leader-lock.js';
 import { performAction } from './actions.js';
 import { ControllerProcess } from './controller-process.js';

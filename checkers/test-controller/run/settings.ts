@@ -47,5 +47,5 @@ export interface Settings extends Inputs {
   readonly signal: AbortSignal;
 }
 
-/** The run ID for whatever happens in the clean runs, which are those without a fault. */
+/** The run ID for whatever happens in the clean runs. */
 export const cleanRunId = 'clean';

@@ -1,7 +1,6 @@
 // Recognizes the errors with which common controller frameworks fail to start outside a Pod, and
 // names the fix. With --as-pod, `pod` is defined, and the controller runs in a sandbox that looks
-// like its Pod if the system allows that. Words such as `{port}` are placeholders that
-// test-controller fills in the controller's command.
+// like its Pod if the system allows that.
 import { existsSync } from 'node:fs';
 import type { PodPlan } from '../pod/plan.js';
 

@@ -1,7 +1,5 @@
-// Measures one wait for the controller under test: in real ("wall") time, in the controller's
-// writes and requests, and in idle time. Idle time passes only while the controller and the cluster
-// could act but do not, so a timeout in it does not expire sooner on a slow machine; see
-// idle-time.ts.
+// Measures one wait for the controller: in real ("wall") time, in idle time, and in its writes and
+// requests.
 import type { Clock } from '../../../runtime/clock.js';
 import { InconclusiveError } from '../model/errors.js';
 

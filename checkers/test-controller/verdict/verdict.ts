@@ -1,10 +1,7 @@
-// Decides whether a controller has recovered from an injected fault, has failed, or needs more
-// time. The caller asks again and again while it waits after a step of the test scenario. It passes
-// in how the state differs from that of the clean runs, which have no fault. For example, a missing
-// ConfigMap gives `wait` until the timeout and a finding after it, while a duplicate one is a
-// finding without that wait, because its creation cannot be undone.
-//
-// These are pure functions. "Idle time" passes only while the controller could act but does not.
+// Decides whether a controller has recovered from a fault, has failed, or needs more time. An
+// attempt calls these pure functions again and again while it waits after a step. For example, a
+// missing ConfigMap gives `wait` until the timeout and a finding after it, while a duplicate one is
+// a finding without that wait, because its creation cannot be undone.
 import { isCorrectable, type Difference } from '../model/difference.js';
 import { seconds } from '../run/stopwatch.js';
 import type { ControllerFindingType } from '../model/types.js';
@@ -91,7 +88,6 @@ export function judgeStep(observation: Observation): StepVerdict {
     finding: type,
   });
   const hasTimedOut = phase !== 'quiet';
-  // A correctable difference is one in the present state, such as a missing ConfigMap.
   const isStateAsExpected = ![...errors, ...warnings].some(isCorrectable);
   // The state proves nothing until the fault has fired.
   if (fault !== 'fired') {

@@ -6,7 +6,7 @@ import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js
 import { joinPath } from '../../../../apiserver/apimachinery/json/diff.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { isKind } from '../../../recorder.js';
-import { isMaskedIn } from '../../compare/compare.js';
+import { variesIn } from '../../compare/compare.js';
 import { isCorrectable } from '../../model/difference.js';
 import { InconclusiveError } from '../../model/errors.js';
 import { isOwnAnnotation, toFieldPath, type FieldPath } from '../../model/field-path.js';
@@ -94,7 +94,7 @@ function planDriftOf(point: WritePoint, context: PlanContext): RunPlan<Change>[]
 function isCompared(field: FieldPath, cleanGroups: readonly ObjectGroup[]): boolean {
   // `fields()` lacks what the user ignores.
   const isInEveryRun = cleanGroups.every((group) => group.fields().has(field));
-  return isInEveryRun && !isMaskedIn(cleanGroups, field);
+  return isInEveryRun && !variesIn(cleanGroups, field);
 }
 
 /** Returns merge patches for the fields that a controller is sure to have set. */

@@ -11,7 +11,7 @@ import {
   type FaultContext,
 } from '../fault-context.js';
 import type { PlanContext, RunPlan } from '../fault.js';
-import { findChangesOf, findTargets, sample, type WritePoint } from '../write-points.js';
+import { findChangesOf, findTargets, thinOut, type WritePoint } from '../write-points.js';
 
 /** If a write has more later writes than this, they are sampled. */
 const maxLaterWrites = 4;
@@ -46,7 +46,7 @@ function planAtWrite(
     notApplicable: first ? undefined : 'the write has no resourceVersion or precondition',
     isSampledOut,
   };
-  const sampled = sample(later, maxLaterWrites);
+  const sampled = thinOut(later, maxLaterWrites);
   const laterRuns = later.map((target): RunPlan => {
     const number = target.earlierWrites + 1;
     const label = `${point.label} (write ${number})`;

@@ -1,6 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { compareWork } from '../../../../checkers/test-controller/compare/compare-work.js';
-import { compare, findMasked } from '../../../../checkers/test-controller/compare/compare.js';
+import {
+  compare,
+  findVaryingFields,
+} from '../../../../checkers/test-controller/compare/compare.js';
 import { describeCoverage } from '../../../../checkers/test-controller/report/coverage.js';
 import { baselineOf, nowMs, object, snapshotOf } from '../snapshots.js';
 
@@ -179,7 +182,7 @@ describe('the comparison with clean runs', () => {
 
   it('lists the masked fields', () => {
     const baseline = baselineOf((run) => [widget({ id: run, size: 1, [`key-${run}`]: 1 })]);
-    expect([...findMasked(baseline.states(0))]).toEqual([
+    expect([...findVaryingFields(baseline.states(0))]).toEqual([
       ['Widget default/w', ['status.id', 'status.key-*']],
     ]);
   });

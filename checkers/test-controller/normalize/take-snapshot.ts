@@ -1,8 +1,5 @@
-// Takes a snapshot of the cluster during a test of a controller, from the recorded writes. It holds
-// each object with a summary of its history, such as "the controller created this Secret during the
-// current step of the scenario, and has changed `data.password` twice". Snapshots of runs with and
-// without a fault are later normalized and compared. Objects that the user ignores and the locks of
-// leader election are left out.
+// Takes a snapshot from the recorded writes. Objects that the user ignores and the locks of leader
+// election are left out.
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import {
   isKind,
@@ -20,7 +17,7 @@ import { changedPaths, flatten } from './flatten.js';
 import { isLock } from './leader-lock.js';
 import { findRecordedVersions } from './recorded-versions.js';
 
-export interface JournalOptions {
+export interface SnapshotOptions {
   readonly controllerUser: string;
   readonly ignore: readonly IgnoreRule[];
   readonly resources: readonly Resource[];
@@ -83,7 +80,7 @@ function kindNameOf(wanted: GroupKind, resources: readonly Resource[]): string {
 }
 
 /** The caller must first call `recorder.refresh()`, so that the records hold the latest objects. */
-export function takeSnapshot(recorder: ClusterRecorder, options: JournalOptions): Snapshot {
+export function takeSnapshot(recorder: ClusterRecorder, options: SnapshotOptions): Snapshot {
   const { controllerUser, ignore } = options;
   const records = recorder.records.filter((it) => !isLock(it) && !isIgnored(ignore, subjectOf(it)));
   const statusWrites = recorder.requests.filter(
@@ -115,7 +112,7 @@ export function takeSnapshot(recorder: ClusterRecorder, options: JournalOptions)
 function historyOf(
   record: ObjectRecord,
   recorder: ClusterRecorder,
-  options: JournalOptions,
+  options: SnapshotOptions,
 ): Omit<ObjectHistory, 'hasOwnStatus'> {
   const { controllerUser, ignore, resources, stepStartMs } = options;
   const { group, kind, latest, writes, isGone } = record;

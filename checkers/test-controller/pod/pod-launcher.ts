@@ -1,5 +1,5 @@
 // Implements --as-pod for one run. The Pods of the test cluster are simulated and run no
-// containers, so the user's command "stands in" for the controller's container: it gets that
+// containers, so the user's command takes the place of the controller's container: it gets that
 // container's arguments, variables and volumes.
 //
 // Where bubblewrap works, the command runs in a sandbox with real mounts and its own network, and
@@ -55,7 +55,7 @@ const canMount = ({ target }: Mount, command: readonly string[]): boolean =>
 /** An empty command has no program, so only the paths that any command uses are checked. */
 const isRefusedForEveryCommand = (mount: Mount): boolean => !canMount(mount, []);
 
-export class StandIn {
+export class PodLauncher {
   /** Names the Deployment and its container, and says whether a sandbox is available. */
   readonly #plan: PodPlan;
   readonly #directory: string;
