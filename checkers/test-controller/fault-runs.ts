@@ -41,7 +41,10 @@ export async function performFaultRuns(
     const runResult = await confirmation.judge(planned, timeoutMs);
     results.addRunResult(id, runResult, sweep.elapsedMs - (startTimesMs.get(id) ?? 0));
     finished.push(runResult.result);
-    onProgress(`[${finished.length}/${selected.length}] ${runResult.result.padEnd(6)} ${id}`);
+    // This line quotes nothing, and redacting it would learn all Secrets again after each run.
+    sweep.hooks.onProgress?.(
+      `[${finished.length}/${selected.length}] ${runResult.result.padEnd(6)} ${id}`,
+    );
   };
   // Without parallelism, each run is judged before the next starts. Otherwise the time budget
   // could end with many runs started and few judged.

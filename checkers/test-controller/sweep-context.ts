@@ -4,13 +4,16 @@ import { setMaxListeners } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import { systemClock } from '../../runtime/clock.js';
 import { errorMessage } from '../../runtime/error-message.js';
+import { KnownSecrets } from '../known-secrets.js';
 import { CleanRuns } from './clean-runs/clean-runs.js';
 import type { ResolvedOptions } from './input/options.js';
 import { chooseParallelism } from './input/read-inputs.js';
 import { InconclusiveError } from './model/errors.js';
 import type { TestControllerReport } from './model/types.js';
+import { isSecretObject } from './normalize/secret-data.js';
 import { PermissionAudit } from './report/permission-audit.js';
 import { formatReplayCommand, type Invocation } from './report/replay-command.js';
 import { Results } from './report/results.js';
@@ -43,6 +46,8 @@ export class SweepContext {
   readonly cleanRuns: CleanRuns;
   /** Undefined if the controller runs as an administrator. */
   readonly permissions: PermissionAudit | undefined;
+  /** The Secrets of the manifests, and of each run that has ended. */
+  readonly secrets = new KnownSecrets();
   /** Aborting it stops all runs. Its reason is the first error that ended the sweep. */
   readonly #ended = new AbortController();
   readonly #startMs = systemClock.monotonic();
@@ -59,6 +64,8 @@ export class SweepContext {
     const directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));
     process.on('exit', this.#removeDirectory);
     this.settings = { ...inputs, clock: systemClock, directory, signal };
+    for (const { object } of manifestsOf(inputs))
+      if (isSecretObject(object)) this.secrets.addSecret(object);
     this.results = new Results({
       accept: options.accept,
       failOnWarning: options.failOnWarning,
@@ -90,11 +97,13 @@ export class SweepContext {
     return Math.round(this.settings.clock.monotonic() - this.#startMs);
   }
 
+  /** A line may quote a run only after that has ended, because only then are its Secrets known. */
   readonly onProgress = (line: string): void => {
-    this.hooks.onProgress?.(line);
+    this.hooks.onProgress?.(this.secrets.redact(line));
   };
 
   readonly #inspectEndedRun = (run: Run, id: string): void => {
+    this.secrets.addCluster(run.environment.cluster.recorder);
     if (this.permissions?.inspect(run, id).hasFinding === true) this.pool.keepFailed(run, id);
   };
 
@@ -148,3 +157,8 @@ export class SweepContext {
     rmSync(this.settings.directory, { recursive: true, force: true, maxRetries: 3 });
   };
 }
+
+const manifestsOf = ({ setup, scenario }: Inputs): SourceManifest[] => [
+  ...setup,
+  ...scenario.steps.flatMap(({ action }) => ('manifests' in action ? action.manifests : [])),
+];

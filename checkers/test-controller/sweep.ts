@@ -8,6 +8,7 @@ import { selectRuns } from './faults/selection.js';
 import { readInputs } from './input/read-inputs.js';
 import { DiagnosisError, diagnosisOf } from './model/errors.js';
 import type { SweepDiagnosis, TestControllerReport } from './model/types.js';
+import { redactReport } from './report/redact.js';
 import type { Invocation } from './report/replay-command.js';
 import { assembleReport } from './report/sweep-report.js';
 import { cleanRunId } from './run/settings.js';
@@ -51,7 +52,7 @@ async function performStages(sweep: SweepContext): Promise<TestControllerReport>
     done.plan = selectRuns(planRuns(done.baseline, steps, selection.available), selection);
     if (selection.replay !== cleanRunId) await performFaultRuns(sweep, done.baseline, done.plan);
   });
-  return createReport(sweep, done, error);
+  return redactReport(createReport(sweep, done, error), sweep.secrets);
 }
 
 /** @param error What has ended the sweep, or undefined if it has run to its end. */

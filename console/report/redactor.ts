@@ -103,7 +103,7 @@ export class Redactor {
     const plain = original.includes('\x1b') ? stripVTControlCharacters(original) : original;
     return credentialPatterns.reduce(
       (text, pattern) => text.replace(pattern, `$1${hidden}`),
-      this.#replaceKnown(plain),
+      this.#replaceEnds(this.#replaceKnown(plain)),
     );
   }
 
@@ -120,6 +120,23 @@ export class Redactor {
       }
     }
     return result + text.slice(end);
+  }
+
+  /** Replaces the rest of a value whose start was cut off, as in `…se-battery@db:5432`. */
+  #replaceEnds(text: string): string {
+    const [first = '', ...parts] = text.split(/(?<=…)/);
+    return first + parts.map((part) => this.#replaceEndAtStart(part)).join('');
+  }
+
+  #replaceEndAtStart(text: string): string {
+    const start = text.slice(0, minSubstringLength);
+    if (start.length < minSubstringLength) return text;
+    for (const [value, label] of this.#labels) {
+      const offset = value.indexOf(start, 1);
+      const length = offset === -1 ? 0 : matchLength(text, 0, value.slice(offset));
+      if (length > 0) return label + text.slice(length);
+    }
+    return text;
   }
 
   /** Redacts every string. The keys of a Secret stay, and their labels show which have changed. */
