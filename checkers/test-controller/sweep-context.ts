@@ -1,5 +1,5 @@
-// What the stages of one sweep share, and the lifetime of it: the temporary directory, the pool of
-// runs, the time budget and the signal that ends all runs.
+// Owns what the stages of one sweep share: the temporary directory, the pool of runs, the results,
+// the time budget and the signal that ends all runs.
 import { setMaxListeners } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,8 +1,9 @@
 // The HTML form of a sweep's report: a grid of steps and faults, and for each finding the faulty run
 // beside a clean one.
-import { cleanRunId } from '../../checkers/test-controller/run/settings.js';
+import { allFaults } from '../../checkers/test-controller/faults/catalog.js';
 import type { SweepRun, TestControllerReport } from '../../checkers/test-controller/model/types.js';
 import type { EndedRun } from '../../checkers/test-controller/run/run-pool.js';
+import { cleanRunId } from '../../checkers/test-controller/run/settings.js';
 import type { Recording } from '../../console/report/recording.js';
 import type {
   HoldPurpose,
@@ -46,7 +47,7 @@ function parseId(id: string): { fault: string; place: string } {
 }
 
 const holdPurposeOf = (id: string): HoldPurpose | undefined =>
-  (['crash', 'conflict'] as const).find((fault) => fault === parseId(id).fault);
+  allFaults.find(({ name }) => name === parseId(id).fault)?.holdPurpose;
 
 export class SweepRecorder {
   readonly #recordings = new Map<string, Recording>();

@@ -1,4 +1,4 @@
-// What a clean run records after each step.
+// The record of one step of a clean run.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Snapshot } from '../model/snapshot.js';
 

@@ -50,6 +50,8 @@ export interface Fault<Params = unknown> extends FaultChoice {
   readonly isSlow?: boolean;
   /** The time that the controller has to recover if --timeout is not set. Default: 70 s. */
   readonly defaultTimeoutMs?: number;
+  /** If the fault holds a request, how the HTML report explains that. */
+  readonly holdPurpose?: 'crash' | 'conflict';
 }
 
 /** Checks a fault against its own `Params`, and lets it share a list with other faults. */
@@ -120,8 +122,8 @@ export interface StepComparison {
   /** Returns the work that only the clean runs did. It is empty without `--faults skipped-work`. */
   readonly findSkippedWork: () => Difference[];
   /**
-   * What the fault has recorded with `recordState`. It is undefined in later steps, in which the
-   * controller has new reasons to write.
+   * The state that the fault has recorded with `recordState`. It is undefined in later steps, in
+   * which the controller has new reasons to write.
    */
   readonly before: State | undefined;
   readonly requestsSinceFault: readonly RequestRecord[];
@@ -132,7 +134,7 @@ export interface Circumstances<Params = unknown> {
   readonly baseline: Pick<Baseline, 'periodicWrites' | 'variesInSomeStep'>;
   /** The state in which the difference was found. */
   readonly state: State;
-  /** What the fault has recorded with `recordState`. */
+  /** The state that the fault has recorded with `recordState`. */
   readonly before: State | undefined;
   readonly params: Params;
 }

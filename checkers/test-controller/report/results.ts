@@ -18,7 +18,7 @@ import { groupByBug, type Symptom } from './finding-groups.js';
 const describeFault = ({ description, step }: PlannedRun): string =>
   `${description}, in ${describeStep(step)}`;
 
-/** What a finding says, apart from its run. */
+/** A finding, before it is tied to its run. */
 interface FindingContent extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
   readonly subjects: Symptom['subjects'];
 }

@@ -16,7 +16,7 @@ export interface StepResult {
   readonly unmetConditions: readonly Difference[];
   /** Undefined until the fault has been applied. */
   readonly planned: PlannedRun | undefined;
-  /** What the fault has recorded with `recordState`. */
+  /** The state that the fault has recorded with `recordState`. */
   readonly stateBeforeFault: State | undefined;
   readonly requestsSinceFault: readonly RequestRecord[];
   readonly checksSkippedWork: boolean;

@@ -18,7 +18,7 @@ export interface Deviation extends Evidence {
   readonly stepIndex: number;
   /** The differences and the controller's condition when the wait ended. */
   readonly observation: Observation;
-  /** What was compared at that moment. */
+  /** The input of the comparison at that moment. */
   readonly stepResult: StepResult;
   /** The type of finding to report, or `warning` if all differences are warnings. */
   readonly type: ControllerFindingType | 'warning';

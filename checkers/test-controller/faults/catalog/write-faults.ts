@@ -38,6 +38,7 @@ export const crash = defineFault({
     );
     return expectPromptReaction(context, hasCrashed);
   },
+  holdPurpose: 'crash',
   assumptions: [unknownGeneratedName],
 });
 
@@ -73,6 +74,7 @@ export const conflict = defineFault({
       needsPrecondition: true,
     }),
   apply: causeConflict,
+  holdPurpose: 'conflict',
 });
 
 /**

@@ -230,7 +230,7 @@ describe('the normalization of values', () => {
     ]);
   });
 
-  it('lists each field with a placeholder, and does not call a differing field masked', () => {
+  it('lists each field with a mask, and does not call a differing field masked', () => {
     const steps = stepsWith('a');
     const baseline = baselineOf((run) => [
       ...secret(day(0)),
