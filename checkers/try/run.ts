@@ -9,21 +9,21 @@ import { join } from 'node:path';
 import { asClusterError } from '../../cluster/cluster-error.js';
 import { append } from '../append.js';
 import { describeObject } from '../report.js';
-import { describeCoverage } from './coverage.js';
-import { nameOf } from './history.js';
-import { allPhases, resolveOptions, type TrySettings } from './options.js';
-import { mainFileOf } from './origins.js';
-import { Phases } from './phases.js';
-import { redactReport } from './redact.js';
+import { allPhases, resolveOptions, type TrySettings } from './input/options.js';
+import { loadPlan, type Plan } from './installers/plan.js';
+import { Phases } from './phases/run-phases.js';
+import { withTrial } from './phases/with-trial.js';
+import { describeCoverage } from './report/coverage.js';
+import { redactReport } from './report/redact.js';
 import {
   addFreshInstallation,
   startFreshInstallation,
-} from './second-installation/fresh-installation.js';
-import { SecondInstallation } from './second-installation/second-installation.js';
-import { loadPlan, type Plan } from './steps/plan.js';
-import type { Outcome, Trial } from './trial.js';
+} from './side-installations/fresh-installation.js';
+import { SecondInstallation } from './side-installations/second-installation.js';
+import { nameOf } from './snapshot/snapshot.js';
+import { mainFileOf } from './trial/origins.js';
+import type { ClusterState, Trial } from './trial/trial.js';
 import type { TryFinding, TryOptions, TryReport, TryWorkload } from './types.js';
-import { withTrial } from './with-trial.js';
 
 const simulationNotice = 'No container ran: the Pods were simulated.';
 
@@ -83,13 +83,13 @@ function runPlan(plan: Plan, settings: TrySettings, hooks: TryHooks): Promise<Tr
 
 /** Returns each installed workload with its readiness and the messages of its warnings. */
 function listWorkloads(
-  { history, readiness }: Outcome,
+  { snapshot, readiness }: ClusterState,
   findings: readonly TryFinding[],
 ): TryWorkload[] {
   const warnings = new Map<string, string[]>();
   for (const { severity, ignored, object, message } of findings)
     if (severity === 'warning' && !ignored) append(warnings, describeObject(object), message);
-  return history.installed.flatMap((entry) => {
+  return snapshot.installed.flatMap((entry) => {
     const name = nameOf(entry);
     const state = readiness.get(entry.object.metadata.uid);
     if (state === undefined) return [];
@@ -99,11 +99,11 @@ function listWorkloads(
 
 function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
   const { errors, settings, command } = trial;
-  const history = phases.installed?.history;
+  const snapshot = phases.installed?.snapshot;
   const { ok, findings, notes, unusedPatterns } = trial.judge();
   for (const { text } of unusedPatterns)
     settings.log(`frontdesk: --ignore ${text} matches no finding`);
-  const installedEntries = history?.installed ?? [];
+  const installedEntries = snapshot?.installed ?? [];
   const errorSources = errors.map((message) => trial.origins.errorSources.get(message) ?? null);
   const source = mainFileOf(settings.path ?? settings.kustomize) ?? plan.project.firstFile;
   const notRendered = trial.gitOps.notRendered.map(({ object, reason, keepsOldVersion }) => ({
@@ -126,7 +126,7 @@ function buildReport(trial: Trial, plan: Plan, phases: Phases): TryReport {
     findings,
     notes,
     ...(notRendered.length > 0 && { notRendered }),
-    coverage: describeCoverage(trial, plan, phases.results, history),
+    coverage: describeCoverage(trial, plan, phases.results, snapshot),
     lowestRelease:
       settings.kubernetesVersion === undefined ? trial.versions.lowestRelease : undefined,
   };

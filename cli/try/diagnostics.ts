@@ -1,6 +1,10 @@
 // Flattens the reports of `frontdesk try` into the list that SARIF and GitHub's annotations show.
 import { describeObject, type Severity, type Source } from '../../checkers/report.js';
-import { findRepositoryRoot, isInside, portablePath } from '../../checkers/try/repository-root.js';
+import {
+  findRepositoryRoot,
+  isInside,
+  portablePath,
+} from '../../checkers/try/input/repository-root.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { describeExit } from './report.js';
 

@@ -1,6 +1,6 @@
 // `frontdesk try` runs the cases that its arguments select, and prints the report. A single case runs
 // in this process, and several run in child processes.
-import { resolveOptions, type TrySettings } from '../../checkers/try/options.js';
+import { resolveOptions, type TrySettings } from '../../checkers/try/input/options.js';
 import { runCase } from '../../checkers/try/repository/run-case.js';
 import {
   runCases,

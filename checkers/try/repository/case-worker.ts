@@ -2,7 +2,7 @@
 // `frontdesk try` on a project with one values file. The process cleans up and exits when the pool
 // disconnects, which also happens if the pool's process is killed.
 import { describeFailure } from '../../../cluster/describe-failure.js';
-import { resolveOptions } from '../options.js';
+import { resolveOptions } from '../input/options.js';
 import { reportOfRefusal } from '../run.js';
 import { runCase } from './run-case.js';
 import type { CaseRequest, CaseResult } from './worker-pool.js';

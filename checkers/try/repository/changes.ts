@@ -2,11 +2,11 @@
 // overlay that is built from it. In doubt, a project counts as changed.
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { expandFilename } from '../steps/sources.js';
-import { valuesFilesOf } from '../steps/values-files.js';
+import { listInputs, locationOf, overlaps } from '../input/project-inputs.js';
+import { expandFilename } from '../input/sources.js';
+import { valuesFilesOf } from '../input/values-files.js';
 import type { Config } from './config-file.js';
 import type { GitRepository } from './git.js';
-import { listInputs, locationOf, overlaps } from './project-inputs.js';
 import { isGlob, type PlannedCase } from './projects.js';
 import type { Selection } from './select-cases.js';
 

@@ -21,11 +21,11 @@ import { errorMessage } from '../../../runtime/error-message.js';
 import { UsageError, withUsageError } from '../../../runtime/flag-parser.js';
 import { printable } from '../../../runtime/sanitize.js';
 import { fallBackOnError } from '../../command.js';
-import { parseApi } from '../api-versions.js';
-import { parseIgnorePattern } from '../ignore.js';
-import { findRepositoryRoot, isInside } from '../repository-root.js';
-import { isStandardInput, isUrl, listOf } from '../steps/values-files.js';
-import { hasFileUrlBase, listInputs, locationOf } from './project-inputs.js';
+import { parseApi } from '../input/api-versions.js';
+import { hasFileUrlBase, listInputs, locationOf } from '../input/project-inputs.js';
+import { findRepositoryRoot, isInside } from '../input/repository-root.js';
+import { isStandardInput, isUrl, listOf } from '../input/values-files.js';
+import { parseIgnorePattern } from '../rules/shared/ignore-pattern.js';
 import {
   findValuesFiles,
   isGlob,

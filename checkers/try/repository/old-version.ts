@@ -6,12 +6,12 @@ import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { isWindows } from '../../../runtime/programs.js';
 import { fallBackOnError } from '../../command.js';
-import { isInside } from '../repository-root.js';
-import { formatOf, isArchive } from '../steps/sources.js';
-import { isUrl, valuesFilesOf } from '../steps/values-files.js';
+import { dependenciesOf, listInputs, locationOf, overlaps } from '../input/project-inputs.js';
+import { isInside } from '../input/repository-root.js';
+import { formatOf, isArchive } from '../input/sources.js';
+import { isUrl, valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
 import type { GitRepository, TreeEntry } from './git.js';
-import { dependenciesOf, listInputs, locationOf, overlaps } from './project-inputs.js';
 
 /**
  * The old version of one case, which is a project with one values file. `ref` is the commit as the

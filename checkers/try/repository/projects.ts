@@ -5,11 +5,11 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { chartOptions, resolveOptions } from '../options.js';
-import { chartPathOf, formatOf, isArchive } from '../steps/sources.js';
-import { listOf } from '../steps/values-files.js';
+import { chartOptions, resolveOptions } from '../input/options.js';
+import { readYamlOrEmpty } from '../input/project-inputs.js';
+import { chartPathOf, formatOf, isArchive } from '../input/sources.js';
+import { listOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
-import { readYamlOrEmpty } from './project-inputs.js';
 import type { SkippedProject, TryRepositoryOptions } from './types.js';
 
 export type ProjectOptions = TryOptions & Pick<TryRepositoryOptions, 'eachValues'>;

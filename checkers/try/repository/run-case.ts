@@ -4,11 +4,11 @@
 import { sep } from 'node:path';
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { isRecord, isString } from '../../../runtime/fields.js';
-import type { TrySettings } from '../options.js';
-import { mainFileOf } from '../origins.js';
-import { isInside } from '../repository-root.js';
+import type { TrySettings } from '../input/options.js';
+import { isInside } from '../input/repository-root.js';
 import { runTry, type TryHooks } from '../run.js';
-import type { Trial } from '../trial.js';
+import { mainFileOf } from '../trial/origins.js';
+import type { Trial } from '../trial/trial.js';
 import type { TryReport } from '../types.js';
 import type { OldVersion } from './old-version.js';
 

@@ -20,7 +20,7 @@ import {
   type OptionType,
 } from '../../../runtime/option-validation.js';
 import { pluralize } from '../../report.js';
-import { findRepositoryRoot } from '../repository-root.js';
+import { findRepositoryRoot } from '../input/repository-root.js';
 import { findUnchanged } from './changes.js';
 import { GitRepository } from './git.js';
 import { OldTree, type OldVersion } from './old-version.js';

@@ -9,9 +9,9 @@ import { availableParallelism } from 'node:os';
 import { join, normalize, relative, resolve } from 'node:path';
 import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { resolveOptions } from '../options.js';
-import { findRepositoryRoot } from '../repository-root.js';
-import { isStandardInput, listOf, valuesFilesOf } from '../steps/values-files.js';
+import { resolveOptions } from '../input/options.js';
+import { findRepositoryRoot } from '../input/repository-root.js';
+import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
 import { defaultConfigFile, loadConfig, type Config } from './config-file.js';
 import {

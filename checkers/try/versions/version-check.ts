@@ -15,12 +15,12 @@ import {
 } from '../../../apiserver/releases/release.js';
 import type { RestRequest } from '../../../apiserver/rest/rest-request.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
-import { isUserRequest } from '../history.js';
-import type { TryProblem } from '../problem.js';
+import type { RuleProblem } from '../rules/rule.js';
+import { isUserRequest } from '../snapshot/snapshot.js';
 import type { LowestRelease } from '../types.js';
 import { findDifferences, findLowestRelease, isNewerThanDefault, type Write } from './compare.js';
-import { findUses } from './find-uses.js';
 import { describeWrite } from './describe-write.js';
+import { findUses } from './find-uses.js';
 
 /**
  * Returns the release that /version and discovery show, from which Helm takes `.Capabilities`. An
@@ -60,14 +60,14 @@ function withOnlyNewerFeatures(write: Write): Write {
 
 export class VersionCheck {
   readonly #release: string | undefined;
-  readonly #onProblem: (problem: TryProblem) => void;
+  readonly #onProblem: (problem: RuleProblem) => void;
   readonly #writes: Write[] = [];
 
   /** Without a release, it reports only the features that are newer than the default release. */
   constructor(
     cluster: Pick<CheckedCluster, 'observeWrites'>,
     release: string | undefined,
-    onProblem: (problem: TryProblem) => void,
+    onProblem: (problem: RuleProblem) => void,
   ) {
     this.#release = release;
     this.#onProblem = onProblem;

@@ -1,16 +1,16 @@
 // Each assumption has a true case, which becomes a note, and a nearby mistake, which stays a finding.
 import { describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { assumptions } from '../../../checkers/try/assumptions.js';
-import { checkObjects } from '../../../checkers/try/checks/check-objects.js';
-import { checkConfigChanges } from '../../../checkers/try/checks/config-changes.js';
-import { checkDataLoss } from '../../../checkers/try/checks/data-loss.js';
-import { checkDeletions } from '../../../checkers/try/checks/deletions.js';
-import { checkOutages } from '../../../checkers/try/checks/outages.js';
-import { checkRejections } from '../../../checkers/try/checks/rejections.js';
-import { isPinnedToOneNode } from '../../../checkers/try/checks/rollouts.js';
-import { parseIgnorePattern } from '../../../checkers/try/ignore.js';
-import { judge } from '../../../checkers/try/verdict.js';
+import { assumptions } from '../../../checkers/try/rules/shared/absence-assumptions.js';
+import { checkObjects } from '../../../checkers/try/rules/apply-rules.js';
+import { checkConfigChanges } from '../../../checkers/try/rules/later-phases/config-changes.js';
+import { checkDataLoss } from '../../../checkers/try/rules/later-phases/data-lost.js';
+import { checkDeletions } from '../../../checkers/try/rules/later-phases/deletion-hangs.js';
+import { checkOutages } from '../../../checkers/try/rules/later-phases/service-outage.js';
+import { checkRejections } from '../../../checkers/try/rules/later-phases/rejections.js';
+import { isPinnedToOneNode } from '../../../checkers/try/rules/later-phases/rollout-stuck.js';
+import { parseIgnorePattern } from '../../../checkers/try/rules/shared/ignore-pattern.js';
+import { judge } from '../../../checkers/try/trial/verdict.js';
 import { buildNode } from '../../../simulation/nodes.js';
 import {
   autoscaler,
@@ -20,7 +20,7 @@ import {
   service,
   statefulSet,
 } from '../../support/workloads.js';
-import { historyOf } from './fake-history.js';
+import { snapshotOf } from './fake-snapshot.js';
 import {
   accountWith,
   app,
@@ -117,9 +117,9 @@ const resources = [
 async function problemsOf(input) {
   if (typeof input === 'function') return [...input()];
   const { objects = input, rejection } = input;
-  const history = historyOf({ ...buildNode(1, ''), ...byCluster }, objects);
+  const snapshot = snapshotOf({ ...buildNode(1, ''), ...byCluster }, objects);
   const client = { create: () => Promise.reject(new ApiError(403, 'Forbidden', rejection)) };
-  return checkObjects(history, {
+  return checkObjects(snapshot, {
     client,
     resources,
     settledTimesMs: [],
@@ -210,7 +210,7 @@ const outage =
     const addresses = pods.map((name) => ({ targetRef: { uid: `Pod/${name}` } }));
     const endpoints = object('v1', 'Endpoints');
     const [before, after] = [[{ addresses }], []].map((subsets, at) =>
-      historyOf(
+      snapshotOf(
         pods.map((name) => pod(name)),
         service('web', { selector: { app: selectors[at] } }),
         endpoints('web', { subsets }),
@@ -221,10 +221,10 @@ const outage =
 /** `values` are those of the Secret before the upgrade, after it, and after a second one. */
 const rotating = (values, spec, annotations) => () => {
   const user = { ...pod('db', spec), metadata: { name: 'db', annotations } };
-  const [before, history, again] = values.map((it) =>
-    historyOf(user, secret('db', { data: { key: btoa(it) } })),
+  const [before, snapshot, again] = values.map((it) =>
+    snapshotOf(user, secret('db', { data: { key: btoa(it) } })),
   );
-  return checkConfigChanges(before, { history, readiness: new Map() }, again);
+  return checkConfigChanges(before, { snapshot, readiness: new Map() }, again);
 };
 const mounts = {
   containers: [{ volumeMounts: [{ name: 'tls' }] }],
@@ -241,16 +241,19 @@ const reloading = (name) => () =>
 const releasing = (replicas) => () => {
   const owner = { ownerReferences: [{ uid: 'StatefulSet/db', controller: true }] };
   const member = { ...pod('db-1', withClaim), metadata: { name: 'db-1', ...owner }, ...byCluster };
-  const before = historyOf(statefulSet('db', { replicas: 2 }), claim('data'), member);
+  const before = snapshotOf(statefulSet('db', { replicas: 2 }), claim('data'), member);
   const stopping = { ...member, metadata: { ...member.metadata, deletionTimestamp: '' } };
-  return checkDataLoss(before, historyOf(statefulSet('db', { replicas }), claim('data'), stopping));
+  return checkDataLoss(
+    before,
+    snapshotOf(statefulSet('db', { replicas }), claim('data'), stopping),
+  );
 };
 const rejecting = (annotations) => () => {
   const details = { causes: [{ field: 'spec.template', message: 'field is immutable' }] };
   const error = new ApiError(422, 'Invalid', '', { details });
   const request = { verb: 'patch', resource: { kind: 'Job', group: 'batch' }, name: 'a', error };
   return checkRejections(
-    historyOf(object('batch/v1', 'Job')('a', {}, { annotations }), { request }),
+    snapshotOf(object('batch/v1', 'Job')('a', {}, { annotations }), { request }),
     0,
   );
 };
@@ -265,7 +268,7 @@ const finalizing =
   (...installed) =>
   () => {
     const held = { finalizers: ['example.com/cleanup'], deletionTimestamp: '' };
-    return checkDeletions(historyOf(installed, object('example.com/v1', 'Widget')('a', {}, held)));
+    return checkDeletions(snapshotOf(installed, object('example.com/v1', 'Widget')('a', {}, held)));
   };
 
 /** The tests of whole runs cover these, or they apply to every problem of their rule. */
@@ -657,10 +660,12 @@ describe('the checks that have no assumption', () => {
   it('find a deleted volume that a remaining claim holds', async () => {
     const spec = { claimRef: { uid: 'PersistentVolumeClaim/data' } };
     const volume = object('v1', 'PersistentVolume')('disk', { spec }, { deletionTimestamp: '' });
-    expect(await rulesOf(() => checkDeletions(historyOf(volume, claim('data'))))).toEqual([
+    expect(await rulesOf(() => checkDeletions(snapshotOf(volume, claim('data'))))).toEqual([
       'deletion-hangs',
     ]);
-    expect(await rulesOf(() => checkDeletions(historyOf(volume, gone(claim('data')))))).toEqual([]);
+    expect(await rulesOf(() => checkDeletions(snapshotOf(volume, gone(claim('data')))))).toEqual(
+      [],
+    );
   });
 });
 
@@ -710,7 +715,7 @@ it.each([
     details: { causes: [{ reason, message, field: 'spec' }] },
   });
   const request = { verb: 'patch', resource: { kind: 'Secret', group: '' }, name: 'a', error };
-  expect(checkRejections(historyOf(secret('a'), { request }), 0)).toMatchObject([
+  expect(checkRejections(snapshotOf(secret('a'), { request }), 0)).toMatchObject([
     { rule, message: expect.not.stringContaining('hunter2') },
   ]);
 });

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import type { Origins } from '../../../checkers/try/origins.js';
-import { resolveOptions } from '../../../checkers/try/options.js';
+import type { Origins } from '../../../checkers/try/trial/origins.js';
+import { resolveOptions } from '../../../checkers/try/input/options.js';
 import { runTry as runEngine } from '../../../checkers/try/run.js';
 import { runCli } from '../../cli/in-process.js';
 import { service } from '../../support/workloads.js';
@@ -47,8 +47,8 @@ describe('the source of a finding', () => {
       sources.push(origins.sourceOf({ object: { apiVersion, kind, namespace, name } }));
     await runEngine(resolveOptions({ filename: 'web.yaml' }, String), {
       onReport: async (_, trial) => {
-        const history = await trial.observe();
-        for (const { object } of [...history.list('Pod'), ...history.list('ReplicaSet')])
+        const snapshot = await trial.observe();
+        for (const { object } of [...snapshot.list('Pod'), ...snapshot.list('ReplicaSet')])
           collect(trial.origins, object);
       },
     });

@@ -1,0 +1,248 @@
+// Validates the options of `frontdesk try`, for both the library and the command line, and turns
+// them into `TrySettings`. For example, `timeout: '1m'` becomes `timeoutMs: 60000`, and `values` is
+// rejected unless `path` is a chart.
+import { existsSync } from 'node:fs';
+import { parseRelease } from '../../../apiserver/releases/release.js';
+import { durationIn, integerIn, oneOf } from '../../../cluster/flags/parser/value-parsers.js';
+import { errorMessage } from '../../../runtime/error-message.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import {
+  aFunction,
+  aSignal,
+  aString,
+  checkOptionTypes,
+  formatOptionValue,
+  oneOfTypes,
+  stringOrStrings,
+  strings,
+  type OptionType,
+} from '../../../runtime/option-validation.js';
+import { parseIgnorePattern, type IgnorePattern } from '../rules/shared/ignore-pattern.js';
+import type { TryOptions, TryPhase } from '../types.js';
+import { parseApi, type Api } from './api-versions.js';
+import { formatOf, requireLocalProject } from './sources.js';
+import { isStandardInput, isUrl, listOf, valuesFilesOf } from './values-files.js';
+
+export const allPhases: readonly TryPhase[] = [
+  'install',
+  'upgrade',
+  'restart',
+  'drain',
+  'uninstall',
+];
+
+/** The options of a run, validated and with their defaults. */
+export interface TrySettings extends TryOptions {
+  /** The value of `-f`, in which commas separate the paths. */
+  readonly filename: string | undefined;
+  readonly command: readonly string[];
+  /** Whether the project is given as `path` or `kustomize`. */
+  readonly hasPath: boolean;
+  /**
+   * Whether the run goes through phases such as `upgrade` and `drain`. It does if it has a path,
+   * `phases` or `before`. Otherwise, it only installs `-f` or runs a command.
+   */
+  readonly hasPhases: boolean;
+  readonly phases: readonly TryPhase[];
+  /**
+   * If set, the user's command may share the terminal. Its output goes to stdout (1) or stderr (2).
+   */
+  readonly terminal?: 1 | 2;
+  /**
+   * With `terminal`, receives each line of the command's output, which is piped for that purpose.
+   */
+  readonly onTerminalLine?: ((line: string) => void) | undefined;
+  /** The values files of `upgradeFrom`, if they are not those of `values`. */
+  readonly oldValues?: readonly string[];
+  /** Whether the new version is also installed without `upgradeFrom`, in another cluster. */
+  readonly checksFreshInstallation?: boolean;
+  /** The parsed values of `ignore`. */
+  readonly patterns: readonly IgnorePattern[];
+  /** The parsed values of `apiVersions`. */
+  readonly apis: readonly Api[];
+  readonly timeoutMs: number;
+  readonly simulatedNodes: number;
+  /** Receives each line of progress. */
+  readonly log: (line: string) => void;
+}
+
+/** Returns an option's name as the user writes it, such as `--fail-on-note` for `failOnNote`. */
+export type OptionNamer = (option: keyof TryOptions) => string;
+
+const aBoolean = oneOfTypes('true or false', 'boolean');
+
+const optionTypes: Readonly<Record<keyof TryOptions, OptionType>> = {
+  path: aString,
+  kustomize: aString,
+  values: stringOrStrings,
+  set: stringOrStrings,
+  setString: stringOrStrings,
+  releaseName: aString,
+  upgradeFrom: aString,
+  upgradeValues: stringOrStrings,
+  upgradeSet: stringOrStrings,
+  upgradeSetString: stringOrStrings,
+  before: aString,
+  phases: strings,
+  filename: stringOrStrings,
+  recursive: aBoolean,
+  command: strings,
+  namespace: aString,
+  ignore: strings,
+  failOnWarning: aBoolean,
+  failOnNote: aBoolean,
+  timeout: oneOfTypes('a duration or milliseconds', 'string', 'number'),
+  simulatedNodes: oneOfTypes('a number', 'number'),
+  simulationStrict: aBoolean,
+  podBehaviorFile: aString,
+  kubernetesVersion: aString,
+  apiVersions: stringOrStrings,
+  onProgress: aFunction,
+  signal: aSignal,
+};
+
+/** @throws UsageError for an unknown, invalid or conflicting option. */
+export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySettings {
+  rejectWrongTypes(options);
+  const parse = <T>(option: keyof TryOptions, text: string, parser: (text: string) => T): T => {
+    try {
+      return parser(text);
+    } catch (error) {
+      const problem = `invalid value ${JSON.stringify(text)} for ${nameOf(option)}`;
+      throw new UsageError(`${problem}: ${errorMessage(error)}`, option);
+    }
+  };
+  const { command = [], ignore = [], timeout = '1m', simulatedNodes = 3 } = options;
+  const filename = [options.filename ?? []].flat().join(',') || undefined;
+  const hasPath = (options.path ?? options.kustomize) !== undefined;
+  if (!hasPath && filename === undefined && command.length === 0)
+    throw new UsageError(
+      `nothing to try: give ${nameOf('path')}, ${nameOf('filename')} or ${nameOf('command')}`,
+    );
+  const hasPhases = hasPath || (options.before ?? options.phases) !== undefined;
+  const givenPhases = options.phases?.map((name) => parse('phases', name, oneOf(...allPhases)));
+  const defaultPhases = hasPhases ? 'all' : [];
+  const phases = choosePhases(options, givenPhases ?? defaultPhases, nameOf);
+  rejectInvalidCombinations(options, phases, nameOf);
+  const duration = typeof timeout === 'number' ? `${timeout}ms` : timeout;
+  return {
+    ...options,
+    filename,
+    command,
+    hasPath,
+    hasPhases,
+    phases,
+    patterns: ignore.map((text) => parse('ignore', text, parseIgnorePattern)),
+    apis: listOf(options.apiVersions)
+      .flatMap((list) => list.split(','))
+      .map((text) => parse('apiVersions', text, parseApi)),
+    timeoutMs: parse('timeout', duration, durationIn(0, 3600_000)),
+    simulatedNodes: parse('simulatedNodes', String(simulatedNodes), integerIn(1, 5000)),
+    kubernetesVersion:
+      options.kubernetesVersion === undefined
+        ? undefined
+        : parse('kubernetesVersion', options.kubernetesVersion, parseRelease),
+    log: options.onProgress ?? (() => undefined),
+  };
+}
+
+/** Returns `install` and the wanted phases, in their order. `all` means all that can run. */
+function choosePhases(
+  { command = [], before }: TryOptions,
+  wanted: readonly TryPhase[] | 'all',
+  nameOf: OptionNamer,
+): TryPhase[] {
+  // Only the user knows how to upgrade or remove what a command has installed. With `before`, which
+  // installs the old version, the command itself is the upgrade.
+  const impossible: TryPhase[] = [];
+  if (command.length > 0) impossible.push('uninstall');
+  if (command.length > 0 && before === undefined) impossible.push('upgrade');
+  if (wanted === 'all') return allPhases.filter((name) => !impossible.includes(name));
+  const refused = wanted.find((name) => impossible.includes(name));
+  if (refused !== undefined) {
+    const reason = refused === 'upgrade' ? `needs ${nameOf('before')}` : 'cannot run';
+    throw new UsageError(`the phase ${refused} ${reason} with ${nameOf('command')}`, 'phases');
+  }
+  return allPhases.filter((name) => name === 'install' || wanted.includes(name));
+}
+
+type OptionName = keyof TryOptions;
+
+const exclusiveOptions: readonly (readonly OptionName[])[] = [
+  ['path', 'kustomize', 'command'],
+  ['upgradeFrom', 'before'],
+];
+const upgradeOptions: readonly OptionName[] = [
+  'upgradeFrom',
+  'upgradeValues',
+  'upgradeSet',
+  'upgradeSetString',
+  'before',
+];
+export const chartOptions: readonly OptionName[] = [
+  'values',
+  'set',
+  'setString',
+  'releaseName',
+  'upgradeValues',
+  'upgradeSet',
+  'upgradeSetString',
+];
+
+/** Rejects the options that would have no effect, and paths that do not exist. */
+function rejectInvalidCombinations(
+  options: TryOptions,
+  phases: readonly TryPhase[],
+  nameOf: OptionNamer,
+): void {
+  const isGiven = (name: OptionName): boolean => [options[name] ?? []].flat().length > 0;
+  const rejectIfGiven = (names: readonly OptionName[], problem: string): void => {
+    const name = names.find(isGiven);
+    if (name !== undefined) throw new UsageError(`${nameOf(name)} ${problem}`, name);
+  };
+  for (const names of exclusiveOptions) {
+    const [first, ...others] = names.filter(isGiven);
+    if (first !== undefined) rejectIfGiven(others, `cannot be combined with ${nameOf(first)}`);
+  }
+  const { upgradeFrom } = options;
+  const path = options.path ?? options.kustomize;
+  if (path === undefined) rejectIfGiven(['upgradeFrom'], `needs ${nameOf('path')}`);
+  if (!phases.includes('upgrade')) rejectIfGiven(upgradeOptions, 'needs the phase upgrade');
+  for (const project of [path, upgradeFrom])
+    if (project !== undefined) requireLocalProject(project);
+
+  const isChart = options.path !== undefined && formatOf(options.path) === 'chart';
+  if (!isChart) rejectIfGiven(chartOptions, `needs a chart as ${nameOf('path')}`);
+  const isOldVersionChart = upgradeFrom !== undefined && formatOf(upgradeFrom) === 'chart';
+  if (isChart !== isOldVersionChart)
+    rejectIfGiven(['upgradeFrom'], `must be a chart if ${nameOf('path')} is one, and only then`);
+  rejectInvalidHelmValues(options, nameOf);
+}
+
+/** Returns `a.b` and `c` for `a.b=1,c=2`. */
+const keysOf = (assignments: TryOptions['set']): string[] =>
+  listOf(assignments).flatMap((list) => list.match(/(?<=^|,)[^,=]+(?==)/g) ?? []);
+
+function rejectInvalidHelmValues(options: TryOptions, nameOf: OptionNamer): void {
+  const files = valuesFilesOf(options.values, options.upgradeValues);
+  const missing = files.find((file) => !isUrl(file) && !isStandardInput(file) && !existsSync(file));
+  if (missing !== undefined) throw new UsageError(`${missing} does not exist`);
+  const manifests = listOf(options.filename).flatMap((list) => list.split(','));
+  if (files.some(isStandardInput) && manifests.some(isStandardInput))
+    throw new UsageError('standard input can hold either manifests or values, but not both');
+  // Helm applies --set-string after --set, in whatever order they are given.
+  const overridden = keysOf(options.upgradeSet).find((it) =>
+    keysOf(options.setString).includes(it),
+  );
+  if (overridden !== undefined)
+    throw new UsageError(
+      `${nameOf('upgradeSet')} cannot change ${overridden}, which ${nameOf('setString')} sets; use ${nameOf('upgradeSetString')}`,
+      'upgradeSet',
+    );
+}
+
+function rejectWrongTypes(options: unknown): void {
+  if (typeof options !== 'object' || options === null)
+    throw new UsageError(`tryInstall expects an options object, not ${formatOptionValue(options)}`);
+  checkOptionTypes(options, optionTypes);
+}

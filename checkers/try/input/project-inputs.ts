@@ -1,0 +1,144 @@
+// Finds the files and directories that a project is built from: its own, the targets of its
+// symbolic links, a chart's local dependencies, and a kustomization's bases. For example, the
+// inputs of `overlays/prod` include `base` if it lists `../../base`. They decide whether a project
+// has changed, and what to copy from git for its old version.
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import {
+  getObjects,
+  getString,
+  getStrings,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { fallBackOnError } from '../../command.js';
+import { findKustomization, findKustomizationFile } from '../../kustomize.js';
+import { isInside } from './repository-root.js';
+import { chartPathOf, formatOf } from './sources.js';
+
+/** Whether the paths are the same, or one contains the other. */
+export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);
+
+/** A chart or a kustomization may be named by its main file, but consists of its directory. */
+export const locationOf = (project: string): string =>
+  findKustomization(project) ?? chartPathOf(project);
+
+/** A missing or invalid file counts as empty, because the run of the project reports it later. */
+export function readYamlOrEmpty(file: string): JsonObject {
+  const value = fallBackOnError(undefined, () => readDocuments(readFileSync(file))[0]?.value);
+  return isJsonObject(value) ? value : {};
+}
+
+export interface ChartDependency {
+  readonly name: string;
+  readonly alias: string;
+  /** The absolute path of a dependency whose repository is `file://PATH`. */
+  readonly directory: string | undefined;
+}
+
+/** A chart with apiVersion v1 lists its dependencies in requirements.yaml. */
+export const dependenciesOf = (chart: string): ChartDependency[] =>
+  ['Chart.yaml', 'requirements.yaml']
+    .flatMap((file) => getObjects(readYamlOrEmpty(join(chart, file)), 'dependencies'))
+    .map((dependency) => {
+      const path = /^file:\/\/(.*)/.exec(getString(dependency, 'repository'))?.[1];
+      const directory = path === undefined ? undefined : resolve(chart, path);
+      return {
+        name: getString(dependency, 'name'),
+        alias: getString(dependency, 'alias'),
+        directory,
+      };
+    });
+
+/**
+ * The fields of a kustomization that can name another directory, such as `../../base`. Kustomize
+ * requires every other path to be inside the kustomization's own directory.
+ */
+export const baseFields = [
+  'resources',
+  'bases',
+  'components',
+  'generators',
+  'transformers',
+  'validators',
+];
+
+function basesOf(directory: string): string[] {
+  const file = findKustomizationFile(directory);
+  if (file === undefined) return [];
+  const kustomization = readYamlOrEmpty(file);
+  return baseFields.flatMap((field) => getStrings(kustomization, field));
+}
+
+/** Whether a base is a `file://` URL, with which kustomize can clone any local repository. */
+export const hasFileUrlBase = (directory: string): boolean =>
+  basesOf(directory).some((base) => /^(git::)?file:\/\//i.test(base));
+
+/** Returns the files and the symbolic links below a directory. */
+function listFiles(
+  directory: string,
+  skipped: readonly string[],
+): { path: string; isLink: boolean }[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
+    if (!entry.isDirectory()) return { path, isLink: entry.isSymbolicLink() };
+    return skipped.includes(entry.name) ? [] : listFiles(path, skipped);
+  });
+}
+
+/**
+ * node_modules is skipped because walking it takes seconds. A chart is the exception, because Helm
+ * reads that directory and follows the links in it.
+ */
+const skippedDirectoriesOf = (path: string): string[] =>
+  formatOf(path) === 'chart' ? ['.git'] : ['.git', 'node_modules'];
+
+const fluxApiVersion = /\b(kustomize|helm)\.toolkit\.fluxcd\.io\/v/;
+const argoApplication = /\bkind"?:\s*["']?Application\b/;
+
+function hasGitOpsObject(file: string): boolean {
+  if (!/\.(ya?ml|json)$/.test(file)) return false;
+  const text = fallBackOnError('', () => readFileSync(file, 'utf8'));
+  return (
+    fluxApiVersion.test(text) || (text.includes('argoproj.io/v') && argoApplication.test(text))
+  );
+}
+
+/** Returns the local dependencies of a chart and the bases of a kustomization. */
+const referencedPathsOf = (path: string): string[] => [
+  ...dependenciesOf(path).flatMap(({ directory }) => directory ?? []),
+  ...basesOf(path).map((base) => resolve(path, base)),
+];
+
+/**
+ * Lists `paths` and all that they refer to, directly or indirectly, as absolute paths.
+ * @param root The root of the repository. A path outside it is listed, but not searched.
+ * @param beforeRead Lets the caller create each path first, as by extracting it from git.
+ */
+export async function listInputs(
+  paths: readonly string[],
+  root: string,
+  beforeRead?: (path: string) => Promise<void>,
+): Promise<string[]> {
+  // The loop also visits the paths that it adds.
+  const inputs = new Set(paths.map((path) => resolve(path)));
+  let needsWholeRepository = false;
+  for (const path of inputs) {
+    await beforeRead?.(path);
+    if (!existsSync(path)) continue;
+    const realPath = realpathSync.native(path);
+    inputs.add(realPath);
+    // A link is searched when the loop reaches its real path.
+    if (realPath !== path || !isInside(root, path)) continue;
+    const files = statSync(path).isDirectory()
+      ? listFiles(path, skippedDirectoriesOf(path))
+      : [{ path, isLink: false }];
+    for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
+    for (const referenced of referencedPathsOf(path)) inputs.add(referenced);
+    // Flux and Argo CD objects can point to any path, which is known only after rendering.
+    needsWholeRepository ||= files.some((file) => !file.isLink && hasGitOpsObject(file.path));
+  }
+  if (!needsWholeRepository) return [...inputs];
+  await beforeRead?.(root);
+  return [...inputs, root];
+}

@@ -1,0 +1,161 @@
+// Builds the steps that install, upgrade and uninstall a Helm chart in the cluster of a `Trial`,
+// which is one run of `frontdesk try`. Without an old version to upgrade from, the chart is
+// upgraded to a temporary copy of itself with higher versions, such as 1.2.4 for 1.2.3. Nothing is
+// written to the chart's own directory.
+import { mkdtemp, readdir } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { findAskedApis } from '../input/asked-apis.js';
+import {
+  hasSubcharts,
+  nextVersion,
+  raiseSubchartVersions,
+  readChartMetadata,
+  unpackChart,
+} from '../input/chart-files.js';
+import type { TrySettings } from '../input/options.js';
+import { chartPathOf, isArchive } from '../input/sources.js';
+import { listOf, valuesFilesOf } from '../input/values-files.js';
+import { isRead, isUserRequest } from '../snapshot/snapshot.js';
+import type { Trial } from '../trial/trial.js';
+import { HelmRelease, type ChartValues, type Workspace } from './helm.js';
+import type { Project, ProjectStep, StepResult } from './step.js';
+
+/** Helm limits the name of a release to 53 characters. */
+const validReleaseName = /^[a-z][a-z\d-]{0,51}[a-z\d]$/;
+
+export async function loadChart(
+  path: string,
+  settings: TrySettings,
+  workspace: Workspace,
+): Promise<Project> {
+  const source = chartPathOf(path);
+  const chart = isArchive(source)
+    ? await unpackChart(source, workspace.directory)
+    : resolve(source);
+  const { name } = await readChartMetadata(chart);
+  const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
+  // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
+  const askedApis = await findAskedApis(chart, workspace.directory);
+  const release = new HelmRelease(releaseName, source, workspace, askedApis);
+  const { installValues, upgradeValues } = valuesOf(settings);
+
+  // `upgradeToCopy` points this at its copy, so that a repeated `upgrade` uses the same one.
+  let upgradeChart = chart;
+  const upgrade: ProjectStep = (trial) =>
+    release.deploy(trial, { verb: 'upgrade', chart: upgradeChart, values: upgradeValues });
+  const upgradeToCopy = async (trial: Trial, changes: VersionChanges): Promise<StepResult> => {
+    const destination = await mkdtemp(join(workspace.directory, 'copy-'));
+    const versions = [`--version=${changes.version}`, `--app-version=${changes.appVersion}`];
+    const packaged = await release.run(trial, ['package', chart, ...versions, '-d', destination]);
+    if (!packaged.ok) return packaged;
+    const [archive = ''] = await readdir(destination);
+    upgradeChart = join(destination, archive);
+    if (changes.changesSubcharts) {
+      upgradeChart = await unpackChart(upgradeChart, workspace.directory);
+      await raiseSubchartVersions(upgradeChart);
+    }
+    return upgrade(trial);
+  };
+  return {
+    releaseName,
+    isRepeatable: true,
+    install: (trial) => release.deploy(trial, { verb: 'install', chart, values: installValues }),
+    upgrade,
+    upgradeSelf: async (trial) =>
+      upgradeWithFallbacks(trial, await listVersionChanges(chart), upgradeToCopy),
+    installAs: (otherName) => (trial) =>
+      new HelmRelease(otherName, source, workspace, askedApis).deploy(trial, {
+        verb: 'install',
+        chart,
+        // With --upgrade-from, the main run gives this chart only `upgradeValues`, so this does
+        // too.
+        values: settings.upgradeFrom === undefined ? installValues : upgradeValues,
+      }),
+    checkReusedValues: (trial) =>
+      release.checkReusedValues(trial, { verb: 'upgrade', chart, values: upgradeValues }),
+    listAbsentApis: () => release.absentApis,
+    uninstall: (trial) => release.run(trial, ['uninstall', releaseName]),
+  };
+}
+
+/** An upgrade gets the values of the installation, followed by its own. */
+function valuesOf(settings: TrySettings): {
+  installValues: ChartValues;
+  upgradeValues: ChartValues;
+} {
+  const installValues = {
+    files: valuesFilesOf(settings.values),
+    set: listOf(settings.set),
+    setString: listOf(settings.setString),
+  };
+  const upgradeValues = {
+    files: valuesFilesOf(settings.values, settings.upgradeValues),
+    set: [...installValues.set, ...listOf(settings.upgradeSet)],
+    setString: [...installValues.setString, ...listOf(settings.upgradeSetString)],
+  };
+  return { installValues, upgradeValues };
+}
+
+/** How the copy for an upgrade differs from the chart. */
+interface VersionChanges {
+  readonly version: string;
+  readonly appVersion: string;
+  readonly changesSubcharts: boolean;
+  /** Lines for the report's "Not checked" section, which name the versions that stay the same. */
+  readonly notChecked: readonly string[];
+}
+
+/**
+ * Returns the version changes to try, the largest first. The smaller ones are fallbacks for
+ * templates that reject a version that they do not know.
+ */
+async function listVersionChanges(chart: string): Promise<VersionChanges[]> {
+  const old = await readChartMetadata(chart);
+  const allRaised = {
+    version: nextVersion(old.version),
+    appVersion: nextVersion(old.appVersion),
+    changesSubcharts: await hasSubcharts(chart),
+    notChecked: [],
+  };
+  const keepAppVersion = (changes: VersionChanges): VersionChanges => ({
+    ...changes,
+    appVersion: old.appVersion,
+    notChecked: [
+      ...changes.notChecked,
+      `a new appVersion, because the chart rejects ${allRaised.appVersion}`,
+    ],
+  });
+  const keepSubcharts = (changes: VersionChanges): VersionChanges => ({
+    ...changes,
+    changesSubcharts: false,
+    notChecked: [
+      ...changes.notChecked,
+      'new versions of the subcharts, because the chart rejects them',
+    ],
+  });
+  const choices: VersionChanges[] = [allRaised];
+  if (old.appVersion !== '') choices.push(keepAppVersion(allRaised));
+  return allRaised.changesSubcharts ? [...choices, ...choices.map(keepSubcharts)] : choices;
+}
+
+/** Goes on to the next choice as long as an upgrade fails before it has written anything. */
+async function upgradeWithFallbacks(
+  trial: Trial,
+  choices: readonly VersionChanges[],
+  upgrade: (trial: Trial, changes: VersionChanges) => Promise<StepResult>,
+): Promise<StepResult> {
+  const { requests } = trial.cluster.recorder;
+  const earlierRequestCount = requests.length;
+  let result: StepResult = { ok: true };
+  for (const changes of choices) {
+    result = await upgrade(trial, changes);
+    const hasWritten = requests
+      .slice(earlierRequestCount)
+      .some((it) => isUserRequest(it) && !isRead(it));
+    if (result.ok || hasWritten) {
+      trial.notChecked.push(...changes.notChecked);
+      break;
+    }
+  }
+  return result;
+}

@@ -1,0 +1,348 @@
+// Renders the manifests that Argo CD would apply for an Application, which are its `Delivery`. For
+// example, a source with `path: charts/shop` in the user's own repository is rendered with
+// `helm template`. A source that cannot be reproduced here, such as a remote chart or a plugin,
+// throws `NotRendered`, and the report lists it as not checked.
+// https://argo-cd.readthedocs.io/en/stable/user-guide/application-specification/
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  getBool,
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+  isSet,
+} from '../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
+import { findKustomization } from '../../../kustomize.js';
+import { groupKindOf } from '../../../recorder.js';
+import { portablePath } from '../../input/repository-root.js';
+import { isUrl } from '../../input/values-files.js';
+import { assignment, prepareRelease } from './charts.js';
+import {
+  namespaceManifestIfMissing,
+  withAnnotations,
+  withMetadata,
+  type Delivery,
+  type GitOpsContext,
+  type GitOpsKind,
+  type Rendering,
+} from './delivery.js';
+import { listEntries, readFiles, renderOverlay } from './directories.js';
+import { NotRendered } from './not-rendered.js';
+import { withoutCredentials, type GitSource, type Location } from './source-resolver.js';
+
+const group = 'argoproj.io';
+
+const targetNamespaceOf = (application: KubeObject): string =>
+  getString(application, 'spec', 'destination', 'namespace');
+
+function sourcesOf(application: KubeObject): readonly JsonObject[] {
+  const several = getObjects(application, 'spec', 'sources');
+  if (several.length > 0) return several;
+  const single = getObject(application, 'spec', 'source');
+  return single === undefined ? [] : [single];
+}
+
+/** Matches a revision that looks like a version tag (`v1.2`) or a commit, and not like a branch. */
+const pinnedRevision = /^v?\d+\.|^[\da-f]{7,}$/;
+
+const gitSourceOf = (source: JsonObject): GitSource => ({
+  url: getString(source, 'repoURL'),
+  isPinned: pinnedRevision.test(getString(source, 'targetRevision')),
+});
+
+/** Argo CD's name for the cluster in which it runs. */
+const inCluster = 'in-cluster';
+
+/** Returns the URL or the name of the destination cluster. */
+function clusterOf(application: KubeObject): string {
+  const destination = getObject(application, 'spec', 'destination');
+  const cluster = getString(destination, 'server') || getString(destination, 'name');
+  const isOwnCluster = cluster === '' || /^https:\/\/kubernetes\.default\.svc\b/.test(cluster);
+  return isOwnCluster ? inCluster : cluster;
+}
+
+/**
+ * Only one destination is simulated, because objects for different clusters may collide. It is Argo
+ * CD's own cluster if any Application targets that, and otherwise the first destination.
+ * @throws NotRendered if the Application has another destination.
+ */
+function requireSimulatedCluster(application: KubeObject, { trial }: GitOpsContext): void {
+  const clusters = trial.origins
+    .listManifests()
+    .filter((it) => it.kind === 'Application' && groupKindOf(it).group === group)
+    .map(clusterOf);
+  const cluster = clusterOf(application);
+  const simulatedCluster = clusters.includes(inCluster) ? inCluster : clusters[0];
+  if (cluster !== simulatedCluster)
+    throw new NotRendered(`it is meant for another cluster, ${withoutCredentials(cluster)}`);
+}
+
+/**
+ * @throws NotRendered if `source.helm` or `source.kustomize` has a field that is not in `known`.
+ */
+function requireKnownOptions(source: JsonObject, tool: string, known: readonly string[]): void {
+  const unknown = Object.keys(getObject(source, tool) ?? {}).find((it) => !known.includes(it));
+  if (unknown !== undefined) throw new NotRendered(`${tool}.${unknown} is not evaluated`);
+}
+
+/** The fields of a source's `helm` that are honored here, or that do not change the manifests. */
+const helmOptions = [
+  'releaseName',
+  'valueFiles',
+  'ignoreMissingValueFiles',
+  'values',
+  'valuesObject',
+  'parameters',
+  'skipCrds',
+  'skipSchemaValidation',
+  'skipTests',
+  'passCredentials',
+  'version',
+];
+
+/**
+ * Returns the path of a values file. `a.yaml` is relative to the chart, `/a.yaml` to the
+ * repository's root, and `$values/a.yaml` to the root of the source that has `ref: values`.
+ */
+function resolveValuesFile(
+  file: string,
+  { chart, isOptional }: { readonly chart: string; readonly isOptional: boolean },
+  application: KubeObject,
+  { repository }: GitOpsContext,
+): string {
+  if (isUrl(file)) throw new NotRendered(`its values file ${withoutCredentials(file)} is remote`);
+  if (file.includes('*')) throw new NotRendered(`the pattern ${file} is not evaluated`);
+  const [, ref, path = ''] = /^\$([^/]+)\/(.*)/.exec(file) ?? [];
+  const source = sourcesOf(application).find((it) => ref !== undefined && it['ref'] === ref);
+  if (source === undefined) return join(file.startsWith('/') ? repository.root : chart, file);
+  const git = gitSourceOf(source);
+  // `locate` rejects a missing path, so for an absent optional file it checks only the source.
+  if (isOptional && !existsSync(join(repository.root, path)))
+    return join(repository.locate(git, '.').path, path);
+  return repository.locate(git, path).path;
+}
+
+/** Argo CD runs `helm template`, and applies the objects itself. */
+async function renderChart(
+  source: JsonObject,
+  path: string,
+  application: KubeObject,
+  context: GitOpsContext,
+): Promise<Rendering> {
+  requireKnownOptions(source, 'helm', helmOptions);
+  const helm = getObject(source, 'helm') ?? {};
+  if (/\$\{?(ARGOCD|KUBE)_/.test(stringifyJson(helm)))
+    throw new NotRendered("it uses Argo CD's build environment");
+  const parameters = getObjects(helm, 'parameters');
+  const isForcedString = (parameter: JsonObject): boolean => getBool(parameter, 'forceString');
+  const toAssignment = (parameter: JsonObject): string =>
+    assignment(getString(parameter, 'name'), getString(parameter, 'value'));
+  const valuesObject = getObject(helm, 'valuesObject');
+  const inlineValues =
+    valuesObject === undefined ? getString(helm, 'values') : stringifyJson(valuesObject);
+  const flags = [
+    getBool(helm, 'skipCrds') && '--skip-crds',
+    getBool(helm, 'skipSchemaValidation') && '--skip-schema-validation',
+  ];
+  const skipsMissingFiles = getBool(helm, 'ignoreMissingValueFiles');
+  const request = {
+    name: getString(helm, 'releaseName') || getString(application, 'metadata', 'name'),
+    namespace: targetNamespaceOf(application) || 'default',
+    path,
+    files: getStrings(helm, 'valueFiles').map((it) =>
+      resolveValuesFile(it, { chart: path, isOptional: skipsMissingFiles }, application, context),
+    ),
+    skipsMissingFiles,
+    texts: inlineValues === '' ? [] : [inlineValues],
+    set: parameters.filter((it) => !isForcedString(it)).map(toAssignment),
+    setString: parameters.filter(isForcedString).map(toAssignment),
+    flags: flags.filter((flag) => flag !== false),
+  };
+  const release = await prepareRelease(request, context);
+  return release.helm.template(context.trial, { ...release, verb: 'install' });
+}
+
+/** The fields of a source's `kustomize` that have the same form in a kustomization.yaml. */
+const overlayFields = [
+  'namePrefix',
+  'nameSuffix',
+  'namespace',
+  'commonLabels',
+  'commonAnnotations',
+  'patches',
+  'components',
+];
+
+/**
+ * Parses an argument of `kustomize edit set image`, which is `[OLD_NAME=]NAME[:TAG][@DIGEST]`. For
+ * example, `web=acme/web:2` gives `{ name: 'web', newName: 'acme/web', newTag: '2' }`.
+ */
+function parseImage(text: string): JsonObject {
+  const [, oldName, newName, newTag, digest] =
+    /^(?:([^=]+)=)?(.*?)(?::([^:/@]+))?(?:@(.+))?$/s.exec(text) ?? [];
+  return { name: oldName ?? newName, newName, newTag, digest };
+}
+
+function renderKustomization(
+  source: JsonObject,
+  path: string,
+  context: GitOpsContext,
+): Promise<Rendering> {
+  requireKnownOptions(source, 'kustomize', [...overlayFields, 'images', 'replicas', 'version']);
+  const options = getObject(source, 'kustomize') ?? {};
+  const kustomizationFields: JsonObject = {
+    images: getStrings(options, 'images').map(parseImage),
+    replicas: getObjects(options, 'replicas').map((it) => ({ ...it, count: Number(it['count']) })),
+  };
+  for (const field of overlayFields) kustomizationFields[field] = options[field];
+  const { signal } = context.trial.settings;
+  // The overlay is a temporary kustomization with these fields, whose only base is the directory.
+  const overlay = { path, entries: [path], fields: kustomizationFields };
+  return renderOverlay(overlay, { ...context, signal });
+}
+
+/** In the patterns of `include` and `exclude`, `*` also matches a slash, and `{a,b}` is a choice. */
+function matchesPattern(pattern: string, file: string): boolean {
+  const choices = /\{([^{}]*)\}/.exec(pattern);
+  if (choices === null) return matchesWildcards(pattern, file);
+  // `*.{yaml,json}` becomes `*.yaml` and `*.json`. The recursion expands any further braces.
+  const [whole, list = ''] = choices;
+  const alternatives = list.split(',').map((choice) => pattern.replace(whole, () => choice));
+  return alternatives.some((alternative) => matchesPattern(alternative, file));
+}
+
+function matchesWildcards(pattern: string, file: string): boolean {
+  // `app-?.*` is escaped to `app\-?\.*`, and then becomes the regular expression `app\-.\..*`.
+  const escaped = pattern.replace(/[^\w*?]/g, '\\$&');
+  const expression = escaped.replace(/\*+/g, '.*').replaceAll('?', '.');
+  return new RegExp(`^${expression}$`).test(file);
+}
+
+function readDirectory(
+  source: JsonObject,
+  path: string,
+  { repository }: GitOpsContext,
+): Promise<Rendering> {
+  const options = getObject(source, 'directory');
+  const include = getString(options, 'include') || '*';
+  const exclude = getString(options, 'exclude');
+  const isSelected = (file: string): boolean =>
+    matchesPattern(include, file) && !matchesPattern(exclude, file);
+  const isSkipped = (directory: string): boolean =>
+    directory !== path && !getBool(options, 'recurse');
+  const files = listEntries(path, isSkipped)
+    .filter((file) => /\.(ya?ml|json|jsonnet)$/.test(file))
+    .filter((file) => isSelected(portablePath(path, file)));
+  if (files.some((file) => file.endsWith('.jsonnet'))) throw new NotRendered('it uses Jsonnet');
+  return readFiles(files, repository);
+}
+
+const tools = ['helm', 'kustomize', 'directory'] as const;
+
+/** A source selects its tool with a field of that name. Otherwise the files at `path` decide. */
+function chooseTool(source: JsonObject, path: string): (typeof tools)[number] {
+  const selected = tools.find((tool) => isSet(source, tool));
+  if (selected !== undefined) return selected;
+  if (existsSync(join(path, 'Chart.yaml'))) return 'helm';
+  return findKustomization(path) === undefined ? 'directory' : 'kustomize';
+}
+
+async function renderSource(
+  source: JsonObject,
+  application: KubeObject,
+  context: GitOpsContext,
+): Promise<Rendering & { location: Location }> {
+  // `chart` names a chart in a Helm repository. A chart in Git has a `path` instead.
+  if (isSet(source, 'chart'))
+    throw new NotRendered(
+      `its source ${withoutCredentials(getString(source, 'repoURL'))} is remote`,
+    );
+  const location = context.repository.locate(gitSourceOf(source), getString(source, 'path'));
+  const { path } = location;
+  if (isSet(source, 'plugin')) throw new NotRendered('it needs a plugin');
+  if (!statSync(path).isDirectory()) throw new NotRendered('its path is not a directory');
+  const overrides = readdirSync(path).find((name) => name.startsWith('.argocd-source'));
+  if (overrides !== undefined) throw new NotRendered(`${overrides} is not evaluated`);
+  switch (chooseTool(source, path)) {
+    case 'helm':
+      return { location, ...(await renderChart(source, path, application, context)) };
+    case 'kustomize':
+      return { location, ...(await renderKustomization(source, path, context)) };
+    case 'directory':
+      return { location, ...(await readDirectory(source, path, context)) };
+  }
+}
+
+/** Only these hooks are part of a sync: https://argo-cd.readthedocs.io/en/stable/user-guide/helm/ */
+const syncHook = /\b((Pre|Post)?Sync|(pre|post)-(install|upgrade)|crd-install)\b/;
+const hookAnnotation = 'argocd.argoproj.io/hook';
+
+/** Returns the manifest as a sync applies it, or nothing for a hook that is not part of a sync. */
+function prepareForSync(manifest: SourceManifest, namespace: string): SourceManifest[] {
+  const { metadata } = manifest.object;
+  const hook =
+    getString(metadata, 'annotations', hookAnnotation) ||
+    getString(metadata, 'annotations', 'helm.sh/hook');
+  const needsNamespace = !metadata.namespace && namespace !== '';
+  const placed = needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
+  if (hook === '') return [placed];
+  if (!syncHook.test(hook)) return [];
+  // Argo CD replaces a hook instead of updating it. This annotation tells ../assumptions.ts that a
+  // changed immutable field is therefore harmless.
+  return [withAnnotations(placed, { [hookAnnotation]: hook })];
+}
+
+async function load(application: KubeObject, context: GitOpsContext): Promise<Delivery> {
+  requireSimulatedCluster(application, context);
+  const renderings = [];
+  // One source that cannot be rendered does not keep the others from being checked.
+  const omissions: NotRendered[] = [];
+  const onlyProvidesValuesFiles = (source: JsonObject): boolean =>
+    isSet(source, 'ref') && !isSet(source, 'path');
+  const sources = sourcesOf(application).filter((source) => !onlyProvidesValuesFiles(source));
+  for (const source of sources) {
+    try {
+      renderings.push(await renderSource(source, application, context));
+    } catch (error) {
+      if (!(error instanceof NotRendered)) throw error;
+      omissions.push(error);
+    }
+  }
+  if (sources.length === 0) omissions.push(new NotRendered('it has no source with a path'));
+  const namespace = targetNamespaceOf(application);
+  const syncOptions = getStrings(application, 'spec', 'syncPolicy', 'syncOptions');
+  const createsNamespace = namespace !== '' && syncOptions.includes('CreateNamespace=true');
+  const manifests = renderings
+    .flatMap((it) => it.manifests)
+    .flatMap((it) => prepareForSync(it, namespace));
+  return {
+    locations: renderings.map(({ location }) => location),
+    manifests: [
+      ...(createsNamespace ? namespaceManifestIfMissing(namespace, context) : []),
+      ...manifests,
+    ],
+    errors: renderings.flatMap(({ errors }) => errors),
+    omissions,
+  };
+}
+
+export const argoApplication: GitOpsKind = {
+  group,
+  kind: 'Application',
+  load,
+  targetNamespaceOf,
+  // The report lists any other field of `spec` as not checked.
+  knownFields: ['source', 'sources', 'destination', 'info', 'revisionHistoryLimit'],
+};
+
+export const argoApplicationSet: GitOpsKind = {
+  group,
+  kind: 'ApplicationSet',
+  load: () => Promise.reject(new NotRendered('its generators are not evaluated')),
+  targetNamespaceOf: () => '',
+  knownFields: [],
+};

@@ -1,0 +1,176 @@
+// Resolves the references of Flux objects. For example, a `sourceRef` to a GitRepository becomes a
+// directory of the user's repository, and an entry of `valuesFrom` becomes the data of a ConfigMap
+// or a Secret. The referenced objects are looked up in `trial.origins`, which has every manifest of
+// the run. A reference that cannot be resolved throws `NotRendered`.
+// https://fluxcd.io/flux/components/source/
+import { posix } from 'node:path';
+import {
+  getBool,
+  getObjects,
+  getString,
+  getStringMap,
+  isSet,
+} from '../../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import type { Target } from '../../rules/rule.js';
+import { correctTypo } from '../../rules/shared/suggest.js';
+import type { GitOpsContext } from './delivery.js';
+import { NotRendered } from './not-rendered.js';
+import { withoutCredentials, type GitSource, type Location } from './source-resolver.js';
+
+/** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
+export function targetOf(reference: JsonObject | undefined, referrer: KubeObject) {
+  const namespace = getString(reference, 'namespace') || referrer.metadata.namespace;
+  return { kind: getString(reference, 'kind'), namespace, name: getString(reference, 'name') };
+}
+
+/** Flux calls the files that a source provides its artifact. Here, it is a directory in Git. */
+interface Artifact {
+  readonly git: GitSource;
+  /** The directory, relative to the root of the repository. */
+  readonly prefix: string;
+  /** The GitRepository's `spec.ignore`, which lists files to leave out. */
+  readonly ignore: string;
+}
+
+function findArtifact(
+  reference: JsonObject | undefined,
+  referrer: KubeObject,
+  context: GitOpsContext,
+): Artifact {
+  const target = targetOf(reference, referrer);
+  const { kind, name } = target;
+  if (kind === 'ExternalArtifact') return findGeneratedArtifact(name, target.namespace, context);
+  const source = context.trial.origins.findManifest(target);
+  // `flux bootstrap` creates this source in the cluster, so the project need not define it.
+  const isBootstrap = kind === 'GitRepository' && name === 'flux-system';
+  if (source === undefined && !isBootstrap)
+    throw new NotRendered(`its source, ${kind} "${name}", is not in the project`);
+  const url = getString(source, 'spec', 'url');
+  if (kind !== 'GitRepository')
+    throw new NotRendered(`its source ${withoutCredentials(url) || name} is remote`);
+  if (isSet(source, 'spec', 'include'))
+    throw new NotRendered('its source includes other repositories');
+  const isPinned = ['tag', 'semver', 'commit'].some((field) => isSet(source, 'spec', 'ref', field));
+  return {
+    git: { url, isBootstrap, isPinned },
+    prefix: '',
+    ignore: getString(source, 'spec', 'ignore'),
+  };
+}
+
+/**
+ * An ArtifactGenerator builds an artifact by copying files. It is supported only if all copies keep
+ * the layout of one source directory, as `@repo/apps/base/**` to `@artifact/base/` does. That
+ * directory, here `apps`, is the artifact's root, and can be read in place of the artifact.
+ */
+function findGeneratedArtifact(
+  name: string,
+  namespace: string | undefined,
+  context: GitOpsContext,
+): Artifact {
+  const artifactOf = (generator: KubeObject): JsonObject | undefined =>
+    getObjects(generator, 'spec', 'artifacts').find((it) => it['name'] === name);
+  const generator = context.trial.origins
+    .listManifests()
+    .findLast(
+      (it) =>
+        it.kind === 'ArtifactGenerator' && it.metadata.namespace === namespace && artifactOf(it),
+    );
+  if (generator === undefined)
+    throw new NotRendered(`its source, ExternalArtifact "${name}", is not in the project`);
+  const root = findCommonRoot(getObjects(artifactOf(generator), 'copy'));
+  const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === root?.alias);
+  if (root === undefined || source === undefined || source['kind'] === 'ExternalArtifact')
+    throw new NotRendered(
+      `ArtifactGenerator ${generator.metadata.name ?? ''} rearranges its files`,
+    );
+  return { ...findArtifact(source, generator, context), prefix: root.directory };
+}
+
+/**
+ * Returns the root on which all copies agree, if there is one. The root `repo/apps` means the
+ * directory `apps` in the source that has the alias `repo`.
+ */
+function findCommonRoot(copies: readonly JsonObject[]) {
+  const [root, ...otherRoots] = copies.map(rootOfCopy);
+  if (root === undefined || otherRoots.some((other) => other !== root)) return undefined;
+  const [alias, ...segments] = root.split('/');
+  return { alias, directory: segments.join('/') };
+}
+
+/**
+ * Returns the directory that a `copy` operation turns into the artifact's root. There is none if it
+ * moves or excludes files.
+ */
+function rootOfCopy(copy: JsonObject): string | undefined {
+  if (isSet(copy, 'exclude')) return undefined;
+  // Only the copy of a whole directory matches: `@repo/apps/base/**` gives `repo/apps/base/`.
+  const from = /^@([^*]*\/)\*\*$/.exec(getString(copy, 'from'))?.[1];
+  if (from === undefined) return undefined;
+  // `@artifact/base/` gives `/base/`.
+  const to = getString(copy, 'to').replace(/^@artifact/, '');
+  const keepsLayout = from.endsWith(to);
+  if (!keepsLayout) return undefined;
+  // `repo/apps/base/` without the final `/base/` is the root, `repo/apps`.
+  return from.slice(0, from.length - to.length);
+}
+
+/**
+ * Finds a path of the referenced source, such as a Kustomization's `./apps`, in the user's
+ * repository. `prefix` is the directory of the repository that `path` is relative to.
+ * @throws NotRendered
+ */
+export function locateInSource(
+  reference: JsonObject | undefined,
+  path: string,
+  referrer: KubeObject,
+  context: GitOpsContext,
+): Location & Omit<Artifact, 'git'> {
+  const { git, prefix, ignore } = findArtifact(reference, referrer, context);
+  return { ...context.repository.locate(git, posix.join(prefix, path)), prefix, ignore };
+}
+
+/**
+ * Returns the error to throw for a ConfigMap or a Secret that the project lacks. If the name is a
+ * likely typo, the error also carries a finding.
+ */
+export function describeMissingData(target: Target, { trial }: GitOpsContext): NotRendered {
+  const { kind, namespace, name } = target;
+  const reason = `it needs ${kind} "${name}", which is not in the project`;
+  const names = trial.origins
+    .listManifests()
+    .filter((it) => it.kind === kind && it.metadata.namespace === namespace)
+    .map((it) => getString(it, 'metadata', 'name'));
+  const intended = correctTypo(name, names);
+  if (intended === undefined) return new NotRendered(`${reason}; pass it with -f`);
+  return new NotRendered(reason, {
+    rule: kind === 'Secret' ? 'missing-secret' : 'missing-configmap',
+    target,
+    message: `${kind.toLowerCase()} "${name}" not found`,
+    advice: `; did you mean "${intended}"?`,
+  });
+}
+
+/** Returns the text of each key of a ConfigMap or a Secret. @throws NotRendered */
+export function readData(
+  reference: JsonObject,
+  referrer: KubeObject,
+  context: GitOpsContext,
+): Record<string, string> {
+  const target = targetOf(reference, referrer);
+  const object = context.trial.origins.findManifest(target);
+  if (object === undefined && !getBool(reference, 'optional'))
+    throw describeMissingData(target, context);
+  const data = { ...getStringMap(object, 'data') };
+  if (target.kind === 'Secret')
+    for (const [key, value] of Object.entries(data))
+      data[key] = Buffer.from(value, 'base64').toString();
+  return { ...data, ...getStringMap(object, 'stringData') };
+}
+
+/** SOPS replaces each value with `ENC[…]`. @throws NotRendered for such a text. */
+export function requirePlainText(text: string): string {
+  if (text.includes('ENC[')) throw new NotRendered('it needs values that are encrypted');
+  return text;
+}

@@ -1,0 +1,170 @@
+// Decides whether the source of a Flux or Argo CD object is the user's own Git repository, and
+// resolves its paths without leaving that repository. For example, `https://github.com/acme/infra`
+// matches a checkout with the remote `git@github.com:acme/infra.git`. Any other source throws
+// `NotRendered`, because nothing is downloaded.
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { fallBackOnError } from '../../../command.js';
+import { findRepositoryRoot, isInside, portablePath } from '../../input/repository-root.js';
+import { correctTypo } from '../../rules/shared/suggest.js';
+import { NotRendered } from './not-rendered.js';
+
+/** A Git repository, as a GitOps object names it. */
+export interface GitSource {
+  /** Empty if it is not known. */
+  readonly url: string;
+  /** Whether `flux bootstrap` has set up the source, which then holds the cluster's manifests. */
+  readonly isBootstrap?: boolean;
+  /** Whether the source names a tag or a commit, whose paths may differ from those of the work tree. */
+  readonly isPinned: boolean;
+}
+
+export interface Location {
+  /** The real path. */
+  readonly path: string;
+  /** The source's URL, if it is assumed to be this repository although no remote matches it. */
+  readonly assumedUrl: string | undefined;
+}
+
+export const withoutCredentials = (url: string): string => url.replace(/\/\/[^/]*@/, '//');
+
+/** Returns a text such as `acme/infra`, which is the same over HTTPS and SSH. */
+const ownerAndName = (url: string): string =>
+  url
+    .toLowerCase()
+    .replace(/(\.git)?\/*$/, '')
+    .split(/[/:]/)
+    .slice(-2)
+    .join('/');
+
+/**
+ * In a linked work tree or a submodule, `.git` is a file that names the git directory, in which
+ * `commondir` may name the one with the configuration: https://git-scm.com/docs/gitrepository-layout
+ */
+function readGitConfig(root: string): string {
+  const readOrEmpty = (file: string): string =>
+    fallBackOnError('', () => readFileSync(file, 'utf8').trim());
+  const linkedDirectory = /^gitdir: (.*)/.exec(readOrEmpty(join(root, '.git')))?.[1];
+  const gitDirectory = resolve(root, linkedDirectory ?? '.git');
+  const commonDirectory = resolve(gitDirectory, readOrEmpty(join(gitDirectory, 'commondir')));
+  return readOrEmpty(join(commonDirectory, 'config'));
+}
+
+/** Captures the `url` of a section such as `[remote "origin"]`. */
+const remoteSection = /^\s*\[remote [^[]*?^\s*url\s*=\s*(\S+)/gm;
+/** Matches `https://…` and `git@host:…`, but not `file://…` or a Windows drive such as `C:`. */
+const networkUrl = /^(?!file:)[\w@.+-]{2,}:/;
+
+/** Returns the owner and the name of each remote that is not a local path. */
+function readRemotes(root: string): string[] {
+  const urls = [...readGitConfig(root).matchAll(remoteSection)].map(([, url = '']) => url);
+  return urls.filter((url) => networkUrl.test(url)).map(ownerAndName);
+}
+
+/** How sure it is that a source is the user's own repository. */
+type Confidence =
+  /** A remote has the same owner and name. */
+  | 'certain'
+  /** A remote has the same name, as a fork does, or `flux bootstrap` has set up the source. */
+  | 'likely'
+  /** There is no remote to compare with. */
+  | 'possible'
+  | 'none';
+
+/** Outside git, the working directory is the root if it has the project. */
+function findRoot(project: string): string {
+  const directory = statSync(project).isDirectory() ? project : dirname(project);
+  const root = findRepositoryRoot(project) ?? (isInside('.', project) ? '.' : directory);
+  return realpathSync.native(root);
+}
+
+export class SourceResolver {
+  readonly root: string;
+  readonly #remotes: readonly string[];
+
+  /**
+   * @param project The path of the manifests whose sources are resolved.
+   * @param current The project's path in the user's checkout, from which the remotes are read. It
+   * differs if `project` is a copy of an old version, which has no remotes.
+   */
+  constructor(project: string, current = project) {
+    this.root = findRoot(project);
+    this.#remotes = readRemotes(findRoot(current));
+  }
+
+  /** Names a path in a message. */
+  describe(path: string): string {
+    return portablePath(this.root, path) || '.';
+  }
+
+  /**
+   * Resolves the symbolic links in a path, which need not exist.
+   * @throws NotRendered if the result is outside the repository.
+   */
+  confine(path: string): string {
+    const realPath = fallBackOnError(resolve(path), () => realpathSync.native(path));
+    if (isInside(this.root, realPath)) return realPath;
+    throw new NotRendered(`${this.describe(path)} leads out of the repository`);
+  }
+
+  /**
+   * Checks every symbolic link below a chart's directory, because Helm follows them.
+   * @throws NotRendered if one leads out of the repository.
+   */
+  confineTree(directory: string, visited = new Set<string>()): void {
+    const path = this.confine(directory);
+    if (visited.has(path) || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
+      return;
+    visited.add(path);
+    for (const entry of readdirSync(path, { withFileTypes: true }))
+      if (!entry.isFile() && entry.name !== '.git')
+        this.confineTree(join(path, entry.name), visited);
+  }
+
+  /** @throws NotRendered if the source is another repository, or does not have the path. */
+  locate(source: GitSource, relativePath: string): Location {
+    const url = withoutCredentials(source.url);
+    const remoteError = new NotRendered(`its source ${url} is remote`);
+    const confidence = this.#confidenceIn(source, relativePath);
+    if (confidence === 'none') throw remoteError;
+
+    const path = this.confine(join(this.root, relativePath));
+    const isAssumed = confidence !== 'certain' && url !== '';
+    if (existsSync(path)) return { path, assumedUrl: isAssumed ? url : undefined };
+
+    const intended = this.#correctPath(path);
+    const message = `the repository has no ${this.describe(path)}`;
+    const isThisWorkTree = confidence === 'certain' && !source.isPinned;
+    // A missing path is a finding only if it looks like a typo, or if this work tree must have it.
+    const isMistake = intended !== undefined || isThisWorkTree;
+    if (isMistake) {
+      const advice = intended === undefined ? '' : `; did you mean "${this.describe(intended)}"?`;
+      const finding = { rule: 'missing-path', message, advice } as const;
+      throw new NotRendered(message, finding);
+    }
+    // With neither a remote nor the path, nothing suggests that the source is this repository.
+    throw confidence === 'possible' ? remoteError : new NotRendered(message);
+  }
+
+  #confidenceIn({ url, isBootstrap }: GitSource, relativePath: string): Confidence {
+    const repository = ownerAndName(withoutCredentials(url));
+    if (this.#remotes.includes(repository)) return 'certain';
+    const mayBeFork = this.#remotes.some((remote) => basename(remote) === basename(repository));
+    if (mayBeFork || isBootstrap === true) return 'likely';
+    // Without remotes, the only evidence is that the path exists. That proves nothing for `./`.
+    const hasNamedSegment = /[^./]/.test(relativePath);
+    return this.#remotes.length === 0 && hasNamedSegment ? 'possible' : 'none';
+  }
+
+  /** Returns the existing path that a missing one misspells. */
+  #correctPath(path: string): string | undefined {
+    if (existsSync(path)) return path;
+    const parent = this.#correctPath(dirname(path));
+    if (parent === undefined) return undefined;
+    const names = fallBackOnError<string[]>([], () => readdirSync(this.confine(parent)));
+    const name = names.includes(basename(path))
+      ? basename(path)
+      : correctTypo(basename(path), names);
+    return name === undefined ? undefined : join(parent, name);
+  }
+}

@@ -1,0 +1,320 @@
+// Runs the user's Helm, version 3 or 4, for one release in the cluster of a `Trial`, which is one
+// run of `frontdesk try`. For example, `deploy` first runs `helm template` to learn what the chart
+// expects of the cluster, creates stand-ins for what is missing (such as CRDs and Namespaces), and
+// then runs `helm install`.
+//
+// It does not pass --wait, because Helm 4 would wait for custom resources whose operators do not
+// run here.
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  ManifestError,
+  readManifests,
+  type SourceManifest,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { openClient } from '../../../cluster/client/http-transport.js';
+import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
+import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { capabilitiesOf, isCustomApi } from '../input/api-versions.js';
+import type { AskedApis } from '../input/asked-apis.js';
+import type { TrySettings } from '../input/options.js';
+import { portablePath } from '../input/repository-root.js';
+import { isArchive } from '../input/sources.js';
+import { capabilitiesOfCrd, servedCapabilities } from '../prerequisites/capabilities.js';
+import { provideDeclaredApis, provideStandIns } from '../prerequisites/stand-ins.js';
+import { shorten } from '../report/redact.js';
+import type { RuleProblem } from '../rules/rule.js';
+import { toSource } from '../trial/origins.js';
+import type { Trial } from '../trial/trial.js';
+import { commandEnvironment, drive } from './drive.js';
+import type { StepError, StepResult } from './step.js';
+import { TemplateFiles } from './template-files.js';
+
+const maxErrorLength = 1500;
+
+/** The temporary files of a run. */
+export interface Workspace {
+  readonly directory: string;
+  /** The copy of each local values file, by the name that the user has given. */
+  readonly valuesCopies: ReadonlyMap<string, string>;
+}
+
+/** The values of an installation or an upgrade, as the user has given them. */
+export interface ChartValues {
+  readonly files: readonly string[];
+  readonly set: readonly string[];
+  readonly setString: readonly string[];
+}
+
+/** One `helm install` or `helm upgrade`. */
+export interface HelmOperation {
+  readonly verb: 'install' | 'upgrade';
+  /** The directory or archive to give to Helm. */
+  readonly chart: string;
+  readonly values: ChartValues;
+  /** Further flags, which `helm template` must also accept. */
+  readonly flags?: readonly string[];
+}
+
+interface TemplateOutput {
+  /** The chart's objects, including its hooks. */
+  readonly manifests: SourceManifest[];
+  /**
+   * The CRDs in `crds/`, which Helm installs before it renders the templates, and never upgrades:
+   * https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
+   */
+  readonly earlyCrds: KubeObject[];
+  /** An error for each template whose output cannot be read as manifests. */
+  readonly readErrors: StepError[];
+}
+
+const valueFlags = ({ files, set, setString }: ChartValues): string[] => [
+  ...files.flatMap((file) => ['--values', file]),
+  ...set.flatMap((value) => ['--set', value]),
+  ...setString.flatMap((value) => ['--set-string', value]),
+];
+
+async function readGitVersion({ kubeconfigPath }: Trial): Promise<string> {
+  const client = await openClient(kubeconfigPath);
+  try {
+    // Safe because the version endpoint has this field.
+    return ((await client.json({ path: '/version' })) as { gitVersion: string }).gitVersion;
+  } finally {
+    client.close();
+  }
+}
+
+/** Returns `.Capabilities.APIVersions`: what the cluster serves, and what --api-versions adds. */
+const listCapabilities = (trial: Trial): Set<string> =>
+  new Set([
+    ...servedCapabilities(trial),
+    ...trial.settings.apis.filter(isCustomApi).flatMap(capabilitiesOf),
+  ]);
+
+/** `helm template` starts each file with its source, such as `# Source: shop/crds/cart.yaml`. */
+const startOfFile = /^(?=# Source: )/m;
+const sourceInCrdsDirectory = /^# Source: [^/\n]+(\/charts\/[^/\n]+)*\/crds\//;
+
+/** Helm's errors have no codes. These words show that a template or the values' schema has failed. */
+const renderingError = /templates\/|values don't meet/;
+
+/** Helm starts the message of a template's `fail` or `required` with these words. */
+export const deliberateFailure = 'execution error at (';
+
+/** Returns the text after `Error: `, without the log lines that Helm prints before it. */
+const errorOf = (stderr: string): string =>
+  stderr.slice(Math.max(0, stderr.search(/^Error: /m))).replace(/^Error: /, '');
+
+export class HelmRelease {
+  /** The APIs that the templates ask for, and that the cluster lacked at the last deployment. */
+  absentApis: readonly string[] = [];
+  readonly #name: string;
+  /** The chart as the user has named it, for messages. An operation's `chart` may be a copy of it. */
+  readonly #userChartPath: string;
+  readonly #workspace: Workspace;
+  /** Finds the user's file for a template that Helm names. */
+  readonly #templates: TemplateFiles;
+  /** The APIs that the templates look up in `.Capabilities.APIVersions`. */
+  readonly #askedApis: AskedApis;
+  readonly #namespace: string | undefined;
+
+  /** `namespace` defaults to the namespace of the run. */
+  constructor(
+    name: string,
+    userChartPath: string,
+    workspace: Workspace,
+    askedApis: AskedApis,
+    namespace?: string,
+  ) {
+    this.#namespace = namespace;
+    this.#name = name;
+    this.#userChartPath = userChartPath;
+    this.#workspace = workspace;
+    this.#templates = new TemplateFiles(userChartPath);
+    this.#askedApis = askedApis;
+  }
+
+  /** Provides the CRDs and Namespaces that the chart expects, and then installs or upgrades it. */
+  async deploy(trial: Trial, operation: HelmOperation): Promise<StepResult> {
+    // Letting Helm fail on what is missing and then retrying would run the chart's hooks twice.
+    await this.#provideMissing(trial, operation);
+    return this.run(trial, [operation.verb, ...this.#argumentsOf(operation)], operation.values);
+  }
+
+  /**
+   * With --reuse-values, the old chart's defaults take the place of the new one's, so a template may
+   * read a value that does not exist: https://helm.sh/docs/helm/helm_upgrade/
+   */
+  async checkReusedValues(trial: Trial, operation: HelmOperation): Promise<RuleProblem[]> {
+    // Only a dry run on the server lets `lookup` find objects.
+    const args = ['upgrade', ...this.#argumentsOf(operation), '--reuse-values', '--dry-run=server'];
+    const { exitCode, stderr } = await this.#spawnHelm(trial, args);
+    const error = errorOf(stderr).replace(/^UPGRADE FAILED: /, '');
+    if (exitCode === 0 || !renderingError.test(error)) return [];
+    const reason = shorten(error.trim(), maxErrorLength).replace(/\s*\n\s*/g, ' ');
+    return [
+      {
+        rule: 'reuse-values-fails',
+        message: `helm upgrade --reuse-values fails: ${reason}`,
+        source: toSource(this.#templates.locateError(error)),
+        cause: { type: 'reused-values' },
+      },
+    ];
+  }
+
+  /** Runs `helm ARGS`. `values` repeats the values in `args`, only for the advice after a failure. */
+  async run(trial: Trial, args: readonly string[], values?: ChartValues): Promise<StepResult> {
+    const { exitCode, stderr, isStuck } = await this.#spawnHelm(trial, args);
+    if (exitCode === 0) return { ok: true };
+    const headline = `helm ${args[0] ?? ''} failed`;
+    if (!isStuck)
+      return { ok: false, errors: [this.#describeError(trial, headline, stderr, values)] };
+    const message = `${headline}: what it waited for could never happen`;
+    return { ok: false, errors: [{ type: 'unspecific', message }] };
+  }
+
+  /** Renders the chart for a tool such as Argo CD, which applies the objects itself. */
+  async template(
+    trial: Trial,
+    operation: HelmOperation,
+  ): Promise<{ manifests: SourceManifest[]; errors: StepError[] }> {
+    const { manifests, readErrors, exitCode, stderr } = await this.#render(
+      trial,
+      operation,
+      listCapabilities(trial),
+    );
+    if (exitCode === 0) return { manifests, errors: readErrors };
+    return {
+      manifests: [],
+      errors: [this.#describeError(trial, 'helm template failed', stderr, operation.values)],
+    };
+  }
+
+  #describeError(
+    trial: Trial,
+    headline: string,
+    stderr: string,
+    values: ChartValues | undefined,
+  ): StepError {
+    let text = errorOf(stderr);
+    for (const [file, copy] of this.#workspace.valuesCopies) text = text.replaceAll(copy, file);
+    const advice = this.#advise(text, trial.settings, values);
+    const lines = [`${headline}: ${shorten(text.trim(), maxErrorLength)}`, ...advice];
+    const source = toSource(this.#templates.locateError(text));
+    return { type: 'helm', message: lines.join('\n'), fullText: text, source };
+  }
+
+  /** Returns advice for an error. Helm's errors have no codes, so this matches their text. */
+  #advise(error: string, settings: TrySettings, values: ChartValues | undefined): string[] {
+    const { kubernetesVersion, apis } = settings;
+    const namespace = this.#namespace ?? settings.namespace;
+    if (error.includes('missing in charts/'))
+      return [`run: helm dependency build ${quoteArgument(this.#userChartPath)}`];
+    if (error.includes('chart requires kubeVersion'))
+      return ['to check the chart against a release that it supports, pass --kubernetes-version'];
+    if (values === undefined || !renderingError.test(error)) return [];
+    const args = [this.#name, this.#userChartPath, ...valueFlags(values)];
+    if (namespace !== undefined) args.push('--namespace', namespace);
+    if (kubernetesVersion !== undefined) args.push('--kube-version', kubernetesVersion);
+    if (apis.length > 0) args.push('--api-versions', apis.flatMap(capabilitiesOf).join());
+    const advice = [
+      `to see the templates, run: helm template ${args.map(quoteArgument).join(' ')} --debug`,
+    ];
+    if (this.absentApis.length === 0 || !error.includes(deliberateFailure)) return advice;
+    const flag = `--api-versions ${this.absentApis.join()}`;
+    return [
+      `the templates ask for an API that is absent; if your cluster has it, pass ${flag}`,
+      ...advice,
+    ];
+  }
+
+  #argumentsOf({ chart, values, flags = [] }: HelmOperation): string[] {
+    const files = values.files.map((file) => this.#workspace.valuesCopies.get(file) ?? file);
+    return [this.#name, chart, ...valueFlags({ ...values, files }), ...flags];
+  }
+
+  /**
+   * Renders the chart, and creates stand-ins for what it expects. If the chart reads
+   * `.Capabilities.APIVersions`, new CRDs may change its output, so this repeats until no API is
+   * added.
+   */
+  async #provideMissing(trial: Trial, operation: HelmOperation): Promise<void> {
+    const capabilities = listCapabilities(trial);
+    let capabilityCountBefore: number;
+    do {
+      capabilityCountBefore = capabilities.size;
+      // Errors of rendering are ignored here, because Helm reports them when it deploys the chart.
+      const { manifests, earlyCrds } = await this.#render(trial, operation, capabilities);
+      this.#recordManifests(trial, manifests);
+      const objects = manifests.map(({ object }) => object);
+      await provideStandIns(trial, objects);
+      await provideDeclaredApis(trial, objects);
+      for (const added of [...servedCapabilities(trial), ...earlyCrds.flatMap(capabilitiesOfCrd)])
+        capabilities.add(added);
+    } while (this.#askedApis.readsCapabilities && capabilities.size > capabilityCountBefore);
+    this.absentApis = this.#askedApis.names.filter((api) => !capabilities.has(api));
+  }
+
+  /** Lets the report name the file of each object, and hide the values of Secrets. */
+  #recordManifests(trial: Trial, manifests: readonly SourceManifest[]): void {
+    for (const { object, position } of manifests)
+      trial.origins.add(object, position, this.#namespace ?? trial.settings.namespace);
+    trial.addSecrets(manifests.map(({ object }) => object));
+  }
+
+  /** Runs `helm template`. The result has no manifests if the chart cannot be rendered. */
+  async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
+    const { stdout, stderr, exitCode } = await this.#spawnHelm(trial, [
+      'template',
+      ...this.#argumentsOf(operation),
+      `--include-crds=${operation.flags?.includes('--skip-crds') !== true}`,
+      '--skip-tests',
+      `--kube-version=${await readGitVersion(trial)}`,
+      `--is-upgrade=${operation.verb === 'upgrade'}`,
+      `--api-versions=${[...capabilities].join(',')}`,
+    ]);
+    return { ...this.#parseTemplateOutput(stdout, operation), stderr, exitCode };
+  }
+
+  #parseTemplateOutput(stdout: string, operation: HelmOperation): TemplateOutput {
+    const manifests: SourceManifest[] = [];
+    const earlyCrds: KubeObject[] = [];
+    const readErrors: StepError[] = [];
+    for (const fileOutput of stdout.split(startOfFile)) {
+      const template = /^# Source: (.*)/.exec(fileOutput)?.[1] ?? this.#userChartPath;
+      const position = this.#templates.locate(template);
+      const hasOwnFile = position !== undefined && !isArchive(position.file);
+      const source = hasOwnFile ? portablePath('.', position.file) : template;
+      try {
+        const read = readManifests(Buffer.from(fileOutput), `the output of ${source}`);
+        const found = read.map(({ object }) => object);
+        manifests.push(...found.map((object) => ({ object, source, position })));
+        if (operation.verb === 'install' && sourceInCrdsDirectory.test(fileOutput))
+          earlyCrds.push(...found.filter(isCrd));
+      } catch (error) {
+        if (!(error instanceof ManifestError)) throw error;
+        readErrors.push({ type: 'unspecific', message: error.message, source: toSource(position) });
+      }
+    }
+    return { manifests, earlyCrds, readErrors };
+  }
+
+  /** `isStuck` in the result means that Helm was ended, because it would have waited forever. */
+  async #spawnHelm(trial: Trial, args: readonly string[]) {
+    const env = {
+      ...commandEnvironment(trial),
+      HELM_NAMESPACE: this.#namespace ?? trial.settings.namespace ?? 'default',
+      HELM_CACHE_HOME: this.#workspace.directory,
+      HELM_DEBUG: 'false',
+      // Helm's own rate limit would only slow the run down.
+      HELM_QPS: '1000',
+      HELM_BURST_LIMIT: '1000',
+    };
+    const output = { type: 'capture' } as const;
+    const { end, isStuck } = await drive(trial, ['helm', ...args], { env, output });
+    if (end.type === 'exited') return { ...end, isStuck };
+    const reason = end.isMissing ? 'is not on PATH' : end.description;
+    throw new Error(
+      `${this.#userChartPath} is a chart, but helm ${reason}; see https://helm.sh/docs/intro/install/`,
+    );
+  }
+}

@@ -1,0 +1,122 @@
+// Reads the inputs of `frontdesk try` before its cluster starts, and returns a `Plan`: the steps
+// that the phases will run. For example,
+// `frontdesk try charts/shop -f crds.yaml --upgrade-from old/shop` applies crds.yaml (`prepare`),
+// installs old/shop (`installOld`), and upgrades it to charts/shop (`project`).
+import { localInputs } from '../../../cluster/client/local-manifests.js';
+import { readManifestSet, type ManifestSet } from '../../../cluster/client/manifests.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import type { TrySettings } from '../input/options.js';
+import { formatOf, rejectProjectRoot, rejectRawSources } from '../input/sources.js';
+import { copyValuesFiles } from '../input/values-files.js';
+import { loadChart } from './chart.js';
+import { commandProject, shellCommand } from './command.js';
+import { readClusterDirectory } from './gitops/flux-kustomization.js';
+import { followGitOps } from './gitops/follow.js';
+import { SourceResolver } from './gitops/source-resolver.js';
+import type { Workspace } from './helm.js';
+import { renderWithPositions } from './kustomization.js';
+import { manifestProject } from './manifests.js';
+import type { Project, ProjectStep } from './step.js';
+
+export interface Plan {
+  /** Applies the manifests of `-f` that accompany another project. */
+  readonly prepare: ProjectStep | undefined;
+  /** Installs the old version, if there is one. */
+  readonly installOld: ProjectStep | undefined;
+  readonly project: Project;
+}
+
+/** `directory` is for temporary files. */
+export async function loadPlan(settings: TrySettings, directory: string): Promise<Plan> {
+  const { kustomize, path = kustomize, command } = settings;
+  const filesProject = await loadFilenameOption(settings, path);
+  const workspace = { directory, valuesCopies: await copyValuesFiles(settings, directory) };
+  // The manifests of -f are the project under test only if there is neither a path nor a command.
+  let project = filesProject;
+  if (path !== undefined) project = await loadProject(path, settings, workspace);
+  else if (command.length > 0) project = commandProject(command);
+  if (project === undefined) throw new UsageError('nothing to try');
+  const isOnlyFiles = project === filesProject;
+  return {
+    prepare: isOnlyFiles ? undefined : filesProject?.install,
+    installOld: await loadOldVersion(project, settings, workspace),
+    project,
+  };
+}
+
+/** Warnings go to `settings.log`, whose output the command line sanitizes for the terminal. */
+function loadManifests(settings: TrySettings): Promise<ManifestSet> {
+  const onWarning = (text: string): void => {
+    settings.log(`Warning: ${text}`);
+  };
+  return readManifestSet(settings, { ...localInputs, onWarning });
+}
+
+/** Reads the manifests of `-f`. `path` is the project that they accompany, if there is one. */
+async function loadFilenameOption(
+  settings: TrySettings,
+  path: string | undefined,
+): Promise<Project | undefined> {
+  const { filename, recursive } = settings;
+  if (filename === undefined) return undefined;
+  // This throws if -f names a chart or a kustomization, which must be rendered first.
+  await rejectRawSources(filename, recursive);
+  const files = await loadManifests(settings);
+  const [error] = files.errors;
+  // Helm's own -f takes a values file, so that is the likely mistake.
+  if (error !== undefined && path !== undefined && formatOf(path) === 'chart')
+    throw new UsageError(`${error.message}; -f takes manifests, and --values a chart's values`);
+  return manifestProject(files, filename);
+}
+
+/** Loads the current or the old version at `path`, with what its Flux and Argo CD objects deliver. */
+async function loadProject(
+  path: string,
+  settings: TrySettings,
+  workspace: Workspace,
+): Promise<Project> {
+  const currentVersionPath = settings.path ?? settings.kustomize;
+  const repository = new SourceResolver(path, currentVersionPath);
+  const { directory } = workspace;
+  const context = { repository, directory, signal: settings.signal };
+  const isPlainManifests = path !== settings.kustomize && formatOf(path) === 'manifests';
+  // A directory that `flux bootstrap` has set up is read as Flux reads it. Others give undefined.
+  const fluxManifests = isPlainManifests ? await readClusterDirectory(path, context) : undefined;
+  const project = fluxManifests
+    ? manifestProject(fluxManifests)
+    : await loadByFormat(path, settings, workspace);
+  return followGitOps(project, repository, directory);
+}
+
+async function loadByFormat(
+  path: string,
+  settings: TrySettings,
+  workspace: Workspace,
+): Promise<Project> {
+  switch (path === settings.kustomize ? 'kustomization' : formatOf(path)) {
+    case 'chart':
+      return loadChart(path, settings, workspace);
+    case 'kustomization': {
+      const manifests = await renderWithPositions(path, workspace.directory, settings.signal);
+      return manifestProject({ manifests, errors: [] });
+    }
+    case 'manifests':
+      // This throws for a directory that only contains other projects, such as `charts/`.
+      await rejectProjectRoot(path);
+      return manifestProject(await loadManifests({ ...settings, filename: path }), path);
+  }
+}
+
+async function loadOldVersion(
+  { releaseName }: Project,
+  settings: TrySettings,
+  workspace: Workspace,
+): Promise<ProjectStep | undefined> {
+  const { before, upgradeFrom } = settings;
+  if (before !== undefined) return shellCommand(before);
+  if (upgradeFrom === undefined) return undefined;
+  const values = settings.oldValues ?? settings.values;
+  // The old chart gets the release name of the new one, so that Helm can upgrade it.
+  const old = await loadProject(upgradeFrom, { ...settings, releaseName, values }, workspace);
+  return old.install;
+}

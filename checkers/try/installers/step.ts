@@ -1,0 +1,48 @@
+// The interface between the phases of `frontdesk try` and the tools that install a project. A step
+// is one action of such a tool, such as `helm upgrade` or applying manifests, on the cluster of a
+// `Trial`, which is the current run. chart.ts, manifests.ts and command.ts each build a `Project`
+// from steps.
+import type { Source } from '../../report.js';
+import type { RuleProblem, Target } from '../rules/rule.js';
+import type { Trial } from '../trial/trial.js';
+
+interface ErrorText {
+  readonly message: string;
+  readonly source?: Source | undefined;
+}
+
+/** An error of a step's tool. It is reported unless findings explain it better. */
+export type StepError =
+  /** One object could not be applied or deleted. */
+  | (ErrorText & { readonly type: 'object'; readonly object: Target })
+  /** Helm has failed, perhaps for several objects. `message` may have only the start of `fullText`. */
+  | (ErrorText & { readonly type: 'helm'; readonly fullText: string })
+  /** The tool has failed or was stopped, and has not said for which object. */
+  | (ErrorText & { readonly type: 'unspecific' });
+
+export type StepResult =
+  { readonly ok: true } | { readonly ok: false; readonly errors: readonly StepError[] };
+
+export type ProjectStep = (trial: Trial) => Promise<StepResult>;
+
+/** One version of a project. */
+export interface Project {
+  readonly install: ProjectStep;
+  /** Upgrades an older version to this one. */
+  readonly upgrade: ProjectStep;
+  /** Used if there is no older version: upgrades the installed version to a copy of itself. */
+  readonly upgradeSelf?: ProjectStep;
+  readonly uninstall?: ProjectStep;
+  /** Whether running the upgrade twice is known to be harmless. */
+  readonly isRepeatable: boolean;
+  /** The first file of plain manifests. */
+  readonly firstFile?: Source | undefined;
+  /** The Helm release, if the project is a chart. */
+  readonly releaseName?: string;
+  /** Installs a chart as another release. */
+  readonly installAs?: (releaseName: string) => ProjectStep;
+  /** Renders a chart's upgrade with the old version's default values, and changes nothing. */
+  readonly checkReusedValues?: (trial: Trial) => Promise<RuleProblem[]>;
+  /** Returns the APIs that a chart's templates ask for, and that the cluster did not have. */
+  readonly listAbsentApis?: () => readonly string[];
+}

@@ -1,0 +1,58 @@
+// Starts the temporary cluster for a run of `frontdesk try`, passes it to a callback as a `Trial`
+// (the cluster, with the settings and problems of the run), and stops it again.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { KubeconfigFile } from '../../../cluster/server/certs/kubeconfig-file.js';
+import { startCheckedCluster } from '../../checked-cluster.js';
+import type { TrySettings } from '../input/options.js';
+import { providePlaceholders } from '../prerequisites/placeholders.js';
+import { Trial } from '../trial/trial.js';
+import { reportedRelease } from '../versions/version-check.js';
+
+/** The cluster runs until `use` has finished. `onStart` runs before the first request. */
+export async function withTrial<T>(
+  settings: TrySettings,
+  use: (trial: Trial) => Promise<T>,
+  onStart?: (trial: Trial) => Promise<void>,
+): Promise<T> {
+  const { simulatedNodes, simulationStrict, podBehaviorFile, namespace } = settings;
+  const cluster = await startCheckedCluster(
+    {
+      simulatedNodes,
+      simulationStrict,
+      podBehaviorFile,
+      // Pods that start at once would hide outages.
+      simulationTiming: settings.hasPhases ? 'realistic' : 'instant',
+      // The server's default range holds only 253 Services.
+      serviceClusterIpRange: ['10.0.0.0/16'],
+    },
+    {
+      // This is the version of Kubernetes that clients such as Helm see.
+      reportedRelease: reportedRelease(settings.kubernetesVersion),
+      // `frontdesk try PATH` promises to call no webhook, unlike a run of only -f or a command.
+      skipsWebhooks: settings.hasPath,
+    },
+  );
+  const kubeconfig = new KubeconfigFile(() => cluster.kubeconfigs.forAdmin(namespace));
+  try {
+    const trial = new Trial(cluster, settings, kubeconfig.path);
+    await onStart?.(trial);
+    // With --simulation-strict, a Pod waits for its Secrets and ConfigMaps. Those whose absence
+    // --ignore accepts get an empty placeholder, so that the Pod can start.
+    if (simulationStrict === true) providePlaceholders(trial);
+    if (namespace !== undefined) await ensureNamespace(trial, namespace);
+    return await use(trial);
+  } finally {
+    await cluster.stop();
+    kubeconfig.remove();
+  }
+}
+
+async function ensureNamespace({ cluster }: Trial, name: string): Promise<void> {
+  try {
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+    await cluster.adminClient('frontdesk').create(namespace);
+  } catch (error) {
+    const alreadyExists = error instanceof ApiError && error.code === 409;
+    if (!alreadyExists) throw error;
+  }
+}

@@ -1,0 +1,63 @@
+// With --simulation-strict, a simulated Pod waits for its Secrets and ConfigMaps, as a real one
+// does. A flag such as `--ignore missing-secret:Secret/db` declares that something creates one at
+// run time. This file then creates a placeholder with empty values for it, so that the Pod can
+// start. A `Trial` is one run of `frontdesk try`, with its cluster and settings.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { requiredReferences } from '../../../simulation/kubelet/references.js';
+import type { Target } from '../rules/rule.js';
+import { podOf } from '../snapshot/pods.js';
+import {
+  findRoot,
+  isPlaceholder,
+  nameOf,
+  placeholderAnnotation,
+  toEntry,
+  type Entry,
+} from '../snapshot/snapshot.js';
+import type { Trial } from '../trial/trial.js';
+
+/** From now on, creates the placeholders that each new Pod needs. */
+export function providePlaceholders(trial: Trial): void {
+  trial.cluster.recorder.onWrite((record, { effect }) => {
+    if (effect !== 'created') return;
+    const entry = toEntry(record);
+    // If this fails, the Pod keeps waiting, and the report gives the missing object as the reason.
+    if (entry.type === 'Pod') provideForPod(trial, entry).catch(() => undefined);
+  });
+}
+
+async function provideForPod(trial: Trial, podEntry: Entry): Promise<void> {
+  const findByUid = (uid: string): Entry | undefined => {
+    const record = trial.cluster.recorder.get(uid);
+    return record && toEntry(record);
+  };
+  const pod = podOf(podEntry);
+  // A problem is reported, and so ignored, under the user's own object, such as the Pod's
+  // Deployment.
+  const workload = findRoot(podEntry, findByUid);
+  if (pod === undefined || workload === undefined) return;
+  const { namespace } = pod.metadata;
+  for (const { kind, name, keys } of requiredReferences(pod)) {
+    if (kind === 'PersistentVolumeClaim') continue;
+    const rule = kind === 'Secret' ? 'missing-secret' : 'missing-configmap';
+    const target = { kind, namespace, name };
+    if (trial.isIgnored({ rule, object: nameOf(workload), target }))
+      await createPlaceholder(trial, target, keys);
+  }
+}
+
+async function createPlaceholder(
+  { client }: Trial,
+  { kind, namespace, name }: Target,
+  keys: readonly string[],
+): Promise<void> {
+  const data = Object.fromEntries(keys.map((key) => [key, '']));
+  const metadata = { name, namespace, annotations: { [placeholderAnnotation]: 'true' } };
+  const placeholder = { apiVersion: 'v1', kind, metadata, data };
+  await client.create(placeholder).catch(async (error: unknown) => {
+    if (!(error instanceof ApiError) || error.code !== 409) throw error;
+    // The object exists. If it is the placeholder for another Pod, it may lack this Pod's keys.
+    const existing = await client.get(placeholder);
+    if (isPlaceholder(existing)) await client.patch(placeholder, { data });
+  });
+}

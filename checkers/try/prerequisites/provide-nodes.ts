@@ -1,0 +1,159 @@
+// Adds the simulated Nodes and Node labels that a project asks for, because the user's real cluster
+// probably has them. For example, `nodeSelector: { pool: gpu }` gets a pool of Nodes with that
+// label, and the run (`Trial`) reports that they were added. A label that looks like a typo gets no
+// Nodes.
+//
+// A `Term` is a list of label requirements that one Node must all meet, as in `nodeSelectorTerms`.
+import { valueAt } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
+import { buildNode } from '../../../simulation/nodes.js';
+import { standInAnnotation } from '../../unknown-kinds.js';
+import { correctLabelKey, missingTopologyKey } from '../rules/shared/absence.js';
+import type { Labels } from '../rules/shared/labels.js';
+import type { Trial } from '../trial/trial.js';
+import {
+  excludesPods,
+  fitsTerm,
+  hostnameLabel,
+  isPlatformLabel,
+  labelsThatFit,
+  nodeTermsOf,
+  requiredTopologyKeysOf,
+  type Term,
+} from './node-requirements.js';
+
+const maxNodesForReplicas = 100;
+
+const nodeKind = { apiVersion: 'v1', kind: 'Node' };
+
+const listNodes = async ({ client }: Trial): Promise<readonly KubeObject[]> =>
+  (await client.list(nodeKind)).items;
+
+const labelsOf = ({ metadata }: KubeObject): Labels => metadata.labels ?? {};
+
+const succeeds = (request: Promise<unknown>): Promise<boolean> =>
+  request.then(() => true).catch(() => false);
+
+/** Returns the term, as JSON, for which a Node was added. The cluster's initial Nodes have none. */
+const poolOf = ({ metadata }: KubeObject): string | undefined =>
+  metadata.annotations?.[standInAnnotation];
+
+/** Returns a text such as `pool=gpu` or `zone in (a,b)`. */
+const formatTerm = (term: Term): string =>
+  term
+    .map(({ key, operator, values }) => {
+      if (operator === 'In' && values.length === 1) return `${key}=${values.join()}`;
+      if (operator === 'Gt' || operator === 'Lt') return `${key} ${operator} ${values.join()}`;
+      return labelSelectorFrom({ matchExpressions: [{ key, operator, values }] }).text;
+    })
+    .join(',');
+
+export async function provideNodes(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
+  const definesNodes = objects.some(
+    ({ kind, apiVersion }) => kind === 'Node' && apiVersion === 'v1',
+  );
+  // Nodes in the project or in -f describe the user's cluster, so no others are made up.
+  if (definesNodes || trial.isDescribedByUser({ group: '', kind: 'Node' })) return;
+  const nodes = await listNodes(trial);
+  const initialLabels = nodes.filter((node) => poolOf(node) === undefined).map(labelsOf);
+  for (const object of objects) await providePool(trial, object, initialLabels);
+  for (const object of objects)
+    for (const key of requiredTopologyKeysOf(object)) await provideTopologyKey(trial, object, key);
+}
+
+/**
+ * Adds a pool of Nodes for a workload that fits none of the initial Nodes, and reports that.
+ *
+ * Each term gets Nodes of its own. With all labels on the same Nodes, workloads that are meant for
+ * different pools would compete for host ports, and exclude each other by anti-affinity.
+ * `initialLabels` has the labels of each Node that the cluster started with.
+ */
+async function providePool(
+  trial: Trial,
+  object: KubeObject,
+  initialLabels: readonly Labels[],
+): Promise<void> {
+  const terms = nodeTermsOf(object);
+  const fitsInitialNode = (term: Term): boolean =>
+    initialLabels.some((labels) => fitsTerm(term, labels));
+  if (terms.some(fitsInitialNode)) return;
+  // The terms are alternatives, so the first one that can get Nodes is enough.
+  for (const term of terms) {
+    const hasPool = await addNodes(trial, term, poolSizeFor(trial, object), initialLabels);
+    if (!hasPool) continue;
+    const unmet = term.filter((requirement) => !fitsInitialNode([requirement]));
+    const isOtherPlatform = unmet.length > 0 && unmet.every(({ key }) => isPlatformLabel(key));
+    trial.report([
+      {
+        rule: 'no-matching-node',
+        object: trial.nameOfManifest(object),
+        message: `no Node matches ${formatTerm(term)}, so some were added`,
+        group: `no Node matches ${formatTerm(term)}`,
+        cause: { type: 'added-nodes', isOtherPlatform },
+      },
+    ]);
+    return;
+  }
+}
+
+/** The size of the user's pool is unknown, so replicas that cannot share a Node get one each. */
+function poolSizeFor({ settings }: Trial, object: KubeObject): number {
+  const replicas = valueAt(object, ['spec', 'replicas']);
+  const needed = typeof replicas === 'number' && excludesPods(object) ? replicas : 0;
+  return Math.max(settings.simulatedNodes, Math.min(needed, maxNodesForReplicas));
+}
+
+/**
+ * Gives the term's pool at least `size` Nodes. Resolves to false if no Node can fit the term. The
+ * checks later report the workload that has the term.
+ */
+async function addNodes(
+  trial: Trial,
+  term: Term,
+  size: number,
+  initialLabels: readonly Labels[],
+): Promise<boolean> {
+  const pool = JSON.stringify(term);
+  const nodes = await listNodes(trial);
+  const currentSize = nodes.filter((node) => poolOf(node) === pool).length;
+  // A term that lists hostnames gets one Node for each of them instead.
+  const hostnames = term.find(({ key, operator }) => key === hostnameLabel && operator === 'In');
+  const wantedSize = hostnames?.values.length ?? size;
+  for (let position = currentSize; position < wantedSize; position++) {
+    const addedCount = position - currentSize;
+    const nodeNumber = nodes.length + addedCount + 1;
+    const node = buildNode(nodeNumber, new Date(trial.clock.now()).toISOString());
+    const labels = labelsThatFit(term, { labels: labelsOf(node), position }, initialLabels);
+    // No labels fit a term that has a typo or contradicts itself.
+    if (labels === undefined) return false;
+    // The annotations of `buildNode` are dropped, or the simulation would take the Node for one of
+    // its own, and remove it as surplus.
+    const metadata = { ...node.metadata, labels, annotations: { [standInAnnotation]: pool } };
+    // The server rejects an invalid label, as it will in the project's own object.
+    const isCreated = await succeeds(trial.client.create({ ...node, metadata }));
+    if (!isCreated) return false;
+  }
+  return wantedSize > 0;
+}
+
+/**
+ * Adds a topology key to each Node that lacks it, with the Node's name as the value. Each Node is
+ * then its own topology domain, which satisfies every spread constraint.
+ */
+async function provideTopologyKey(trial: Trial, object: KubeObject, key: string): Promise<void> {
+  const nodes = await listNodes(trial);
+  const existingKeys = nodes.flatMap((node) => Object.keys(labelsOf(node)));
+  const correctedKey = correctLabelKey(key, existingKeys);
+  const isTypo = correctedKey !== undefined;
+  if (isTypo) return;
+  for (const { metadata } of nodes.filter((node) => !Object.hasOwn(labelsOf(node), key))) {
+    const patch = { metadata: { labels: { [key]: metadata.name ?? '' } } };
+    const isLabeled = await succeeds(trial.client.patch({ ...nodeKind, metadata }, patch));
+    if (!isLabeled) return;
+  }
+  if (!existingKeys.includes(key))
+    trial.report([
+      { ...missingTopologyKey(key, correctedKey), object: trial.nameOfManifest(object) },
+    ]);
+}

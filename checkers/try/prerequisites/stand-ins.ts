@@ -1,0 +1,192 @@
+// Creates stand-ins: substitutes for the CRDs, Namespaces, classes and Nodes that a project expects
+// to find in the user's real cluster. For example, a chart with a ServiceMonitor gets a generated
+// CRD that accepts any content, so that the installation can go on. Each stand-in is reported to
+// the `Trial`, which is the current run of `frontdesk try`.
+//
+// Stand-ins are created automatically only for a PATH or a kustomization (`settings.hasPath`). A run
+// of only -f or a command gets just the CRDs that the user has asked for, with --api-versions or
+// `--ignore unknown-kind`.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { keepProcessAlive } from '../../../cluster/keep-process-alive.js';
+import { isCrd, isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
+import { sleep } from '../../../runtime/clock.js';
+import { groupKindOf, isKind, type GroupKind } from '../../recorder.js';
+import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
+import { formatApi, isCustomApi } from '../input/api-versions.js';
+import type { RuleProblem } from '../rules/rule.js';
+import { unknownValue } from '../rules/shared/absence.js';
+import { correctTypo } from '../rules/shared/suggest.js';
+import type { Trial } from '../trial/trial.js';
+import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
+import { provideClasses } from './provide-classes.js';
+import { provideNodes } from './provide-nodes.js';
+
+/** Resolves to true if it has added a CRD or a Namespace, so that a failed step is worth repeating. */
+export async function provideStandIns(
+  trial: Trial,
+  objects: readonly KubeObject[],
+): Promise<boolean> {
+  const { cluster, settings } = trial;
+  // `findUnknownKinds` skips every API group that is served. Stand-ins are hidden from it, or one for
+  // ServiceMonitor would keep it from finding a later PodMonitor, which has the same group.
+  const realResources = cluster.resources().filter((it) => !hasStandInCrd(trial, it));
+  let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
+  // Classes, such as a StorageClass, and Nodes are added only for the project itself, not for the
+  // manifests of -f, which describe the user's cluster. With --simulation-strict, the user has
+  // asked that missing objects block Pods, so none are added.
+  const hasProjectStarted = trial.projectStartMs > 0;
+  if (settings.hasPath && hasProjectStarted && settings.simulationStrict !== true) {
+    await provideClasses(trial, objects);
+    await provideNodes(trial, objects);
+  }
+  for (const unknownKind of findUnknownKinds(objects, realResources)) {
+    if (await provideCrd(trial, unknownKind, objects)) hasAdded = true;
+  }
+  return hasAdded;
+}
+
+/** `standIns` lists the kinds with a stand-in CRD. A kind is appended again when it gains a version. */
+const findStandInCrd = ({ standIns }: Trial, kind: GroupKind): UnknownKind | undefined =>
+  standIns.findLast((it) => isKind(it, kind));
+
+const hasStandInCrd = (trial: Trial, kind: GroupKind): boolean =>
+  findStandInCrd(trial, kind) !== undefined;
+
+/** Reports a kind without a CRD, and resolves to whether it has got a new or extended stand-in. */
+async function provideCrd(
+  trial: Trial,
+  unknownKind: UnknownKind,
+  objects: readonly KubeObject[],
+): Promise<boolean> {
+  const { settings } = trial;
+  const { group, kind, versions } = unknownKind;
+  const servedVersions = findStandInCrd(trial, unknownKind)?.versions ?? [];
+  if (versions.every((version) => servedVersions.includes(version))) return false;
+  const name = objects.find((it) => isKind(groupKindOf(it), unknownKind))?.metadata.name ?? '';
+  const problem = {
+    rule: 'unknown-kind',
+    target: { kind, namespace: undefined, name },
+    message: `the kind ${kind} of ${group} has no CRD, so its objects are not validated`,
+  } as const satisfies RuleProblem;
+  const isInApiVersions = settings.apis.some(
+    (api) => api.group === group && (api.kind === undefined || api.kind === kind),
+  );
+  const isRequestedByUser = isInApiVersions || trial.isIgnored(problem);
+  if (!settings.hasPath && !isRequestedByUser) {
+    const message = `the kind ${kind} of ${group} has no CRD`;
+    const advice = '; apply it with -f, or skip its validation with --ignore unknown-kind';
+    trial.report([{ ...problem, severity: 'error', message, advice }]);
+    return false;
+  }
+  trial.report([{ ...problem, cause: { type: 'stand-in' } }]);
+  await installStandInCrd(trial, unknownKind);
+  return true;
+}
+
+/**
+ * --api-versions may name only `GROUP/VERSION`. Discovery omits a version without kinds, so such an
+ * API gets this one.
+ */
+const placeholderKind = 'Placeholder';
+
+/**
+ * Serves the APIs of --api-versions, because `helm install` reads its capabilities from discovery.
+ * A CRD among the project's `objects` takes precedence.
+ */
+export async function provideDeclaredApis(
+  trial: Trial,
+  objects: readonly KubeObject[],
+): Promise<void> {
+  const { cluster, settings } = trial;
+  const crds = objects.filter(isCrd);
+  for (const api of settings.apis) {
+    const available = [...servedCapabilities(trial), ...crds.flatMap(capabilitiesOfCrd)];
+    if (available.includes(formatApi(api))) continue;
+    const { group, version, kind = placeholderKind } = api;
+    const declared = { group, kind, versions: [version] };
+    const isServed = cluster.resources().some((it) => isKind(it, declared));
+    const isDefinedByCluster = isServed && !hasStandInCrd(trial, declared);
+    const isDefinedByProject = crds.some((crd) => definesKind(crd, declared));
+    const hasRealCrd = isDefinedByProject || isDefinedByCluster;
+    // A stand-in cannot extend a built-in group such as `apps`, and must not replace a real CRD.
+    if (isCustomApi(api) && !hasRealCrd) {
+      await installStandInCrd(trial, declared);
+      continue;
+    }
+    const reason = hasRealCrd ? 'its CRD lacks that version' : 'frontdesk does not serve it';
+    const line = `the API ${formatApi(api)} of --api-versions, because ${reason}`;
+    if (!trial.notChecked.includes(line)) trial.notChecked.push(line);
+  }
+}
+
+const definesKind = (crd: KubeObject, { group, kind }: GroupKind): boolean =>
+  getString(crd, 'spec', 'group') === group && getString(crd, 'spec', 'names', 'kind') === kind;
+
+const discoveryTimeoutMs = 5000;
+const discoveryPollMs = 5;
+
+/** Creates or extends the kind's CRD, and waits until the cluster serves all its versions. */
+async function installStandInCrd(trial: Trial, wanted: UnknownKind): Promise<void> {
+  const { client, cluster, clock, standIns } = trial;
+  const standIn = mergeWithEarlierStandIn(trial, wanted);
+  standIns.push(standIn);
+  try {
+    await client.apply(standInCrd(standIn), { fieldManager: 'frontdesk', force: true });
+  } catch (error) {
+    // No CRD can have this group, kind or version. Applying the object then fails, and is reported.
+    if (error instanceof ApiError) return;
+    throw error;
+  }
+  // The cluster lists a resource once for each version that it serves.
+  const countServedVersions = (): number =>
+    cluster.resources().filter((it) => isKind(it, standIn)).length;
+  const deadlineMs = clock.monotonic() + discoveryTimeoutMs;
+  while (countServedVersions() < standIn.versions.length && clock.monotonic() < deadlineMs)
+    await keepProcessAlive(sleep(clock, discoveryPollMs));
+}
+
+/** A CRD's scope is immutable, so an earlier stand-in is kept, and only gains the new versions. */
+function mergeWithEarlierStandIn(trial: Trial, wanted: UnknownKind): UnknownKind {
+  const earlier = findStandInCrd(trial, wanted);
+  if (earlier === undefined) return wanted;
+  return { ...earlier, versions: [...new Set([...earlier.versions, ...wanted.versions])] };
+}
+
+function isClusterScoped(object: KubeObject, all: readonly KubeObject[], trial: Trial): boolean {
+  const groupKind = groupKindOf(object);
+  const served = trial.cluster.resources().find((resource) => isKind(resource, groupKind));
+  if (served !== undefined) return served.scope === 'Cluster';
+  return all.some(
+    (crd) =>
+      isCrd(crd) && definesKind(crd, groupKind) && getString(crd, 'spec', 'scope') === 'Cluster',
+  );
+}
+
+/** Creates each Namespace that the objects use but do not define. Resolves to whether it added any. */
+async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): Promise<boolean> {
+  const kind = { apiVersion: 'v1', kind: 'Namespace' };
+  const { items: stored } = await trial.client.list(kind);
+  const known = [...stored, ...objects.filter(isNamespace)].map(
+    ({ metadata }) => metadata.name ?? '',
+  );
+  let hasAdded = false;
+  // The namespace in the manifest of a cluster-scoped object has no effect.
+  const namespaced = objects.filter((object) => !isClusterScoped(object, objects, trial));
+  for (const name of new Set(namespaced.map(({ metadata }) => metadata.namespace))) {
+    if (typeof name !== 'string' || name === '' || known.includes(name)) continue;
+    const created = await trial.client
+      .create({ ...kind, metadata: { name } })
+      .catch(() => undefined);
+    // If the name is invalid, applying the objects in that namespace fails too, and is reported.
+    if (created === undefined) continue;
+    const target = { kind: 'Namespace', namespace: undefined, name };
+    const message = `the project has objects in the namespace "${name}", but does not create it`;
+    // A likely typo of a known Namespace gets a "did you mean". Otherwise, the problem is a note.
+    const diagnosis = unknownValue(correctTypo(name, known));
+    trial.report([{ rule: 'missing-namespace', target, message, ...diagnosis }]);
+    hasAdded = true;
+  }
+  return hasAdded;
+}

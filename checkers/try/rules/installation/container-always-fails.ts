@@ -1,0 +1,57 @@
+// The rule `container-always-fails` of `frontdesk try`: a container certainly fails, but only after
+// its workload has become ready, or on a CronJob's schedule. An example is `sleep 5; exit 1` in a
+// Deployment. No container really runs: the simulated kubelet derives a plan for each from its spec
+// and from --pod-behavior-file (`behaviors`), and this rule reads that plan without waiting for it.
+import type { Pod } from '../../../../apiserver/kinds/objects.js';
+import {
+  planPod,
+  restartPolicyOf,
+  type BehaviorSources,
+} from '../../../../simulation/behaviors/plan.js';
+import { stableRunMs } from '../../../../simulation/kubelet/container.js';
+import { podOf } from '../../snapshot/pods.js';
+import { nameOf, type Snapshot } from '../../snapshot/snapshot.js';
+import type { Readiness } from '../../types.js';
+import type { RuleProblem } from '../rule.js';
+
+type ContainerPlan = ReturnType<typeof planPod>['containers'][number];
+
+export function* checkExits(
+  snapshot: Snapshot,
+  readiness: ReadonlyMap<string, Readiness>,
+  behaviors: BehaviorSources,
+): Iterable<RuleProblem> {
+  for (const entry of snapshot.installed) {
+    const pod = podOf(entry);
+    // The readiness check has seen a Job run to its end, and has reported what is not ready.
+    const isLeftToReadinessCheck =
+      entry.type === 'Job' || readiness.get(entry.object.metadata.uid)?.ready === false;
+    if (pod === undefined || isLeftToReadinessCheck) continue;
+    for (const plan of planPod(pod, behaviors).containers) {
+      const message = describeCertainFailure(pod, plan);
+      if (message !== undefined)
+        yield { rule: 'container-always-fails', object: nameOf(entry), message };
+    }
+  }
+}
+
+function describeCertainFailure(pod: Pod, plan: ContainerPlan): string | undefined {
+  const { container, role, run, startError } = plan;
+  const { exitAfterMs, exitCode, events = [] } = run;
+  const runsForever = exitAfterMs === Infinity;
+  const isForDebugging = role === 'ephemeral';
+  if (runsForever || isForDebugging) return undefined;
+  // The rule `container-cannot-start` reports this.
+  if (startError !== undefined) return undefined;
+  const isRestarted = role !== 'init' && restartPolicyOf(pod, container, role) === 'Always';
+  const effect = isRestarted ? ', so it keeps restarting' : '';
+  if (events.some(({ reason }) => reason === 'Killing')) {
+    // The last warning starts with the cause of the kill, as in `Liveness probe failed: ...`.
+    const cause = events.findLast(({ type }) => type === 'Warning')?.message.split(':')[0] ?? '';
+    return `container ${container.name} is always killed (${cause})${effect}`;
+  }
+  // Even exit code 0 leads to CrashLoopBackOff, unless each run is long, as that of `sleep 3600` is.
+  const entersCrashLoop = isRestarted && exitAfterMs < stableRunMs;
+  if (exitCode === 0 && !entersCrashLoop) return undefined;
+  return `container ${container.name} always exits with code ${exitCode} after ${exitAfterMs / 1000} s${effect}`;
+}

@@ -1,0 +1,66 @@
+// The rule `unused-behavior-rule` of `frontdesk try`. No container really runs in its cluster, so
+// the user can describe in --pod-behavior-file how some behave, for example that those with a
+// certain image crash. If one of those behavior rules applies to no container, the run has not
+// simulated what the user asked for. The `snapshot` holds every object that the cluster has had.
+import { validateDns1123Label } from '../../../../apiserver/apimachinery/validation/names.js';
+import type { Pod } from '../../../../apiserver/kinds/objects.js';
+import type { Rule } from '../../../../simulation/behaviors/parse.js';
+import { matchesRule } from '../../../../simulation/behaviors/plan.js';
+import { allContainersOf, podOf } from '../../snapshot/pods.js';
+import type { Snapshot } from '../../snapshot/snapshot.js';
+import type { RuleProblem } from '../rule.js';
+import { formatLabels } from '../shared/labels.js';
+import { suggest } from '../shared/suggest.js';
+
+export function* checkBehaviorRules(
+  rules: readonly Rule[],
+  snapshot: Snapshot,
+): Iterable<RuleProblem> {
+  // A CronJob may not have started a Pod yet, so `podOf` gives its template.
+  const entries = [...snapshot.list('Pod'), ...snapshot.list('CronJob')];
+  const pods = entries.flatMap((entry) => podOf(entry) ?? []);
+  for (const [index, rule] of rules.entries()) {
+    const reason = explainUnusedRule(rule, pods);
+    if (reason === undefined) continue;
+    const message = `behavior rule ${index + 1}${formatConditions(rule)} ${reason}`;
+    yield { rule: 'unused-behavior-rule', message };
+  }
+}
+
+/** Returns a text such as ` (image "nginx")`, which is empty for a rule that matches every Pod. */
+function formatConditions({ namespace, labels, image, command }: Rule): string {
+  const conditions = Object.entries({ namespace, labels: formatLabels(labels), image, command })
+    .flatMap(([field, value]) => (value ? [`${field} "${value}"`] : []))
+    .join(', ');
+  return conditions === '' ? '' : ` (${conditions})`;
+}
+
+/** Returns undefined if the rule matches a Pod, and each container that it names exists. */
+function explainUnusedRule(rule: Rule, pods: readonly Pod[]): string | undefined {
+  const matchedNames = pods
+    .flatMap((pod) => allContainersOf(pod).filter((it) => matchesRule(rule, pod, it)))
+    .map(({ name }) => name);
+  if (matchedNames.length === 0) return `matched no Pod${explainNoMatch(rule, pods)}`;
+  const unmatchedName = rule.behaviors
+    .flatMap(({ container }) => container ?? [])
+    .find((name) => !matchedNames.includes(name));
+  if (unmatchedName === undefined) return undefined;
+  return `matched no container named "${unmatchedName}"${suggest(unmatchedName, matchedNames, 'there are')}`;
+}
+
+/** Returns a message suffix with the likely mistake in the rule's namespace or image. */
+function explainNoMatch({ namespace, image }: Rule, pods: readonly Pod[]): string {
+  // The namespace may have wildcards, so each is replaced with a valid character for this test.
+  if (namespace !== undefined && validateDns1123Label(namespace.replaceAll('*', 'a')).length > 0)
+    return `, because "${namespace}" is not a valid namespace name`;
+  const namespaces = pods.map(({ metadata }) => metadata.namespace ?? '');
+  const images = pods.flatMap(allContainersOf).map((container) => container.image ?? '');
+  return suggestIfAbsent(namespace, namespaces) || suggestIfAbsent(image, images);
+}
+
+/**
+ * Returns a suffix such as `; did you mean "web"?` if `values` has only a similar value, or else
+ * ''.
+ */
+const suggestIfAbsent = (value: string | undefined, values: readonly string[]): string =>
+  value === undefined || values.includes(value) ? '' : suggest(value, values);

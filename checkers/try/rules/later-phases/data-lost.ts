@@ -1,0 +1,70 @@
+// The rule `data-lost` of `frontdesk try`: an upgrade deletes a CRD or a PersistentVolumeClaim, or
+// leaves a claim that no Pod uses any more, as when it renames a StatefulSet. `before` and `after`
+// are snapshots of the cluster around the upgrade.
+// https://helm.sh/docs/howto/charts_tips_and_tricks/#tell-helm-not-to-uninstall-a-resource
+import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { controllerOf, keyFor, type Pod } from '../../../../apiserver/kinds/objects.js';
+import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
+import { livePods, podOf, runningPods } from '../../snapshot/pods.js';
+import { isLive, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
+import type { RuleProblem } from '../rule.js';
+
+const keepAdvice = '; keep its name, or annotate it with helm.sh/resource-policy: keep';
+
+export function* checkDataLoss(before: Snapshot, after: Snapshot): Iterable<RuleProblem> {
+  yield* checkCrds(before, after);
+  yield* checkClaims(before, after);
+}
+
+function* checkCrds(before: Snapshot, after: Snapshot): Iterable<RuleProblem> {
+  for (const crd of before.list('CustomResourceDefinition').filter(isLive)) {
+    if (isLive(after.get(crd.object.metadata.uid))) continue;
+    const message = 'the upgrade deletes this CRD, and with it every object of its kind';
+    yield { rule: 'data-lost', object: nameOf(crd), message, advice: keepAdvice };
+  }
+}
+
+/** Maps the namespace and name of each claim that the Pods use to one of those Pods. */
+function podsByClaim(pods: readonly Pod[]): Map<string, Pod> {
+  const byClaim = new Map<string, Pod>();
+  for (const pod of pods)
+    for (const name of claimNamesOf(pod)) byClaim.set(keyFor(pod.metadata.namespace, name), pod);
+  return byClaim;
+}
+
+const replicasOf = (workload: Entry | undefined): number =>
+  getInt(workload?.object, 'spec', 'replicas');
+
+function* checkClaims(before: Snapshot, after: Snapshot): Iterable<RuleProblem> {
+  // A workload that has no Pods at present, such as a CronJob, still uses the claims of its
+  // template.
+  const templates = after.installed.flatMap((entry) => podOf(entry) ?? []);
+  const oldPodsByClaim = podsByClaim(runningPods(before));
+  const newPodsByClaim = podsByClaim([...livePods(after), ...templates]);
+  for (const claim of before.list('PersistentVolumeClaim').filter(isLive)) {
+    // The claim of an ephemeral volume is meant to end with its Pod.
+    if (controllerOf(claim.object)?.kind === 'Pod') continue;
+    const { namespace, name, uid } = claim.object.metadata;
+    const key = keyFor(namespace, name);
+    const oldPod = oldPodsByClaim.get(key);
+    const workloadBefore = before.ownerOf(oldPod);
+    // A snapshot also has the deleted objects, so this works even if the Pod is gone.
+    const workloadAfter = after.ownerOf(oldPod);
+    const isScaledDown =
+      isLive(workloadAfter) && replicasOf(workloadAfter) < replicasOf(workloadBefore);
+    const problem = {
+      rule: 'data-lost',
+      object: nameOf(claim),
+      // ../assumptions.ts reduces the problem to a note if the workload was only scaled down.
+      cause: { type: 'claim-released', isScaledDown },
+    } as const;
+    if (!isLive(after.get(uid))) {
+      const message = 'the upgrade deletes this claim, and with it the data';
+      yield { ...problem, message, advice: keepAdvice };
+    } else if (workloadBefore !== undefined && !newPodsByClaim.has(key)) {
+      const message = `${labelOf(workloadBefore.object)} used this claim, and after the upgrade nothing does`;
+      const advice = '; the data is left behind: keep the names of the workload and its claims';
+      yield { ...problem, message, advice };
+    }
+  }
+}

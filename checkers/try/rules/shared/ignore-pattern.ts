@@ -1,0 +1,58 @@
+// Parses and matches the patterns of --ignore, which accept the findings of a rule or the notes of
+// an assumption. For example, `missing-secret:deploy/web-*` accepts each missing Secret of the
+// Deployments whose names start with `web-`. An assumption, such as `change-is-intended`, is a
+// reason to report a problem only as a note.
+import { didYouMean } from '../../../../runtime/suggest.js';
+import { ruleNames } from '../all-rules.js';
+import type { RuleProblem, Target } from '../rule.js';
+import { assumptions } from './absence-assumptions.js';
+
+/** A problem to match against a pattern. `assumption` is set if the problem is a note. */
+export type Candidate = Pick<RuleProblem, 'rule' | 'object' | 'target'> & {
+  assumption?: string | undefined;
+};
+
+export interface IgnorePattern {
+  /** The pattern as the user has written it. */
+  readonly text: string;
+  /** The rule or the assumption that it accepts. */
+  readonly name: string;
+  /** `aliasesOf` returns the other names of a kind, such as `deploy`. */
+  matches(candidate: Candidate, aliasesOf: (kind: string) => string[]): boolean;
+}
+
+/** Parses `RULE`, `RULE:KIND/NAME` or `RULE:KIND/NAMESPACE/NAME`. @throws Error with the reason. */
+export function parseIgnorePattern(text: string): IgnorePattern {
+  // The text is split at its first colon, as into `missing-secret` and `deploy/web-*`.
+  const [, name = '', path] = /^([^:]*)(?::(.*))?$/s.exec(text) ?? [];
+  const names = [...ruleNames, ...assumptions.map((it) => it.name)];
+  if (!names.includes(name)) {
+    const advice = didYouMean(name, names) || `; the rules are ${ruleNames.join(', ')}`;
+    throw new Error(`unknown rule ${JSON.stringify(name)}${advice}`);
+  }
+  const matchesName = ({ rule, assumption }: Candidate): boolean =>
+    [rule, assumption].includes(name);
+  if (path === undefined) return { text, name, matches: matchesName };
+  const hasTwoOrThreeSegments = /^[^/]+(\/[^/]+){1,2}$/.test(path);
+  if (!hasTwoOrThreeSegments)
+    throw new Error('expected RULE, RULE:KIND/NAME or RULE:KIND/NAMESPACE/NAME');
+  const pathRegExp = compileWildcards(path);
+  // The path may name the object with the problem (the Deployment) or its target (the Secret).
+  const matches: IgnorePattern['matches'] = (candidate, aliasesOf) =>
+    matchesName(candidate) &&
+    [candidate.object, candidate.target]
+      .filter((object) => object !== undefined)
+      .flatMap((object) => pathsOf(object, aliasesOf(object.kind)))
+      .some((objectPath) => pathRegExp.test(objectPath));
+  return { text, name, matches };
+}
+
+/** `*` stands for any text without a slash. Case does not matter, as in kubectl's kinds. */
+function compileWildcards(path: string): RegExp {
+  const escaped = path.replace(/[^\w*]/g, '\\$&');
+  return new RegExp(`^${escaped.replace(/\*+/g, '[^/]*')}$`, 'i');
+}
+
+/** Returns each way in which a pattern can name the object. */
+const pathsOf = ({ kind, namespace = '', name }: Target, aliases: readonly string[]): string[] =>
+  [kind, ...aliases].flatMap((alias) => [`${alias}/${name}`, `${alias}/${namespace}/${name}`]);

@@ -1,0 +1,70 @@
+// Installs the project in a cluster of its own, beside the main run, and checks only that
+// installation. second-installation.ts and fresh-installation.ts compare its problems with those of
+// the main run. A `Trial` is a cluster with the problems found in it, and a `Snapshot` is a snapshot
+// of its objects.
+import { errorMessage } from '../../../runtime/error-message.js';
+import type { TrySettings } from '../input/options.js';
+import type { Plan } from '../installers/plan.js';
+import type { ProjectStep, StepError } from '../installers/step.js';
+import { Phases } from '../phases/run-phases.js';
+import { withTrial } from '../phases/with-trial.js';
+import type { Snapshot } from '../snapshot/snapshot.js';
+import type { Trial } from '../trial/trial.js';
+
+/** The results of the installation, which stay readable after its cluster has stopped. */
+export interface Installed {
+  readonly type: 'installed';
+  readonly trial: Trial;
+  readonly snapshot: Snapshot;
+  /** The errors of Helm, or the rejected manifests, that no finding explains. */
+  readonly stepErrors: readonly StepError[];
+}
+
+type Result = Installed | { readonly type: 'inconclusive'; readonly reason: string };
+
+export class SideInstallation {
+  /** Resolves when the cluster has stopped. It never rejects. */
+  readonly result: Promise<Result>;
+  readonly #abortController = new AbortController();
+
+  /** Applies the plan's manifests of `-f`, and then runs `step` in place of the plan's installation. */
+  constructor(plan: Plan, settings: TrySettings, step: ProjectStep) {
+    const signals = [this.#abortController.signal, settings.signal ?? []].flat();
+    const sideSettings: TrySettings = {
+      ...settings,
+      phases: ['install'],
+      signal: AbortSignal.any(signals),
+      log: () => undefined,
+    };
+    this.result = withTrial(sideSettings, (trial) => install(trial, plan, step)).catch(
+      (error: unknown) => ({ type: 'inconclusive', reason: errorMessage(error) }),
+    );
+  }
+
+  async stop(): Promise<void> {
+    this.#abortController.abort();
+    await this.result;
+  }
+}
+
+async function install(trial: Trial, plan: Plan, step: ProjectStep): Promise<Result> {
+  const allStepErrors: StepError[] = [];
+  const installAndRecordErrors: ProjectStep = async () => {
+    const result = await step(trial);
+    if (!result.ok) allStepErrors.push(...result.errors);
+    return result;
+  };
+  const project = { ...plan.project, install: installAndRecordErrors };
+  const phases = new Phases(trial, { prepare: plan.prepare, installOld: undefined, project });
+  const keepsFailure = false;
+  await phases.run(keepsFailure);
+  // The trial lists only those errors of the step that no finding explains.
+  const stepErrors = allStepErrors.filter(({ message }) => trial.errors.includes(message));
+  // Other errors say nothing about the project: a manifest of -f may be rejected in another
+  // namespace, and a busy cluster may not settle in time.
+  const hasErrorsOutsideStep = trial.errors.length > stepErrors.length;
+  if (hasErrorsOutsideStep)
+    return { type: 'inconclusive', reason: 'the manifests of -f failed, or it did not settle' };
+  const snapshot = phases.installed?.snapshot ?? (await trial.observe());
+  return { type: 'installed', trial, snapshot, stepErrors };
+}

@@ -1,0 +1,302 @@
+// A `Trial` is one run of `frontdesk try`: its temporary cluster, its settings, and the problems
+// that it has found so far. For example, the restart phase patches a Deployment through
+// `trial.client`, calls `trial.waitForWorkloads()`, and passes what its checks find to
+// `trial.report()`. A step is one action within a phase, such as applying manifests or running
+// Helm.
+//
+// The checks do not query the cluster. They read a `Snapshot`, which is a snapshot of the objects
+// and requests that the cluster's recorder has seen, including deleted objects.
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import { apiVersions } from '../../../apiserver/kinds/objects.js';
+import { ClusterError } from '../../../cluster/cluster-error.js';
+import type { WaitOptions } from '../../../cluster/test-controls/settle.js';
+import { systemClock, type Clock } from '../../../runtime/clock.js';
+import type { BehaviorSources } from '../../../simulation/behaviors/plan.js';
+import type { CheckedCluster } from '../../checked-cluster.js';
+import { groupKindOf, isKind, type GroupKind } from '../../recorder.js';
+import type { ObjectName, Source } from '../../report.js';
+import type { UnknownKind } from '../../unknown-kinds.js';
+import type { TrySettings } from '../input/options.js';
+import type { CheckContext } from '../rules/apply-rules.js';
+import type { RuleProblem } from '../rules/rule.js';
+import type { Candidate } from '../rules/shared/ignore-pattern.js';
+import { ReadinessTracker, readinessTypes } from '../snapshot/readiness.js';
+import { Snapshot, toEntry } from '../snapshot/snapshot.js';
+import type { Readiness, TryCommand, TryPhase } from '../types.js';
+import { VersionCheck } from '../versions/version-check.js';
+import { GitOpsState } from './gitops-state.js';
+import { Origins } from './origins.js';
+import { judge, type TryVerdict } from './verdict.js';
+
+const rbac = 'rbac.authorization.k8s.io/v1';
+
+/** The checks read these kinds even if no request wrote one. */
+const baseKinds = Object.entries({
+  ...apiVersions,
+  ClusterRole: rbac,
+  ClusterRoleBinding: rbac,
+  Event: 'v1',
+  PriorityClass: 'scheduling.k8s.io/v1',
+  Role: rbac,
+  RoleBinding: rbac,
+  ServiceAccount: 'v1',
+}).map(([kind, apiVersion]) => ({ apiVersion, kind }));
+
+const readinessKinds = baseKinds.filter(({ kind }) => readinessTypes.includes(kind));
+/** The cluster has settled when nothing has been written for this long. */
+const quietMs = 200;
+/** The length of the first skip of simulated time. */
+const firstSkipMs = 5000;
+/**
+ * The most simulated time to skip. It covers a Deployment's default progress deadline and a Job's
+ * default retries.
+ */
+const maxSimulatedMs = 15 * 60_000;
+
+/** A snapshot of the settled cluster, with the readiness of each workload by its UID. */
+export interface ClusterState {
+  readonly snapshot: Snapshot;
+  readonly readiness: ReadonlyMap<string, Readiness>;
+}
+
+export class Trial {
+  readonly cluster: CheckedCluster;
+  readonly settings: TrySettings;
+  readonly kubeconfigPath: string;
+  /**
+   * The recorder uses the same monotonic time, so its timestamps can be compared with this clock.
+   */
+  readonly clock: Clock = systemClock;
+  /** The client for frontdesk's own requests, which the checks do not attribute to the user. */
+  readonly client: LocalClient;
+  readonly versions: VersionCheck;
+  /** Knows the manifest, with its file and line, from which each object came. */
+  readonly origins: Origins;
+  readonly gitOps = new GitOpsState();
+  readonly problems: RuleProblem[] = [];
+  /** Rejected manifests, and waits that timed out. */
+  readonly errors: string[] = [];
+  /**
+   * The times at which the run had just waited for the cluster, which it does before each step. The
+   * check of webhooks uses them to tell whether a webhook had time to become ready.
+   */
+  readonly settledTimesMs: number[] = [];
+  /** Checks of a step's files or command, which run when the cluster has settled after it. */
+  readonly inputChecks: ((snapshot: Snapshot) => RuleProblem[] | Promise<RuleProblem[]>)[] = [];
+  /** The kinds for which the run has generated a stand-in CRD, because the project has none. */
+  readonly standIns: UnknownKind[] = [];
+  /** The manifests of the project's Secrets, which the server may never have stored. */
+  readonly sentSecrets: KubeObject[] = [];
+  /** The lines of the report's "Checked" section that the phases have added. */
+  readonly checked: string[] = [];
+  /** The lines of the report's "Not checked" section that the steps and phases have added. */
+  readonly notChecked: string[] = [];
+  phase: TryPhase = 'install';
+  /**
+   * When the installation of the project began, or 0 before that. Older objects, such as those of
+   * `-f`, belong to the cluster and not to the project.
+   */
+  projectStartMs = 0;
+  /** Finished runs that have installed the project again, each in a cluster of its own. */
+  readonly sideTrials: Trial[] = [];
+  /**
+   * Whether a side trial has installed the new version from scratch, with this run's release name.
+   */
+  hasCheckedFreshInstallation = false;
+  /** The user's command with its exit code, once it has ended. */
+  command: TryCommand | undefined;
+  /**
+   * If true, manifests are applied over HTTP and not in process, so that the request log has them.
+   */
+  logsRequests = false;
+
+  constructor(cluster: CheckedCluster, settings: TrySettings, kubeconfigPath: string) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.kubeconfigPath = kubeconfigPath;
+    this.client = cluster.adminClient('system:apiserver');
+    this.origins = new Origins(cluster.recorder);
+    this.versions = new VersionCheck(cluster, settings.kubernetesVersion, (problem) => {
+      this.report([problem]);
+    });
+  }
+
+  /** Returns the other names that kubectl accepts for a kind. */
+  readonly aliasesOf = (kind: string): string[] =>
+    this.cluster
+      .resources()
+      .filter((resource) => resource.kind === kind)
+      .flatMap(({ singular, plural, shortNames, group }) => [
+        plural,
+        ...shortNames,
+        `${singular}.${group}`,
+        `${plural}.${group}`,
+      ]);
+
+  /** Returns the name that a manifest's object gets in the cluster. */
+  nameOfManifest(manifest: KubeObject): ObjectName {
+    const { apiVersion, kind, metadata } = manifest;
+    const served = this.cluster.resources().find((it) => isKind(it, groupKindOf(manifest)));
+    const namespace = getString(metadata, 'namespace') || (this.settings.namespace ?? 'default');
+    const name = getString(metadata, 'name') || getString(metadata, 'generateName');
+    return {
+      apiVersion,
+      kind,
+      namespace: served?.scope === 'Cluster' ? undefined : namespace,
+      name,
+    };
+  }
+
+  /** Whether the user has created an object of the kind before the project, as with `-f`. */
+  isDescribedByUser(kind: GroupKind): boolean {
+    return this.cluster.recorder
+      .list(kind)
+      .map(toEntry)
+      .some(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs < this.projectStartMs);
+  }
+
+  /** The rules for how simulated Pods behave, such as that a container fails. */
+  get behaviors(): BehaviorSources {
+    return this.cluster.simulation?.settings.behaviors ?? { rules: [] };
+  }
+
+  get checkContext(): Omit<CheckContext, 'sinceMs'> {
+    const { client, settledTimesMs, cluster, settings } = this;
+    return {
+      client,
+      settledTimesMs,
+      resources: cluster.resources(),
+      // The cluster of `frontdesk try PATH` is started with webhook calls turned off.
+      skipsWebhooks: settings.hasPath,
+      newestMinor: this.versions.newestMinor,
+    };
+  }
+
+  report(problems: Iterable<RuleProblem>, phase = this.phase): void {
+    for (const problem of problems) this.problems.push({ ...problem, phase });
+  }
+
+  addError(message: string, source: Source | undefined): void {
+    this.errors.push(message);
+    this.origins.errorSources.set(message, source);
+  }
+
+  /** Remembers the Secrets among the objects, so that the report does not show their values. */
+  addSecrets(objects: readonly KubeObject[]): void {
+    this.sentSecrets.push(...objects.filter(({ kind }) => kind === 'Secret'));
+  }
+
+  /** Turns the problems into findings and notes, and decides whether the run passes. */
+  judge(problems: readonly RuleProblem[] = this.problems): TryVerdict {
+    const sourceOf = (problem: RuleProblem) => this.origins.sourceOf(problem);
+    return judge(problems, {
+      ...this.settings,
+      aliasesOf: this.aliasesOf,
+      sourceOf,
+      notRendered: this.gitOps.notRendered,
+      isIgnoredByAnnotation: this.#isIgnoredByAnnotation,
+    });
+  }
+
+  /** Whether --ignore or an annotation accepts a problem. */
+  isIgnored(candidate: Candidate): boolean {
+    return (
+      this.settings.patterns.some((it) => it.matches(candidate, this.aliasesOf)) ||
+      this.#isIgnoredByAnnotation(candidate)
+    );
+  }
+
+  readonly #isIgnoredByAnnotation = (candidate: Candidate): boolean =>
+    [this, ...this.sideTrials]
+      .flatMap((trial) => trial.origins.patternsOf(candidate))
+      .some((it) => it.matches(candidate, this.aliasesOf));
+
+  /** Reads the current objects, and returns a snapshot. `workloads` reads only what readiness needs. */
+  async observe(scope: 'all' | 'workloads' = 'all'): Promise<Snapshot> {
+    const { recorder } = this.cluster;
+    const otherWrittenKinds = recorder.writtenKinds.filter(
+      (it) =>
+        !baseKinds.some(({ kind, apiVersion }) => it.kind === kind && it.apiVersion === apiVersion),
+    );
+    await recorder.refresh(
+      this.client,
+      scope === 'all' ? [...baseKinds, ...otherWrittenKinds] : readinessKinds,
+    );
+    return new Snapshot(recorder.records, recorder.requests);
+  }
+
+  /**
+   * Waits until nothing has been written for `quietMs`. Resolves to false, and adds an error, if the
+   * cluster keeps changing.
+   */
+  settle(): Promise<boolean> {
+    return this.#waitOrAddError(this.cluster.settled({ quietMs, ...this.#waitOptions }));
+  }
+
+  /** Like `settle`, but waits only for the simulated controllers. */
+  idle(): Promise<boolean> {
+    // `advanceTime` waits for the controllers even if the clock does not move.
+    return this.advanceTime(0);
+  }
+
+  /** Moves the simulation's clock forward, and lets the controllers act on each timer on the way. */
+  advanceTime(ms: number): Promise<boolean> {
+    const idle = (): Promise<void> => this.cluster.idle(this.#waitOptions);
+    return this.#waitOrAddError(this.cluster.simulation?.advanceTime(ms, idle));
+  }
+
+  /**
+   * Skips simulated time once, and resolves to the length of that skip. The result is 0 if the
+   * caller should stop: no timer is due before `maxSimulatedMs` is used up, or the cluster keeps
+   * changing. `alreadySkippedMs` is the sum of the caller's earlier skips in this wait.
+   */
+  async skipAhead({ alreadySkippedMs }: { alreadySkippedMs: number }): Promise<number> {
+    const leftMs = maxSimulatedMs - alreadySkippedMs;
+    const timers = this.cluster.simulation?.pendingWork(leftMs).timers ?? [];
+    if (leftMs <= 0 || timers.length === 0) return 0;
+    // After a total of 0, 5 and 15 s, the next skip is 5, 10 and 20 s. The skips thus double, so
+    // that a long wait needs few snapshots.
+    const skipLengthMs = Math.min(leftMs, alreadySkippedMs + firstSkipMs);
+    return (await this.advanceTime(skipLengthMs)) ? skipLengthMs : 0;
+  }
+
+  /**
+   * Waits for the cluster to settle, and then skips simulated time while a workload is not ready.
+   */
+  async waitForWorkloads(until: 'settled' | 'idle' = 'settled'): Promise<ClusterState> {
+    const hasSettled = await (until === 'settled' ? this.settle() : this.idle());
+    const tracker = new ReadinessTracker();
+    const snapshot = await this.observe();
+    tracker.update(snapshot);
+    let hasSkipped = false;
+    let skippedSinceProgressMs = 0;
+    while (hasSettled && !tracker.isAllReady) {
+      const skipLengthMs = await this.skipAhead({ alreadySkippedMs: skippedSinceProgressMs });
+      if (skipLengthMs === 0) break;
+      hasSkipped = true;
+      const { hasProgressed } = tracker.update(await this.observe('workloads'));
+      // Pods that start one after another may together need more than `maxSimulatedMs`, so that
+      // limit counts from the last progress.
+      skippedSinceProgressMs = hasProgressed ? 0 : skippedSinceProgressMs + skipLengthMs;
+    }
+    return { snapshot: hasSkipped ? await this.observe() : snapshot, readiness: tracker.byUid };
+  }
+
+  get #waitOptions(): WaitOptions {
+    const { timeoutMs, signal } = this.settings;
+    return { timeoutMs, ...(signal && { signal }) };
+  }
+
+  async #waitOrAddError(waiting: Promise<void> | undefined): Promise<boolean> {
+    try {
+      await waiting;
+      return true;
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error;
+      this.errors.push(error.message);
+      return false;
+    }
+  }
+}

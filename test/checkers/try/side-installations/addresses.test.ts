@@ -1,0 +1,28 @@
+import { expect, it } from '@jest/globals';
+import { checkAddresses } from '../../../../checkers/try/side-installations/addresses.js';
+import { Renaming } from '../../../../checkers/try/side-installations/renaming.js';
+import { service } from '../../../support/workloads.js';
+import { snapshotOf } from '../fake-snapshot.js';
+import { app } from '../objects.js';
+
+it.each([
+  ['http://RELEASE.default.svc.cluster.local:8080/status', {}, false],
+  ['http://RELEASE:8080', {}, false],
+  ['HOST=RELEASE:8080', {}, false],
+  ['http://RELEASE.default.svc.cluster.local:9113/metrics', {}, true],
+  ['HOST=RELEASE', {}, true],
+  ['RELEASE:8080,RELEASE:9113', {}, true],
+  ['RELEASE:8080', { clusterIP: 'None' }, true],
+])(
+  'checkAddresses reports %s only if the first Service (%j) serves it',
+  (address, spec, isReported) => {
+    const install = (release, fullName) =>
+      snapshotOf(
+        app(fullName, { args: [address.replaceAll('RELEASE', release)] }),
+        service(fullName, { ports: [{ port: 9113 }], ...spec }),
+      );
+    const renaming = new Renaming('shop', { namespace: 'default' });
+    const problems = checkAddresses(install('shop', 'shop'), install('alt', 'alt-shop'), renaming);
+    expect(problems.some(({ rule }) => rule === 'missing-service')).toBe(isReported);
+  },
+);

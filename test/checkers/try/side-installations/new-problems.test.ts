@@ -1,0 +1,26 @@
+import { describe, expect, it } from '@jest/globals';
+import { findNewProblems } from '../../../../checkers/try/side-installations/new-problems.js';
+import { Renaming } from '../../../../checkers/try/side-installations/renaming.js';
+
+const missingAccount = (binding: string, namespace: string, account: string) => ({
+  rule: 'missing-service-account',
+  object: { apiVersion: 'v1', kind: 'RoleBinding', namespace, name: binding },
+  target: { kind: 'ServiceAccount', namespace, name: account },
+  message: `serviceaccount "${account}" not found (subjects)`,
+});
+
+describe('findNewProblems', () => {
+  it('leaves out a known problem in each namespace, but keeps another one of its rule', () => {
+    const other = missingAccount('alt-shop', 'elsewhere', 'reader');
+    const { findings } = findNewProblems(
+      [missingAccount('shop', 'default', 'worker')],
+      [
+        missingAccount('alt-shop', 'default', 'worker'),
+        missingAccount('alt-shop', 'elsewhere', 'worker'),
+        other,
+      ],
+      new Renaming('shop', {}),
+    );
+    expect(findings).toEqual([other]);
+  });
+});
