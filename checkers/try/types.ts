@@ -1,7 +1,7 @@
 // The options and the report of `tryInstall`. These types are public, and the report is also the
 // shape of the JSON output.
 import type { CheckerReport, FailOptions, Note, ObjectName, Source } from '../report.js';
-import type { RuleName } from './rules/all-rules.js';
+import type { RuleName } from './rule-names.js';
 
 export type TryPhase = 'install' | 'upgrade' | 'restart' | 'drain' | 'uninstall';
 

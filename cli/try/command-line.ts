@@ -1,7 +1,11 @@
 // Turns the arguments of `frontdesk try` into the options of the engine.
 import { existsSync } from 'node:fs';
-import { isGlob, type Namer } from '../../checkers/try/repository/projects.js';
+import { flagOf, optionsFromFlags, type OptionNamer } from '../../checkers/option-table.js';
+import { repositoryOptionTable, tryOptionTable } from '../../checkers/try/input/option-table.js';
+import { isGlob } from '../../checkers/try/repository/projects.js';
 import type { RepositoryRequest } from '../../checkers/try/repository/select-cases.js';
+import type { TryRepositoryOptions } from '../../checkers/try/repository/types.js';
+import type { TryOptions } from '../../checkers/try/types.js';
 import { quoteArgument } from '../../cluster/terminal-shell.js';
 import { parseArguments, UsageError, type FlagValues } from '../../runtime/flag-parser.js';
 import { splitShorthands } from '../client/flags.js';
@@ -21,8 +25,7 @@ const argumentNames: Readonly<Record<string, string>> = {
   command: '-- COMMAND',
 };
 
-export const flagOf: Namer = (option) =>
-  argumentNames[option] ?? `--${option.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+export const argumentNameOf: OptionNamer = (option) => argumentNames[option] ?? flagOf(option);
 
 /** The engine has the same defaults. Safe because the parsers stay the same. */
 const flagsWithoutDefaults = Object.fromEntries(
@@ -47,36 +50,10 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
   const { flags, positionals } = parseArguments(flagsWithoutDefaults, splitShorthands(own));
   rejectMisplacedCommand(positionals);
   const request: RepositoryRequest = {
+    ...optionsFromFlags<TryOptions>(tryOptionTable, flags),
+    ...optionsFromFlags<Omit<TryRepositoryOptions, keyof TryOptions>>(repositoryOptionTable, flags),
     paths: positionals,
-    kustomize: flags.kustomize,
-    config: flags.config,
-    eachValues: flags['each-values'],
-    changedSince: flags['changed-since'],
-    parallel: flags.parallel,
-    values: flags.values,
-    set: flags.set,
-    setString: flags['set-string'],
-    releaseName: flags['release-name'],
-    upgradeFrom: flags['upgrade-from'],
-    upgradeFromRef: flags['upgrade-from-ref'],
-    upgradeValues: flags['upgrade-values'],
-    upgradeSet: flags['upgrade-set'],
-    upgradeSetString: flags['upgrade-set-string'],
-    before: flags.before,
-    phases: flags.phases,
-    filename: flags.filename,
-    recursive: flags.recursive,
     command: argv.slice(end + 1),
-    namespace: flags.namespace,
-    ignore: flags.ignore,
-    failOnWarning: flags['fail-on-warning'],
-    failOnNote: flags['fail-on-note'],
-    timeout: flags.timeout,
-    kubernetesVersion: flags['kubernetes-version'],
-    apiVersions: flags['api-versions'],
-    simulatedNodes: flags['simulated-nodes'],
-    simulationStrict: flags['simulation-strict'],
-    podBehaviorFile: flags['pod-behavior-file'],
   };
   return { argv, flags, request };
 }

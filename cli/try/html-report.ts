@@ -1,7 +1,7 @@
 // The HTML form of the report of `frontdesk try`: its phases, its findings and its requests.
 import type { CheckedCluster } from '../../checkers/checked-cluster.js';
 import { describeObject } from '../../checkers/report.js';
-import { allPhases } from '../../checkers/try/input/options.js';
+import { allPhases } from '../../checkers/try/input/option-table.js';
 import type { TryRepositoryReport } from '../../checkers/try/repository/types.js';
 import type { TryFinding, TryReport } from '../../checkers/try/types.js';
 import type { ReportFinding, ReportSummary } from '../../console/report/report-types.js';

@@ -1,9 +1,9 @@
 // Writes the progress and the one report of `frontdesk try`, in the formats that the flags ask for.
 import type { CheckedCluster } from '../../checkers/checked-cluster.js';
 import type { FailOptions } from '../../checkers/report.js';
-import type { SkippedProject, TryRepositoryReport } from '../../checkers/try/repository/types.js';
-import { reportOfRefusal } from '../../checkers/try/run.js';
 import { listOf } from '../../checkers/try/input/values-files.js';
+import { reportOfRefusal } from '../../checkers/try/report/build-report.js';
+import type { SkippedProject, TryRepositoryReport } from '../../checkers/try/repository/types.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';
 import { formatJson } from '../output/checker-report.js';

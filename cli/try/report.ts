@@ -10,6 +10,8 @@ import {
   type ObjectName,
   type Severity,
 } from '../../checkers/report.js';
+import { workloadNotReadyRule } from '../../checkers/try/rules/installation/statuses.js';
+import { rolloutStuckRule } from '../../checkers/try/rules/later-phases/rollout-stuck.js';
 import type {
   TryCommand,
   TryFinding,
@@ -51,7 +53,7 @@ function formatObjects(objects: readonly ObjectName[]): string[] {
 }
 
 /** The table of workloads shows these findings, though not their phase. */
-const isReadiness = ({ rule }: TryFinding): boolean => rule === 'workload-not-ready';
+const isReadiness = ({ rule }: TryFinding): boolean => rule === workloadNotReadyRule.name;
 
 /** A simulated Pod starts without its ConfigMap, so with phases, warnings qualify "ready". */
 const isDoubtful = ({ ready, warnings }: TryWorkload, { phases }: TryReport): boolean =>
@@ -170,7 +172,7 @@ export function describePass({ workloads, findings }: TryReport): string {
   const readyCount = workloads.filter(({ ready }) => ready).length;
   const passed = `Passed: ${pluralize(readyCount, 'workload')} ready.`;
   // Whether a rollout hangs in a real cluster depends on its Nodes, so this is only a warning.
-  const stuck = findings.filter(({ rule, ignored }) => rule === 'rollout-stuck' && !ignored);
+  const stuck = findings.filter(({ rule, ignored }) => rule === rolloutStuckRule.name && !ignored);
   const hanging = workloads
     .filter(({ ready }) => !ready)
     .map(describeObject)

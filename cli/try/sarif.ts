@@ -1,6 +1,7 @@
 // The reports of `frontdesk try` as SARIF 2.1.0, in the subset that GitHub's code scanning reads:
 // https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/sarif-v2.1.0-errata01-os-complete.html
 import { createHash } from 'node:crypto';
+import { allRules, assumptionSummaries } from '../../checkers/try/rules/all-rules.js';
 import { formatJson } from '../output/checker-report.js';
 import { listDiagnostics, type Diagnostic, type NamedReport } from './diagnostics.js';
 
@@ -11,16 +12,34 @@ const schemaUrl =
 const escapeMessage = (text: string): string =>
   text.replace(/[{}]/g, '$&$&').replaceAll('](', '] (');
 
+/** `id` names a rule, an assumption, or the errors that belong to no rule. */
+function findTexts(id: string): { summary: string; help: string } {
+  const acceptance = `To accept it, pass --ignore ${id}.`;
+  const rule = allRules.find(({ name }) => name === id);
+  if (rule !== undefined)
+    return {
+      summary: rule.summary,
+      help: `Example: ${rule.example} Fix: ${rule.fix} ${acceptance}`,
+    };
+  const assumption = assumptionSummaries.get(id);
+  if (assumption !== undefined)
+    return {
+      summary: `A note that rests on the assumption ${id}.`,
+      help: `${assumption} ${acceptance}`,
+    };
+  return {
+    summary: 'The run failed.',
+    help: 'The project could not be read, or one of its phases failed.',
+  };
+}
+
 function describeRule(id: string): object {
-  const help =
-    id === 'run-failed'
-      ? 'The project could not be read, or one of its phases failed.'
-      : `docs/reference/try.md in the frontdesk package explains ${id}. To accept it, pass --ignore ${id}.`;
+  const { summary, help } = findTexts(id);
   return {
     id,
-    shortDescription: { text: id },
-    fullDescription: { text: help },
-    help: { text: help },
+    shortDescription: { text: summary },
+    fullDescription: { text: `${summary} ${help}` },
+    help: { text: help, markdown: help },
   };
 }
 

@@ -12,7 +12,7 @@ import { describeFailure } from '../../cluster/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { debuggingConsole } from '../../cluster/server/serving/console.js';
 import { runInterruptibly } from '../process/interruption.js';
-import { flagOf, parseCommandLine } from './command-line.js';
+import { argumentNameOf, parseCommandLine } from './command-line.js';
 import { defuseCommands } from './github.js';
 import { ReportPrinter } from './report-printer.js';
 
@@ -22,7 +22,7 @@ export const tryWorkloads = (argv: readonly string[]): Promise<number> =>
     const printer = new ReportPrinter(commandLine);
     let isSingle = !asksForSeveral(commandLine.request);
     try {
-      const selection = await selectCases(commandLine.request, flagOf);
+      const selection = await selectCases(commandLine.request, argumentNameOf);
       ({ isSingle } = selection);
       const run = isSingle ? runSingle : runSeveral;
       const ok = await withSchedule(selection, (schedule) => run(schedule, printer, signal));
@@ -66,7 +66,7 @@ async function runSingle(
   }
   const { onProgress, writesHtml, output } = printer;
   const settings: TrySettings = {
-    ...resolveOptions({ ...only.options, onProgress, signal }, flagOf),
+    ...resolveOptions({ ...only.options, onProgress, signal }, argumentNameOf),
     // With JSON or JUnit, stdout has only the report, so the command writes to stderr.
     // For GitHub, its output must pass through `onProgress`, so it gets no terminal.
     ...(!printer.isForGithub && { terminal: output === 'text' ? 1 : 2 }),

@@ -20,6 +20,22 @@ const checkerCores = readdirSync(fromRoot('checkers'))
   .filter((name) => name.endsWith('.ts') && name !== 'index.ts')
   .map((name) => `checkers/${name.slice(0, -'.ts'.length)}`);
 
+const tryStages = [
+  'snapshot',
+  'rules',
+  'versions',
+  'input',
+  'trial',
+  'prerequisites',
+  'installers',
+  'phases',
+  'side-installations',
+  'report',
+];
+const tryPublicTypes = ['types', 'rule-names', 'repository/types'].map(
+  (it) => `checkers/try/${it}`,
+);
+
 const controllerStages = [
   'model',
   'pod',
@@ -312,6 +328,7 @@ export const mayImport = {
   ],
   checkers: checkerBase,
   'checkers/index': [...checkerBase, 'checkers'],
+  ...inStages('checkers/try', tryStages, [...checkerBase, ...checkerCores, ...tryPublicTypes]),
   ...inStages('checkers/test-controller', controllerStages, [...checkerBase, ...checkerCores]),
   cli: [
     ...apiBase,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { reportOfRefusal } from '../../checkers/try/run.js';
+import { reportOfRefusal } from '../../checkers/try/report/build-report.js';
 import { summaryFormatters } from '../../cli/try/summary.js';
 
 const warning = {

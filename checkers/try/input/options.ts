@@ -2,47 +2,24 @@
 // them into `TrySettings`. For example, `timeout: '1m'` becomes `timeoutMs: 60000`, and `values` is
 // rejected unless `path` is a chart.
 import { existsSync } from 'node:fs';
-import { parseRelease } from '../../../apiserver/releases/release.js';
-import { durationIn, integerIn, oneOf } from '../../../cluster/flags/parser/value-parsers.js';
-import { errorMessage } from '../../../runtime/error-message.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import {
-  aFunction,
-  aSignal,
-  aString,
-  checkOptionTypes,
-  formatOptionValue,
-  oneOfTypes,
-  stringOrStrings,
-  strings,
-  type OptionType,
-} from '../../../runtime/option-validation.js';
+import { formatOptionValue } from '../../../runtime/option-validation.js';
+import { parseOptions, parseOptionValue, type OptionNamer } from '../../option-table.js';
+import { ignorableNames } from '../rules/all-rules.js';
 import { parseIgnorePattern, type IgnorePattern } from '../rules/shared/ignore-pattern.js';
 import type { TryOptions, TryPhase } from '../types.js';
 import { parseApi, type Api } from './api-versions.js';
+import { allPhases, tryOptionTable } from './option-table.js';
 import { formatOf, requireLocalProject } from './sources.js';
+import { chooseSwitches, type Switches } from './switches.js';
 import { isStandardInput, isUrl, listOf, valuesFilesOf } from './values-files.js';
-
-export const allPhases: readonly TryPhase[] = [
-  'install',
-  'upgrade',
-  'restart',
-  'drain',
-  'uninstall',
-];
 
 /** The options of a run, validated and with their defaults. */
 export interface TrySettings extends TryOptions {
   /** The value of `-f`, in which commas separate the paths. */
   readonly filename: string | undefined;
   readonly command: readonly string[];
-  /** Whether the project is given as `path` or `kustomize`. */
-  readonly hasPath: boolean;
-  /**
-   * Whether the run goes through phases such as `upgrade` and `drain`. It does if it has a path,
-   * `phases` or `before`. Otherwise, it only installs `-f` or runs a command.
-   */
-  readonly hasPhases: boolean;
+  readonly switches: Switches;
   readonly phases: readonly TryPhase[];
   /**
    * If set, the user's command may share the terminal. Its output goes to stdout (1) or stderr (2).
@@ -66,84 +43,42 @@ export interface TrySettings extends TryOptions {
   readonly log: (line: string) => void;
 }
 
-/** Returns an option's name as the user writes it, such as `--fail-on-note` for `failOnNote`. */
-export type OptionNamer = (option: keyof TryOptions) => string;
-
-const aBoolean = oneOfTypes('true or false', 'boolean');
-
-const optionTypes: Readonly<Record<keyof TryOptions, OptionType>> = {
-  path: aString,
-  kustomize: aString,
-  values: stringOrStrings,
-  set: stringOrStrings,
-  setString: stringOrStrings,
-  releaseName: aString,
-  upgradeFrom: aString,
-  upgradeValues: stringOrStrings,
-  upgradeSet: stringOrStrings,
-  upgradeSetString: stringOrStrings,
-  before: aString,
-  phases: strings,
-  filename: stringOrStrings,
-  recursive: aBoolean,
-  command: strings,
-  namespace: aString,
-  ignore: strings,
-  failOnWarning: aBoolean,
-  failOnNote: aBoolean,
-  timeout: oneOfTypes('a duration or milliseconds', 'string', 'number'),
-  simulatedNodes: oneOfTypes('a number', 'number'),
-  simulationStrict: aBoolean,
-  podBehaviorFile: aString,
-  kubernetesVersion: aString,
-  apiVersions: stringOrStrings,
-  onProgress: aFunction,
-  signal: aSignal,
-};
-
 /** @throws UsageError for an unknown, invalid or conflicting option. */
 export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySettings {
-  rejectWrongTypes(options);
-  const parse = <T>(option: keyof TryOptions, text: string, parser: (text: string) => T): T => {
-    try {
-      return parser(text);
-    } catch (error) {
-      const problem = `invalid value ${JSON.stringify(text)} for ${nameOf(option)}`;
-      throw new UsageError(`${problem}: ${errorMessage(error)}`, option);
-    }
-  };
-  const { command = [], ignore = [], timeout = '1m', simulatedNodes = 3 } = options;
-  const filename = [options.filename ?? []].flat().join(',') || undefined;
+  rejectNonObject(options);
+  const parsed = parseOptions(tryOptionTable, options, nameOf);
+  const { command = [], ignore = [] } = options;
+  const filename = listOf(options.filename).join(',') || undefined;
   const hasPath = (options.path ?? options.kustomize) !== undefined;
   if (!hasPath && filename === undefined && command.length === 0)
     throw new UsageError(
       `nothing to try: give ${nameOf('path')}, ${nameOf('filename')} or ${nameOf('command')}`,
     );
   const hasPhases = hasPath || (options.before ?? options.phases) !== undefined;
-  const givenPhases = options.phases?.map((name) => parse('phases', name, oneOf(...allPhases)));
-  const defaultPhases = hasPhases ? 'all' : [];
-  const phases = choosePhases(options, givenPhases ?? defaultPhases, nameOf);
+  const wantsDefaultPhases = hasPhases && options.phases === undefined;
+  const phases = choosePhases(options, wantsDefaultPhases ? 'all' : parsed.phases, nameOf);
   rejectInvalidCombinations(options, phases, nameOf);
-  const duration = typeof timeout === 'number' ? `${timeout}ms` : timeout;
+  const parseIgnore = (text: string): IgnorePattern => parseIgnorePattern(text, ignorableNames);
   return {
     ...options,
     filename,
     command,
-    hasPath,
-    hasPhases,
+    switches: chooseSwitches(hasPath, hasPhases),
     phases,
-    patterns: ignore.map((text) => parse('ignore', text, parseIgnorePattern)),
+    patterns: ignore.map((text) => parseOptionValue('ignore', text, parseIgnore, nameOf)),
     apis: listOf(options.apiVersions)
       .flatMap((list) => list.split(','))
-      .map((text) => parse('apiVersions', text, parseApi)),
-    timeoutMs: parse('timeout', duration, durationIn(0, 3600_000)),
-    simulatedNodes: parse('simulatedNodes', String(simulatedNodes), integerIn(1, 5000)),
-    kubernetesVersion:
-      options.kubernetesVersion === undefined
-        ? undefined
-        : parse('kubernetesVersion', options.kubernetesVersion, parseRelease),
+      .map((text) => parseOptionValue('apiVersions', text, parseApi, nameOf)),
+    timeoutMs: parsed.timeout,
+    simulatedNodes: parsed.simulatedNodes,
+    kubernetesVersion: parsed.kubernetesVersion,
     log: options.onProgress ?? (() => undefined),
   };
+}
+
+function rejectNonObject(options: unknown): void {
+  if (typeof options !== 'object' || options === null)
+    throw new UsageError(`tryInstall expects an options object, not ${formatOptionValue(options)}`);
 }
 
 /** Returns `install` and the wanted phases, in their order. `all` means all that can run. */
@@ -239,10 +174,4 @@ function rejectInvalidHelmValues(options: TryOptions, nameOf: OptionNamer): void
       `${nameOf('upgradeSet')} cannot change ${overridden}, which ${nameOf('setString')} sets; use ${nameOf('upgradeSetString')}`,
       'upgradeSet',
     );
-}
-
-function rejectWrongTypes(options: unknown): void {
-  if (typeof options !== 'object' || options === null)
-    throw new UsageError(`tryInstall expects an options object, not ${formatOptionValue(options)}`);
-  checkOptionTypes(options, optionTypes);
 }

@@ -1,7 +1,6 @@
-// Builds the steps that install, upgrade and uninstall a Helm chart in the cluster of a `Trial`,
-// which is one run of `frontdesk try`. Without an old version to upgrade from, the chart is
-// upgraded to a temporary copy of itself with higher versions, such as 1.2.4 for 1.2.3. Nothing is
-// written to the chart's own directory.
+// Builds the steps that install, upgrade and uninstall a Helm chart. Without an old version to
+// upgrade from, the chart is upgraded to a temporary copy of itself with higher versions, such as
+// 1.2.4 for 1.2.3. Nothing is written to the chart's own directory.
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { findAskedApis } from '../input/asked-apis.js';
@@ -71,8 +70,8 @@ export async function loadChart(
         // too.
         values: settings.upgradeFrom === undefined ? installValues : upgradeValues,
       }),
-    checkReusedValues: (trial) =>
-      release.checkReusedValues(trial, { verb: 'upgrade', chart, values: upgradeValues }),
+    findReuseError: (trial) =>
+      release.findReuseError(trial, { verb: 'upgrade', chart, values: upgradeValues }),
     listAbsentApis: () => release.absentApis,
     uninstall: (trial) => release.run(trial, ['uninstall', releaseName]),
   };
@@ -153,7 +152,7 @@ async function upgradeWithFallbacks(
       .slice(earlierRequestCount)
       .some((it) => isUserRequest(it) && !isRead(it));
     if (result.ok || hasWritten) {
-      trial.notChecked.push(...changes.notChecked);
+      trial.stepLog.notChecked.push(...changes.notChecked);
       break;
     }
   }

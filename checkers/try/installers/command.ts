@@ -1,19 +1,16 @@
-// Runs the user's own commands against the cluster of a `Trial`, which is one run of
-// `frontdesk try`. These are the command after `--`, as in `frontdesk try -- make deploy`, and the
-// command of --before, which installs an old version.
+// Runs the user's own commands. These are the command after `--`, as in `frontdesk try -- make
+// deploy`, and the command of --before, which installs an old version.
 import { basename } from 'node:path';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { inSystemShell, shellExample } from '../../../runtime/programs.js';
 import type { CommandOutput } from '../../command.js';
 import type { TrySettings } from '../input/options.js';
 import { provideStandIns } from '../prerequisites/stand-ins.js';
-import { nothingCreatedProblem } from '../rules/installation/inputs.js';
-import type { RuleProblem } from '../rules/rule.js';
-import type { Snapshot } from '../snapshot/snapshot.js';
+import { unknownKindRule } from '../rules/installation/cluster-apis.js';
 import { findAwaitedObjects } from '../snapshot/waiting-for.js';
 import type { Trial } from '../trial/trial.js';
 import { commandEnvironment, drive } from './drive.js';
-import type { Project, ProjectStep } from './step.js';
+import type { Project, ProjectStep, StepResult } from './step.js';
 
 /** The NoKindMatchError of apimachinery, as kubectl and Helm print it. The server never sees it. */
 const noKindMatch = /no matches for kind "(\w+)" in version "([^"]+)"/g;
@@ -39,14 +36,14 @@ function chooseOutput(
   program: string,
   onLine: (line: string) => void,
 ): CommandOutput {
-  const { terminal: terminalFd, onTerminalLine, hasPhases, log } = settings;
+  const { terminal: terminalFd, onTerminalLine, switches, log } = settings;
   const captureAndForwardTo = (listener: (line: string) => void) => (line: string) => {
     onLine(line);
     listener(line);
   };
-  // A run with phases (install, upgrade and so on) may have to stop a stuck command together with
+  // A run that skips time may have to stop a stuck command together with
   // its children, which works only if the command does not share the terminal.
-  if (terminalFd === undefined || hasPhases)
+  if (terminalFd === undefined || switches.simulatesTime)
     return { type: 'lines', onLine: captureAndForwardTo(log) };
   const inTerminal = { type: 'terminal', stdout: terminalFd } as const;
   // With `readsStdout`, `onErrorLine` gets the lines of both streams.
@@ -59,7 +56,7 @@ function chooseOutput(
 function shouldCaptureStderr({ patterns: ignorePatterns }: TrySettings, program: string): boolean {
   // With `--ignore unknown-kind`, frontdesk generates a CRD for each kind that the command fails
   // on. Only stderr says which kinds those are.
-  if (ignorePatterns.some(({ name }) => name === 'unknown-kind')) return true;
+  if (ignorePatterns.some(({ name }) => name === unknownKindRule.name)) return true;
   // Capturing stderr turns it into a pipe, which breaks an interactive program such as a shell.
   const programName = basename(program, '.exe');
   const mayBeInteractive = process.stderr.isTTY && !['helm', 'kubectl'].includes(programName);
@@ -94,40 +91,31 @@ async function run(trial: Trial, args: readonly string[]): Promise<number> {
   return run(trial, args);
 }
 
-/** Reports a command that has succeeded without installing anything since `startMs`. */
-function checkHasDoneWork(
-  trial: Trial,
-  { entries, requests }: Snapshot,
-  args: readonly string[],
-  startMs: number,
-): RuleProblem[] {
-  const hasSentRequests = requests.some(({ startedAtMs }) => startedAtMs > startMs);
-  const hasCreated = entries.some((it) => it.isUserCreated && it.createdAtMs > startMs);
-  const hasManifests = trial.settings.filename !== undefined;
-  // A command that accompanies the manifests of -f need not create objects. It may only read them.
-  const hasInstalled = hasCreated || hasManifests;
-  // An upgrade may find all of its objects in place, so any request counts as work.
-  const hasDoneWork = trial.phase === 'upgrade' ? hasSentRequests : hasInstalled;
-  return hasDoneWork ? [] : [nothingCreatedProblem(args, hasSentRequests)];
-}
-
 /** Returns a project that runs the command after `--` both to install and to upgrade. */
 export function commandProject(args: readonly string[]): Project {
-  const step: ProjectStep = async (trial) => {
+  const step = async (trial: Trial, { isUpgrade }: { isUpgrade: boolean }): Promise<StepResult> => {
     const startMs = trial.clock.monotonic();
     const exitCode = await run(trial, args);
     if (exitCode !== 0) {
       // The report lists what the command may have waited for. The controllers finish their pending
       // work first, so that the list has only the objects that stay unready.
       await trial.idle();
-      trial.command = { args, exitCode, waitingFor: findAwaitedObjects(await trial.observe()) };
+      trial.stepLog.command = {
+        args,
+        exitCode,
+        waitingFor: findAwaitedObjects(await trial.observe()),
+      };
       return { ok: false, errors: [] };
     }
-    trial.command = { args, exitCode };
-    trial.inputChecks.push((snapshot) => checkHasDoneWork(trial, snapshot, args, startMs));
-    return { ok: true };
+    trial.stepLog.command = { args, exitCode };
+    const hasManifests = trial.settings.filename !== undefined;
+    return { ok: true, input: { command: { args, startMs, isUpgrade, hasManifests } } };
   };
-  return { install: step, upgrade: step, isRepeatable: false };
+  return {
+    install: (trial) => step(trial, { isUpgrade: false }),
+    upgrade: (trial) => step(trial, { isUpgrade: true }),
+    isRepeatable: false,
+  };
 }
 
 /** Returns the step of --before, which must install something for the upgrade to start from. */

@@ -1,7 +1,6 @@
-// Runs a program such as `helm install --wait` against the cluster of a `Trial`, which is one run
-// of `frontdesk try`. In a run with phases (install, upgrade and so on), simulated Pods take a
-// realistic time to start. This file therefore moves the simulation's clock forward whenever the
-// program is waiting for them, and ends a Helm command that can never finish.
+// Runs a program such as `helm install --wait`. With the switch `simulatesTime`, simulated Pods
+// take a realistic time to start. This file therefore moves the simulation's clock forward whenever
+// the program is waiting for them, and ends a Helm command that can never finish.
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { sleep } from '../../../runtime/clock.js';
 import {
@@ -26,7 +25,7 @@ export function commandEnvironment({ kubeconfigPath, settings }: Trial): NodeJS.
   const env = isolatedEnvironment(kubeconfigPath);
   // Helm prefers this variable to the kubeconfig's namespace.
   if (settings.namespace !== undefined) delete env['HELM_NAMESPACE'];
-  if (!settings.hasPhases) return env;
+  if (!settings.switches.simulatesTime) return env;
   // With another driver, Helm would keep its releases outside the cluster.
   return Object.fromEntries(Object.entries(env).filter(([name]) => !/^HELM_DRIVER/i.test(name)));
 }
@@ -39,10 +38,10 @@ export async function drive(
   args: readonly string[],
   options: { readonly env: NodeJS.ProcessEnv; readonly output: CommandOutput },
 ): Promise<{ end: CommandEnd; isStuck: boolean }> {
-  const { signal, hasPhases } = trial.settings;
+  const { signal, switches } = trial.settings;
   const command = new Command(args, { ...options, signal });
   let isStuck = false;
-  if (hasPhases) {
+  if (switches.simulatesTime) {
     try {
       isStuck = (await skipWaits(trial, command)) === 'stuck';
     } finally {
@@ -99,8 +98,8 @@ async function inspectAndSkipTime(trial: Trial, alreadySkippedMs: number): Promi
   const isPending = hasPendingObjects(snapshot);
   const skippedMs = isPending ? await trial.skipAhead({ alreadySkippedMs }) : 0;
   if (skippedMs > 0) {
-    if (!canSeeBusyProcesses && !trial.notChecked.includes(busyCommandCaveat))
-      trial.notChecked.push(busyCommandCaveat);
+    if (!canSeeBusyProcesses && !trial.stepLog.notChecked.includes(busyCommandCaveat))
+      trial.stepLog.notChecked.push(busyCommandCaveat);
     return { type: 'skipped-time', skippedMs };
   }
   return {

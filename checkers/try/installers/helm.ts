@@ -1,7 +1,6 @@
-// Runs the user's Helm, version 3 or 4, for one release in the cluster of a `Trial`, which is one
-// run of `frontdesk try`. For example, `deploy` first runs `helm template` to learn what the chart
-// expects of the cluster, creates stand-ins for what is missing (such as CRDs and Namespaces), and
-// then runs `helm install`.
+// Runs the user's Helm, version 3 or 4, for one release. For example, `deploy` first runs `helm
+// template` to learn what the chart expects of the cluster, creates stand-ins for what is missing
+// (such as CRDs and Namespaces), and then runs `helm install`.
 //
 // It does not pass --wait, because Helm 4 would wait for custom resources whose operators do not
 // run here.
@@ -21,8 +20,8 @@ import { portablePath } from '../input/repository-root.js';
 import { isArchive } from '../input/sources.js';
 import { capabilitiesOfCrd, servedCapabilities } from '../prerequisites/capabilities.js';
 import { provideDeclaredApis, provideStandIns } from '../prerequisites/stand-ins.js';
-import { shorten } from '../report/redact.js';
-import type { RuleProblem } from '../rules/rule.js';
+import type { ToolError } from '../rules/moments.js';
+import { shorten } from '../rules/shared/shorten.js';
 import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
 import { commandEnvironment, drive } from './drive.js';
@@ -140,25 +139,15 @@ export class HelmRelease {
     return this.run(trial, [operation.verb, ...this.#argumentsOf(operation)], operation.values);
   }
 
-  /**
-   * With --reuse-values, the old chart's defaults take the place of the new one's, so a template may
-   * read a value that does not exist: https://helm.sh/docs/helm/helm_upgrade/
-   */
-  async checkReusedValues(trial: Trial, operation: HelmOperation): Promise<RuleProblem[]> {
+  /** Returns the error of a template under `helm upgrade --reuse-values`, from a dry run. */
+  async findReuseError(trial: Trial, operation: HelmOperation): Promise<ToolError | undefined> {
     // Only a dry run on the server lets `lookup` find objects.
     const args = ['upgrade', ...this.#argumentsOf(operation), '--reuse-values', '--dry-run=server'];
     const { exitCode, stderr } = await this.#spawnHelm(trial, args);
     const error = errorOf(stderr).replace(/^UPGRADE FAILED: /, '');
-    if (exitCode === 0 || !renderingError.test(error)) return [];
+    if (exitCode === 0 || !renderingError.test(error)) return undefined;
     const reason = shorten(error.trim(), maxErrorLength).replace(/\s*\n\s*/g, ' ');
-    return [
-      {
-        rule: 'reuse-values-fails',
-        message: `helm upgrade --reuse-values fails: ${reason}`,
-        source: toSource(this.#templates.locateError(error)),
-        cause: { type: 'reused-values' },
-      },
-    ];
+    return { message: reason, source: toSource(this.#templates.locateError(error)) };
   }
 
   /** Runs `helm ARGS`. `values` repeats the values in `args`, only for the advice after a failure. */

@@ -1,18 +1,23 @@
-// The steps for a project of plain or already rendered manifests. They do the work of
-// `kubectl apply` and `kubectl delete` in the cluster of a `Trial`, which is one run of
-// `frontdesk try`. Before an apply, stand-ins are created for what the manifests expect to exist,
-// such as the CRD of a ServiceMonitor.
+// The steps for a project of plain or already rendered manifests. They do the work of `kubectl
+// apply` and `kubectl delete`. Before an apply, stand-ins are created for what the manifests expect
+// to exist, such as the CRD of a ServiceMonitor.
+import { readFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import {
+  readManifests,
+  type SourceManifest,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
 import { adminName } from '../../../apiserver/pki/pki.js';
 import { Applier } from '../../../cluster/client/applier.js';
 import { openClient } from '../../../cluster/client/http-transport.js';
 import { describeManifestError, sourceOfError } from '../../../cluster/client/manifest-errors.js';
 import type { ManifestSet } from '../../../cluster/client/manifests.js';
 import { describeFailure } from '../../../cluster/describe-failure.js';
+import { findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
+import { expandFilename } from '../input/sources.js';
 import { provideStandIns } from '../prerequisites/stand-ins.js';
-import { checkManifests, checkSubdirectories } from '../rules/installation/inputs.js';
 import { labelOf, nameOf } from '../snapshot/snapshot.js';
 import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
@@ -30,18 +35,17 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
   const apply = async (trial: Trial): Promise<StepResult> => {
     const { settings } = trial;
     for (const error of files.errors)
-      trial.addError(
-        describeFailure(error).line,
-        toSource({ file: error.file ?? '', line: error.line }),
-      );
+      trial.stepLog.errors.push({
+        message: describeFailure(error).line,
+        source: toSource({ file: error.file ?? '', line: error.line }),
+      });
     const { accepted, errors } = await applyManifests(trial, files.manifests);
     const skipsSubdirectories = filename !== undefined && settings.recursive !== true;
-    // These checks run later, when the cluster has settled.
-    trial.inputChecks.push(async (snapshot) => [
-      ...checkManifests(accepted, snapshot, settings.namespace),
-      ...(skipsSubdirectories ? await checkSubdirectories(filename, snapshot) : []),
-    ]);
-    return files.errors.length > 0 ? { ok: false, errors } : resultOf(errors);
+    const skipped = skipsSubdirectories ? await readSkippedManifests(filename) : [];
+    const input = {
+      manifests: { accepted, skipped, defaultNamespace: settings.namespace ?? 'default' },
+    };
+    return files.errors.length > 0 ? { ok: false, errors, input } : { ...resultOf(errors), input };
   };
   const firstFile = toSource({ file: files.manifests[0]?.position?.file ?? '' });
   return {
@@ -64,10 +68,8 @@ export async function applyManifests(
   trial: Trial,
   manifests: readonly SourceManifest[],
 ): Promise<ApplyResult> {
-  const { hasPath, namespace } = trial.settings;
-  // `frontdesk try PATH` accepts `generateName`. A run of only -f needs names, as `kubectl apply`
-  // does.
-  const named = hasPath
+  const { switches, namespace } = trial.settings;
+  const named = switches.generatesNames
     ? manifests.map((it) => ({ ...it, object: withGeneratedName(it.object) }))
     : manifests;
   for (const { object, position } of named) trial.origins.add(object, position, namespace);
@@ -85,9 +87,9 @@ async function applyAll(
   const client = await openClient(kubeconfigPath);
   const admin = cluster.adminClient(adminName);
   const applier = new Applier(client, {
-    // A run with phases (install, upgrade and so on) reports warnings as findings instead.
+    // Otherwise, the rule `server-warning` makes it a finding.
     onWarning: (text) => {
-      if (!settings.hasPhases) settings.log(`Warning: ${text}`);
+      if (!settings.switches.appliesAllRules) settings.log(`Warning: ${text}`);
     },
     // Calling the server in process is faster, but only requests over HTTP reach the request log.
     endpointOf: logsRequests
@@ -152,4 +154,22 @@ export async function deleteObjects(trial: Trial): Promise<StepResult> {
     });
   }
   return resultOf(errors);
+}
+
+/** Reads the manifests that only -R (--recursive) would include. `filename` is the value of -f. */
+async function readSkippedManifests(filename: string) {
+  const paths = await expandFilename(filename);
+  const topFiles = await findManifestFiles(paths, { recursive: false });
+  const alreadyRead = new Set(topFiles.map((file) => resolve(file)));
+  // A directory that cannot be read is no reason to fail, because the user did not ask for it.
+  const allFiles = await findManifestFiles(paths, { recursive: true }).catch(() => []);
+  const skipped: { directory: string; kind: string }[] = [];
+  for (const file of allFiles.filter((it) => !alreadyRead.has(resolve(it)))) {
+    const manifests = await readFile(file)
+      .then((bytes) => readManifests(bytes, file))
+      .catch(() => []);
+    for (const { object } of manifests)
+      skipped.push({ directory: dirname(file), kind: object.kind });
+  }
+  return skipped;
 }

@@ -1,27 +1,30 @@
-// The interface between the phases of `frontdesk try` and the tools that install a project. A step
-// is one action of such a tool, such as `helm upgrade` or applying manifests, on the cluster of a
-// `Trial`, which is the current run. chart.ts, manifests.ts and command.ts each build a `Project`
-// from steps.
+// The interface between the phases of `frontdesk try` and the tools that install a project.
+// chart.ts, manifests.ts and command.ts each build a `Project` from steps.
 import type { Source } from '../../report.js';
+import type { AppliedManifests, FinishedCommand, ToolError } from '../rules/moments.js';
 import type { RuleProblem, Target } from '../rules/rule.js';
 import type { Trial } from '../trial/trial.js';
-
-interface ErrorText {
-  readonly message: string;
-  readonly source?: Source | undefined;
-}
 
 /** An error of a step's tool. It is reported unless findings explain it better. */
 export type StepError =
   /** One object could not be applied or deleted. */
-  | (ErrorText & { readonly type: 'object'; readonly object: Target })
+  | (ToolError & { readonly type: 'object'; readonly object: Target })
   /** Helm has failed, perhaps for several objects. `message` may have only the start of `fullText`. */
-  | (ErrorText & { readonly type: 'helm'; readonly fullText: string })
+  | (ToolError & { readonly type: 'helm'; readonly fullText: string })
   /** The tool has failed or was stopped, and has not said for which object. */
-  | (ErrorText & { readonly type: 'unspecific' });
+  | (ToolError & { readonly type: 'unspecific' });
 
-export type StepResult =
-  { readonly ok: true } | { readonly ok: false; readonly errors: readonly StepError[] };
+/** What a step was given. The rules check it once the cluster has settled. */
+export interface StepInput {
+  readonly manifests?: AppliedManifests;
+  readonly command?: FinishedCommand;
+  /** The likely mistakes that the step has found in its files. */
+  readonly problems?: readonly RuleProblem[];
+}
+
+export type StepResult = { readonly input?: StepInput | undefined } & (
+  { readonly ok: true } | { readonly ok: false; readonly errors: readonly StepError[] }
+);
 
 export type ProjectStep = (trial: Trial) => Promise<StepResult>;
 
@@ -42,7 +45,7 @@ export interface Project {
   /** Installs a chart as another release. */
   readonly installAs?: (releaseName: string) => ProjectStep;
   /** Renders a chart's upgrade with the old version's default values, and changes nothing. */
-  readonly checkReusedValues?: (trial: Trial) => Promise<RuleProblem[]>;
+  readonly findReuseError?: (trial: Trial) => Promise<ToolError | undefined>;
   /** Returns the APIs that a chart's templates ask for, and that the cluster did not have. */
   readonly listAbsentApis?: () => readonly string[];
 }

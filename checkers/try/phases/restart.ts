@@ -1,6 +1,5 @@
-// Restarts a workload as `kubectl rollout restart` does: by changing an annotation of its Pod
-// template. `frontdesk try` uses this to see whether a rollout can finish. The `Trial` is its
-// current run, and an `Entry` holds the workload's object.
+// The phase `restart` restarts each workload as `kubectl rollout restart` does, to see whether a
+// rollout can finish.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import {
   getBool,
@@ -8,12 +7,53 @@ import {
   getOptionalInt,
   getString,
 } from '../../../apiserver/apimachinery/field-accessors.js';
-import { nameOf, type Entry } from '../snapshot/snapshot.js';
+import { pluralize } from '../../report.js';
+import { applyRules } from '../rules/apply-rules.js';
+import { rolloutStuckRule } from '../rules/later-phases/rollout-stuck.js';
+import type { Rollout } from '../rules/moments.js';
+import { problemOf, type RuleProblem } from '../rules/rule.js';
+import { rolloutKinds } from '../snapshot/pods.js';
+import { findUnready, readinessOf } from '../snapshot/readiness.js';
+import { labelOf, nameOf, type Entry } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import type { Readiness } from '../types.js';
+import type { PhaseContext, PhaseResult } from './phase.js';
+
+export async function restart({ trial, before }: PhaseContext): Promise<PhaseResult> {
+  const run = trial.runContext(trial.clock.monotonic());
+  const rolledOut: Entry[] = [];
+  const rejections: RuleProblem[] = [];
+  const notChecked: string[] = [];
+  for (const workload of before.snapshot.installed.filter(({ type }) =>
+    rolloutKinds.includes(type),
+  )) {
+    const obstacle = findRestartObstacle(workload, readinessOf(workload, before));
+    if (obstacle !== undefined) {
+      notChecked.push(`a rollout of ${labelOf(workload.object)}, because ${obstacle}`);
+      continue;
+    }
+    try {
+      await restartWorkload(trial, workload);
+      rolledOut.push(workload);
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      const message = `the restart was rejected: ${error.message}`;
+      rejections.push(problemOf(rolloutStuckRule, { object: nameOf(workload), message }));
+    }
+  }
+  const after = await trial.waitForWorkloads('idle');
+  const stuck = findUnready(rolledOut, after);
+  const rollout: Rollout = { during: 'restart', before: before.snapshot, after, rolledOut, stuck };
+  return {
+    next: after,
+    problems: [...rejections, ...applyRules('rollout', rollout, run)],
+    checked: [`a rollout of ${pluralize(rolledOut.length, 'workload')}`],
+    notChecked,
+  };
+}
 
 /** Returns why a restart would replace no Pod of the workload, or would show nothing new. */
-export function findRestartObstacle(
+function findRestartObstacle(
   { object }: Entry,
   readiness: Readiness | undefined,
 ): string | undefined {
@@ -30,18 +70,8 @@ export function findRestartObstacle(
   return partition >= replicas ? 'its partition holds back all Pods' : undefined;
 }
 
-/** Resolves to false, and reports the workload, if the server rejects the change. */
-export async function restartWorkload(trial: Trial, workload: Entry): Promise<boolean> {
-  const restartedAt = new Date(trial.clock.now()).toISOString();
-  const annotations = { 'kubectl.kubernetes.io/restartedAt': restartedAt };
+async function restartWorkload({ clock, client }: Trial, workload: Entry): Promise<void> {
+  const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date(clock.now()).toISOString() };
   const patch = { spec: { template: { metadata: { annotations } } } };
-  try {
-    await trial.client.patch(workload.object, patch, { fieldManager: 'kubectl-rollout' });
-    return true;
-  } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
-    const message = `the restart was rejected: ${error.message}`;
-    trial.report([{ rule: 'rollout-stuck', object: nameOf(workload), message }]);
-    return false;
-  }
+  await client.patch(workload.object, patch, { fieldManager: 'kubectl-rollout' });
 }

@@ -1,16 +1,18 @@
-// Runs one step of a project, such as `helm upgrade`, and reports its failure to the `Trial`, which
-// is the current run. If findings explain the failure, they replace the tool's error. For example,
-// a failed pre-upgrade Job gives a `hook-failed` finding. Any other error is reported as the tool
-// printed it.
+// Runs one step of a project, such as `helm upgrade`, and reports its failure to the trial. If
+// findings explain the failure, they replace the tool's error. For example, a failed pre-upgrade
+// Job gives a `hook-failed` finding. Any other error is reported as the tool printed it.
 import type { ObjectName, Source } from '../../report.js';
-import type { ProjectStep, StepError } from '../installers/step.js';
-import { checkObjects } from '../rules/apply-rules.js';
-import { checkHooks } from '../rules/installation/hook-failed.js';
-import { checkRejections, type Rejection } from '../rules/later-phases/rejections.js';
-import type { RuleProblem, Target } from '../rules/rule.js';
+import type { ProjectStep, StepError, StepInput } from '../installers/step.js';
+import { ignorableNames } from '../rules/all-rules.js';
+import { applyRules, checkNewHooks } from '../rules/apply-rules.js';
+import { invalidIgnoreRule } from '../rules/installation/invalid-ignore.js';
+import { problemOf, type RuleProblem, type Target } from '../rules/rule.js';
 import { readIgnoreAnnotation } from '../rules/shared/ignore-annotation.js';
+import { findRejectedWrites, type RejectedWrite } from '../snapshot/rejected-writes.js';
 import type { Snapshot } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
+import type { TryPhase } from '../types.js';
+import { objectRunContext } from './check-installed.js';
 
 /** Helm joins the errors of several objects with this text. */
 const helmSeparator = ' && ';
@@ -19,8 +21,8 @@ const mentionOfHook = /\bhooks?\b|\b(pre|post)-(install|upgrade|delete)\b/i;
 /** The findings that may explain why a step has failed. */
 export interface FailureCauses {
   readonly failedHooks: readonly RuleProblem[];
-  /** The writes that the API server has rejected. */
-  readonly rejections: readonly Rejection[];
+
+  readonly rejections: readonly RejectedWrite[];
 }
 
 /** A manifest of a cluster-scoped object may have a namespace, which has no effect. */
@@ -35,8 +37,8 @@ function explainsHelmError(text: string, { failedHooks, rejections }: FailureCau
   // the separator itself, as in a container's command `migrate && serve`.
   const rejectionMarker = '\0';
   let marked = text;
-  for (const { serverMessage } of rejections)
-    marked = marked.replaceAll(serverMessage.trim(), rejectionMarker);
+  for (const { error } of rejections)
+    marked = marked.replaceAll(error.message.trim(), rejectionMarker);
   const isAboutHook = (part: string): boolean =>
     failedHooks.some(
       ({ object }) =>
@@ -68,76 +70,77 @@ function findSource(
 ): Source | undefined {
   if (error.type === 'unspecific') return undefined;
   if (error.type === 'object') return trial.origins.sourceOf({ target: error.object });
-  const quoted = checkRejections(snapshot, sinceMs).find(({ serverMessage }) =>
-    error.fullText.includes(serverMessage.trim()),
+  const quoted = findRejectedWrites(snapshot, sinceMs).find((write) =>
+    error.fullText.includes(write.error.message.trim()),
   );
   return quoted && trial.origins.sourceOf(quoted);
 }
 
 /**
  * The user may have tried to accept a failure with the annotation `frontdesk.test/ignore`, and have
- * misspelled the rule. That is reported here, because the usual checks do not run after a failure.
+ * misspelled the rule. That is checked here, because the usual checks do not run after a failure.
  */
-function reportInvalidAnnotations(trial: Trial, problems: readonly RuleProblem[]): void {
-  for (const { object } of problems) {
-    const manifest = object && trial.origins.findOwnOrOwnersManifest(object);
-    const invalid = readIgnoreAnnotation(manifest).problems;
-    trial.report(invalid.map((problem) => ({ ...problem, object })));
-  }
+const checkAnnotations = ({ origins }: Trial, problems: readonly RuleProblem[]): RuleProblem[] =>
+  problems.flatMap(({ object }) => {
+    const manifest = object && origins.findOwnOrOwnersManifest(object);
+    const invalid = readIgnoreAnnotation(manifest, ignorableNames).problems;
+    return invalid.map((problem) => problemOf(invalidIgnoreRule, { ...problem, object }));
+  });
+
+export interface StepEnd {
+  /** A step has not failed if the user has chosen to ignore all findings that explain its errors. */
+  readonly hasFailed: boolean;
+  readonly input: StepInput;
 }
 
-/**
- * `accepted` means that the step failed, but only with findings that the user has chosen to ignore.
- */
-export type StepEnd = 'succeeded' | 'accepted' | 'failed';
+interface StepOptions {
+  /** Whether the step installs the version from which the project is upgraded. */
+  readonly isOldVersion?: boolean;
+  readonly phase?: TryPhase;
+}
 
 export const oldVersionPrefix = 'the old version: ';
 
-function findFailureCauses(trial: Trial, snapshot: Snapshot, sinceMs: number): FailureCauses {
-  return {
-    // A run has no phases (install, upgrade and so on) if it only applies -f or runs a command.
-    failedHooks: trial.settings.hasPhases ? [...checkHooks(snapshot, sinceMs)] : [],
-    // In an installation, the tool's error names the file, and says as much as a finding would.
-    rejections: trial.phase === 'upgrade' ? checkRejections(snapshot, sinceMs) : [],
-  };
-}
-
-/** @param version `old` if the step installs the version from which the project is upgraded. */
 export async function runStep(
   trial: Trial,
   step: ProjectStep,
-  version: 'old' | 'current' = 'current',
+  { phase = 'install', isOldVersion = false }: StepOptions = {},
 ): Promise<StepEnd> {
   const sinceMs = trial.clock.monotonic();
   // The cluster has settled before each step, so a webhook of an earlier step has had time to become
   // ready. The rule `webhook-not-ready` uses these times to tell.
   trial.settledTimesMs.push(sinceMs);
   const result = await step(trial);
-  if (result.ok) return 'succeeded';
+  const { input = {} } = result;
+  if (result.ok) return { hasFailed: false, input };
 
+  const { stepLog, settings } = trial;
   const snapshot = await trial.observe();
-  const causes = findFailureCauses(trial, snapshot, sinceMs);
-  const prefix = version === 'old' ? oldVersionPrefix : '';
-  const problems = [...causes.failedHooks, ...causes.rejections].map((problem) => ({
-    ...problem,
-    message: prefix + problem.message,
-  }));
-  trial.report(problems);
-  reportInvalidAnnotations(trial, problems);
+  const run = await objectRunContext(trial, snapshot, sinceMs);
+  const failedHooks = settings.switches.appliesAllRules
+    ? applyRules('failedStep', snapshot, run)
+    : [];
+  // In an installation, the tool's error names the file, and says as much as a finding would.
+  const rejections = phase === 'upgrade' ? findRejectedWrites(snapshot, sinceMs) : [];
+  const prefix = isOldVersion ? oldVersionPrefix : '';
+  const problems = [
+    ...failedHooks,
+    ...rejections.flatMap((write) => applyRules('rejectedWrite', write, run)),
+  ].map((problem) => ({ ...problem, message: prefix + problem.message }));
+  stepLog.problems.push(...problems, ...checkAnnotations(trial, problems));
   // A hook's own mistakes, such as a missing ServiceAccount, say why it has failed.
-  if (causes.failedHooks.length > 0 && version === 'current')
-    trial.report(await checkObjects(snapshot, { ...trial.checkContext, sinceMs, onlyHooks: true }));
+  if (failedHooks.length > 0 && !isOldVersion)
+    stepLog.problems.push(...checkNewHooks(snapshot, run));
 
-  const unexplained = result.errors.filter((error) => !isExplained(error, causes));
-  for (const error of unexplained)
-    trial.addError(
-      prefix + error.message,
-      error.source ?? findSource(error, trial, snapshot, sinceMs),
-    );
+  const unexplained = result.errors.filter((it) => !isExplained(it, { failedHooks, rejections }));
+  for (const error of unexplained) {
+    const source = error.source ?? findSource(error, trial, snapshot, sinceMs);
+    stepLog.errors.push({ message: prefix + error.message, source, cause: error });
+  }
   const isFullyExplained = problems.length > 0 && unexplained.length === 0;
   const isAccepted =
     isFullyExplained && trial.judge(problems).findings.every(({ ignored }) => ignored);
-  if (!isAccepted) return 'failed';
-  trial.notChecked.push(`what ${trial.phase} would have applied without its accepted failure`);
-  return 'accepted';
+  if (isAccepted)
+    stepLog.notChecked.push(`what ${phase} would have applied without its accepted failure`);
+  return { hasFailed: !isAccepted, input };
 }

@@ -1,5 +1,5 @@
-// Starts the temporary cluster for a run of `frontdesk try`, passes it to a callback as a `Trial`
-// (the cluster, with the settings and problems of the run), and stops it again.
+// Starts the temporary cluster for a run of `frontdesk try`, passes it to a callback as a `Trial`,
+// and stops it again.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { KubeconfigFile } from '../../../cluster/server/certs/kubeconfig-file.js';
 import { startCheckedCluster } from '../../checked-cluster.js';
@@ -11,8 +11,8 @@ import { reportedRelease } from '../versions/version-check.js';
 /** The cluster runs until `use` has finished. `onStart` runs before the first request. */
 export async function withTrial<T>(
   settings: TrySettings,
+  onStart: ((trial: Trial) => Promise<void>) | undefined,
   use: (trial: Trial) => Promise<T>,
-  onStart?: (trial: Trial) => Promise<void>,
 ): Promise<T> {
   const { simulatedNodes, simulationStrict, podBehaviorFile, namespace } = settings;
   const cluster = await startCheckedCluster(
@@ -21,15 +21,14 @@ export async function withTrial<T>(
       simulationStrict,
       podBehaviorFile,
       // Pods that start at once would hide outages.
-      simulationTiming: settings.hasPhases ? 'realistic' : 'instant',
+      simulationTiming: settings.switches.simulatesTime ? 'realistic' : 'instant',
       // The server's default range holds only 253 Services.
       serviceClusterIpRange: ['10.0.0.0/16'],
     },
     {
       // This is the version of Kubernetes that clients such as Helm see.
       reportedRelease: reportedRelease(settings.kubernetesVersion),
-      // `frontdesk try PATH` promises to call no webhook, unlike a run of only -f or a command.
-      skipsWebhooks: settings.hasPath,
+      skipsWebhooks: settings.switches.skipsWebhooks,
     },
   );
   const kubeconfig = new KubeconfigFile(() => cluster.kubeconfigs.forAdmin(namespace));

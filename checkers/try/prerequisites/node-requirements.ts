@@ -1,6 +1,6 @@
 // Reads which Nodes a manifest asks for, and works out the labels of Nodes that would fit, so that
-// ../steps/provide-nodes.ts can add them. For example, `nodeSelector: { pool: gpu }` gives a Node
-// with the label `pool=gpu`, but `kubernetes.io/os: Linux` is taken for a typo and gives none.
+// provide-nodes.ts can add them. For example, `nodeSelector: { pool: gpu }` gives a Node with the
+// label `pool=gpu`, but `kubernetes.io/os: Linux` is taken for a typo and gives none.
 //
 // The manifests have not been validated yet, so any field may have any type.
 // https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/
@@ -16,8 +16,7 @@ import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kub
 import { meetsRequirement } from '../../../controllers/framework/reconcile/node-matching.js';
 import { closestTo } from '../../../runtime/suggest.js';
 import { otherPlatforms } from '../rules/installation/no-matching-node.js';
-import { correctLabelKey } from '../rules/shared/absence.js';
-import type { Labels } from '../rules/shared/labels.js';
+import { correctLabelKey, type Labels } from '../rules/shared/labels.js';
 import { correctTypo } from '../rules/shared/suggest.js';
 import { podSpecOfManifest } from '../snapshot/pods.js';
 

@@ -1,9 +1,10 @@
 // With --simulation-strict, a simulated Pod waits for its Secrets and ConfigMaps, as a real one
 // does. A flag such as `--ignore missing-secret:Secret/db` declares that something creates one at
 // run time. This file then creates a placeholder with empty values for it, so that the Pod can
-// start. A `Trial` is one run of `frontdesk try`, with its cluster and settings.
+// start.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { requiredReferences } from '../../../simulation/kubelet/references.js';
+import { missingConfigMapRule, missingSecretRule } from '../rules/installation/missing-objects.js';
 import type { Target } from '../rules/rule.js';
 import { podOf } from '../snapshot/pods.js';
 import {
@@ -39,7 +40,7 @@ async function provideForPod(trial: Trial, podEntry: Entry): Promise<void> {
   const { namespace } = pod.metadata;
   for (const { kind, name, keys } of requiredReferences(pod)) {
     if (kind === 'PersistentVolumeClaim') continue;
-    const rule = kind === 'Secret' ? 'missing-secret' : 'missing-configmap';
+    const rule = kind === 'Secret' ? missingSecretRule : missingConfigMapRule;
     const target = { kind, namespace, name };
     if (trial.isIgnored({ rule, object: nameOf(workload), target }))
       await createPlaceholder(trial, target, keys);

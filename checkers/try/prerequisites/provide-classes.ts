@@ -1,7 +1,7 @@
 // Creates stand-ins for the StorageClasses, PriorityClasses and RuntimeClasses that a project names
 // but does not define, because the user's real cluster probably has them. For example,
 // `storageClassName: gp3` gets a StorageClass `gp3`, so that the claim can bind, and the run
-// (`Trial`) reports that it was missing. A name that looks like a typo gets no stand-in.
+// reports that it was missing. A name that looks like a typo gets no stand-in.
 //
 // An IngressClass needs none, because no controller here reads it.
 import {
@@ -13,6 +13,7 @@ import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kub
 import { provisionedByAnnotation } from '../../../controllers/volumes/matching.js';
 import { groupKindOf, isKind } from '../../recorder.js';
 import { standInAnnotation } from '../../unknown-kinds.js';
+import { missingClassRule } from '../rules/installation/missing-objects.js';
 import { unknownValue } from '../rules/shared/absence.js';
 import { correctTypo, findSimilarName } from '../rules/shared/suggest.js';
 import { podSpecOfManifest } from '../snapshot/pods.js';
@@ -77,9 +78,6 @@ const listDefinedNames = (
   objects: readonly KubeObject[],
 ): string[] => objects.filter((it) => isKind(groupKindOf(it), groupKindOf(type))).map(nameOf);
 
-/** The report joins problems with the same `group`, here all those about one missing class. */
-const problemGroupOf = (kind: string, name: string): string => `${kind} ${name} is missing`;
-
 /** `objects` are the manifests that are about to be applied. */
 export async function provideClasses(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
   for (const classKind of classKinds) {
@@ -124,17 +122,14 @@ async function createStandIn(
     // No cluster can have a class that the server rejects, such as `system-high`.
     return;
   }
-  trial.report([
-    {
-      rule: 'missing-class',
-      object: trial.nameOfManifest(object),
-      target: { kind, namespace: undefined, name },
-      message: `${kind.toLowerCase()} "${name}" not found (${field})`,
-      group: problemGroupOf(kind, name),
-      // There is no similar name to suggest, which makes the problem only a note.
-      ...unknownValue(undefined),
-    },
-  ]);
+  trial.report(missingClassRule, {
+    object: trial.nameOfManifest(object),
+    target: { kind, namespace: undefined, name },
+    message: `${kind.toLowerCase()} "${name}" not found (${field})`,
+    group: `${kind} ${name} is missing`,
+    // There is no similar name to suggest, which makes the problem only a note.
+    ...unknownValue(undefined),
+  });
 }
 
 /**
@@ -143,7 +138,7 @@ async function createStandIn(
  * and its problems are withdrawn. If the names only nearly match, the problems get a "did you mean".
  */
 async function reviseStandIns(
-  { client, problems, phase }: Trial,
+  { client, stepLog: { problems } }: Trial,
   { apiVersion, kind }: ClassKind,
   objects: readonly KubeObject[],
 ): Promise<void> {
@@ -153,7 +148,8 @@ async function reviseStandIns(
   for (const standIn of items.filter(isStandIn)) {
     const name = nameOf(standIn);
     const reported = problems.filter(
-      (it) => it.phase === phase && it.group === problemGroupOf(kind, name),
+      ({ rule, target }) =>
+        rule === missingClassRule && target?.kind === kind && target.name === name,
     );
     // Without a problem in this phase, the stand-in is from an earlier one, and stays. The old
     // version relied on that class, so a real upgrade would also find it in the cluster.

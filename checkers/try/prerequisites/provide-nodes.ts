@@ -1,7 +1,6 @@
 // Adds the simulated Nodes and Node labels that a project asks for, because the user's real cluster
 // probably has them. For example, `nodeSelector: { pool: gpu }` gets a pool of Nodes with that
-// label, and the run (`Trial`) reports that they were added. A label that looks like a typo gets no
-// Nodes.
+// label, and the run reports that they were added. A label that looks like a typo gets no Nodes.
 //
 // A `Term` is a list of label requirements that one Node must all meet, as in `nodeSelectorTerms`.
 import { valueAt } from '../../../apiserver/apimachinery/field-accessors.js';
@@ -9,8 +8,8 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import { buildNode } from '../../../simulation/nodes.js';
 import { standInAnnotation } from '../../unknown-kinds.js';
-import { correctLabelKey, missingTopologyKey } from '../rules/shared/absence.js';
-import type { Labels } from '../rules/shared/labels.js';
+import { missingTopologyKey, noMatchingNodeRule } from '../rules/installation/no-matching-node.js';
+import { correctLabelKey, type Labels } from '../rules/shared/labels.js';
 import type { Trial } from '../trial/trial.js';
 import {
   excludesPods,
@@ -84,15 +83,14 @@ async function providePool(
     if (!hasPool) continue;
     const unmet = term.filter((requirement) => !fitsInitialNode([requirement]));
     const isOtherPlatform = unmet.length > 0 && unmet.every(({ key }) => isPlatformLabel(key));
-    trial.report([
-      {
-        rule: 'no-matching-node',
-        object: trial.nameOfManifest(object),
-        message: `no Node matches ${formatTerm(term)}, so some were added`,
-        group: `no Node matches ${formatTerm(term)}`,
-        cause: { type: 'added-nodes', isOtherPlatform },
-      },
-    ]);
+    trial.report(noMatchingNodeRule, {
+      object: trial.nameOfManifest(object),
+      message: `no Node matches ${formatTerm(term)}, so some were added`,
+      group: `no Node matches ${formatTerm(term)}`,
+      evidence: formatTerm(term),
+      isOtherPlatform,
+      hasAddedNodes: true,
+    });
     return;
   }
 }
@@ -153,7 +151,8 @@ async function provideTopologyKey(trial: Trial, object: KubeObject, key: string)
     if (!isLabeled) return;
   }
   if (!existingKeys.includes(key))
-    trial.report([
-      { ...missingTopologyKey(key, correctedKey), object: trial.nameOfManifest(object) },
-    ]);
+    trial.report(noMatchingNodeRule, {
+      ...missingTopologyKey(key, correctedKey),
+      object: trial.nameOfManifest(object),
+    });
 }

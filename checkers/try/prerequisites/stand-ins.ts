@@ -1,11 +1,11 @@
 // Creates stand-ins: substitutes for the CRDs, Namespaces, classes and Nodes that a project expects
 // to find in the user's real cluster. For example, a chart with a ServiceMonitor gets a generated
 // CRD that accepts any content, so that the installation can go on. Each stand-in is reported to
-// the `Trial`, which is the current run of `frontdesk try`.
+// the trial.
 //
-// Stand-ins are created automatically only for a PATH or a kustomization (`settings.hasPath`). A run
-// of only -f or a command gets just the CRDs that the user has asked for, with --api-versions or
-// `--ignore unknown-kind`.
+// Stand-ins are created automatically only for a PATH or a kustomization (`providesStandIns`). A
+// run of only -f or a command gets just the CRDs that the user has asked for, with --api-versions
+// or `--ignore unknown-kind`.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -15,7 +15,8 @@ import { sleep } from '../../../runtime/clock.js';
 import { groupKindOf, isKind, type GroupKind } from '../../recorder.js';
 import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
 import { formatApi, isCustomApi } from '../input/api-versions.js';
-import type { RuleProblem } from '../rules/rule.js';
+import { unknownKindRule } from '../rules/installation/cluster-apis.js';
+import { missingNamespaceRule } from '../rules/installation/missing-objects.js';
 import { unknownValue } from '../rules/shared/absence.js';
 import { correctTypo } from '../rules/shared/suggest.js';
 import type { Trial } from '../trial/trial.js';
@@ -32,12 +33,16 @@ export async function provideStandIns(
   // `findUnknownKinds` skips every API group that is served. Stand-ins are hidden from it, or one for
   // ServiceMonitor would keep it from finding a later PodMonitor, which has the same group.
   const realResources = cluster.resources().filter((it) => !hasStandInCrd(trial, it));
-  let hasAdded = settings.hasPath && (await provideNamespaces(trial, objects));
+  let hasAdded = settings.switches.providesStandIns && (await provideNamespaces(trial, objects));
   // Classes, such as a StorageClass, and Nodes are added only for the project itself, not for the
   // manifests of -f, which describe the user's cluster. With --simulation-strict, the user has
   // asked that missing objects block Pods, so none are added.
   const hasProjectStarted = trial.projectStartMs > 0;
-  if (settings.hasPath && hasProjectStarted && settings.simulationStrict !== true) {
+  if (
+    settings.switches.providesStandIns &&
+    hasProjectStarted &&
+    settings.simulationStrict !== true
+  ) {
     await provideClasses(trial, objects);
     await provideNodes(trial, objects);
   }
@@ -65,22 +70,23 @@ async function provideCrd(
   const servedVersions = findStandInCrd(trial, unknownKind)?.versions ?? [];
   if (versions.every((version) => servedVersions.includes(version))) return false;
   const name = objects.find((it) => isKind(groupKindOf(it), unknownKind))?.metadata.name ?? '';
-  const problem = {
-    rule: 'unknown-kind',
-    target: { kind, namespace: undefined, name },
-    message: `the kind ${kind} of ${group} has no CRD, so its objects are not validated`,
-  } as const satisfies RuleProblem;
+  const target = { kind, namespace: undefined, name };
+  const message = `the kind ${kind} of ${group} has no CRD`;
   const isInApiVersions = settings.apis.some(
     (api) => api.group === group && (api.kind === undefined || api.kind === kind),
   );
-  const isRequestedByUser = isInApiVersions || trial.isIgnored(problem);
-  if (!settings.hasPath && !isRequestedByUser) {
-    const message = `the kind ${kind} of ${group} has no CRD`;
+  const isRequestedByUser = isInApiVersions || trial.isIgnored({ rule: unknownKindRule, target });
+  if (!settings.switches.providesStandIns && !isRequestedByUser) {
     const advice = '; apply it with -f, or skip its validation with --ignore unknown-kind';
-    trial.report([{ ...problem, severity: 'error', message, advice }]);
+    trial.report(unknownKindRule, { target, message, advice, hasStandIn: false });
     return false;
   }
-  trial.report([{ ...problem, cause: { type: 'stand-in' } }]);
+  trial.report(unknownKindRule, {
+    target,
+    message: `${message}, so its objects are not validated`,
+    severity: 'warning',
+    hasStandIn: true,
+  });
   await installStandInCrd(trial, unknownKind);
   return true;
 }
@@ -117,7 +123,7 @@ export async function provideDeclaredApis(
     }
     const reason = hasRealCrd ? 'its CRD lacks that version' : 'frontdesk does not serve it';
     const line = `the API ${formatApi(api)} of --api-versions, because ${reason}`;
-    if (!trial.notChecked.includes(line)) trial.notChecked.push(line);
+    if (!trial.stepLog.notChecked.includes(line)) trial.stepLog.notChecked.push(line);
   }
 }
 
@@ -185,7 +191,7 @@ async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): 
     const message = `the project has objects in the namespace "${name}", but does not create it`;
     // A likely typo of a known Namespace gets a "did you mean". Otherwise, the problem is a note.
     const diagnosis = unknownValue(correctTypo(name, known));
-    trial.report([{ rule: 'missing-namespace', target, message, ...diagnosis }]);
+    trial.report(missingNamespaceRule, { target, message, ...diagnosis });
     hasAdded = true;
   }
   return hasAdded;

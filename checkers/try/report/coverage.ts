@@ -1,25 +1,19 @@
 // Builds the "Checked" and "Not checked" sections of the report, so that a user knows what a
 // passing run does not prove. For example, a project with a Role gets a line that RBAC verbs were
-// not checked. The phases have already added their own lines to the `Trial`, which is the current
-// run.
+// not checked.
 import type { Coverage } from '../../report.js';
-import { allPhases } from '../input/options.js';
+import { allPhases } from '../input/option-table.js';
 import type { Plan } from '../installers/plan.js';
 import { isWebhookConfiguration } from '../rules/installation/webhooks.js';
-import type { Entry, Snapshot } from '../snapshot/snapshot.js';
+import type { ComparedResults } from '../side-installations/side-installations.js';
+import type { Entry } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
-import type { TryPhaseResult } from '../types.js';
 import { describeBlindSpots } from './blind-spots.js';
 
-/** `snapshot` is the snapshot of the cluster after the installation or the upgrade. */
-export function describeCoverage(
-  trial: Trial,
-  plan: Plan,
-  results: readonly TryPhaseResult[],
-  snapshot: Snapshot | undefined,
-): Coverage {
+export function describeCoverage(trial: Trial, plan: Plan, results: ComparedResults): Coverage {
+  const snapshot = results.installed?.snapshot;
   const { kubernetesVersion } = trial.settings;
-  const checked = [...trial.checked, ...trial.gitOps.coverage.checked];
+  const checked = [...results.checked, ...trial.gitOps.coverage.checked];
   if (kubernetesVersion !== undefined)
     checked.push(
       `the kinds, fields, values and CEL that Kubernetes ${kubernetesVersion} rejects or drops, in the objects that were sent`,
@@ -27,7 +21,7 @@ export function describeCoverage(
   const notChecked = [
     ...trial.gitOps.coverage.notChecked,
     ...describeOtherScenarios(trial, plan, results),
-    ...trial.notChecked,
+    ...results.notChecked,
     'images, what containers do, and optional references',
     'references in annotations, arguments and configuration files',
   ];
@@ -38,20 +32,17 @@ export function describeCoverage(
 
 /** Lists the phases that did not run, and the variants of a phase that the run did not take. */
 function describeOtherScenarios(
-  { settings: { upgradeFrom }, hasCheckedFreshInstallation }: Trial,
+  { settings: { upgradeFrom } }: Trial,
   { project, installOld }: Plan,
-  results: readonly TryPhaseResult[],
+  { phases, hasFreshInstallation }: ComparedResults,
 ): string[] {
-  const phasesThatRan = results
-    .filter(({ result }) => result !== 'skipped')
-    .map(({ name }) => name);
+  const phasesThatRan = phases.filter(({ end }) => end !== 'skipped').map(({ name }) => name);
   const omittedPhases = allPhases.filter((name) => !phasesThatRan.includes(name));
   const isChart = project.releaseName !== undefined;
   const lines: string[] = [];
   if (omittedPhases.length > 0) lines.push(omittedPhases.join(', '));
   const hasOldVersion = installOld !== undefined;
-  if (hasOldVersion && !hasCheckedFreshInstallation)
-    lines.push('a fresh installation of the new version');
+  if (hasOldVersion && !hasFreshInstallation) lines.push('a fresh installation of the new version');
   if (!hasOldVersion && phasesThatRan.includes('upgrade'))
     lines.push('an upgrade from an earlier release');
   // These are the APIs that a chart's templates ask about, and that the cluster does not serve.

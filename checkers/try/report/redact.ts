@@ -12,10 +12,6 @@ import { isReleaseRecord } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import type { TryReport } from '../types.js';
 
-/** Messages must be shortened with this, so that the redactor recognizes a value that was cut off. */
-export const shorten = (text: string, maxLength: number): string =>
-  text.length > maxLength ? `${text.slice(0, maxLength)}…` : text;
-
 /** Returns a Secret's manifest as the server would store it, with `stringData` merged into `data`. */
 function withEncodedData(secret: KubeObject): JsonObject {
   const data = { ...getStringMap(secret, 'data') };
@@ -37,10 +33,7 @@ function portsOf(object: KubeObject): string[] {
     .map(String);
 }
 
-function createRedactor(trial: Trial): Redactor {
-  // A trial is one cluster with the project in it. Side trials install the project again, for
-  // example under another release name.
-  const trials = [trial, ...trial.sideTrials];
+function createRedactor(trials: readonly Trial[]): Redactor {
   const records = trials.flatMap(({ cluster }) => cluster.recorder.records);
   const stored = trials
     .flatMap(({ cluster }) => cluster.recorder.list({ group: '', kind: 'Secret' }))
@@ -60,8 +53,8 @@ function createRedactor(trial: Trial): Redactor {
 }
 
 /** Each field of the report that has free text must be handled here. */
-export function redactReport(report: TryReport, trial: Trial): TryReport {
-  const redactor = createRedactor(trial);
+export function redactReport(report: TryReport, trials: readonly Trial[]): TryReport {
+  const redactor = createRedactor(trials);
   const redact = (text: string): string => redactor.text(text);
   const redactMessage = <T extends { message: string }>(item: T): T => ({
     ...item,

@@ -1,9 +1,8 @@
-// The child process that runs cases for worker-pool.ts, one at a time. A case is one run of
-// `frontdesk try` on a project with one values file. The process cleans up and exits when the pool
-// disconnects, which also happens if the pool's process is killed.
+// The child process that runs cases for worker-pool.ts, one at a time. The process cleans up and
+// exits when the pool disconnects, which also happens if the pool's process is killed.
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { resolveOptions } from '../input/options.js';
-import { reportOfRefusal } from '../run.js';
+import { reportOfRefusal } from '../report/build-report.js';
 import { runCase } from './run-case.js';
 import type { CaseRequest, CaseResult } from './worker-pool.js';
 
@@ -24,8 +23,7 @@ async function serve({ options, old: oldVersion }: CaseRequest): Promise<CaseRes
   try {
     const settings = resolveOptions({ ...options, signal: stopping.signal }, nameOfOption);
     const report = await runCase(settings, oldVersion, {
-      onReport: (_, trial) => {
-        const { unusedPatterns } = trial.judge();
+      onReport: (_report, _trial, { unusedPatterns }) => {
         const matched = settings.patterns.filter((pattern) => !unusedPatterns.includes(pattern));
         matchedPatterns = matched.map(({ text }) => text);
         return Promise.resolve();

@@ -15,16 +15,17 @@ import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js'
 import { parseRelease } from '../../../apiserver/releases/release.js';
 import { SchemaViolation, validateInput } from '../../../apiserver/schema/validate-input.js';
 import { describeFailure } from '../../../cluster/describe-failure.js';
-import { durationIn } from '../../../cluster/flags/parser/value-parsers.js';
 import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
 import { errorMessage } from '../../../runtime/error-message.js';
 import { UsageError, withUsageError } from '../../../runtime/flag-parser.js';
 import { printable } from '../../../runtime/sanitize.js';
 import { fallBackOnError } from '../../command.js';
 import { parseApi } from '../input/api-versions.js';
+import { parseTimeout } from '../input/option-table.js';
 import { hasFileUrlBase, listInputs, locationOf } from '../input/project-inputs.js';
 import { findRepositoryRoot, isInside } from '../input/repository-root.js';
 import { isStandardInput, isUrl, listOf } from '../input/values-files.js';
+import { ignorableNames } from '../rules/all-rules.js';
 import { parseIgnorePattern } from '../rules/shared/ignore-pattern.js';
 import {
   findValuesFiles,
@@ -37,7 +38,7 @@ import {
 import type { TryRepositoryOptions } from './types.js';
 
 export const defaultConfigFile = '.frontdesk.yaml';
-const maxTimeoutMs = 3600_000;
+const parseIgnore = (text: string) => parseIgnorePattern(text, ignorableNames);
 
 /** The settings of a file, with their paths relative to the working directory. */
 export interface Config {
@@ -105,8 +106,8 @@ class ConfigReader {
       parseRelease,
     );
     await this.#validateEach(['cluster', 'apiVersions'], cluster.apiVersions, parseApi);
-    await this.#validateEach(['timeout'], others.timeout, durationIn(0, maxTimeoutMs));
-    await this.#validateEach(['ignore'], ignore, parseIgnorePattern);
+    await this.#validateEach(['timeout'], others.timeout, parseTimeout);
+    await this.#validateEach(['ignore'], ignore, parseIgnore);
 
     const options = {
       ...others,
@@ -158,7 +159,7 @@ class ConfigReader {
   async #readProject(project: ProjectContent, field: FieldPath): Promise<ProjectEntry> {
     const { path, values, ignore, ...options } = project;
     const paths = await this.#expandAll([...field, 'path'], path);
-    await this.#validateEach([...field, 'ignore'], ignore, parseIgnorePattern);
+    await this.#validateEach([...field, 'ignore'], ignore, parseIgnore);
     await this.#validateEach([...field, 'eachValues'], project.eachValues, async (pattern) => {
       for (const chart of paths)
         await this.#requireInsideRepository(await findValuesFiles(chart, pattern));

@@ -1,10 +1,10 @@
-// Expands projects into cases. A project is a chart, a kustomization or manifests, and a case is one
-// run of `try` on it. With `--each-values 'ci/*'`, `charts/web` gives a case such as
+// Expands projects into cases. With `--each-values 'ci/*'`, `charts/web` gives a case such as
 // `charts/web (ci/ha.yaml)` for each file. A project without such files is one case.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import type { OptionNamer } from '../../option-table.js';
 import { chartOptions, resolveOptions } from '../input/options.js';
 import { readYamlOrEmpty } from '../input/project-inputs.js';
 import { chartPathOf, formatOf, isArchive } from '../input/sources.js';
@@ -13,9 +13,6 @@ import type { TryOptions } from '../types.js';
 import type { SkippedProject, TryRepositoryOptions } from './types.js';
 
 export type ProjectOptions = TryOptions & Pick<TryRepositoryOptions, 'eachValues'>;
-
-/** Returns an option's name as the user writes it, such as `--each-values` for `eachValues`. */
-export type Namer = (option: string) => string;
 
 /** Projects that share their options, such as one entry of the configuration file. */
 export interface ProjectEntry {
@@ -74,7 +71,7 @@ export function findSkipped(path: string): SkippedProject | undefined {
 export async function rejectUnusedChartOptions(
   paths: readonly string[],
   options: ProjectOptions,
-  nameOf: Namer,
+  nameOf: OptionNamer,
 ): Promise<void> {
   const chartOption = chartOptions.find((option) => option in onlyGiven(options));
   if (chartOption !== undefined && !paths.some(isChart))
@@ -98,7 +95,7 @@ function withoutChartOptions(options: TryOptions): TryOptions {
  * Resolving throws a UsageError for an invalid option. Its result is not needed until the case
  * runs.
  */
-function rejectInvalidOptions(options: TryOptions, nameOf: Namer): void {
+function rejectInvalidOptions(options: TryOptions, nameOf: OptionNamer): void {
   resolveOptions(options, nameOf);
 }
 
@@ -106,7 +103,7 @@ function rejectInvalidOptions(options: TryOptions, nameOf: Namer): void {
 export async function expandProject(
   path: string,
   { eachValues, ...options }: ProjectOptions,
-  nameOf: Namer,
+  nameOf: OptionNamer,
 ): Promise<PlannedCase[]> {
   // One set of options may cover both charts and other projects, as with `apps/* --set a=1`.
   const isOtherFormat = existsSync(path) && !isChart(path);

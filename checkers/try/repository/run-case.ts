@@ -1,11 +1,11 @@
-// Runs one case, which is a project with one values file. With `--upgrade-from-ref main`, it upgrades
-// from the copy that old-version.ts has made, or else adds to the report why it could not. A `Trial`
-// is the cluster of the run, with what the run has found so far.
+// Runs one case. With `--upgrade-from-ref main`, it upgrades from the copy that old-version.ts has
+// made, or else adds to the report why it could not.
 import { sep } from 'node:path';
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { isRecord, isString } from '../../../runtime/fields.js';
 import type { TrySettings } from '../input/options.js';
 import { isInside } from '../input/repository-root.js';
+import { noOldVersionRule } from '../rules/later-phases/no-old-version.js';
 import { runTry, type TryHooks } from '../run.js';
 import { mainFileOf } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
@@ -32,16 +32,16 @@ export async function runCase(
 
 function reportMissingVersion(trial: Trial, old: Exclude<OldVersion, FoundVersion>): void {
   if (old.type === 'unavailable') {
-    trial.notChecked.push(`the upgrade from ${old.ref}, because ${old.reason}`);
+    trial.stepLog.notChecked.push(`the upgrade from ${old.ref}, because ${old.reason}`);
     return;
   }
   const reason = `${old.ref} has no ${old.missing}`;
   // The problem below becomes a note, and the summary of several cases shows only the number of
   // notes. Without this line, a project that was moved would look as if its upgrade had been
   // checked.
-  trial.notChecked.push(`the upgrade from ${old.ref}, because ${reason}`);
+  trial.stepLog.notChecked.push(`the upgrade from ${old.ref}, because ${reason}`);
   const message = `${reason}, so there is no old version to upgrade from`;
-  trial.report([{ rule: 'no-old-version', message, cause: { type: 'no-old-version' } }]);
+  trial.report(noOldVersionRule, { message });
 }
 
 /**
@@ -83,9 +83,9 @@ async function attemptUpgrade(
       await hooks.onStart?.(trial);
     },
     // The caller must not see the report of a run that will be repeated without the old version.
-    onReport: async (report, trial) => {
+    onReport: async (report, trial, verdict) => {
       if (hasReachedUpgrade(report))
-        await hooks.onReport?.(withGitPaths(report, old, settings), trial);
+        await hooks.onReport?.(withGitPaths(report, old, settings), trial, verdict);
     },
   };
   try {

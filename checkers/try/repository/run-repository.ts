@@ -1,7 +1,6 @@
-// Runs `frontdesk try` on several projects of a repository, as in
-// `tryRepository({ paths: 'charts/*', upgradeFromRef: 'origin/main' })`. It selects the cases (a
-// case is one project with one values file), takes their old versions from git, and runs them in
-// parallel.
+// Runs `frontdesk try` on several projects of a repository, as in `tryRepository({ paths:
+// 'charts/*', upgradeFromRef: 'origin/main' })`. It selects the cases, takes their old versions
+// from git, and runs them in parallel.
 import { statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,17 +8,9 @@ import { dirname, join } from 'node:path';
 import { asClusterError } from '../../../cluster/cluster-error.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
-import {
-  aFunction,
-  aSignal,
-  aString,
-  findInvalidOption,
-  formatOptionValue,
-  stringOrStrings,
-  strings,
-  type OptionType,
-} from '../../../runtime/option-validation.js';
+import { findInvalidOption, formatOptionValue } from '../../../runtime/option-validation.js';
 import { pluralize } from '../../report.js';
+import { repositoryOptionTable, tryOptionTable } from '../input/option-table.js';
 import { findRepositoryRoot } from '../input/repository-root.js';
 import { findUnchanged } from './changes.js';
 import { GitRepository } from './git.js';
@@ -38,31 +29,15 @@ export interface Schedule extends Pick<Selection, 'skipped' | 'parallel'> {
 
 type RunOptions = Pick<TryRepositoryOptions, 'onProgress' | 'signal'>;
 
-/** Options that are not listed here are validated later, for each case. */
-const optionTypes: Readonly<Record<string, OptionType>> = {
-  paths: stringOrStrings,
-  eachValues: stringOrStrings,
-  values: stringOrStrings,
-  filename: stringOrStrings,
-  ignore: strings,
-  config: aString,
-  upgradeFromRef: aString,
-  changedSince: aString,
-  parallel: {
-    description: 'an integer of at least 1',
-    accepts: (value) => Number.isInteger(value) && Number(value) >= 1,
-  },
-  onProgress: aFunction,
-  signal: aSignal,
-};
-
 function rejectInvalidOptions(options: unknown): void {
   if (typeof options !== 'object' || options === null)
     throw new UsageError(
       `tryRepository expects an options object, not ${formatOptionValue(options)}`,
     );
   if ('path' in options) throw new UsageError('unknown option: path; did you mean paths?', 'path');
-  const problem = findInvalidOption(options, optionTypes);
+  const rows = Object.entries({ ...tryOptionTable, ...repositoryOptionTable });
+  const types = Object.fromEntries(rows.map(([option, { type }]) => [option, type]));
+  const problem = findInvalidOption(options, types);
   if (problem !== undefined) throw new UsageError(problem.message, problem.option);
 }
 

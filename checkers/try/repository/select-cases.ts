@@ -1,14 +1,17 @@
-// Combines the options with .frontdesk.yaml into a list of cases, each of which is one project with
-// one values file. For example, `charts/web --each-values 'ci/*'` gives one case for each file in
-// charts/web/ci. All cases are validated before any cluster starts.
+// Combines the options with .frontdesk.yaml into a list of cases. For example, `charts/web
+// --each-values 'ci/*'` gives one case for each file in charts/web/ci. All cases are validated
+// before any cluster starts.
 //
-// The `request` has the caller's options. A `ProjectEntry` has paths that share their settings, like
-// an item of the file's `projects`. `nameOf` spells an option as the caller wrote it, for errors.
+// The `request` has the caller's options. A `ProjectEntry` has paths that share their settings,
+// like an item of the file's `projects`. `nameOf` spells an option as the caller wrote it, for
+// errors.
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, normalize, relative, resolve } from 'node:path';
 import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import type { OptionNamer } from '../../option-table.js';
+import { repositoryOptionTable } from '../input/option-table.js';
 import { resolveOptions } from '../input/options.js';
 import { findRepositoryRoot } from '../input/repository-root.js';
 import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.js';
@@ -20,7 +23,6 @@ import {
   isGlob,
   onlyGiven,
   rejectUnusedChartOptions,
-  type Namer,
   type PlannedCase,
   type ProjectEntry,
   type ProjectOptions,
@@ -66,14 +68,17 @@ export function asksForSeveral(request: RepositoryRequest): boolean {
   return configFileOf(request) !== undefined;
 }
 
-/** These options choose and schedule the cases, and are not passed on to each case. */
-const selectionOptions = ['paths', 'config', 'upgradeFromRef', 'changedSince', 'parallel'];
+/** `eachValues` stays, because a project may have its own. */
+const selectionOptions = Object.keys(repositoryOptionTable).filter((it) => it !== 'eachValues');
 
 const caseOptionsOf = (options: RepositoryRequest = {}): ProjectOptions =>
   Object.fromEntries(Object.entries(options).filter(([name]) => !selectionOptions.includes(name)));
 
 /** @throws UsageError for an invalid option or configuration file. */
-export async function selectCases(request: RepositoryRequest, nameOf: Namer): Promise<Selection> {
+export async function selectCases(
+  request: RepositoryRequest,
+  nameOf: OptionNamer,
+): Promise<Selection> {
   const configFile = configFileOf(request);
   const config = configFile === undefined ? undefined : await loadConfig(configFile);
   const parallel = request.parallel ?? Math.min(maxDefaultParallel, availableParallelism());
@@ -145,7 +150,7 @@ async function planProjects(
   entries: readonly ProjectEntry[],
   request: RepositoryRequest,
   config: Config | undefined,
-  nameOf: Namer,
+  nameOf: OptionNamer,
 ): Promise<Pick<Selection, 'isSingle' | 'cases' | 'skipped'>> {
   // The file can turn one path into several cases: by listing it twice, or with `eachValues`.
   const hasVariants = entries.length > 1 || entries.some(({ options }) => options.eachValues);
@@ -174,7 +179,7 @@ async function expandEntry(
   { paths, options }: ProjectEntry,
   defaults: TryOptions,
   given: ProjectOptions,
-  nameOf: Namer,
+  nameOf: OptionNamer,
 ): Promise<PlannedCase[]> {
   const merged = { ...defaults, ...options, ...given };
   // The entry's `ignore` accepts findings of that one project, so it adds to the general list.
@@ -189,7 +194,7 @@ async function expandEntry(
 function planWithoutProject(
   request: RepositoryRequest,
   config: Config | undefined,
-  nameOf: Namer,
+  nameOf: OptionNamer,
 ): PlannedCase {
   const hasInput = listOf(request.filename).length > 0 || listOf(request.command).length > 0;
   const file = configFileOf(request);
@@ -208,7 +213,7 @@ function planWithoutProject(
 }
 
 /** Returns a message suffix if a configuration file has a similar name, or is in the repository's root. */
-function mentionUnreadConfig(nameOf: Namer): string {
+function mentionUnreadConfig(nameOf: OptionNamer): string {
   const names = [defaultConfigFile, '.frontdesk.yml', 'frontdesk.yaml', 'frontdesk.yml'];
   const file = ['.', relative('.', findRepositoryRoot('.') ?? '.')]
     .flatMap((directory) => names.map((name) => join(directory, name)))
@@ -217,7 +222,7 @@ function mentionUnreadConfig(nameOf: Namer): string {
 }
 
 /** Resolving throws for an invalid option. Its result is not needed until the case runs. */
-function rejectInvalidOptions(options: TryOptions, nameOf: Namer): void {
+function rejectInvalidOptions(options: TryOptions, nameOf: OptionNamer): void {
   resolveOptions(options, nameOf);
 }
 
@@ -233,7 +238,7 @@ function rejectPipes({ values, upgradeValues, filename, podBehaviorFile }: TryOp
 function rejectOldVersionConflicts(
   request: RepositoryRequest,
   cases: readonly PlannedCase[],
-  nameOf: Namer,
+  nameOf: OptionNamer,
 ): void {
   const refOption = nameOf('upgradeFromRef');
   for (const option of ['upgradeFrom', 'before'] as const) {

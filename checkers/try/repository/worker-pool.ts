@@ -1,10 +1,9 @@
-// Runs cases in child processes (case-worker.ts). A case is one run of `frontdesk try`, whose
-// cluster keeps one thread busy. A process runs many cases, one after another, so that V8 compiles
-// the server only once.
+// Runs cases in child processes (case-worker.ts). The cluster of a case keeps one thread busy. A
+// process runs many cases, one after another, so that V8 compiles the server only once.
 import { fork, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { reportOfRefusal } from '../run.js';
+import { reportOfRefusal } from '../report/build-report.js';
 import type { TryOptions, TryReport } from '../types.js';
 import type { OldVersion } from './old-version.js';
 

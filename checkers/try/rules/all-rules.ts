@@ -1,78 +1,169 @@
-// The rules of `frontdesk try`. Each finding belongs to one. The names are a public interface, as
-// in `--ignore missing-secret`, and docs/reference/try.md describes each one.
+// The list of all rules. At each moment, their checks run in this order, and the reference has it
+// too.
+import { kubernetesVersionRule, unknownKindRule } from './installation/cluster-apis.js';
+import { containerAlwaysFailsRule } from './installation/container-always-fails.js';
+import {
+  containerCannotStartRule,
+  invalidCommandRule,
+  unsafeSysctlRule,
+} from './installation/containers.js';
+import { customReferenceRule } from './installation/custom-reference.js';
+import { hookFailedRule } from './installation/hook-failed.js';
+import {
+  duplicateObjectRule,
+  missingPathRule,
+  nothingCreatedRule,
+  skippedDirectoryRule,
+  tooLargeForApplyRule,
+} from './installation/inputs.js';
+import { invalidIgnoreRule } from './installation/invalid-ignore.js';
+import { missingKeyRule } from './installation/missing-key.js';
+import {
+  missingClaimRule,
+  missingClassRule,
+  missingConfigMapRule,
+  missingNamespaceRule,
+  missingPolicyRule,
+  missingRoleRule,
+  missingSecretRule,
+  missingServiceAccountRule,
+  missingServiceRule,
+  missingVolumeRule,
+} from './installation/missing-objects.js';
+import { missingPortRule } from './installation/missing-port.js';
+import { missingScaleTargetRule } from './installation/missing-scale-target.js';
+import { noMatchingNodeRule } from './installation/no-matching-node.js';
+import { podRejectedRule } from './installation/pod-rejected.js';
+import { policyBlocksServiceRule } from './installation/policy-blocks-service.js';
+import { ruleGrantsNothingRule } from './installation/rule-grants-nothing.js';
+import { selectorMatchesNothingRule } from './installation/selector-matches-nothing.js';
+import { serverWarningRule } from './installation/server-warning.js';
+import { serviceSelectsTooMuchRule, undeclaredPortRule } from './installation/service-ports.js';
+import {
+  freshInstallationFailsRule,
+  secondInstallationFailsRule,
+} from './installation/side-installation-fails.js';
+import {
+  crdNotEstablishedRule,
+  deletedWorkloadFailedRule,
+  workloadNotReadyRule,
+} from './installation/statuses.js';
+import { unusedBehaviorRule } from './installation/unused-behavior-rule.js';
+import { variableNotExpandedRule } from './installation/variable-not-expanded.js';
+import { volumeMultiAttachRule } from './installation/volume-multi-attach.js';
+import { warningEventRule } from './installation/warning-event.js';
+import {
+  webhookBlocksOwnPodsRule,
+  webhookNotCalledRule,
+  webhookNotReadyRule,
+} from './installation/webhooks.js';
+import { secretReplacedRule, staleConfigRule } from './later-phases/config-changes.js';
+import { dataLostRule } from './later-phases/data-lost.js';
+import { deletionHangsRule } from './later-phases/deletion-hangs.js';
+import { drainBlockedRule } from './later-phases/drain-blocked.js';
+import { noOldVersionRule } from './later-phases/no-old-version.js';
+import { objectDeletedRule } from './later-phases/object-deleted.js';
+import {
+  fieldConflictRule,
+  immutableFieldRule,
+  objectRejectedRule,
+} from './later-phases/rejections.js';
+import { reuseValuesFailsRule } from './later-phases/reuse-values-fails.js';
+import { rolloutStuckRule } from './later-phases/rollout-stuck.js';
+import { serviceOutageRule } from './later-phases/service-outage.js';
+import type { IgnorableNames } from './moments.js';
+import type { AnyRule, RuleAssumption, RuleProblem } from './rule.js';
 
-/**
- * These rules give only notes when `try` just installs manifests (-f) or runs a command. They give
- * warnings in a run with phases (install, upgrade and so on), as for a chart or with --phases.
- *
- * The list exists only for compatibility: published versions of frontdesk give these notes, and
- * warnings would break CI jobs that use --fail-on-warning. Do not add new rules to it.
- */
-export const rulesThatNeedPhases = [
-  'custom-reference',
-  'service-selects-too-much',
-  'policy-blocks-service',
-  'variable-not-expanded',
-  'rule-grants-nothing',
-  'server-warning',
-] as const;
+export const installationRules: readonly AnyRule[] = [
+  workloadNotReadyRule,
+  deletedWorkloadFailedRule,
+  containerAlwaysFailsRule,
+  hookFailedRule,
+  secondInstallationFailsRule,
+  freshInstallationFailsRule,
+  crdNotEstablishedRule,
+  unknownKindRule,
+  kubernetesVersionRule,
+  nothingCreatedRule,
+  duplicateObjectRule,
+  tooLargeForApplyRule,
+  skippedDirectoryRule,
+  missingPathRule,
+  missingRoleRule,
+  missingSecretRule,
+  missingConfigMapRule,
+  missingKeyRule,
+  missingClaimRule,
+  missingServiceAccountRule,
+  missingClassRule,
+  missingVolumeRule,
+  missingPortRule,
+  missingServiceRule,
+  missingPolicyRule,
+  missingNamespaceRule,
+  missingScaleTargetRule,
+  selectorMatchesNothingRule,
+  noMatchingNodeRule,
+  containerCannotStartRule,
+  invalidCommandRule,
+  volumeMultiAttachRule,
+  serviceSelectsTooMuchRule,
+  undeclaredPortRule,
+  policyBlocksServiceRule,
+  customReferenceRule,
+  variableNotExpandedRule,
+  invalidIgnoreRule,
+  unsafeSysctlRule,
+  webhookBlocksOwnPodsRule,
+  webhookNotReadyRule,
+  ruleGrantsNothingRule,
+  serverWarningRule,
+  webhookNotCalledRule,
+  podRejectedRule,
+  warningEventRule,
+  unusedBehaviorRule,
+];
 
-export const ruleNames = [
-  'workload-not-ready',
-  'crd-not-established',
-  'nothing-created',
-  'skipped-directory',
-  'missing-secret',
-  'missing-configmap',
-  'missing-key',
-  'missing-service-account',
-  'missing-service',
-  'missing-port',
-  'missing-role',
-  'missing-claim',
-  'missing-volume',
-  'missing-class',
-  'missing-scale-target',
-  'missing-policy',
-  'missing-path',
-  'selector-matches-nothing',
-  'no-matching-node',
-  'container-cannot-start',
-  'container-always-fails',
-  'invalid-command',
-  'pod-rejected',
-  'unsafe-sysctl',
-  'volume-multi-attach',
-  'webhook-not-ready',
-  'webhook-blocks-own-pods',
-  'deleted-workload-failed',
-  'warning-event',
-  'duplicate-object',
-  'too-large-for-apply',
-  'unused-behavior-rule',
-  'invalid-ignore',
-  'unknown-kind',
-  'missing-namespace',
-  'undeclared-port',
-  'webhook-not-called',
-  ...rulesThatNeedPhases,
-  'no-old-version',
-  'hook-failed',
-  'second-installation-fails',
-  'fresh-installation-fails',
-  'immutable-field',
-  'field-conflict',
-  'object-rejected',
-  'rollout-stuck',
-  'service-outage',
-  'data-lost',
-  'object-deleted',
-  'reuse-values-fails',
-  'secret-replaced',
-  'stale-config',
-  'drain-blocked',
-  'deletion-hangs',
-  'kubernetes-version',
-] as const;
+export const laterPhaseRules: readonly AnyRule[] = [
+  immutableFieldRule,
+  fieldConflictRule,
+  objectRejectedRule,
+  rolloutStuckRule,
+  serviceOutageRule,
+  noOldVersionRule,
+  dataLostRule,
+  reuseValuesFailsRule,
+  objectDeletedRule,
+  secretReplacedRule,
+  staleConfigRule,
+  drainBlockedRule,
+  deletionHangsRule,
+];
 
-export type RuleName = (typeof ruleNames)[number];
+export const allRules = [...installationRules, ...laterPhaseRules];
+
+/** The one assumption that belongs to no rule. It applies last, and only without phases. */
+export const ruleNeedsPhases: RuleAssumption<RuleProblem> = {
+  name: 'rule-needs-phases',
+  summary: 'The finding is intended. Its rule gives warnings only in a run with phases.',
+  explain: ({ rule }) =>
+    rule.needsPhases && `this is intended (with PATH or --phases, it is the warning ${rule.name})`,
+};
+
+const allAssumptions = [
+  ...allRules.flatMap(({ assumptions = [] }) => assumptions),
+  ruleNeedsPhases,
+];
+
+/** Maps the name of each assumption to the summaries of all rules that have it. */
+export const assumptionSummaries: ReadonlyMap<string, string> = new Map(
+  allAssumptions.map(({ name }) => {
+    const summaries = allAssumptions.filter((it) => it.name === name).map((it) => it.summary);
+    return [name, [...new Set(summaries)].join(' ')];
+  }),
+);
+
+export const ignorableNames: IgnorableNames = {
+  rules: allRules.map(({ name }) => name),
+  assumptions: [...assumptionSummaries.keys()],
+};

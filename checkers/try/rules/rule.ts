@@ -1,122 +1,110 @@
-// The types of what a check of `frontdesk try` yields. verdict.ts turns each `RuleProblem` into a
-// finding, or into a note if an assumption (assumptions.ts) excuses it.
-//
-// For example, a Deployment that mounts a missing Secret gives a problem with the rule
-// `missing-secret`. Its `cause` is `missing-object`, with the Deployment as the `subject` (the
-// object being checked) and the Secret as the `target`.
-import type { Source } from '../../report.js';
-import type { AnyObject } from '../snapshot/snapshot.js';
+// What a rule is, and what it finds. README.md has a complete example.
+import type { Assumption } from '../../assumptions.js';
+import type { ObjectName, Source } from '../../report.js';
 import type { Subject } from '../snapshot/subject.js';
-import type { TryFinding } from '../types.js';
-import type { Labels } from './shared/labels.js';
+import type { TryFinding, TryPhase, UnrenderedSource } from '../types.js';
+import type { Moment, Moments, RunContext } from './moments.js';
+
+export interface Rule<Facts = object> {
+  /** A public name, as in `--ignore missing-secret`. */
+  readonly name: string;
+  /** The severity of a problem that states none. It is `error` only if the failure is certain. */
+  readonly severity: TryFinding['severity'];
+  /** One sentence that says what is wrong. SARIF and the reference show the three texts. */
+  readonly summary: string;
+  /** A typical mistake, in Markdown. */
+  readonly example: string;
+  readonly fix: string;
+  /**
+   * A check for each moment at which the rule looks at the cluster. A rule has none if a stage
+   * meets its problems while it acts, and reports them with `problemOf`.
+   */
+  readonly checks?: { readonly [Name in Moment]?: Check<Name, Facts> };
+  /** The first one that applies turns a problem into a note. */
+  readonly assumptions?: readonly RuleAssumption<Facts>[];
+  /** The cases that the checks cannot decide, which the report lists under "Not checked". */
+  readonly blindSpots?: readonly BlindSpot[];
+  /** Whether its problems usually follow from others, as an unready Pod does from a missing claim. */
+  readonly isSymptom?: boolean;
+  /** Whether its problems always keep a simulated Pod from starting. */
+  readonly blocksPods?: boolean;
+  /** Whether all its problems of one object are the same, although their messages name other Pods. */
+  readonly isOnePerObject?: boolean;
+  /**
+   * Whether it gives only notes in a run of just `-f` or a command. Published versions do so, and
+   * warnings would break CI jobs that use --fail-on-warning. A new rule does not set this.
+   */
+  readonly needsPhases?: boolean;
+}
+
+// Safe because the engine gives a rule's assumptions only the problems of that rule.
+// eslint-disable-next-line @typescript-eslint/no-explicit-any
+export type AnyRule = Rule<any>;
+
+/** A pure function. It yields each problem that it sees, even one that may be harmless. */
+export type Check<Name extends Moment, Facts> = (
+  input: Moments[Name],
+  run: RunContext,
+) => Iterable<Problem<Facts>>;
 
 /** The object that a reference names. */
 export type Target = NonNullable<TryFinding['target']>;
 
-/** The facts from which an assumption decides whether it excuses a problem. */
-export type Cause =
-  | { readonly type: 'missing-object'; readonly subject: Subject; readonly target: Target }
-  | {
-      readonly type: 'no-matching-pod';
-      readonly subject: Subject;
-      readonly wanted: Labels;
-      /** Whether some Pod's labels differ from the wanted ones only by typing mistakes. */
-      readonly isTypo: boolean;
-      /** Whether other software may install the Pods, as with the peers of a NetworkPolicy. */
-      readonly isPeer: boolean;
-    }
-  | { readonly type: 'no-matching-node'; readonly subject: Subject }
-  /** The run has added Nodes, which may differ only in their operating system or architecture. */
-  | { readonly type: 'added-nodes'; readonly isOtherPlatform: boolean }
-  /**
-   * An object asks for something that this cluster lacks but the user's may have, such as a GPU.
-   * `intended` is an existing value that it probably misspells.
-   */
-  | { readonly type: 'unknown-value'; readonly intended: string | undefined }
-  /** An older Kubernetes drops a field. That is harmless if its value asks for the default. */
-  | { readonly type: 'dropped-field'; readonly isHarmless: boolean }
-  /** A CronJob's Pod is rejected. A server error or an exceeded quota counts as temporary. */
-  | { readonly type: 'pod-rejected'; readonly isTemporary: boolean }
-  /** A warning Event says that a metric is not available. */
-  | { readonly type: 'no-metrics'; readonly subject: Subject; readonly event: AnyObject }
-  /** A webhook may intercept a request before its own Pods are ready. */
-  | {
-      readonly type: 'webhook';
-      readonly hasMatchConditions: boolean;
-      /** An earlier action of the installer that may have waited for the webhook to be ready. */
-      readonly possibleWait?: string | undefined;
-    }
-  /** The run has generated a stand-in CRD for a kind that the project uses but does not define. */
-  | { readonly type: 'stand-in' }
-  /** The git ref to upgrade from does not have the project. */
-  | { readonly type: 'no-old-version' }
-  /** A webhook that has a URL was not called. */
-  | { readonly type: 'webhook-url' }
-  /**
-   * The server has sent a warning, or an RBAC rule names a resource in the wrong API group. Only if
-   * `isDeprecation` is true is a deprecated or removed API the reason.
-   */
-  | { readonly type: 'possible-deprecation'; readonly isDeprecation: boolean }
-  /** A Service selects Pods that do not declare its port, though they may still listen on it. */
-  | { readonly type: 'undeclared-port'; readonly mayListen: boolean; readonly getsTraffic: boolean }
-  | {
-      readonly type: 'blocked-port';
-      readonly subject: Subject;
-      /** Whether the project gives a sign that the Service's port is meant to get traffic. */
-      readonly isUsed: boolean;
-    }
-  | {
-      readonly type: 'unset-variable';
-      /** Whether the variable is defined too late, or an earlier one has a similar name. */
-      readonly isMistake: boolean;
-      /** Whether `envFrom` names a missing ConfigMap or Secret, which may define the variable. */
-      readonly hasUnknownSource: boolean;
-    }
-  | { readonly type: 'immutable-field'; readonly object: AnyObject }
-  | {
-      readonly type: 'outage';
-      /** The number of ready endpoints before the outage. */
-      readonly podCount: number;
-      readonly hasNewSelector: boolean;
-      /** Whether the run has restarted several workloads of the Service at once. */
-      readonly isJointRestart: boolean;
-    }
-  /** After the upgrade, a workload no longer uses one of its PersistentVolumeClaims. */
-  | { readonly type: 'claim-released'; readonly isScaledDown: boolean }
-  | {
-      readonly type: 'secret-replaced';
-      /** Whether a second, identical upgrade has changed it again. */
-      readonly isRandom: boolean;
-      /** Whether the values are certificates or salted hashes. */
-      readonly isReissuable: boolean;
-      /** Whether a Pod still runs with the old value. */
-      readonly isStale: boolean;
-    }
-  /** Pods keep an old value of a ConfigMap or Secret, because nothing restarts them. */
-  | { readonly type: 'stale-config'; readonly workload: AnyObject; readonly config: AnyObject }
-  /** `helm upgrade --reuse-values` fails. */
-  | { readonly type: 'reused-values' }
-  /** An operator, which does not run here, may add a finalizer. */
-  | { readonly type: 'possible-finalizer' }
-  | { readonly type: 'finalizer'; readonly isOperatorRemoved: boolean };
-
-export type CauseOf<Type extends Cause['type']> = Extract<Cause, { type: Type }>;
-
-export interface RuleProblem extends Pick<
-  TryFinding,
-  'rule' | 'message' | 'object' | 'target' | 'phase'
-> {
+/** `Facts` are the further fields that the rule's assumptions read, such as `isTemporary`. */
+export type Problem<Facts = object> = Facts & {
+  readonly message: string;
+  /** The object that has the problem. At the moment `object`, the default is the subject. */
+  readonly object?: ObjectName | undefined;
+  readonly target?: Target | undefined;
   /** The file and line to report. The default is the manifest of `object`. */
   readonly source?: Source | undefined;
-  /** The default is `warning`. */
   readonly severity?: TryFinding['severity'];
   /** A suffix of the message with the likely mistake or the fix. A note leaves it out. */
   readonly advice?: string;
   /** Joins the problems that one mistake causes, such as `Secret shop/db is missing`. */
   readonly group?: string | undefined;
-  /** Without a cause, no assumption applies. */
-  readonly cause?: Cause | undefined;
+  /**
+   * The text of a manifest, the server or a tool that the message quotes, such as a selector or an
+   * error. The engine may search it, whereas the message is only for people.
+   */
+  readonly evidence?: string;
+};
+
+/** A problem, as the engine passes it on. */
+export type RuleProblem = Problem<{
+  readonly rule: AnyRule;
+  readonly severity: TryFinding['severity'];
+  readonly phase?: TryPhase | undefined;
+  /** Whether a comparison with another installation has ruled out all assumptions. */
+  readonly isCertain?: boolean;
+}>;
+
+export const problemOf = <Facts>(rule: Rule<Facts>, problem: Problem<Facts>): RuleProblem => ({
+  ...problem,
+  rule,
+  severity: problem.severity ?? rule.severity,
+});
+
+export interface RuleAssumption<Facts> extends Assumption<Problem<Facts>, AssumptionContext> {
+  /** Rules may share the name of an assumption. The reference then joins their summaries. */
+  readonly summary: string;
 }
 
-/** Finds the problems of one object. The default `object` of each problem is the subject. */
-export type Check = (subject: Subject) => Iterable<RuleProblem>;
+export interface AssumptionContext {
+  /** All problems that are being judged. */
+  readonly problems: readonly RuleProblem[];
+  readonly notRendered: readonly Omission[];
+}
+
+/** A source of a Flux or Argo CD object that was not rendered. */
+export interface Omission extends UnrenderedSource {
+  /** The namespace of the objects that the source would deliver, or `''` if they may be in any. */
+  readonly targetNamespace: string;
+}
+
+/** Gives a line such as `the subPathExpr mounts of Deployment web`. */
+export interface BlindSpot {
+  /** The start of the line. The names of the objects follow it. */
+  readonly phrase: string;
+  readonly appliesTo: (subject: Subject) => boolean;
+}

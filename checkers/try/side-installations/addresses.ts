@@ -2,8 +2,6 @@
 // and namespaces, and an address such as `db.default.svc` is reported if it resolves only in the
 // first installation. One installation is not enough, because an address that does not resolve may
 // belong to something outside the project.
-//
-// A `Snapshot` is a snapshot of one installation's objects, and an `Entry` is one of them.
 // https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/
 import {
   getObjects,
@@ -11,7 +9,8 @@ import {
   getStringMap,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import type { RuleProblem } from '../rules/rule.js';
+import { missingServiceRule } from '../rules/installation/missing-objects.js';
+import { problemOf, type RuleProblem } from '../rules/rule.js';
 import {
   isReleaseRecord,
   nameOf,
@@ -147,12 +146,13 @@ export function checkAddresses(
   const worksInFirst = (key: string): boolean => resolvedKeys.has(key) && !unresolvedKeys.has(key);
   return listAddresses(second, renaming)
     .filter(({ resolves, key }) => !resolves && worksInFirst(key))
-    .map(({ entry, name, namespace }) => ({
-      rule: 'missing-service',
-      object: nameOf(entry),
-      target: { kind: 'Service', namespace, name },
-      message: `it has the address of service "${name}", which is not in namespace ${namespace}`,
-      advice: "; build the address from the Service's name and .Release.Namespace",
-      group: `no address ${name}.${namespace}`,
-    }));
+    .map(({ entry, name, namespace }) =>
+      problemOf(missingServiceRule, {
+        object: nameOf(entry),
+        target: { kind: 'Service', namespace, name },
+        message: `it has the address of service "${name}", which is not in namespace ${namespace}`,
+        advice: "; build the address from the Service's name and .Release.Namespace",
+        group: `no address ${name}.${namespace}`,
+      }),
+    );
 }

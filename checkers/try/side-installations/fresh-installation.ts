@@ -1,14 +1,15 @@
 // With --upgrade-from-ref, the main run reaches the new version only by an upgrade, which can hide
-// what a new user would meet. For example, an upgrade runs no pre-install hook, and a Secret that the
-// new manifests lack is still there. So the new version is also installed in an empty cluster, and
-// the problems that occur only there are added to the main run, which is a `Trial`.
+// what a new user would meet. For example, an upgrade runs no pre-install hook, and a Secret that
+// the new manifests lack is still there. So the new version is also installed in an empty cluster.
 import type { TrySettings } from '../input/options.js';
 import type { Plan } from '../installers/plan.js';
-import type { RuleProblem } from '../rules/rule.js';
-import type { Trial } from '../trial/trial.js';
+import type { Results } from '../phases/phase.js';
+import { inPhase } from '../phases/run-phases.js';
+import { freshInstallationFailsRule } from '../rules/installation/side-installation-fails.js';
+import { problemOf } from '../rules/rule.js';
 import { findNewProblems } from './new-problems.js';
 import { Renaming } from './renaming.js';
-import { SideInstallation } from './side-installation.js';
+import { SideInstallation, type Installed } from './side-installation.js';
 
 /** Starts the installation beside the main run, if the options call for one. */
 export function startFreshInstallation(
@@ -23,30 +24,23 @@ export function startFreshInstallation(
   return new SideInstallation(plan, settings, step);
 }
 
-/** Adds the result to the main run, and resolves to false if the installation has failed. */
-export async function addFreshInstallation(main: Trial, fresh: SideInstallation): Promise<boolean> {
-  const result = await fresh.result;
-  main.settings.signal?.throwIfAborted();
-  // A check that could not be completed does not count against the project.
-  if (result.type === 'inconclusive') return true;
-  const { trial: freshTrial, stepErrors } = result;
-  main.sideTrials.push(freshTrial);
+/** Returns the problems that only the fresh installation has. */
+export function compareWithFresh(
+  main: Results,
+  fresh: Installed,
+): Pick<Results, 'problems' | 'checked'> {
   // Both installations use the same names, so their problems are compared without renaming.
-  const { findings } = findNewProblems(main.problems, freshTrial.problems, Renaming.none);
-  const failures = stepErrors.map(({ message, source }): RuleProblem => ({
-    rule: 'fresh-installation-fails',
-    severity: 'error',
-    message,
-    source,
-  }));
+  const { findings } = findNewProblems(main.problems, fresh.problems, Renaming.none);
+  const failures = fresh.stepErrors.map(({ message, source }) =>
+    problemOf(freshInstallationFailsRule, { message, source }),
+  );
   const problems = [...findings, ...failures].map((problem) => ({
     ...problem,
     message: `in a fresh installation: ${problem.message}`,
-    source: problem.source ?? freshTrial.origins.sourceOf(problem),
+    source: problem.source ?? fresh.trial.origins.sourceOf(problem),
   }));
-  const phase = 'install';
-  main.report(problems, phase);
-  main.checked.push('install: a fresh installation of the new version');
-  main.hasCheckedFreshInstallation = true;
-  return problems.every(({ severity }) => severity !== 'error');
+  return {
+    problems: inPhase('install', problems),
+    checked: ['install: a fresh installation of the new version'],
+  };
 }

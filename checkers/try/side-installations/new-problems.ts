@@ -1,12 +1,9 @@
 // A chart is installed twice, under different release names and namespaces. This file finds the
 // problems that only the second installation has. Names are compared without the parts that differ,
 // so a problem of `alt-db` is not new if `shop-db` had it too.
-//
-// A problem is a "note" if an assumption (../assumptions.ts) excuses it, and otherwise a "finding".
-import { applyAssumptions } from '../../assumptions.js';
 import type { RuleProblem } from '../rules/rule.js';
-import { assumptions } from '../rules/shared/absence-assumptions.js';
-import { distinct } from '../trial/verdict.js';
+import { clusterProvides } from '../rules/shared/absence-assumptions.js';
+import { distinct, separateExcused } from '../trial/verdict.js';
 import type { Renaming } from './renaming.js';
 
 export interface NewProblems {
@@ -20,34 +17,27 @@ export interface NewProblems {
   readonly otherNotes: RuleProblem[];
 }
 
+/** A project with a side installation is always tried in phases. */
+const switches = { reportsPhases: true, appliesAllRules: true };
+
 export function findNewProblems(
   first: readonly RuleProblem[],
   second: readonly RuleProblem[],
   renaming: Renaming,
 ): NewProblems {
-  const inSecond = classify(second);
+  const inSecond = separateExcused(second, { switches });
   // A finding is new even if the first installation had the same problem as a note.
-  const newFindings = subtract(inSecond.findings, classify(first).findings, renaming);
+  const findings = subtract(
+    inSecond.standing,
+    separateExcused(first, { switches }).standing,
+    renaming,
+  );
   // A note is new only if the first installation had it neither as a note nor as a finding.
-  const newNotes = subtract(inSecond.notes, distinct(first), renaming);
+  const notes = subtract(inSecond.excused, distinct(first), renaming);
   return {
-    findings: newFindings,
-    clusterNotes: newNotes.filter((note) => inSecond.clusterNotes.includes(note)),
-    otherNotes: newNotes.filter((note) => !inSecond.clusterNotes.includes(note)),
-  };
-}
-
-/** Sorts one installation's problems into findings and notes. `notes` includes `clusterNotes`. */
-function classify(problems: readonly RuleProblem[]) {
-  // Some rules give only notes in a run without phases (install, upgrade and so on). That must not
-  // apply here, because a chart is always tried in phases.
-  const facts = { hasPhases: true };
-  const { standing, excused } = applyAssumptions(distinct(problems), assumptions, facts);
-  const excusedByCluster = excused.filter(({ assumption }) => assumption === 'cluster-provides');
-  return {
-    findings: standing,
-    notes: excused.map(({ finding: problem }) => problem),
-    clusterNotes: excusedByCluster.map(({ finding: problem }) => problem),
+    findings,
+    clusterNotes: notes.filter(({ assumption }) => assumption === clusterProvides.name),
+    otherNotes: notes.filter(({ assumption }) => assumption !== clusterProvides.name),
   };
 }
 
@@ -68,13 +58,13 @@ type KeyOf = (problem: RuleProblem) => string;
  *   2. by rule, kinds and names (`keyWithNames`)
  *   3. by rule and kinds (`keyWithKinds`)
  */
-function subtract(
-  second: readonly RuleProblem[],
+function subtract<T extends RuleProblem>(
+  second: readonly T[],
   first: readonly RuleProblem[],
   renaming: Renaming,
-): RuleProblem[] {
+): T[] {
   const keyWithKinds: KeyOf = ({ rule, object, target }) =>
-    [rule, object?.kind, target?.kind].join();
+    [rule.name, object?.kind, target?.kind].join();
   const keyWithNames: KeyOf = (problem) =>
     [keyWithKinds(problem), problem.object?.name ?? '', problem.target?.name ?? '']
       .map((text) => renaming.normalize(text))
@@ -88,7 +78,7 @@ function subtract(
   const afterRound2 = removePairs(afterRound1, keyWithNames);
   // A name that a template has truncated or hashed differs even after it is normalized.
   const afterRound3 = removePairs(afterRound2, keyWithKinds);
-  return [...afterRound3.second];
+  return second.filter((problem) => afterRound3.second.includes(problem));
 }
 
 /** Removes every problem whose key occurs in both installations. */

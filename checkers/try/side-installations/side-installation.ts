@@ -1,13 +1,12 @@
 // Installs the project in a cluster of its own, beside the main run, and checks only that
-// installation. second-installation.ts and fresh-installation.ts compare its problems with those of
-// the main run. A `Trial` is a cluster with the problems found in it, and a `Snapshot` is a snapshot
-// of its objects.
+// installation.
 import { errorMessage } from '../../../runtime/error-message.js';
 import type { TrySettings } from '../input/options.js';
 import type { Plan } from '../installers/plan.js';
 import type { ProjectStep, StepError } from '../installers/step.js';
-import { Phases } from '../phases/run-phases.js';
+import { runPhases } from '../phases/run-phases.js';
 import { withTrial } from '../phases/with-trial.js';
+import type { RuleProblem } from '../rules/rule.js';
 import type { Snapshot } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 
@@ -16,6 +15,7 @@ export interface Installed {
   readonly type: 'installed';
   readonly trial: Trial;
   readonly snapshot: Snapshot;
+  readonly problems: readonly RuleProblem[];
   /** The errors of Helm, or the rejected manifests, that no finding explains. */
   readonly stepErrors: readonly StepError[];
 }
@@ -36,7 +36,7 @@ export class SideInstallation {
       signal: AbortSignal.any(signals),
       log: () => undefined,
     };
-    this.result = withTrial(sideSettings, (trial) => install(trial, plan, step)).catch(
+    this.result = withTrial(sideSettings, undefined, (trial) => install(trial, plan, step)).catch(
       (error: unknown) => ({ type: 'inconclusive', reason: errorMessage(error) }),
     );
   }
@@ -55,16 +55,18 @@ async function install(trial: Trial, plan: Plan, step: ProjectStep): Promise<Res
     return result;
   };
   const project = { ...plan.project, install: installAndRecordErrors };
-  const phases = new Phases(trial, { prepare: plan.prepare, installOld: undefined, project });
-  const keepsFailure = false;
-  await phases.run(keepsFailure);
-  // The trial lists only those errors of the step that no finding explains.
-  const stepErrors = allStepErrors.filter(({ message }) => trial.errors.includes(message));
+  const { problems, errors, installed } = await runPhases(trial, {
+    prepare: plan.prepare,
+    installOld: undefined,
+    project,
+  });
+  // The results have only those errors of the step that no finding explains.
+  const stepErrors = allStepErrors.filter((error) => errors.some(({ cause }) => cause === error));
   // Other errors say nothing about the project: a manifest of -f may be rejected in another
   // namespace, and a busy cluster may not settle in time.
-  const hasErrorsOutsideStep = trial.errors.length > stepErrors.length;
+  const hasErrorsOutsideStep = errors.length > stepErrors.length;
   if (hasErrorsOutsideStep)
     return { type: 'inconclusive', reason: 'the manifests of -f failed, or it did not settle' };
-  const snapshot = phases.installed?.snapshot ?? (await trial.observe());
-  return { type: 'installed', trial, snapshot, stepErrors };
+  const snapshot = installed?.snapshot ?? (await trial.observe());
+  return { type: 'installed', trial, snapshot, problems, stepErrors };
 }

@@ -1,12 +1,8 @@
 // A chart is installed twice, under different release names and namespaces, but the user's values
 // and `-f` manifests were written for the first installation. This file recognizes the problems
-// that they cause in the second one, which are not the chart's fault. For example,
-// `--set db.host=shop-db` names a Service that exists only if the release is called `shop`.
-// In the examples below, the first release is `shop` in `default`, and the second is `alt`.
-//
-// A `Snapshot` is a snapshot of a cluster's objects, and an `Entry` is one of them. A `Renaming` has
-// the names of both installations. A problem's `target` is the object that a broken reference
-// names.
+// that they cause in the second one, which are not the chart's fault. For example, `--set
+// db.host=shop-db` names a Service that exists only if the release is called `shop`. In the
+// examples below, the first release is `shop` in `default`, and the second is `alt`.
 import { gunzipSync } from 'node:zlib';
 import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { parseJson } from '../../../apiserver/apimachinery/json/json.js';
@@ -91,14 +87,14 @@ export class UserInput {
   }
 
   /** Whether the user's values or `-f` manifests may have caused the problem. */
-  explains({ object, target, message }: RuleProblem): boolean {
+  explains({ object, target, evidence = '' }: RuleProblem): boolean {
     const label = describeObject(object);
     const isAboutFileObject = this.#fileObjects.some(
       (entry) => describeObject(nameOf(entry)) === label,
     );
     if (isAboutFileObject) return true;
     // A problem without a target is treated as a selector that matches nothing.
-    if (target === undefined) return this.#explainsSelector(message);
+    if (target === undefined) return this.#explainsSelector(evidence);
     // A value such as `rbac.namespace=default` keeps one end of a reference in the first namespace,
     // while the other end moves with the release.
     const namespaces = [target.namespace, object?.namespace];
@@ -132,13 +128,13 @@ export class UserInput {
     );
   }
 
-  /** Whether the input may be why a selector matches nothing. The message quotes the selector. */
-  #explainsSelector(message: string): boolean {
+  /** Whether the input may be why a selector matches nothing. */
+  #explainsSelector(selector: string): boolean {
     // The values may keep either the selector or the objects that it wants in the first namespace.
     if (this.#isFirstNamespaceInValues) return true;
 
     // The selector may come from the values, and still ask for a label such as `app=shop-db`.
-    const quotesValue = wordsOf(message).some((word) => this.#namesInValues.includes(word));
+    const quotesValue = wordsOf(selector).some((word) => this.#namesInValues.includes(word));
     if (quotesValue) return true;
 
     // The selector may be meant for an object of -f that has stayed in the first namespace, or that

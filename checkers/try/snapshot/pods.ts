@@ -1,7 +1,5 @@
 // Helpers that let a check treat Pods and Pod templates alike. For example, `podOf` returns a Pod
 // for a CronJob, so that its containers can be checked although it has never run.
-//
-// A `Snapshot` is a snapshot of the objects that the cluster has had, and an `Entry` is one of them.
 import { getObject, getObjects } from '../../../apiserver/apimachinery/field-accessors.js';
 import { ownValue } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -95,4 +93,10 @@ export function affinityTermsOf(pod: Pod | undefined): CoreV1.PodAffinityTerm[] 
     const preferred = affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
     return [...required, ...preferred.map(({ podAffinityTerm }) => podAffinityTerm)];
   });
+}
+
+/** Returns a container's probes and lifecycle hooks, each with the name of its field. */
+export function handlersOf({ startupProbe, livenessProbe, readinessProbe, lifecycle }: Container) {
+  const { postStart, preStop } = lifecycle ?? {};
+  return Object.entries({ startupProbe, livenessProbe, readinessProbe, postStart, preStop });
 }

@@ -1,6 +1,5 @@
 // Decides whether a workload is ready, and explains from its Pods and Events why it is not, as in
-// `0/1 ready; container web: CrashLoopBackOff: exit code 1 (Error)`. It reads a `Snapshot`, which is
-// a snapshot of the cluster with an `Entry` for each object, even for one that is gone.
+// `0/1 ready; container web: CrashLoopBackOff: exit code 1 (Error)`.
 import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
@@ -217,3 +216,15 @@ function describeExit({ exitCode, reason, message }: CoreV1.ContainerStateTermin
   const detail = message === undefined ? '' : `: ${message}`;
   return `exit code ${exitCode} (${reason ?? 'unknown reason'})${detail}`;
 }
+
+/** A snapshot of the settled cluster, with the readiness of each workload by its UID. */
+export interface ClusterState {
+  readonly snapshot: Snapshot;
+  readonly readiness: ReadonlyMap<string, Readiness>;
+}
+
+export const readinessOf = ({ object }: Entry, state: ClusterState): Readiness | undefined =>
+  state.readiness.get(object.metadata.uid);
+
+export const findUnready = (workloads: readonly Entry[], state: ClusterState): Entry[] =>
+  workloads.filter((workload) => readinessOf(workload, state)?.ready === false);

@@ -1,7 +1,7 @@
-// The view of the cluster that the checks of `frontdesk try` read. A `Snapshot` is a snapshot with
-// one `Entry` for each object that has ever existed: its state, its writes, whether the user or a
-// controller created it, and when it was deleted. It also has the objects that are gone, such as
-// Helm hooks, so a check can ask whether a Secret existed while a hook's Job needed it.
+// The view of the cluster that the checks of `frontdesk try` read. It has one `Entry` for each
+// object that has ever existed: its state, its writes, whether the user or a controller created it,
+// and when it was deleted. It also has the objects that are gone, such as Helm hooks, so a check
+// can ask whether a Secret existed while a hook's Job needed it.
 import { getObjects, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { controllerOf, isTerminating, keyFor } from '../../../apiserver/kinds/objects.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';

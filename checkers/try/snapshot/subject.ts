@@ -3,8 +3,8 @@
 // a Deployment needs a Secret that exists now, but a pre-install hook's Job needed one when it was
 // created.
 //
-// The `Snapshot` has an `Entry` for each object that the cluster has ever had. Lookups take a
-// `type`, which is `Secret` for a built-in kind and `Certificate.cert-manager.io` for a custom one.
+// Lookups take a `type`, which is `Secret` for a built-in kind and `Certificate.cert-manager.io`
+// for a custom one.
 import type { Kind, Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import { hasPodTemplate, podOf, workloadKinds } from './pods.js';
 import {

@@ -1,7 +1,6 @@
 // Finds what a command such as `helm install --wait` may be waiting for, such as a Deployment that
 // is not ready or a claim that is not bound. `frontdesk try` uses this to decide whether skipping
-// simulated time can help the command, and to explain why it has failed. The `Snapshot` is a
-// snapshot of the cluster, with an `Entry` for each object that it has had.
+// simulated time can help the command, and to explain why it has failed.
 import {
   getObject,
   getObjects,

@@ -15,6 +15,7 @@ import { groupKindOf, type ClusterRecorder } from '../../recorder.js';
 import type { ObjectName, Source } from '../../report.js';
 import { portablePath } from '../input/repository-root.js';
 import { chartPathOf } from '../input/sources.js';
+import { ignorableNames } from '../rules/all-rules.js';
 import type { RuleProblem, Target } from '../rules/rule.js';
 import { readIgnoreAnnotation } from '../rules/shared/ignore-annotation.js';
 import type { IgnorePattern } from '../rules/shared/ignore-pattern.js';
@@ -43,8 +44,6 @@ interface Origin {
 }
 
 export class Origins {
-  /** Maps the message of an error of the run to its file and line. Callers fill it in. */
-  readonly errorSources = new Map<string, Source | undefined>();
   readonly #recorder: ClusterRecorder;
   /** The oldest origin comes first. */
   readonly #all: Origin[] = [];
@@ -99,7 +98,7 @@ export class Origins {
       object && this.findOwnOrOwnersManifest(object),
       this.#findOrigin(target)?.manifest,
     ];
-    return manifests.flatMap((manifest) => readIgnoreAnnotation(manifest).patterns);
+    return manifests.flatMap((manifest) => readIgnoreAnnotation(manifest, ignorableNames).patterns);
   }
 
   /**

@@ -1,11 +1,6 @@
-// A `Trial` is one run of `frontdesk try`: its temporary cluster, its settings, and the problems
-// that it has found so far. For example, the restart phase patches a Deployment through
-// `trial.client`, calls `trial.waitForWorkloads()`, and passes what its checks find to
-// `trial.report()`. A step is one action within a phase, such as applying manifests or running
-// Helm.
-//
-// The checks do not query the cluster. They read a `Snapshot`, which is a snapshot of the objects
-// and requests that the cluster's recorder has seen, including deleted objects.
+// A temporary cluster, with what `try` has put into it. For example, the restart phase patches a
+// Deployment through `trial.client`, calls `trial.waitForWorkloads()`, and gives the resulting
+// snapshot to the rules.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
@@ -13,21 +8,22 @@ import { apiVersions } from '../../../apiserver/kinds/objects.js';
 import { ClusterError } from '../../../cluster/cluster-error.js';
 import type { WaitOptions } from '../../../cluster/test-controls/settle.js';
 import { systemClock, type Clock } from '../../../runtime/clock.js';
-import type { BehaviorSources } from '../../../simulation/behaviors/plan.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
 import { groupKindOf, isKind, type GroupKind } from '../../recorder.js';
-import type { ObjectName, Source } from '../../report.js';
+import type { ObjectName } from '../../report.js';
 import type { UnknownKind } from '../../unknown-kinds.js';
 import type { TrySettings } from '../input/options.js';
-import type { CheckContext } from '../rules/apply-rules.js';
-import type { RuleProblem } from '../rules/rule.js';
+import { ignorableNames } from '../rules/all-rules.js';
+import { kubernetesVersionRule } from '../rules/installation/cluster-apis.js';
+import type { RunContext } from '../rules/moments.js';
+import { problemOf, type Problem, type Rule, type RuleProblem } from '../rules/rule.js';
 import type { Candidate } from '../rules/shared/ignore-pattern.js';
-import { ReadinessTracker, readinessTypes } from '../snapshot/readiness.js';
+import { ReadinessTracker, readinessTypes, type ClusterState } from '../snapshot/readiness.js';
 import { Snapshot, toEntry } from '../snapshot/snapshot.js';
-import type { Readiness, TryCommand, TryPhase } from '../types.js';
 import { VersionCheck } from '../versions/version-check.js';
 import { GitOpsState } from './gitops-state.js';
 import { Origins } from './origins.js';
+import { StepLog } from './step-log.js';
 import { judge, type TryVerdict } from './verdict.js';
 
 const rbac = 'rbac.authorization.k8s.io/v1';
@@ -55,12 +51,6 @@ const firstSkipMs = 5000;
  */
 const maxSimulatedMs = 15 * 60_000;
 
-/** A snapshot of the settled cluster, with the readiness of each workload by its UID. */
-export interface ClusterState {
-  readonly snapshot: Snapshot;
-  readonly readiness: ReadonlyMap<string, Readiness>;
-}
-
 export class Trial {
   readonly cluster: CheckedCluster;
   readonly settings: TrySettings;
@@ -75,42 +65,28 @@ export class Trial {
   /** Knows the manifest, with its file and line, from which each object came. */
   readonly origins: Origins;
   readonly gitOps = new GitOpsState();
-  readonly problems: RuleProblem[] = [];
-  /** Rejected manifests, and waits that timed out. */
-  readonly errors: string[] = [];
+
   /**
    * The times at which the run had just waited for the cluster, which it does before each step. The
    * check of webhooks uses them to tell whether a webhook had time to become ready.
    */
   readonly settledTimesMs: number[] = [];
-  /** Checks of a step's files or command, which run when the cluster has settled after it. */
-  readonly inputChecks: ((snapshot: Snapshot) => RuleProblem[] | Promise<RuleProblem[]>)[] = [];
   /** The kinds for which the run has generated a stand-in CRD, because the project has none. */
   readonly standIns: UnknownKind[] = [];
   /** The manifests of the project's Secrets, which the server may never have stored. */
   readonly sentSecrets: KubeObject[] = [];
-  /** The lines of the report's "Checked" section that the phases have added. */
-  readonly checked: string[] = [];
-  /** The lines of the report's "Not checked" section that the steps and phases have added. */
-  readonly notChecked: string[] = [];
-  phase: TryPhase = 'install';
+
   /**
    * When the installation of the project began, or 0 before that. Older objects, such as those of
    * `-f`, belong to the cluster and not to the project.
    */
   projectStartMs = 0;
-  /** Finished runs that have installed the project again, each in a cluster of its own. */
-  readonly sideTrials: Trial[] = [];
-  /**
-   * Whether a side trial has installed the new version from scratch, with this run's release name.
-   */
-  hasCheckedFreshInstallation = false;
-  /** The user's command with its exit code, once it has ended. */
-  command: TryCommand | undefined;
+
   /**
    * If true, manifests are applied over HTTP and not in process, so that the request log has them.
    */
   logsRequests = false;
+  #stepLog = new StepLog();
 
   constructor(cluster: CheckedCluster, settings: TrySettings, kubeconfigPath: string) {
     this.cluster = cluster;
@@ -119,7 +95,7 @@ export class Trial {
     this.client = cluster.adminClient('system:apiserver');
     this.origins = new Origins(cluster.recorder);
     this.versions = new VersionCheck(cluster, settings.kubernetesVersion, (problem) => {
-      this.report([problem]);
+      this.report(kubernetesVersionRule, problem);
     });
   }
 
@@ -157,30 +133,34 @@ export class Trial {
       .some(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs < this.projectStartMs);
   }
 
-  /** The rules for how simulated Pods behave, such as that a container fails. */
-  get behaviors(): BehaviorSources {
-    return this.cluster.simulation?.settings.behaviors ?? { rules: [] };
-  }
-
-  get checkContext(): Omit<CheckContext, 'sinceMs'> {
-    const { client, settledTimesMs, cluster, settings } = this;
+  /** Returns what a check needs to know about the run, for a step or phase that began at `sinceMs`. */
+  runContext(sinceMs = 0): RunContext {
     return {
-      client,
-      settledTimesMs,
-      resources: cluster.resources(),
-      // The cluster of `frontdesk try PATH` is started with webhook calls turned off.
-      skipsWebhooks: settings.hasPath,
+      sinceMs,
+      projectStartMs: this.projectStartMs,
+      settledTimesMs: this.settledTimesMs,
+      resources: this.cluster.resources(),
       newestMinor: this.versions.newestMinor,
+      skipsWebhooks: this.settings.switches.skipsWebhooks,
+      behaviors: this.cluster.simulation?.settings.behaviors ?? { rules: [] },
+      ignorableNames,
     };
   }
 
-  report(problems: Iterable<RuleProblem>, phase = this.phase): void {
-    for (const problem of problems) this.problems.push({ ...problem, phase });
+  get stepLog(): StepLog {
+    return this.#stepLog;
   }
 
-  addError(message: string, source: Source | undefined): void {
-    this.errors.push(message);
-    this.origins.errorSources.set(message, source);
+  /** Returns the log of the phase that has ended, and starts an empty one. */
+  takeStepLog(): StepLog {
+    const log = this.#stepLog;
+    this.#stepLog = new StepLog();
+    return log;
+  }
+
+  /** Adds a problem that a step has met to the current phase. */
+  report<Facts>(rule: Rule<Facts>, problem: Problem<Facts>): void {
+    this.#stepLog.problems.push(problemOf(rule, problem));
   }
 
   /** Remembers the Secrets among the objects, so that the report does not show their values. */
@@ -188,30 +168,28 @@ export class Trial {
     this.sentSecrets.push(...objects.filter(({ kind }) => kind === 'Secret'));
   }
 
-  /** Turns the problems into findings and notes, and decides whether the run passes. */
-  judge(problems: readonly RuleProblem[] = this.problems): TryVerdict {
-    const sourceOf = (problem: RuleProblem) => this.origins.sourceOf(problem);
+  /**
+   * Turns the problems into findings and notes, and decides whether they pass.
+   * @param sideTrials Those of the side installations, whose objects may have ignore annotations.
+   */
+  judge(problems: readonly RuleProblem[], sideTrials: readonly Trial[] = []): TryVerdict {
     return judge(problems, {
       ...this.settings,
       aliasesOf: this.aliasesOf,
-      sourceOf,
+      sourceOf: (problem) => this.origins.sourceOf(problem),
       notRendered: this.gitOps.notRendered,
-      isIgnoredByAnnotation: this.#isIgnoredByAnnotation,
+      isIgnoredByAnnotation: (candidate) =>
+        [this, ...sideTrials]
+          .flatMap(({ origins }) => origins.patternsOf(candidate))
+          .some((it) => it.matches(candidate, this.aliasesOf)),
     });
   }
 
   /** Whether --ignore or an annotation accepts a problem. */
   isIgnored(candidate: Candidate): boolean {
-    return (
-      this.settings.patterns.some((it) => it.matches(candidate, this.aliasesOf)) ||
-      this.#isIgnoredByAnnotation(candidate)
-    );
+    const patterns = [...this.settings.patterns, ...this.origins.patternsOf(candidate)];
+    return patterns.some((it) => it.matches(candidate, this.aliasesOf));
   }
-
-  readonly #isIgnoredByAnnotation = (candidate: Candidate): boolean =>
-    [this, ...this.sideTrials]
-      .flatMap((trial) => trial.origins.patternsOf(candidate))
-      .some((it) => it.matches(candidate, this.aliasesOf));
 
   /** Reads the current objects, and returns a snapshot. `workloads` reads only what readiness needs. */
   async observe(scope: 'all' | 'workloads' = 'all'): Promise<Snapshot> {
@@ -295,7 +273,7 @@ export class Trial {
       return true;
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error;
-      this.errors.push(error.message);
+      this.#stepLog.errors.push({ message: error.message });
       return false;
     }
   }

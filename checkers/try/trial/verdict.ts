@@ -1,18 +1,18 @@
-// Decides whether a run of `frontdesk try` passes. Each problem that a check has found becomes a
-// note if an assumption excuses it (assumptions.ts), and otherwise a finding. For example, a
-// missing Secret is a finding, unless an operator is expected to create it. Findings and notes that
-// --ignore or an annotation accepts stay in the report, but do not fail the run.
-import { applyAssumptions } from '../../assumptions.js';
+// Decides whether a run passes. Each problem becomes a note if an assumption excuses it, and
+// otherwise a finding. Findings and notes that --ignore or an annotation accepts stay in the
+// report, but do not fail the run.
+import { findExcuse, type Excuse } from '../../assumptions.js';
 import { causesFailure, type FailOptions, type Source } from '../../report.js';
-import type { RuleProblem } from '../rules/rule.js';
-import { assumptions, needsPhasesAssumption } from '../rules/shared/absence-assumptions.js';
+import type { Switches } from '../input/switches.js';
+import type { RuleName } from '../rule-names.js';
+import { ruleNeedsPhases } from '../rules/all-rules.js';
+import type { Omission, RuleProblem } from '../rules/rule.js';
 import type { Candidate, IgnorePattern } from '../rules/shared/ignore-pattern.js';
 import type { TryFinding, TryNote } from '../types.js';
-import type { GitOpsFacts } from './gitops-state.js';
 
-export interface VerdictOptions extends FailOptions, Pick<GitOpsFacts, 'notRendered'> {
-  /** Whether the run has phases (install, upgrade and so on), and not just -f or a command. */
-  readonly hasPhases: boolean;
+export interface VerdictOptions extends FailOptions {
+  readonly switches: Pick<Switches, 'reportsPhases' | 'appliesAllRules'>;
+  readonly notRendered?: readonly Omission[];
   /** The patterns of --ignore. */
   readonly patterns: readonly IgnorePattern[];
   /** Returns the other names that kubectl accepts for a kind. */
@@ -33,30 +33,41 @@ export interface TryVerdict {
 type CommonFields = Pick<TryFinding, 'ignored' | 'ignoredByAnnotation' | 'group' | 'source'>;
 
 export function judge(problems: readonly RuleProblem[], options: VerdictOptions): TryVerdict {
-  const unique = distinct(problems);
-  const sharedGroups = findSharedGroups(unique);
-  const { standing: unexcused, excused } = applyAssumptions(unique, assumptions, {
-    ...options,
-    problems,
-  });
-  const excusedProblems = excused.map(({ finding, assumption, explanation }) => ({
-    ...finding,
-    assumption,
-    explanation,
-  }));
-
-  const findings = unexcused.map((problem) => toFinding(problem, sharedGroups, options));
-  const notes = excusedProblems.map((problem) => toNote(problem, sharedGroups, options));
+  const sharedGroups = findSharedGroups(distinct(problems));
+  const { standing, excused } = separateExcused(problems, options);
+  const findings = standing.map((problem) => toFinding(problem, sharedGroups, options));
+  const notes = excused.map((problem) => toNote(problem, sharedGroups, options));
   const hasFailingFinding = findings.some(
     ({ severity, ignored }) => !ignored && causesFailure(severity, options),
   );
   const hasFailingNote = causesFailure('note', options) && notes.some(({ ignored }) => !ignored);
 
-  const candidates = [...unexcused, ...excusedProblems];
+  const candidates = [...standing, ...excused];
   const unusedPatterns = options.patterns.filter(
     (pattern) => !candidates.some((candidate) => pattern.matches(candidate, options.aliasesOf)),
   );
   return { ok: !hasFailingFinding && !hasFailingNote, findings, notes, unusedPatterns };
+}
+
+type ExcusedProblem = RuleProblem & Excuse;
+
+/** Merges equal problems, and applies to each the assumptions of its rule. */
+export function separateExcused(
+  problems: readonly RuleProblem[],
+  { switches, notRendered = [] }: Pick<VerdictOptions, 'switches' | 'notRendered'>,
+): { standing: RuleProblem[]; excused: ExcusedProblem[] } {
+  const standing: RuleProblem[] = [];
+  const excused: ExcusedProblem[] = [];
+  for (const problem of distinct(problems)) {
+    const assumptions = [
+      ...(problem.isCertain === true ? [] : (problem.rule.assumptions ?? [])),
+      ...(switches.appliesAllRules ? [] : [ruleNeedsPhases]),
+    ];
+    const excuse = findExcuse(problem, assumptions, { problems, notRendered });
+    if (excuse === undefined) standing.push(problem);
+    else excused.push({ ...problem, ...excuse });
+  }
+  return { standing, excused };
 }
 
 function toFinding(
@@ -64,11 +75,12 @@ function toFinding(
   sharedGroups: ReadonlySet<string>,
   options: VerdictOptions,
 ): TryFinding {
-  const { rule, severity = 'warning', phase, object, target, message, advice = '' } = problem;
+  const { rule, severity, phase, object, target, message, advice = '' } = problem;
   return {
-    rule,
+    // Safe because `RuleName` is generated from the rules.
+    rule: rule.name as RuleName,
     severity,
-    ...(options.hasPhases && { phase }),
+    ...(options.switches.reportsPhases && { phase }),
     object,
     target,
     message: `${message}${advice}`,
@@ -77,18 +89,18 @@ function toFinding(
 }
 
 function toNote(
-  problem: RuleProblem & { assumption: string; explanation: string },
+  problem: ExcusedProblem,
   sharedGroups: ReadonlySet<string>,
   options: VerdictOptions,
 ): TryNote {
-  const { assumption, explanation, object, message } = problem;
+  const { assumption, reason, object, message } = problem;
   // An assumption says that there is no mistake, so advice would contradict it. The exception is
   // `rule-needs-phases`, whose notes are likely mistakes: a run with phases warns about them.
-  const advice = assumption === needsPhasesAssumption.name ? (problem.advice ?? '') : '';
+  const advice = assumption === ruleNeedsPhases.name ? (problem.advice ?? '') : '';
   return {
     assumption,
     object,
-    message: `${message}${advice}; ${explanation}`,
+    message: `${message}${advice}; assuming that ${reason}`,
     ...commonFieldsOf(problem, sharedGroups, options),
   };
 }
@@ -122,12 +134,12 @@ function findSharedGroups(problems: readonly RuleProblem[]): Set<string> {
   return shared;
 }
 
-/** Equal problems have the same key, also in different phases. */
-export function identityOf({ rule, object, message }: RuleProblem): string {
-  // The messages of these rules name Pods, which differ from phase to phase.
-  const isOnePerObject = rule === 'workload-not-ready' || rule === 'rollout-stuck';
-  return JSON.stringify(isOnePerObject ? [rule, object] : [rule, object, message]);
-}
+/**
+ * Equal problems have the same key, also in different phases. Two problems are equal if the report
+ * would print the same line for both, so the wording of a message does not matter.
+ */
+export const identityOf = ({ rule, object, message }: RuleProblem): string =>
+  JSON.stringify([rule.name, object, rule.isOnePerObject === true ? '' : message]);
 
 /** Merges the equal problems of an object that was created or checked repeatedly. */
 export function distinct(problems: readonly RuleProblem[]): RuleProblem[] {

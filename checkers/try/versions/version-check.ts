@@ -1,5 +1,5 @@
-// The rule `kubernetes-version` of `frontdesk try`. It watches the user's writes, and reports what
-// the release of --kubernetes-version would reject or drop, as in `1.32 drops spec.hostUsers`.
+// Finds the problems of the rule `kubernetes-version`. It watches the user's writes, and reports
+// what the release of --kubernetes-version would reject or drop, as in `1.32 drops spec.hostUsers`.
 // A `Write` lists a request's uses of "features": kinds, fields and values that some releases lack.
 //
 // For a release older than frontdesk's default one, the server only reports that version and serves
@@ -15,7 +15,7 @@ import {
 } from '../../../apiserver/releases/release.js';
 import type { RestRequest } from '../../../apiserver/rest/rest-request.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
-import type { RuleProblem } from '../rules/rule.js';
+import type { Problem } from '../rules/rule.js';
 import { isUserRequest } from '../snapshot/snapshot.js';
 import type { LowestRelease } from '../types.js';
 import { findDifferences, findLowestRelease, isNewerThanDefault, type Write } from './compare.js';
@@ -58,16 +58,18 @@ function withOnlyNewerFeatures(write: Write): Write {
   return { ...write, uses: write.uses.filter(isNewerThanDefault) };
 }
 
+type VersionProblem = Problem<{ readonly isHarmless: boolean }>;
+
 export class VersionCheck {
   readonly #release: string | undefined;
-  readonly #onProblem: (problem: RuleProblem) => void;
+  readonly #onProblem: (problem: VersionProblem) => void;
   readonly #writes: Write[] = [];
 
   /** Without a release, it reports only the features that are newer than the default release. */
   constructor(
     cluster: Pick<CheckedCluster, 'observeWrites'>,
     release: string | undefined,
-    onProblem: (problem: RuleProblem) => void,
+    onProblem: (problem: VersionProblem) => void,
   ) {
     this.#release = release;
     this.#onProblem = onProblem;
@@ -123,13 +125,10 @@ export class VersionCheck {
         : findDifferences(write, this.#release);
     for (const { object, effect, isHarmless, message } of differences)
       this.#onProblem({
-        rule: 'kubernetes-version',
         severity: effect === 'rejects' ? 'error' : 'warning',
         object,
         message,
-        // ../assumptions.ts reduces a harmless drop to a note. A rejection gets the same type of
-        // cause, but is never harmless.
-        cause: { type: 'dropped-field', isHarmless },
+        isHarmless,
       });
   }
 }

@@ -1,15 +1,12 @@
 // Each assumption has a true case, which becomes a note, and a nearby mistake, which stays a finding.
 import { describe, expect, it } from '@jest/globals';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { assumptions } from '../../../checkers/try/rules/shared/absence-assumptions.js';
-import { checkObjects } from '../../../checkers/try/rules/apply-rules.js';
-import { checkConfigChanges } from '../../../checkers/try/rules/later-phases/config-changes.js';
-import { checkDataLoss } from '../../../checkers/try/rules/later-phases/data-lost.js';
-import { checkDeletions } from '../../../checkers/try/rules/later-phases/deletion-hangs.js';
-import { checkOutages } from '../../../checkers/try/rules/later-phases/service-outage.js';
-import { checkRejections } from '../../../checkers/try/rules/later-phases/rejections.js';
+import { objectRunContext } from '../../../checkers/try/phases/check-installed.js';
+import { ignorableNames } from '../../../checkers/try/rules/all-rules.js';
+import { applyRules, checkObjects } from '../../../checkers/try/rules/apply-rules.js';
 import { isPinnedToOneNode } from '../../../checkers/try/rules/later-phases/rollout-stuck.js';
 import { parseIgnorePattern } from '../../../checkers/try/rules/shared/ignore-pattern.js';
+import { findRejectedWrites } from '../../../checkers/try/snapshot/rejected-writes.js';
 import { judge } from '../../../checkers/try/trial/verdict.js';
 import { buildNode } from '../../../simulation/nodes.js';
 import {
@@ -113,24 +110,32 @@ const resources = [
   { group: 'apps', plural: 'deployments', singular: 'deployment' },
 ];
 
+const run = {
+  resources,
+  settledTimesMs: [],
+  sinceMs: 0,
+  projectStartMs: 0,
+  skipsWebhooks: true,
+  ignorableNames,
+};
+const checkRejections = (snapshot) =>
+  findRejectedWrites(snapshot, 0).flatMap((write) => applyRules('rejectedWrite', write, run));
+const checkDeletions = (snapshot) =>
+  applyRules('uninstall', snapshot, { ...run, sinceMs: Infinity });
+
 /** The input is a list of objects, or a function that returns the problems of a change. */
 async function problemsOf(input) {
   if (typeof input === 'function') return [...input()];
   const { objects = input, rejection } = input;
   const snapshot = snapshotOf({ ...buildNode(1, ''), ...byCluster }, objects);
   const client = { create: () => Promise.reject(new ApiError(403, 'Forbidden', rejection)) };
-  return checkObjects(snapshot, {
-    client,
-    resources,
-    settledTimesMs: [],
-    sinceMs: 0,
-    skipsWebhooks: true,
-  });
+  const context = await objectRunContext({ client, runContext: () => run }, snapshot);
+  return [...checkObjects(snapshot, context), ...applyRules('installed', snapshot, context)];
 }
 
 const verdictOf = async (input, options = {}) =>
   judge(await problemsOf(input), {
-    hasPhases: true,
+    switches: { reportsPhases: true, appliesAllRules: true },
     patterns: [],
     aliasesOf: () => [],
     ...options,
@@ -216,7 +221,11 @@ const outage =
         endpoints('web', { subsets }),
       ),
     );
-    return checkOutages(before, after, 0, during);
+    return applyRules(
+      'rollout',
+      { before, after: { snapshot: after }, during, rolledOut: [] },
+      run,
+    );
   };
 /** `values` are those of the Secret before the upgrade, after it, and after a second one. */
 const rotating = (values, spec, annotations) => () => {
@@ -224,7 +233,11 @@ const rotating = (values, spec, annotations) => () => {
   const [before, snapshot, again] = values.map((it) =>
     snapshotOf(user, secret('db', { data: { key: btoa(it) } })),
   );
-  return checkConfigChanges(before, { snapshot, readiness: new Map() }, again);
+  return applyRules(
+    'repeatedUpgrade',
+    { before, after: { snapshot, readiness: new Map() }, afterRepeat: again },
+    run,
+  );
 };
 const mounts = {
   containers: [{ volumeMounts: [{ name: 'tls' }] }],
@@ -237,16 +250,14 @@ const reloading = (name) => () =>
       { containers: [usesSecret('db')] },
       { 'secret.reloader.stakater.com/reload': name },
     )(),
-  ].filter(({ rule }) => rule === 'stale-config');
+  ].filter(({ rule }) => rule.name === 'stale-config');
 const releasing = (replicas) => () => {
   const owner = { ownerReferences: [{ uid: 'StatefulSet/db', controller: true }] };
   const member = { ...pod('db-1', withClaim), metadata: { name: 'db-1', ...owner }, ...byCluster };
   const before = snapshotOf(statefulSet('db', { replicas: 2 }), claim('data'), member);
   const stopping = { ...member, metadata: { ...member.metadata, deletionTimestamp: '' } };
-  return checkDataLoss(
-    before,
-    snapshotOf(statefulSet('db', { replicas }), claim('data'), stopping),
-  );
+  const after = snapshotOf(statefulSet('db', { replicas }), claim('data'), stopping);
+  return applyRules('upgrade', { before, after }, run);
 };
 const rejecting = (annotations) => () => {
   const details = { causes: [{ field: 'spec.template', message: 'field is immutable' }] };
@@ -254,7 +265,6 @@ const rejecting = (annotations) => () => {
   const request = { verb: 'patch', resource: { kind: 'Job', group: 'batch' }, name: 'a', error };
   return checkRejections(
     snapshotOf(object('batch/v1', 'Job')('a', {}, { annotations }), { request }),
-    0,
   );
 };
 const gone = (workload) => ({ ...workload, isGone: true });
@@ -585,7 +595,7 @@ describe('the assumptions of try', () => {
 
   it('all have a case', () => {
     expect(new Set([...cases.map(([name]) => name), ...testedElsewhere])).toEqual(
-      new Set(assumptions.map(({ name }) => name)),
+      new Set(ignorableNames.assumptions),
     );
   });
 
@@ -619,7 +629,7 @@ describe('the checks that have no assumption', () => {
   it('know the variables of the Services that exist', async () => {
     expect(await problemsOf([...using('WEB_SERVICE_HOST'), service('web')])).toEqual([]);
     expect(await problemsOf([...using('WBE_SERVICE_HOST'), service('web')])).toMatchObject([
-      { rule: 'variable-not-expanded' },
+      { rule: { name: 'variable-not-expanded' } },
     ]);
   });
 
@@ -686,7 +696,7 @@ describe('judge', () => {
     [warning, { failOnNote: true }, ['controller-creates-object'], false],
     [warning, { failOnNote: true }, ['missing-secret'], true],
   ])('decides case %# with the options and the patterns', async (objects, options, ignore, ok) => {
-    const patterns = ignore.map(parseIgnorePattern);
+    const patterns = ignore.map((text) => parseIgnorePattern(text, ignorableNames));
     expect((await verdictOf(objects, { ...options, patterns })).ok).toBe(ok);
   });
 
@@ -715,8 +725,8 @@ it.each([
     details: { causes: [{ reason, message, field: 'spec' }] },
   });
   const request = { verb: 'patch', resource: { kind: 'Secret', group: '' }, name: 'a', error };
-  expect(checkRejections(snapshotOf(secret('a'), { request }), 0)).toMatchObject([
-    { rule, message: expect.not.stringContaining('hunter2') },
+  expect(checkRejections(snapshotOf(secret('a'), { request }))).toMatchObject([
+    { rule: { name: rule }, message: expect.not.stringContaining('hunter2') },
   ]);
 });
 

@@ -3,9 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { tryInstall } from '../../../checkers/index.js';
-import { assumptions } from '../../../checkers/try/rules/shared/absence-assumptions.js';
-import { ruleNames } from '../../../checkers/try/rules/all-rules.js';
-import { readPage } from '../../docs/pages.js';
+
 import { pod } from '../../support/reconcile.js';
 import { until } from '../../support/until.js';
 import { deployment, podTemplate, service } from '../../support/workloads.js';
@@ -125,12 +123,6 @@ describe('frontdesk try', () => {
       ['a', true],
       ['b', false],
     ]);
-  });
-
-  it('has each rule and each assumption in the reference', () => {
-    const rows = readPage('docs/reference/try.md').matchAll(/^\| `([a-z-]+)` +\|/gm);
-    const names = [...ruleNames, ...assumptions.map(({ name }) => name)];
-    expect([...rows].map(([, name]) => name)).toEqual(expect.arrayContaining(names));
   });
 
   const excuses = (...names) =>

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { Ajv } from 'ajv';
-import { reportOfRefusal } from '../../../checkers/try/run.js';
+import { reportOfRefusal } from '../../../checkers/try/report/build-report.js';
 import { defuseCommands, formatGithub } from '../../../cli/try/github.js';
 import { formatSarif } from '../../../cli/try/sarif.js';
 import { object } from '../../checkers/try/objects.js';

@@ -291,7 +291,7 @@ function prepareForSync(manifest: SourceManifest, namespace: string): SourceMani
   const placed = needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
   if (hook === '') return [placed];
   if (!syncHook.test(hook)) return [];
-  // Argo CD replaces a hook instead of updating it. This annotation tells ../assumptions.ts that a
+  // Argo CD replaces a hook instead of updating it. This annotation tells `immutable-field` that a
   // changed immutable field is therefore harmless.
   return [withAnnotations(placed, { [hookAnnotation]: hook })];
 }

@@ -15,6 +15,8 @@ import {
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { missingKeyRule } from '../../rules/installation/missing-key.js';
+import { problemOf } from '../../rules/rule.js';
 import { assignment, prepareRelease } from './charts.js';
 import {
   namespaceManifestIfMissing,
@@ -82,7 +84,7 @@ function readValues(object: KubeObject, context: GitOpsContext): Values {
     if (text === undefined && getBool(reference, 'optional')) continue;
     if (text === undefined) {
       const message = `${getString(reference, 'kind')} "${getString(reference, 'name')}" has no key "${key}" (valuesFrom)`;
-      throw new NotRendered(message, { rule: 'missing-key', message });
+      throw new NotRendered(message, problemOf(missingKeyRule, { message }));
     }
     const targetPath = getString(reference, 'targetPath');
     if (targetPath === '') texts.push(text);

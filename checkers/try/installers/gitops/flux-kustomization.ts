@@ -21,6 +21,8 @@ import {
 import type { ManifestSet } from '../../../../cluster/client/manifests.js';
 import { inApplyOrder } from '../../../../cluster/server/initial-objects/apply-order.js';
 import { findKustomization, findKustomizationFile } from '../../../kustomize.js';
+import { missingPathRule } from '../../rules/installation/inputs.js';
+import { problemOf } from '../../rules/rule.js';
 import {
   withAnnotations,
   withMetadata,
@@ -69,7 +71,7 @@ async function renderDirectory(
 /** Returns the error for a path that is needed, but that Flux would not find. */
 function describeExclusion(path: string, { repository }: RenderContext): NotRendered {
   const message = `.sourceignore or spec.ignore excludes ${repository.describe(path)}`;
-  return new NotRendered(message, { rule: 'missing-path', message });
+  return new NotRendered(message, problemOf(missingPathRule, { message }));
 }
 
 /**
@@ -161,7 +163,7 @@ function withCommonMetadata(manifest: SourceManifest, spec: JsonObject): SourceM
   };
   return withAnnotations(withMetadata(manifest, { labels }), {
     ...getStringMap(spec, 'commonMetadata', 'annotations'),
-    // The annotation is equivalent to `force`. It tells ../assumptions.ts that Flux replaces the
+    // The annotation is equivalent to `force`. It tells `immutable-field` that Flux replaces the
     // object if an immutable field changes.
     ...(getBool(spec, 'force') && { 'kustomize.toolkit.fluxcd.io/force': 'enabled' }),
   });

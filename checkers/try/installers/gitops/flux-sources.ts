@@ -12,7 +12,11 @@ import {
   isSet,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { Target } from '../../rules/rule.js';
+import {
+  missingConfigMapRule,
+  missingSecretRule,
+} from '../../rules/installation/missing-objects.js';
+import { problemOf, type Target } from '../../rules/rule.js';
 import { correctTypo } from '../../rules/shared/suggest.js';
 import type { GitOpsContext } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
@@ -144,12 +148,10 @@ export function describeMissingData(target: Target, { trial }: GitOpsContext): N
     .map((it) => getString(it, 'metadata', 'name'));
   const intended = correctTypo(name, names);
   if (intended === undefined) return new NotRendered(`${reason}; pass it with -f`);
-  return new NotRendered(reason, {
-    rule: kind === 'Secret' ? 'missing-secret' : 'missing-configmap',
-    target,
-    message: `${kind.toLowerCase()} "${name}" not found`,
-    advice: `; did you mean "${intended}"?`,
-  });
+  const rule = kind === 'Secret' ? missingSecretRule : missingConfigMapRule;
+  const message = `${kind.toLowerCase()} "${name}" not found`;
+  const advice = `; did you mean "${intended}"?`;
+  return new NotRendered(reason, problemOf(rule, { target, message, advice }));
 }
 
 /** Returns the text of each key of a ConfigMap or a Secret. @throws NotRendered */

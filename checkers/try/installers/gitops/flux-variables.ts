@@ -14,7 +14,8 @@ import {
   type SourceManifest,
 } from '../../../../apiserver/apimachinery/manifest-reader.js';
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
-import type { RuleProblem } from '../../rules/rule.js';
+import { variableNotExpandedRule } from '../../rules/installation/variable-not-expanded.js';
+import { problemOf } from '../../rules/rule.js';
 import { suggest } from '../../rules/shared/suggest.js';
 import { toSource } from '../../trial/origins.js';
 import type { Delivery, GitOpsContext } from './delivery.js';
@@ -84,13 +85,15 @@ export function substitute(
 
   const { text, undefinedNames } = replaceInText(manifest, variables);
   const source = toSource(manifest.position);
-  const problems = undefinedNames.map((name): RuleProblem => ({
-    rule: 'variable-not-expanded',
-    message: `postBuild does not define "${name}", so it is empty in ${kind} ${metadata.name ?? ''}`,
-    advice:
-      suggest(name, [...variables.values.keys()]) || `; to keep it for a shell, write $\${${name}}`,
-    source,
-  }));
+  const problems = undefinedNames.map((name) =>
+    problemOf(variableNotExpandedRule, {
+      message: `postBuild does not define "${name}", so it is empty in ${kind} ${metadata.name ?? ''}`,
+      advice:
+        suggest(name, [...variables.values.keys()]) ||
+        `; to keep it for a shell, write $\${${name}}`,
+      source,
+    }),
+  );
   try {
     const object = readManifests(Buffer.from(text), manifest.source)[0]?.object ?? manifest.object;
     return { manifests: [{ ...manifest, object }], errors: [], problems };

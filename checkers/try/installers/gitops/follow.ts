@@ -1,7 +1,7 @@
 // Does the work of Flux and Argo CD after each step of a project, for the sources that are in the
 // user's repository. For example, after a HelmRelease with `chart: ./charts/shop` has been applied,
 // it installs that chart with the release's values. Nothing is downloaded. collect.ts finds and
-// renders the sources, and this file applies them to the cluster of the run, the `Trial`.
+// renders the sources, and this file applies them.
 //
 // An object "delivers" the manifests or the Helm release that its controller would apply. A
 // `FollowedObject` is one Flux or Argo CD object, together with what it delivers.
@@ -55,10 +55,12 @@ function wrapStep(
     // Neither Flux nor Argo CD acts if its objects and the repository stay the same. What they have
     // delivered is then not upgraded, and the report says so.
     if (isUpgradeToSameVersion && gitOpsObjects.every((it) => isUnchanged(it, earlier))) {
-      if (hasDelivered(trial)) trial.notChecked.push('an upgrade of what Flux or Argo CD delivers');
+      if (hasDelivered(trial))
+        trial.stepLog.notChecked.push('an upgrade of what Flux or Argo CD delivers');
       return result;
     }
-    return deliverAndReport({ trial, repository, directory }, firstIndexOfStep);
+    const delivered = await deliverAndReport({ trial, repository, directory }, firstIndexOfStep);
+    return { ...delivered, input: { ...result.input, ...delivered.input } };
   };
 }
 
@@ -84,11 +86,11 @@ async function deliverAndReport(
   const { errors, applied } = await collectAndApply(collector, trial);
   recordCoverage(collector.outcomes, applied, context);
   const problems = collector.outcomes.flatMap(problemsOf);
-  // Problems normally wait in `inputChecks`, which run once the cluster has settled. After a failed
-  // step those never run, so the problems, which may explain the failure, are reported at once.
-  if (errors.length > 0) trial.report(problems);
-  else trial.inputChecks.push(() => problems);
-  return resultOf(errors);
+  if (errors.length === 0) return { ok: true, input: { problems } };
+  // The input of a failed step is never checked, so the problems, which may explain the failure, are
+  // reported at once.
+  trial.stepLog.problems.push(...problems);
+  return { ok: false, errors };
 }
 
 /**

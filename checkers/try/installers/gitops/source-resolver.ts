@@ -6,6 +6,8 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, resolve } from 'node:path';
 import { fallBackOnError } from '../../../command.js';
 import { findRepositoryRoot, isInside, portablePath } from '../../input/repository-root.js';
+import { missingPathRule } from '../../rules/installation/inputs.js';
+import { problemOf } from '../../rules/rule.js';
 import { correctTypo } from '../../rules/shared/suggest.js';
 import { NotRendered } from './not-rendered.js';
 
@@ -139,8 +141,7 @@ export class SourceResolver {
     const isMistake = intended !== undefined || isThisWorkTree;
     if (isMistake) {
       const advice = intended === undefined ? '' : `; did you mean "${this.describe(intended)}"?`;
-      const finding = { rule: 'missing-path', message, advice } as const;
-      throw new NotRendered(message, finding);
+      throw new NotRendered(message, problemOf(missingPathRule, { message, advice }));
     }
     // With neither a remote nor the path, nothing suggests that the source is this repository.
     throw confidence === 'possible' ? remoteError : new NotRendered(message);

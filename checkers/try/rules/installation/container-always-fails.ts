@@ -1,26 +1,31 @@
-// The rule `container-always-fails` of `frontdesk try`: a container certainly fails, but only after
-// its workload has become ready, or on a CronJob's schedule. An example is `sleep 5; exit 1` in a
-// Deployment. No container really runs: the simulated kubelet derives a plan for each from its spec
-// and from --pod-behavior-file (`behaviors`), and this rule reads that plan without waiting for it.
+// A container certainly fails, but only after its workload has become ready, or on a CronJob's
+// schedule. An example is `sleep 5; exit 1` in a Deployment. The simulated kubelet derives a plan
+// for each container from its spec and from --pod-behavior-file, and this rule reads that plan
+// without waiting for it.
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import {
-  planPod,
-  restartPolicyOf,
-  type BehaviorSources,
-} from '../../../../simulation/behaviors/plan.js';
+import { planPod, restartPolicyOf } from '../../../../simulation/behaviors/plan.js';
 import { stableRunMs } from '../../../../simulation/kubelet/container.js';
 import { podOf } from '../../snapshot/pods.js';
-import { nameOf, type Snapshot } from '../../snapshot/snapshot.js';
-import type { Readiness } from '../../types.js';
-import type { RuleProblem } from '../rule.js';
+import type { ClusterState } from '../../snapshot/readiness.js';
+import { nameOf } from '../../snapshot/snapshot.js';
+import type { RunContext } from '../moments.js';
+import type { Problem, Rule } from '../rule.js';
+
+export const containerAlwaysFailsRule: Rule = {
+  name: 'container-always-fails',
+  severity: 'warning',
+  summary: 'A container certainly exits or is killed, again and again.',
+  example: 'A Deployment runs `sleep 60`, or its liveness probe runs `false`.',
+  fix: 'Run a program that stays up.',
+  checks: { workloads: checkExits },
+};
 
 type ContainerPlan = ReturnType<typeof planPod>['containers'][number];
 
-export function* checkExits(
-  snapshot: Snapshot,
-  readiness: ReadonlyMap<string, Readiness>,
-  behaviors: BehaviorSources,
-): Iterable<RuleProblem> {
+function* checkExits(
+  { snapshot, readiness }: ClusterState,
+  { behaviors }: RunContext,
+): Iterable<Problem> {
   for (const entry of snapshot.installed) {
     const pod = podOf(entry);
     // The readiness check has seen a Job run to its end, and has reported what is not ready.
@@ -29,8 +34,7 @@ export function* checkExits(
     if (pod === undefined || isLeftToReadinessCheck) continue;
     for (const plan of planPod(pod, behaviors).containers) {
       const message = describeCertainFailure(pod, plan);
-      if (message !== undefined)
-        yield { rule: 'container-always-fails', object: nameOf(entry), message };
+      if (message !== undefined) yield { object: nameOf(entry), message };
     }
   }
 }

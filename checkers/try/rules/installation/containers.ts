@@ -1,7 +1,6 @@
-// Finds mistakes in a Pod spec that the API server accepts, and that fail only on the Node, such as
-// `memory: 512m` or `command: ["sh -c ls"]`. Each check gets the object under test as a `Subject`,
-// whose `pod` is the Pod itself or its template, so a workload without Pods is checked too. The
-// imported `check*` functions are the simulated kubelet's, and return an error or undefined.
+// Mistakes in a Pod spec that the API server accepts, and that fail only on the Node, such as
+// `memory: 512m` or `command: ["sh -c ls"]`. The imported `check*` functions are the simulated
+// kubelet's, and return an error or undefined.
 import { safeSysctlsOf } from '../../../../apiserver/admission/plugins/pod-security/baseline.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
 import type { Container } from '../../../../simulation/behaviors/container-plan.js';
@@ -13,17 +12,44 @@ import {
   checkSandbox,
   checkStart,
 } from '../../../../simulation/behaviors/spec-rules.js';
-import { allContainersOf } from '../../snapshot/pods.js';
+import { allContainersOf, handlersOf } from '../../snapshot/pods.js';
 import type { Subject } from '../../snapshot/subject.js';
-import type { RuleProblem } from '../rule.js';
-import { suggest } from '../shared/suggest.js';
+import type { RunContext } from '../moments.js';
+import type { Problem, Rule } from '../rule.js';
 
-/** The rule `container-cannot-start`. It asks the simulated kubelet, and rewords its errors. */
-export function* checkContainers({ pod }: Subject): Iterable<RuleProblem> {
+export const containerCannotStartRule: Rule = {
+  name: 'container-cannot-start',
+  severity: 'warning',
+  summary: 'The kubelet cannot start a container.',
+  example: 'The memory limit is `512m`, or the tag `45980468` is read as a number.',
+  fix: 'Write `512Mi`, or quote the tag.',
+  checks: { object: checkContainers },
+};
+
+export const invalidCommandRule: Rule = {
+  name: 'invalid-command',
+  severity: 'warning',
+  summary: 'The command of a probe or a lifecycle hook is not a program.',
+  example: 'A probe has `command: ["cat /tmp/ok"]`.',
+  fix: 'Make each word an item.',
+  checks: { object: checkHandlerCommands },
+};
+
+export const unsafeSysctlRule: Rule = {
+  name: 'unsafe-sysctl',
+  severity: 'warning',
+  summary: 'A Pod sets a sysctl that kubelets forbid by default.',
+  example: 'A Pod sets `net.core.somaxconn`.',
+  fix: 'Allow it on the kubelets, or remove it.',
+  checks: { object: checkSysctls },
+};
+
+/** Asks the simulated kubelet, and rewords its errors. */
+function* checkContainers({ pod }: Subject): Iterable<Problem> {
   if (pod === undefined) return;
-  const rule = 'container-cannot-start';
+
   const sandboxError = checkSandbox(pod)?.message;
-  if (sandboxError !== undefined) yield { rule, message: sandboxError };
+  if (sandboxError !== undefined) yield { message: sandboxError, evidence: sandboxError };
   for (const container of allContainersOf(pod)) {
     const errors = [
       explainImage(container),
@@ -33,7 +59,7 @@ export function* checkContainers({ pod }: Subject): Iterable<RuleProblem> {
       explainCommand(container.command),
     ];
     for (const error of errors)
-      if (error !== undefined) yield { rule, message: `container ${container.name}: ${error}` };
+      if (error !== undefined) yield { message: `container ${container.name}: ${error}` };
   }
 }
 
@@ -74,33 +100,21 @@ function explainCommand(command: readonly string[] = []): string | undefined {
   return `${JSON.stringify(command[0])} is not a program; make each argument an item of the list`;
 }
 
-/** Checks the commands and the named ports of probes and lifecycle hooks. */
-export function* checkHandlers({ pod }: Subject): Iterable<RuleProblem> {
-  for (const container of allContainersOf(pod)) {
-    const { name, ports = [], startupProbe, livenessProbe, readinessProbe, lifecycle } = container;
-    const portNames = ports.flatMap((port) => port.name ?? []);
-    const { postStart, preStop } = lifecycle ?? {};
-    const handlers = { startupProbe, livenessProbe, readinessProbe, postStart, preStop };
-    for (const [field, handler] of Object.entries(handlers)) {
+function* checkHandlerCommands({ pod }: Subject): Iterable<Problem> {
+  for (const container of allContainersOf(pod))
+    for (const [field, handler] of handlersOf(container)) {
       const error = explainCommand(handler?.exec?.command);
       if (error !== undefined)
-        yield { rule: 'invalid-command', message: `${field} of container ${name}: ${error}` };
-      const port = (handler?.httpGet ?? handler?.tcpSocket)?.port;
-      // A container may listen on a number that it does not declare, but a name must be declared.
-      if (typeof port !== 'string' || portNames.includes(port)) continue;
-      const advice = suggest(port, portNames, 'it has');
-      const message = `container ${name} has no port named "${port}" (${field})${advice}`;
-      yield { rule: 'missing-port', message };
+        yield { message: `${field} of container ${container.name}: ${error}` };
     }
-  }
 }
 
 /** See https://kubernetes.io/docs/tasks/administer-cluster/sysctl-cluster/#safe-and-unsafe-sysctls. */
-export function* checkSysctls({ pod }: Subject, kubernetesMinor: number): Iterable<RuleProblem> {
+function* checkSysctls({ pod }: Subject, { newestMinor }: RunContext): Iterable<Problem> {
   for (const { name } of pod?.spec.securityContext?.sysctls ?? []) {
     // A name may be written with slashes, as in `net/ipv4/tcp_syncookies`.
-    if (safeSysctlsOf(kubernetesMinor).has(name.replaceAll('/', '.'))) continue;
+    if (safeSysctlsOf(newestMinor).has(name.replaceAll('/', '.'))) continue;
     const message = `a kubelet rejects the Pod with SysctlForbidden unless --allowed-unsafe-sysctls includes ${name}`;
-    yield { rule: 'unsafe-sysctl', message };
+    yield { message };
   }
 }

@@ -1,11 +1,8 @@
-// The rule `custom-reference` of `frontdesk try`: a custom resource of a well-known project refers
-// to an object that does not exist, as when a Certificate's `issuerRef` names no Issuer.
-// checkers/known-projects.ts lists the fields that hold such references. Below, a `field` is an
-// entry of that list, with a path and the target's default kind and group. A `reference` is the
-// value that the user wrote at that path, such as `{ name: 'ca' }`.
-//
-// The `subject` is the custom resource under test, and the `target` is the object that it names. A
-// problem's `cause` holds the facts from which ../assumptions.ts may reduce it to a note.
+// A custom resource of a well-known project refers to an object that does not exist, as when a
+// Certificate's `issuerRef` names no Issuer. checkers/known-projects.ts lists the fields that hold
+// such references. Below, a `field` is an entry of that list, with a path and the target's default
+// kind and group. A `reference` is the value that the user wrote at that path, such as `{ name:
+// 'ca' }`.
 import {
   getBool,
   getObjects,
@@ -16,36 +13,42 @@ import {
   parseApiVersion,
   type JsonObject,
 } from '../../../../apiserver/apimachinery/kube-object.js';
-import { knownProjects, objectsInSpec, type CustomReference } from '../../../known-projects.js';
+import { objectsInSpec, type CustomReference } from '../../../known-projects.js';
 import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
-import type { RuleProblem, Target } from '../rule.js';
-import { unknownValue } from '../shared/absence.js';
+import type { Problem, Rule, Target } from '../rule.js';
+import { unknownValue, type AbsenceFacts, type Diagnosis } from '../shared/absence.js';
+import { absenceAssumptions } from '../shared/absence-assumptions.js';
+import { customReferencesOf } from '../shared/list-references.js';
 import { checkMonitor } from '../shared/monitors.js';
-import { checkReference } from '../shared/references.js';
+import { checkKeys, checkTarget, resolveReferences } from '../shared/references.js';
 import { correctTypo, findNameToSuggest, suggest } from '../shared/suggest.js';
 
-type Mistake = Omit<RuleProblem, 'rule'>;
+export const customReferenceRule: Rule<AbsenceFacts> = {
+  name: 'custom-reference',
+  severity: 'warning',
+  summary: 'A well-known custom resource refers to something that does not exist.',
+  example:
+    "A ServiceMonitor selects the Pods' labels instead of the Service's. It covers Prometheus Operator, KEDA, VPA, cert-manager, Flux and Gateway API.",
+  fix: 'Correct the selector, port or name.',
+  checks: { object: checkCustomReferences },
+  assumptions: absenceAssumptions,
+  blindSpots: [
+    { phrase: 'the ports that are not given by name in', appliesTo: monitorsUnnamedPort },
+    { phrase: 'the references in', appliesTo: isUnfamiliarCustomResource },
+  ],
+  needsPhases: true,
+};
 
-/** Explains a missing target. Without a `cause`, the reference counts as a definite mistake. */
-type Diagnosis = Pick<RuleProblem, 'advice' | 'cause'>;
-
-/**
- * Returns the reference fields of a type such as `Certificate.cert-manager.io`, if it is well
- * known.
- */
-export const customReferencesOf = (type: string): CustomReference[] =>
-  knownProjects.flatMap(({ references }) => references?.[type] ?? []);
-
-export function* checkCustomReferences(subject: Subject): Iterable<RuleProblem> {
+function* checkCustomReferences(subject: Subject): Iterable<Problem<AbsenceFacts>> {
   for (const field of customReferencesOf(subject.entry.type)) {
     const references = objectsInSpec(subject.object, field.path);
     // A ServiceMonitor or a PodMonitor selects its targets by label. All others name them.
-    const mistakes =
+    const problems =
       field.usesSelector === true
         ? checkMonitor(subject, field, references)
         : references.flatMap((reference) => [...checkNamedTarget(subject, field, reference)]);
-    for (const mistake of mistakes) yield { ...mistake, rule: 'custom-reference' };
+    yield* problems;
   }
 }
 
@@ -80,7 +83,7 @@ function* checkNamedTarget(
   subject: Subject,
   field: CustomReference,
   reference: JsonObject,
-): Iterable<Mistake> {
+): Iterable<Problem<AbsenceFacts>> {
   const kind = getString(reference, 'kind') || field.kind;
   const name = getString(reference, 'name') || getString(reference, 'secretName');
   if (name === '' || getBool(reference, 'optional')) return;
@@ -90,7 +93,10 @@ function* checkNamedTarget(
   if (kind === 'Secret') {
     const key = getString(reference, 'key');
     const keys = key === '' ? [] : [key];
-    yield* checkReference(subject, { kind, name, namespace, keys, from: field.path });
+    for (const it of resolveReferences(subject, [
+      { kind, name, namespace, keys, from: field.path },
+    ]))
+      yield* [...checkTarget(it), ...checkKeys(it)];
     return;
   }
   const type = targetTypeOf(kind, field, reference);
@@ -100,7 +106,7 @@ function* checkNamedTarget(
     const message = `${kind} "${name}" not found (${field.path})`;
     yield { target, message, ...diagnoseAbsence(subject, field, type, target) };
   } else if (kind === 'Gateway') {
-    for (const mistake of checkListener(found, field, reference)) yield { target, ...mistake };
+    for (const problem of checkListener(found, field, reference)) yield { target, ...problem };
   }
 }
 
@@ -109,7 +115,7 @@ function* checkListener(
   gateway: AnyObject,
   field: CustomReference,
   reference: JsonObject,
-): Iterable<Mistake> {
+): Iterable<Problem<AbsenceFacts>> {
   const section = getString(reference, 'sectionName');
   const listeners = getObjects(gateway, 'spec', 'listeners').map((it) => getString(it, 'name'));
   if (section === '' || listeners.includes(section)) return;
@@ -146,7 +152,7 @@ function diagnoseAbsence(
   }
   return {
     advice: suggest(target.name, names, 'there are'),
-    cause: { type: 'missing-object', subject, target },
+    absence: { type: 'missing-object', subject, target },
   };
 }
 
@@ -175,4 +181,19 @@ function diagnoseExternalTarget(subject: Subject, type: string, target: Target):
   return {
     advice: `; it is in namespace ${misplaced.namespace ?? ''}, not ${target.namespace ?? ''}`,
   };
+}
+
+/**
+ * Whether an endpoint of a ServiceMonitor or a PodMonitor lacks `port`, which holds a port's name.
+ */
+function monitorsUnnamedPort({ entry, object }: Subject): boolean {
+  return customReferencesOf(entry.type)
+    .filter(({ usesSelector }) => usesSelector)
+    .flatMap(({ path }) => objectsInSpec(object, path))
+    .some((endpoint) => getString(endpoint, 'port') === '');
+}
+
+/** The fields that refer to other objects are known only for some kinds, such as a Certificate. */
+function isUnfamiliarCustomResource({ entry }: Subject): boolean {
+  return entry.resource?.isCustom === true && customReferencesOf(entry.type).length === 0;
 }

@@ -1,24 +1,61 @@
-// Finds problems with the files and the command that `frontdesk try` was given, as opposed to the
-// resulting objects: an object that is defined twice or is too large, manifests in subdirectories
-// that were not read, and a command that created nothing. The `snapshot` has an `Entry` for each
-// object that the cluster has had.
-import { readFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+// The rules about the files and the command that `try` was given, as opposed to the resulting
+// objects.
 import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
 import {
   parseApiVersion,
   type KubeObject,
 } from '../../../../apiserver/apimachinery/kube-object.js';
-import {
-  readManifests,
-  type SourceManifest,
-} from '../../../../apiserver/apimachinery/manifest-reader.js';
+import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
 import { isTooLargeForClientSideApply } from '../../../../cluster/client/apply-object.js';
-import { findManifestFiles } from '../../../../cluster/server/initial-objects/glob.js';
-import { expandFilename } from '../../input/sources.js';
 import { workloadKinds } from '../../snapshot/pods.js';
 import { isVisibleIn, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { RuleProblem } from '../rule.js';
+import type { Moments } from '../moments.js';
+import type { Problem, Rule } from '../rule.js';
+
+export const duplicateObjectRule: Rule = {
+  name: 'duplicate-object',
+  severity: 'warning',
+  summary: 'An object is defined twice, with different content.',
+  example: 'Two files define one object differently.',
+  fix: 'Rename or remove one.',
+  checks: { manifests: checkDuplicates },
+};
+
+export const tooLargeForApplyRule: Rule = {
+  name: 'too-large-for-apply',
+  severity: 'warning',
+  summary: 'An object is too large for client-side apply.',
+  example: 'A CRD exceeds the 256 KiB of `kubectl apply`.',
+  fix: 'Use `kubectl apply --server-side`.',
+  checks: { manifests: checkSizes },
+};
+
+export const skippedDirectoryRule: Rule = {
+  name: 'skipped-directory',
+  severity: 'warning',
+  summary: 'The manifests in a subdirectory were not read.',
+  example: '`apps/` has manifests. It is an error if all workloads are there.',
+  fix: 'Add `-R`.',
+  checks: { manifests: checkSubdirectories },
+};
+
+export const nothingCreatedRule: Rule = {
+  name: 'nothing-created',
+  severity: 'error',
+  summary: 'The command has installed nothing.',
+  example: 'The command is `helm template`. It is a warning if the command only reads.',
+  fix: 'Install, or pipe the output to `-f -`.',
+  checks: { command: checkCommandsWork },
+};
+
+/** installers/gitops/ reports it. */
+export const missingPathRule: Rule = {
+  name: 'missing-path',
+  severity: 'warning',
+  summary: 'The path of a Flux or Argo CD object is not in the repository.',
+  example: 'A Flux or Argo CD object has the path `apps/prdo`.',
+  fix: 'Correct the path.',
+};
 
 /** Returns the object that a manifest has created, unless its name was generated. */
 function findCreated(manifest: KubeObject, snapshot: Snapshot, defaultNamespace: string) {
@@ -31,85 +68,70 @@ function findCreated(manifest: KubeObject, snapshot: Snapshot, defaultNamespace:
   return sameName.find(({ object }) => isVisibleIn(metadata.namespace || defaultNamespace, object));
 }
 
-/** Reports duplicate and oversized objects among the manifests that the server has accepted. */
-export function* checkManifests(
-  manifests: readonly SourceManifest[],
-  snapshot: Snapshot,
-  defaultNamespace = 'default',
-): Iterable<RuleProblem> {
+function* checkDuplicates({
+  accepted,
+  snapshot,
+  defaultNamespace,
+}: Moments['manifests']): Iterable<Problem> {
   const manifestByEntry = new Map<Entry, SourceManifest>();
-  for (const manifest of manifests) {
+  for (const manifest of accepted) {
     const entry = findCreated(manifest.object, snapshot, defaultNamespace);
     if (entry === undefined) continue;
-    const object = nameOf(entry);
     const earlier = manifestByEntry.get(entry);
     manifestByEntry.set(entry, manifest);
-    if (earlier !== undefined && !equalJson(earlier.object, manifest.object)) {
-      const message = `it is defined twice: ${manifest.source} replaces ${earlier.source}`;
-      yield { rule: 'duplicate-object', object, message };
-    }
-    if (isTooLargeForClientSideApply(manifest.object)) {
-      const message =
-        'it is too large for `kubectl apply`, whose last-applied-configuration annotation is ' +
-        'limited to 256 KiB; install it with `kubectl apply --server-side`';
-      yield { rule: 'too-large-for-apply', object, message };
-    }
+    if (earlier === undefined || equalJson(earlier.object, manifest.object)) continue;
+    const message = `it is defined twice: ${manifest.source} replaces ${earlier.source}`;
+    yield { object: nameOf(entry), message };
   }
 }
 
-/** Reads the manifests that only -R (--recursive) would include. `filename` is the value of -f. */
-async function readSkippedManifests(filename: string) {
-  const paths = await expandFilename(filename);
-  const topFiles = await findManifestFiles(paths, { recursive: false });
-  const alreadyRead = new Set(topFiles.map((file) => resolve(file)));
-  // A directory that cannot be read is no reason to fail, because the user did not ask for it.
-  const allFiles = await findManifestFiles(paths, { recursive: true }).catch(() => []);
-  const skipped: { directory: string; kind: string }[] = [];
-  for (const file of allFiles.filter((it) => !alreadyRead.has(resolve(it)))) {
-    const manifests = await readFile(file)
-      .then((bytes) => readManifests(bytes, file))
-      .catch(() => []);
-    for (const { object } of manifests)
-      skipped.push({ directory: dirname(file), kind: object.kind });
+function* checkSizes({
+  accepted,
+  snapshot,
+  defaultNamespace,
+}: Moments['manifests']): Iterable<Problem> {
+  for (const { object } of accepted) {
+    const entry = findCreated(object, snapshot, defaultNamespace);
+    if (entry === undefined || !isTooLargeForClientSideApply(object)) continue;
+    const message =
+      'it is too large for `kubectl apply`, whose last-applied-configuration annotation is ' +
+      'limited to 256 KiB; install it with `kubectl apply --server-side`';
+    yield { object: nameOf(entry), message };
   }
-  return skipped;
 }
 
-/** Reports the manifests in subdirectories. It is an error if all workloads are among them. */
-export async function checkSubdirectories(
-  filename: string,
-  snapshot: Snapshot,
-): Promise<RuleProblem[]> {
-  const skipped = await readSkippedManifests(filename);
-  if (skipped.length === 0) return [];
+function* checkSubdirectories({ skipped, snapshot }: Moments['manifests']): Iterable<Problem> {
+  if (skipped.length === 0) return;
   const skipsWorkloads = skipped.some(({ kind }) => workloadKinds.includes(kind));
   const hasWorkloads = snapshot.entries.some(
     ({ isUserCreated, type }) => isUserCreated && workloadKinds.includes(type),
   );
-  const severity = skipsWorkloads && !hasWorkloads ? 'error' : 'warning';
   const directories = [...new Set(skipped.map(({ directory }) => directory))].join(', ');
-  const message = `the manifests in ${directories} were not read; add -R to include subdirectories`;
-  return [{ rule: 'skipped-directory', severity, message }];
+  yield {
+    severity: skipsWorkloads && !hasWorkloads ? 'error' : 'warning',
+    message: `the manifests in ${directories} were not read; add -R to include subdirectories`,
+  };
 }
 
-/**
- * Reports that the user's command created nothing. That is a warning if it sent requests, because
- * it may be meant only to read, and an error if it never used the cluster.
- */
-export function nothingCreatedProblem(
-  args: readonly string[],
-  hasSentRequests: boolean,
-): RuleProblem {
+function* checkCommandsWork(command: Moments['command']): Iterable<Problem> {
+  const { args, startMs, isUpgrade, hasManifests, snapshot } = command;
+  const hasSentRequests = snapshot.requests.some(({ startedAtMs }) => startedAtMs > startMs);
+  const hasCreated = snapshot.entries.some((it) => it.isUserCreated && it.createdAtMs > startMs);
+  // A command that accompanies the manifests of -f need not create objects. It may only read them.
+  const hasInstalled = hasCreated || hasManifests;
+  // An upgrade may find all of its objects in place, so any request counts as work.
+  if (isUpgrade ? hasSentRequests : hasInstalled) return;
+  if (hasSentRequests) {
+    // The command may be meant only to read.
+    yield {
+      severity: 'warning',
+      message: 'the command created no objects, so no workload was checked',
+    };
+    return;
+  }
   const mayPrintManifests = /\b(template|kustomize)\b/.test(args.join(' '));
-  const advice =
-    !hasSentRequests && mayPrintManifests
-      ? '; if it prints manifests, pipe them to `frontdesk try -f -`'
-      : '';
-  const outcome = hasSentRequests ? 'created no objects' : 'did not use the cluster';
-  const severity = hasSentRequests ? 'warning' : 'error';
-  return {
-    rule: 'nothing-created',
-    severity,
-    message: `the command ${outcome}, so no workload was checked${advice}`,
-  };
+  const advice = mayPrintManifests
+    ? '; if it prints manifests, pipe them to `frontdesk try -f -`'
+    : '';
+  yield { message: `the command did not use the cluster, so no workload was checked${advice}` };
 }

@@ -1,6 +1,4 @@
-// The rule `missing-scale-target` of `frontdesk try`: a HorizontalPodAutoscaler names a workload or
-// a container that does not exist. The `subject` is the object that is being checked, and its
-// `find` looks up the other objects of the installation.
+// A HorizontalPodAutoscaler names a workload or a container that does not exist.
 // https://kubernetes.io/docs/concepts/workloads/autoscaling/horizontal-pod-autoscale/
 import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { apiVersionOf, parseApiVersion } from '../../../../apiserver/apimachinery/kube-object.js';
@@ -8,8 +6,17 @@ import type { Objects } from '../../../../apiserver/kinds/objects.js';
 import { hasPodTemplate } from '../../snapshot/pods.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
-import type { RuleProblem } from '../rule.js';
+import type { Problem, Rule } from '../rule.js';
 import { suggest } from '../shared/suggest.js';
+
+export const missingScaleTargetRule: Rule = {
+  name: 'missing-scale-target',
+  severity: 'warning',
+  summary: 'The target of an autoscaler does not exist.',
+  example: 'An autoscaler names a Deployment, and the workload is a StatefulSet.',
+  fix: 'Correct `scaleTargetRef`.',
+  checks: { object: checkScaleTarget },
+};
 
 type Autoscaler = Objects['HorizontalPodAutoscaler'];
 
@@ -43,7 +50,7 @@ export function findScaleTarget(subject: Subject): AnyObject | undefined {
   return subject.find(targetTypeOf(autoscaler), subject.namespace, name);
 }
 
-export function* checkScaleTarget(subject: Subject): Iterable<RuleProblem> {
+function* checkScaleTarget(subject: Subject): Iterable<Problem> {
   const autoscaler = subject.as('HorizontalPodAutoscaler');
   if (autoscaler === undefined) return;
   const workload = findScaleTarget(subject);
@@ -55,7 +62,6 @@ export function* checkScaleTarget(subject: Subject): Iterable<RuleProblem> {
   const isBuiltIn = hasBuiltInTarget(autoscaler);
   const label = `${kind} "${name}"${isBuiltIn ? '' : ` with apiVersion "${apiVersion}"`}`;
   yield {
-    rule: 'missing-scale-target',
     target: { kind, namespace: subject.namespace, name },
     message: `no scalable ${label} (scaleTargetRef)${suggestTarget(subject, autoscaler)}`,
   };
@@ -74,10 +80,7 @@ function suggestTarget(subject: Subject, autoscaler: Autoscaler): string {
 const containersIn = (workload: AnyObject | undefined, list: 'containers' | 'initContainers') =>
   getObjects(workload, 'spec', 'template', 'spec', list);
 
-function* checkMetricContainers(
-  autoscaler: Autoscaler,
-  workload: AnyObject,
-): Iterable<RuleProblem> {
+function* checkMetricContainers(autoscaler: Autoscaler, workload: AnyObject): Iterable<Problem> {
   // The containers of a custom resource without a Pod template are unknown.
   if (!hasPodTemplate(workload)) return;
   const names = [
@@ -91,7 +94,7 @@ function* checkMetricContainers(
     const listIntro = 'it has';
     const suggestion = suggest(name, names, listIntro);
     const message = `${label} has no container "${name}" (metrics)${suggestion}`;
-    yield { rule: 'missing-scale-target', message };
+    yield { message };
   }
 }
 

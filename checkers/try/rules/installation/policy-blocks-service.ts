@@ -1,7 +1,5 @@
-// The rule `policy-blocks-service` of `frontdesk try`: no NetworkPolicy allows the port to which a
-// Service sends traffic. A typical mistake is a policy that allows the Service's port 80, while the
-// Pods listen on the `targetPort` 8080. The `subject` is the Service under test, together with a
-// way to list the other objects, and its "backends" are the workloads that it selects.
+// No NetworkPolicy allows the port to which a Service sends traffic. A typical mistake is a policy
+// that allows the Service's port 80, while the Pods listen on the `targetPort` 8080.
 // https://kubernetes.io/docs/concepts/services-networking/network-policies/
 import {
   getObject,
@@ -13,7 +11,7 @@ import type { Pod } from '../../../../apiserver/kinds/objects.js';
 import type { CoreV1, NetworkingV1 } from '../../../../schemas/built-in-types.js';
 import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
-import type { RuleProblem } from '../rule.js';
+import type { Problem, Rule } from '../rule.js';
 import {
   backendsOf,
   findDeclaredPort,
@@ -23,6 +21,46 @@ import {
   type Port,
 } from '../shared/ports.js';
 import { isPortUsed } from '../shared/signs-of-use.js';
+
+interface Facts {
+  readonly subject: Subject;
+  /** Whether the project gives a sign that the Service's port is meant to get traffic. */
+  readonly isUsed: boolean;
+}
+
+export const policyBlocksServiceRule: Rule<Facts> = {
+  name: 'policy-blocks-service',
+  severity: 'warning',
+  summary: 'No NetworkPolicy allows the port to which a Service sends traffic.',
+  example:
+    'A NetworkPolicy allows 80, and the Service sends that port to 8080. Each port is checked.',
+  fix: "Allow the Pod's port.",
+  checks: { object: checkNetworkPolicies },
+  assumptions: [
+    {
+      name: 'port-is-not-used',
+      summary:
+        'A policy closes the port on purpose. It stays a warning if an Ingress, a monitor or an address such as `web:8080` uses the port.',
+      explain: ({ isUsed }) => !isUsed && 'it is closed on purpose',
+    },
+    {
+      name: 'other-policy-allows',
+      summary: 'A policy of your network plugin, such as a CiliumNetworkPolicy, allows the port.',
+      explain: ({ subject }) => {
+        const resources = subject.customResources(subject.namespace).map(({ object }) => object);
+        const policy = resources.find(({ kind }) => kind.endsWith('NetworkPolicy'));
+        return policy && `${labelOf(policy)}, which was not evaluated, allows it`;
+      },
+    },
+  ],
+  blindSpots: [
+    {
+      phrase: 'which clients and destinations are allowed by',
+      appliesTo: ({ entry }) => entry.type === 'NetworkPolicy',
+    },
+  ],
+  needsPhases: true,
+};
 
 type PolicyPort = NetworkingV1.NetworkPolicyPort;
 
@@ -73,7 +111,7 @@ function describePolicies(policies: readonly AnyObject[], allowed: readonly Poli
   return `${names} ${effect}`;
 }
 
-export function* checkNetworkPolicies(subject: Subject): Iterable<RuleProblem> {
+function* checkNetworkPolicies(subject: Subject): Iterable<Problem<Facts>> {
   const service = subject.as('Service');
   if (service === undefined) return;
   const backends = backendsOf(subject, service);
@@ -114,15 +152,14 @@ function* checkPortsOfPod(
   subject: Subject,
   servicePorts: readonly CoreV1.ServicePort[],
   pod: Pod,
-): Iterable<RuleProblem> {
+): Iterable<Problem<Facts>> {
   const policies = ingressPoliciesOf(subject, pod);
   const allowed = allowedPortsOf(policies);
   if (policies.length === 0 || allowed === 'all') return;
   const blocked = servicePorts.filter((port) => isBlocked(port, allowed, pod));
   const unserved = findUnservedPorts(allowed, servicePorts, pod);
   // A blocked port is a warning only if it seems to be used: a policy has tried to allow it, or the
-  // project shows another sign of use. Otherwise it may be closed on purpose, and ../assumptions.ts
-  // reduces the problem to a note.
+  // project shows another sign of use. Otherwise it may be closed on purpose.
   const allowsOnlyUnserved = allowed.length > 0 && unserved.length === allowed.length;
   const seemsUsed = (port: CoreV1.ServicePort): boolean =>
     allowsOnlyUnserved ||
@@ -142,10 +179,10 @@ function* checkPortsOfPod(
   for (const { ports, isUsed } of groups) {
     if (ports.length === 0) continue;
     yield {
-      rule: 'policy-blocks-service',
       message: `it targets ${formatPorts(ports.map(targetOf))}, but ${describePolicies(policies, allowed)}`,
       advice,
-      cause: { type: 'blocked-port', subject, isUsed },
+      subject,
+      isUsed,
     };
   }
 }

@@ -1,14 +1,35 @@
-// The rule `rule-grants-nothing` of `frontdesk try`: an RBAC rule names a resource in the wrong
-// group, such as `deployments` in the core group, or misspells it. The server accepts any name,
-// because the resource may be added later. The `subject` is the role under test, and `served` are
-// the resources that the cluster has.
+// An RBAC rule names a resource in the wrong group, such as `deployments` in the core group, or
+// misspells it. The server accepts any name, because the resource may be added later.
 // https://kubernetes.io/docs/reference/access-authn-authz/rbac/#referring-to-resources
 import { getObjects, getStrings } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { Resource } from '../../../../apiserver/kinds/resource.js';
 import type { Subject } from '../../snapshot/subject.js';
-import type { RuleProblem } from '../rule.js';
+import type { RunContext } from '../moments.js';
+import type { Problem, Rule } from '../rule.js';
 import { correctTypo } from '../shared/suggest.js';
+
+interface Facts {
+  /** Whether the RBAC rule was right in an old release of Kubernetes. */
+  readonly isLeftover: boolean;
+}
+
+export const ruleGrantsNothingRule: Rule<Facts> = {
+  name: 'rule-grants-nothing',
+  severity: 'warning',
+  summary: 'An RBAC rule names a resource that its API group lacks.',
+  example: 'A role has `deployments` in the group `""`.',
+  fix: 'Use the group `apps`.',
+  checks: { object: checkRoleRules },
+  assumptions: [
+    {
+      name: 'deprecated-but-harmless',
+      summary: 'Nothing depends on a permission in the former group `extensions`.',
+      explain: ({ isLeftover }) => isLeftover && 'nothing depends on it',
+    },
+  ],
+  needsPhases: true,
+};
 
 /** The resources that the group `extensions` served until Kubernetes 1.16 or 1.22. */
 const formerExtensions = [
@@ -63,10 +84,10 @@ function findIntended(name: string, groups: readonly string[], served: readonly 
     );
 }
 
-export function* checkRoleRules(
+function* checkRoleRules(
   subject: Subject,
-  served: readonly Resource[],
-): Iterable<RuleProblem> {
+  { resources: served }: RunContext,
+): Iterable<Problem<Facts>> {
   if (subject.entry.type !== 'Role' && subject.entry.type !== 'ClusterRole') return;
   for (const rule of getObjects(subject.object, 'rules')) {
     const groups = getStrings(rule, 'apiGroups');
@@ -81,7 +102,7 @@ function* checkResource(
   name: string,
   groups: readonly string[],
   served: readonly Resource[],
-): Iterable<RuleProblem> {
+): Iterable<Problem<Facts>> {
   const isServed = served.some(({ group, plural }) => groups.includes(group) && plural === name);
   if (isServed) return;
   const intended = findIntended(name, groups, served);
@@ -91,13 +112,11 @@ function* checkResource(
   // A chart that supports several releases lists a resource in its old and in its new group.
   if (intended.some((resource) => isGranted(resource, subject))) return;
   const quotedGroups = groups.map((group) => `"${group}"`).join(' or ');
-  // An RBAC rule that was right in an old release is only a leftover. ../assumptions.ts reduces the
-  // problem to a note if `isDeprecation` is true. Otherwise the `cause` below has no effect.
-  const isDeprecation = groups.includes('extensions') && formerExtensions.includes(name);
+
+  const isLeftover = groups.includes('extensions') && formerExtensions.includes(name);
   yield {
-    rule: 'rule-grants-nothing',
     message: `the group ${quotedGroups} has no resource ${name}, and no other rule grants it`,
     advice: `; did you mean ${suggestion.plural} in the group "${suggestion.group}"?`,
-    cause: { type: 'possible-deprecation', isDeprecation },
+    isLeftover,
   };
 }

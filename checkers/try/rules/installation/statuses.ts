@@ -1,46 +1,110 @@
-// The rules of `frontdesk try` that read a status: a workload that is not ready, as in `0/1 ready;
-// Unschedulable: …`, one that failed before it was deleted, and a CRD that is never established.
-// The `snapshot` has an entry for each object that the cluster has had, even if it is gone.
+// The rules that read a status: a workload that is not ready, as in `0/1 ready; Unschedulable: …`,
+// one that failed before it was deleted, and a CRD that is never established.
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { namesConflictOf } from '../../../../cluster/server/initial-objects/apply-order.js';
+import { describeObject } from '../../../report.js';
 import {
   conditionsOf,
   describeReadiness,
   hasCondition,
   hasFailed,
   Workloads,
+  type ClusterState,
 } from '../../snapshot/readiness.js';
-import { nameOf, type Snapshot } from '../../snapshot/snapshot.js';
+import { nameOf, type Entry } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Readiness } from '../../types.js';
-import type { RuleProblem } from '../rule.js';
+import type { Moments } from '../moments.js';
+import type { AssumptionContext, Problem, Rule } from '../rule.js';
+import { unrenderedSourceProvides } from '../shared/absence-assumptions.js';
 
-/**
- * Reports each of the user's workloads that still exists and is not ready, or that had failed before
- * it was deleted. `readinessOfExisting` has the workloads that still exist, by UID.
- */
-export function* checkWorkloads(
-  snapshot: Snapshot,
-  readinessOfExisting: ReadonlyMap<string, Readiness>,
-): Iterable<RuleProblem> {
-  const workloads = new Workloads(snapshot);
-  for (const entry of snapshot.entries.filter(({ isUserCreated }) => isUserCreated)) {
-    const { uid } = entry.object.metadata;
-    const readiness = readinessOfExisting.get(uid) ?? workloads.readinessOf(uid);
-    if (readiness === undefined || readiness.ready) continue;
-    const object = nameOf(entry);
-    const message = describeReadiness(readiness);
-    const stillExists = readinessOfExisting.has(uid);
-    if (stillExists) yield { rule: 'workload-not-ready', severity: 'error', object, message };
-    else if (hasFailed(entry)) yield { rule: 'deleted-workload-failed', object, message };
-  }
-}
+export const workloadNotReadyRule: Rule = {
+  name: 'workload-not-ready',
+  severity: 'error',
+  summary: 'A workload does not become ready.',
+  example: 'A Pod requests 100 CPUs, or a Job fails.',
+  fix: 'Follow the reason in the message.',
+  checks: { workloads: checkReadiness },
+  assumptions: [{ ...unrenderedSourceProvides, explain: explainByUnrenderedSources }],
+  blindSpots: [
+    { phrase: 'the admission and scheduling of the future Pods of', appliesTo: hasNoPodsYet },
+    {
+      phrase: 'taints and Pod affinity for the future Pods of',
+      appliesTo: ({ entry }) => entry.type === 'CronJob',
+    },
+  ],
+  isSymptom: true,
+  isOnePerObject: true,
+};
+
+export const deletedWorkloadFailedRule: Rule = {
+  name: 'deleted-workload-failed',
+  severity: 'warning',
+  summary: 'A workload failed before it was deleted.',
+  example: 'A Job failed, and the command then deleted it.',
+  fix: 'Fix the Job.',
+  checks: { workloads: checkDeletedWorkloads },
+  isSymptom: true,
+};
+
+export const crdNotEstablishedRule: Rule = {
+  name: 'crd-not-established',
+  severity: 'error',
+  summary: "The names of a CRD conflict with another one's.",
+  example: 'Two CRDs of one group have the same kind.',
+  fix: 'Rename one.',
+  checks: { object: checkCrd },
+};
 
 /** The server establishes a CRD at once, unless its names conflict with those of another one. */
-export function* checkCrd({ entry, object }: Subject): Iterable<RuleProblem> {
+function* checkCrd({ entry, object }: Subject): Iterable<Problem> {
   if (entry.type !== 'CustomResourceDefinition' || entry.isGone) return;
   if (hasCondition(object, 'Established') || namesConflictOf(object) === undefined) return;
   const namesAccepted = conditionsOf(object).find(({ type }) => type === 'NamesAccepted');
   const message = `the CRD is never established, because its names conflict with another's: ${getString(namesAccepted, 'message')}`;
-  yield { rule: 'crd-not-established', severity: 'error', message };
+  yield { message };
+}
+
+function* checkReadiness({ snapshot, readiness, stuck }: Moments['workloads']): Iterable<Problem> {
+  for (const entry of snapshot.entries.filter(({ isUserCreated }) => isUserCreated)) {
+    const state = readiness.get(entry.object.metadata.uid);
+    if (state?.ready === false && !stuck.includes(entry)) yield describeUnready(entry, state);
+  }
+}
+
+function* checkDeletedWorkloads({ snapshot, readiness }: ClusterState): Iterable<Problem> {
+  const workloads = new Workloads(snapshot);
+  for (const entry of snapshot.entries.filter(({ isUserCreated }) => isUserCreated)) {
+    const { uid } = entry.object.metadata;
+    const stillExists = readiness.has(uid);
+    if (stillExists || !hasFailed(entry)) continue;
+    const state = workloads.readinessOf(uid);
+    if (state?.ready === false) yield describeUnready(entry, state);
+  }
+}
+
+function describeUnready(workload: Entry, state: Readiness): Problem {
+  const evidence = state.reasons.join('; ');
+  return { object: nameOf(workload), message: describeReadiness(state), evidence };
+}
+
+/**
+ * A workload that is not ready names no missing object, so the problems that block its Pods are
+ * judged in its place. If there are none, it has another cause, and stays a finding.
+ */
+function explainByUnrenderedSources({ object }: Problem, context: AssumptionContext) {
+  const reasons = context.problems
+    .filter((it) => it.rule.blocksPods && describeObject(it.object) === describeObject(object))
+    .map((it) => unrenderedSourceProvides.explain(it, context));
+  return reasons.every(Boolean) && reasons[0];
+}
+
+/**
+ * Whether a workload has created no Pod. A CronJob is left out, because a dry run checks its Pod.
+ */
+function hasNoPodsYet(subject: Subject): boolean {
+  // For a workload, `pod` is built from its template, and has the workload's UID.
+  const { entry, pod } = subject;
+  if (pod === undefined || entry.type === 'Pod' || entry.type === 'CronJob') return false;
+  return !subject.hasPods(pod.metadata.uid);
 }

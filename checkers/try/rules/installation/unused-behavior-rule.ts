@@ -1,21 +1,30 @@
-// The rule `unused-behavior-rule` of `frontdesk try`. No container really runs in its cluster, so
-// the user can describe in --pod-behavior-file how some behave, for example that those with a
-// certain image crash. If one of those behavior rules applies to no container, the run has not
-// simulated what the user asked for. The `snapshot` holds every object that the cluster has had.
+// With --pod-behavior-file, the user describes how some containers behave, for example that those
+// with a certain image crash. If one of those behavior rules applies to no container, the run has
+// not simulated what the user asked for.
 import { validateDns1123Label } from '../../../../apiserver/apimachinery/validation/names.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import type { Rule } from '../../../../simulation/behaviors/parse.js';
+import type { Rule as BehaviorRule } from '../../../../simulation/behaviors/parse.js';
 import { matchesRule } from '../../../../simulation/behaviors/plan.js';
 import { allContainersOf, podOf } from '../../snapshot/pods.js';
 import type { Snapshot } from '../../snapshot/snapshot.js';
-import type { RuleProblem } from '../rule.js';
+import type { RunContext } from '../moments.js';
+import type { Problem, Rule } from '../rule.js';
 import { formatLabels } from '../shared/labels.js';
 import { suggest } from '../shared/suggest.js';
 
-export function* checkBehaviorRules(
-  rules: readonly Rule[],
+export const unusedBehaviorRule: Rule = {
+  name: 'unused-behavior-rule',
+  severity: 'warning',
+  summary: 'A rule of --pod-behavior-file applies to no container.',
+  example: 'A rule of `--pod-behavior-file` has `image: ngnix`.',
+  fix: 'Correct the rule.',
+  checks: { end: checkBehaviorRules },
+};
+
+function* checkBehaviorRules(
   snapshot: Snapshot,
-): Iterable<RuleProblem> {
+  { behaviors: { rules } }: RunContext,
+): Iterable<Problem> {
   // A CronJob may not have started a Pod yet, so `podOf` gives its template.
   const entries = [...snapshot.list('Pod'), ...snapshot.list('CronJob')];
   const pods = entries.flatMap((entry) => podOf(entry) ?? []);
@@ -23,12 +32,12 @@ export function* checkBehaviorRules(
     const reason = explainUnusedRule(rule, pods);
     if (reason === undefined) continue;
     const message = `behavior rule ${index + 1}${formatConditions(rule)} ${reason}`;
-    yield { rule: 'unused-behavior-rule', message };
+    yield { message };
   }
 }
 
 /** Returns a text such as ` (image "nginx")`, which is empty for a rule that matches every Pod. */
-function formatConditions({ namespace, labels, image, command }: Rule): string {
+function formatConditions({ namespace, labels, image, command }: BehaviorRule): string {
   const conditions = Object.entries({ namespace, labels: formatLabels(labels), image, command })
     .flatMap(([field, value]) => (value ? [`${field} "${value}"`] : []))
     .join(', ');
@@ -36,7 +45,7 @@ function formatConditions({ namespace, labels, image, command }: Rule): string {
 }
 
 /** Returns undefined if the rule matches a Pod, and each container that it names exists. */
-function explainUnusedRule(rule: Rule, pods: readonly Pod[]): string | undefined {
+function explainUnusedRule(rule: BehaviorRule, pods: readonly Pod[]): string | undefined {
   const matchedNames = pods
     .flatMap((pod) => allContainersOf(pod).filter((it) => matchesRule(rule, pod, it)))
     .map(({ name }) => name);
@@ -49,7 +58,7 @@ function explainUnusedRule(rule: Rule, pods: readonly Pod[]): string | undefined
 }
 
 /** Returns a message suffix with the likely mistake in the rule's namespace or image. */
-function explainNoMatch({ namespace, image }: Rule, pods: readonly Pod[]): string {
+function explainNoMatch({ namespace, image }: BehaviorRule, pods: readonly Pod[]): string {
   // The namespace may have wildcards, so each is replaced with a valid character for this test.
   if (namespace !== undefined && validateDns1123Label(namespace.replaceAll('*', 'a')).length > 0)
     return `, because "${namespace}" is not a valid namespace name`;

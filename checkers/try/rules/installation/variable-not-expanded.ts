@@ -1,14 +1,39 @@
-// The rule `variable-not-expanded` of `frontdesk try`. A kubelet replaces `$(NAME)` only with a
-// variable that is defined earlier, and otherwise leaves it as typed. For example,
-// `URL=http://$(HOST)` must come after `HOST`. The `subject` is the workload under test, with a way
-// to look up other objects.
+// A kubelet replaces `$(NAME)` only with a variable that is defined earlier, and otherwise leaves
+// it as typed. For example, `URL=http://$(HOST)` must come after `HOST`. installers/gitops/ also
+// reports an undefined variable of Flux.
 // https://kubernetes.io/docs/tasks/inject-data-application/define-interdependent-environment-variables/
 import type { Container } from '../../../../simulation/behaviors/container-plan.js';
 import { allContainersOf } from '../../snapshot/pods.js';
 import type { Subject } from '../../snapshot/subject.js';
-import type { RuleProblem } from '../rule.js';
+import type { Problem, Rule } from '../rule.js';
 import { dataKeysOf } from '../shared/config-uses.js';
 import { correctTypo } from '../shared/suggest.js';
+
+interface Facts {
+  /** Whether nothing suggests a mistake, or a missing source of `envFrom` may define the variable. */
+  readonly mayBeProvided?: boolean;
+}
+
+export const variableNotExpandedRule: Rule<Facts> = {
+  name: 'variable-not-expanded',
+  severity: 'warning',
+  summary: 'A reference to a variable is not replaced with its value.',
+  example:
+    "`$(NODE)` is used above the definition of `NODE`, or is misspelled. Flux's `${TAG}` is undefined.",
+  fix: 'Define it first.',
+  checks: { object: checkVariables },
+  assumptions: [
+    {
+      name: 'variable-is-provided',
+      summary:
+        'A webhook or a missing `envFrom` source defines the variable, or the program expands it.',
+      explain: ({ mayBeProvided }) =>
+        mayBeProvided &&
+        'a webhook or a missing envFrom source defines it, or the program expands it',
+    },
+  ],
+  needsPhases: true,
+};
 
 /** A `$(NAME)` in a container's spec. */
 interface VariableUse {
@@ -85,11 +110,11 @@ function adviseOn(name: string, isDefinedLater: boolean, similarName: string | u
   return similarName === undefined ? '' : `; did you mean $(${similarName})?`;
 }
 
-export function* checkVariables(subject: Subject): Iterable<RuleProblem> {
+function* checkVariables(subject: Subject): Iterable<Problem<Facts>> {
   for (const container of allContainersOf(subject.pod)) yield* checkContainer(subject, container);
 }
 
-function* checkContainer(subject: Subject, container: Container): Iterable<RuleProblem> {
+function* checkContainer(subject: Subject, container: Container): Iterable<Problem<Facts>> {
   const { importedNames, hasUnknownSource } = readEnvFrom(subject, container);
   for (const use of variableUsesOf(container)) {
     const { name, place, earlierNames } = use;
@@ -99,14 +124,12 @@ function* checkContainer(subject: Subject, container: Container): Iterable<RuleP
     const isDefinedLater = (container.env ?? []).some((variable) => variable.name === name);
     const similarName = correctTypo(name, definedNames);
     if (!isDefinedLater && mayBeShellCommand(use, similarName)) continue;
-    // Without a sign of a mistake, ../assumptions.ts reduces the problem to a note, because a
-    // webhook may define the variable.
+
     const isMistake = isDefinedLater || similarName !== undefined;
     yield {
-      rule: 'variable-not-expanded',
       message: `$(${name}) stays as typed in ${place} of container ${container.name}`,
       advice: adviseOn(name, isDefinedLater, similarName),
-      cause: { type: 'unset-variable', isMistake, hasUnknownSource },
+      mayBeProvided: !isMistake || hasUnknownSource,
     };
   }
 }

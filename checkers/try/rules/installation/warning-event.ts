@@ -1,7 +1,5 @@
-// The rule `warning-event` of `frontdesk try`: a controller has reported a problem in a Warning
-// Event, and it still applies. For example, `ProvisioningFailed` counts only while its claim is not
-// bound. The `snapshot` has an `Entry` for each object that the cluster has had, including the
-// Events.
+// A controller has reported a problem in a Warning Event, and it still applies. For example,
+// `ProvisioningFailed` counts only while its claim is not bound.
 import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { append } from '../../../append.js';
 import { conditionsOf } from '../../snapshot/readiness.js';
@@ -13,8 +11,31 @@ import {
   type Snapshot,
 } from '../../snapshot/snapshot.js';
 import { Subject } from '../../snapshot/subject.js';
-import type { RuleProblem } from '../rule.js';
-import { findScaleTarget } from './missing-scale-target.js';
+import type { Problem, Rule } from '../rule.js';
+import { findScaleTarget, measuresWithoutRequests } from './missing-scale-target.js';
+
+interface Facts {
+  /** Whether the Event is about an autoscaler's metric, which another cluster may serve. */
+  readonly mayHaveMetrics: boolean;
+}
+
+export const warningEventRule: Rule<Facts> = {
+  name: 'warning-event',
+  severity: 'warning',
+  summary: 'A controller has reported a problem that still applies.',
+  example: 'An autoscaler measures utilization, and its Pods have no requests.',
+  fix: "Follow the Event's message.",
+  checks: { installed: checkEvents },
+  assumptions: [
+    {
+      name: 'metrics-available',
+      summary: "Your cluster serves the autoscaler's metrics, and can scale its target.",
+      explain: ({ mayHaveMetrics }) =>
+        mayHaveMetrics && 'your cluster can measure and scale the target',
+    },
+  ],
+  isSymptom: true,
+};
 
 const hasFalseCondition = (object: AnyObject, event: AnyObject): boolean =>
   conditionsOf(object).some(
@@ -92,7 +113,7 @@ function reportedObjectOf(entry: Entry, snapshot: Snapshot): Entry | undefined {
   return snapshot.rootOf(entry) ?? (entry.type === 'PersistentVolumeClaim' ? entry : undefined);
 }
 
-export function* checkEvents(snapshot: Snapshot): Iterable<RuleProblem> {
+function* checkEvents(snapshot: Snapshot): Iterable<Problem<Facts>> {
   const eventsByUid = new Map<string, AnyObject[]>();
   for (const { object } of snapshot.list('Event'))
     append(eventsByUid, getString(object, 'involvedObject', 'uid'), object);
@@ -108,13 +129,12 @@ export function* checkEvents(snapshot: Snapshot): Iterable<RuleProblem> {
       const reason = getString(event, 'reason');
       const isAboutMetrics =
         entry.type === 'HorizontalPodAutoscaler' && reason.startsWith('FailedGet');
+      const isUnmeasurable = reason.endsWith('ResourceMetric') && measuresWithoutRequests(subject);
       yield {
-        rule: 'warning-event',
         object: nameOf(reported),
         message: `${prefix}${reason}: ${getString(event, 'message')}`,
-        // The user's real cluster may have the metric. Given this `cause`, ../assumptions.ts can
-        // reduce the problem to a note.
-        cause: isAboutMetrics ? { type: 'no-metrics', subject, event } : undefined,
+        evidence: getString(event, 'message'),
+        mayHaveMetrics: isAboutMetrics && !isUnmeasurable,
       };
     }
   }

@@ -1,12 +1,8 @@
-// Finds requests that a real cluster would reject because a webhook's Pods are not running yet. For
+// Requests that a real cluster would reject because a webhook's Pods are not running yet. For
 // example, a chart installs a webhook and, right after it, an object that the webhook must admit.
-// `frontdesk try` runs no containers and cannot call such a webhook, so it decides from the order
-// of the recorded requests: between the two, the installer must have waited for the Pods, as
-// `kubectl rollout status` does. Elapsed time does not count, because a sleep guarantees nothing.
-// Two smaller rules report a webhook that must admit its own Pods, and a webhook with a URL.
-//
-// The `subject` is the webhook configuration under test. The `snapshot` holds the user's requests,
-// and an `Entry` for each object that the cluster has had.
+// `try` cannot call such a webhook, so it decides from the order of the recorded requests: between
+// the two, the installer must have waited for the Pods, as `kubectl rollout status` does. Elapsed
+// time does not count, because a sleep guarantees nothing.
 // https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#failure-policy
 import {
   isAdmissionConfigResource,
@@ -29,7 +25,65 @@ import { objectsInSpec } from '../../../known-projects.js';
 import type { RecordedRequest } from '../../../recorder.js';
 import { isRead, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
-import type { RuleProblem } from '../rule.js';
+import type { RunContext } from '../moments.js';
+import type { Problem, Rule, RuleAssumption } from '../rule.js';
+
+interface Facts {
+  readonly hasMatchConditions: boolean;
+  /** An earlier action of the installer that may have waited for the webhook to be ready. */
+  readonly possibleWait?: string | undefined;
+}
+
+const webhookDoesNotMatch: RuleAssumption<Facts> = {
+  name: 'webhook-does-not-match',
+  summary: "The webhook's `matchConditions` exclude the request.",
+  explain: ({ hasMatchConditions }) =>
+    hasMatchConditions && 'its matchConditions exclude the request',
+};
+
+export const webhookBlocksOwnPodsRule: Rule<Facts> = {
+  name: 'webhook-blocks-own-pods',
+  severity: 'warning',
+  summary: 'A webhook must admit its own Pods.',
+  example: 'A webhook for all Pods has `failurePolicy: Fail`.',
+  fix: 'Exclude its own Pods with a selector.',
+  checks: { object: checkOwnPods },
+  assumptions: [webhookDoesNotMatch],
+};
+
+export const webhookNotReadyRule: Rule<Facts> = {
+  name: 'webhook-not-ready',
+  severity: 'warning',
+  summary: 'An object is created before the webhook that must admit it is ready.',
+  example: 'A chart has both a webhook and an object that it must admit.',
+  fix: 'Create the object in a later step, after `kubectl rollout status`. `sleep` does not count.',
+  checks: { object: checkEarlyObjects },
+  assumptions: [
+    webhookDoesNotMatch,
+    {
+      name: 'installer-waits',
+      summary:
+        "Before it created the object, the installer ran a hook's Job or `kubectl get pods`, and that waited for the webhook's Pods.",
+      explain: ({ possibleWait }) => possibleWait && `${possibleWait} waits for the webhook`,
+    },
+  ],
+};
+
+export const webhookNotCalledRule: Rule = {
+  name: 'webhook-not-called',
+  severity: 'warning',
+  summary: 'A webhook was not called. It is always a note.',
+  example: 'A webhook has a URL.',
+  fix: 'To have it called, use `-f` or a command.',
+  checks: { object: checkWebhookUrls },
+  assumptions: [
+    {
+      name: 'webhook-admits',
+      summary: 'A webhook that was not called admits every request unchanged.',
+      explain: () => 'it admits every request unchanged',
+    },
+  ],
+};
 
 /** Whether the webhook is called when the object is created. */
 function intercepts(subject: Subject, webhook: JsonObject, { resource, object }: Entry): boolean {
@@ -126,40 +180,44 @@ function findEarlyObjects(subject: Subject, webhook: JsonObject, readyAtMs: numb
   });
 }
 
-/** @param settledTimesMs The times at which `try` itself had waited for the cluster to settle. */
-export function* checkWebhooks(
-  subject: Subject,
-  settledTimesMs: readonly number[],
-): Iterable<RuleProblem> {
-  const { entry: configuration, snapshot } = subject;
-  if (!isWebhookConfiguration(configuration)) return;
+/** Returns the subject's webhooks that have Pods, and that fail a request if none is ready. */
+function* listRequiredWebhooks(subject: Subject) {
+  if (!isWebhookConfiguration(subject.entry)) return;
   for (const webhook of getObjects(subject.object, 'webhooks')) {
     const pods = podsOfWebhook(subject, webhook);
     // Other rules report a Service that is missing or selects no Pod.
     if (pods.length === 0 || webhook['failurePolicy'] === 'Ignore') continue;
-    const name = getString(webhook, 'name');
     const hasMatchConditions = getObjects(webhook, 'matchConditions').length > 0;
-    // The `cause` lets ../assumptions.ts reduce an uncertain problem to a note: `matchConditions`
-    // may exempt the object, and a `possibleWait` may have been a real one.
-    const cause = { type: 'webhook', hasMatchConditions } as const;
-    if (pods.every((pod) => intercepts(subject, webhook, pod))) {
-      const message = `webhook ${name} must admit its own Pods, so none can start while none is ready`;
-      const advice = '; exclude them with a namespaceSelector or an objectSelector';
-      yield { rule: 'webhook-blocks-own-pods', message, advice, cause };
-    }
+    yield { webhook, name: getString(webhook, 'name'), pods, hasMatchConditions };
+  }
+}
 
-    const waits = findWaits(pods, snapshot, settledTimesMs);
-    for (const early of findEarlyObjects(subject, webhook, waits.readyAtMs)) {
+function* checkOwnPods(subject: Subject): Iterable<Problem<Facts>> {
+  for (const { webhook, name, pods, hasMatchConditions } of listRequiredWebhooks(subject))
+    if (pods.every((pod) => intercepts(subject, webhook, pod)))
       yield {
-        rule: 'webhook-not-ready',
+        message: `webhook ${name} must admit its own Pods, so none can start while none is ready`,
+        advice: '; exclude them with a namespaceSelector or an objectSelector',
+        hasMatchConditions,
+      };
+}
+
+function* checkEarlyObjects(
+  subject: Subject,
+  { settledTimesMs }: RunContext,
+): Iterable<Problem<Facts>> {
+  for (const { webhook, name, pods, hasMatchConditions } of listRequiredWebhooks(subject)) {
+    const waits = findWaits(pods, subject.snapshot, settledTimesMs);
+    for (const early of findEarlyObjects(subject, webhook, waits.readyAtMs))
+      yield {
         object: nameOf(early),
-        target: nameOf(configuration),
+        target: nameOf(subject.entry),
         message: `it was created before webhook ${name} had a ready Pod`,
         advice:
           ', so a real cluster rejects it; wait for the webhook first, or create it in a later step',
-        cause: { ...cause, possibleWait: describePossibleWait(waits, early.createdAtMs) },
+        hasMatchConditions,
+        possibleWait: describePossibleWait(waits, early.createdAtMs),
       };
-    }
   }
 }
 
@@ -173,12 +231,12 @@ function webhooksOf(entry: Entry): readonly JsonObject[] {
   return isCrd ? objectsInSpec(entry.object, 'conversion.webhook') : [];
 }
 
-/** Reports that a webhook with a URL was not called, for a run that calls no webhooks. */
-export function* checkWebhookUrls({ entry }: Subject): Iterable<RuleProblem> {
+function* checkWebhookUrls({ entry }: Subject, { skipsWebhooks }: RunContext): Iterable<Problem> {
+  if (!skipsWebhooks) return;
   for (const webhook of webhooksOf(entry)) {
     const url = getOptionalString(webhook, 'clientConfig', 'url');
     if (url === undefined) continue;
     const message = `the webhook at ${url} was not called`;
-    yield { rule: 'webhook-not-called', message, cause: { type: 'webhook-url' } };
+    yield { message };
   }
 }

@@ -1,26 +1,43 @@
-// The rule `data-lost` of `frontdesk try`: an upgrade deletes a CRD or a PersistentVolumeClaim, or
-// leaves a claim that no Pod uses any more, as when it renames a StatefulSet. `before` and `after`
-// are snapshots of the cluster around the upgrade.
+// An upgrade deletes a CRD or a PersistentVolumeClaim, or leaves a claim that no Pod uses any more,
+// as when it renames a StatefulSet.
 // https://helm.sh/docs/howto/charts_tips_and_tricks/#tell-helm-not-to-uninstall-a-resource
 import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { controllerOf, keyFor, type Pod } from '../../../../apiserver/kinds/objects.js';
 import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
 import { livePods, podOf, runningPods } from '../../snapshot/pods.js';
 import { isLive, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { RuleProblem } from '../rule.js';
+import type { Problem, Rule } from '../rule.js';
+
+interface Facts {
+  /** Whether the claim's workload still exists, with fewer replicas. */
+  readonly isScaledDown?: boolean;
+}
+
+export const dataLostRule: Rule<Facts> = {
+  name: 'data-lost',
+  severity: 'warning',
+  summary: 'An upgrade deletes data, or leaves it behind.',
+  example: 'A claim is renamed or loses its last user, or a CRD is removed.',
+  fix: 'Keep the name, or set `helm.sh/resource-policy: keep`.',
+  checks: {
+    upgrade: ({ before, after }) => [...checkCrds(before, after), ...checkClaims(before, after)],
+  },
+  assumptions: [
+    {
+      name: 'change-is-intended',
+      summary: 'You meant to scale a StatefulSet down.',
+      explain: ({ isScaledDown }) => isScaledDown && 'you meant to scale it down',
+    },
+  ],
+};
 
 const keepAdvice = '; keep its name, or annotate it with helm.sh/resource-policy: keep';
 
-export function* checkDataLoss(before: Snapshot, after: Snapshot): Iterable<RuleProblem> {
-  yield* checkCrds(before, after);
-  yield* checkClaims(before, after);
-}
-
-function* checkCrds(before: Snapshot, after: Snapshot): Iterable<RuleProblem> {
+function* checkCrds(before: Snapshot, after: Snapshot): Iterable<Problem<Facts>> {
   for (const crd of before.list('CustomResourceDefinition').filter(isLive)) {
     if (isLive(after.get(crd.object.metadata.uid))) continue;
     const message = 'the upgrade deletes this CRD, and with it every object of its kind';
-    yield { rule: 'data-lost', object: nameOf(crd), message, advice: keepAdvice };
+    yield { object: nameOf(crd), message, advice: keepAdvice };
   }
 }
 
@@ -35,7 +52,7 @@ function podsByClaim(pods: readonly Pod[]): Map<string, Pod> {
 const replicasOf = (workload: Entry | undefined): number =>
   getInt(workload?.object, 'spec', 'replicas');
 
-function* checkClaims(before: Snapshot, after: Snapshot): Iterable<RuleProblem> {
+function* checkClaims(before: Snapshot, after: Snapshot): Iterable<Problem<Facts>> {
   // A workload that has no Pods at present, such as a CronJob, still uses the claims of its
   // template.
   const templates = after.installed.flatMap((entry) => podOf(entry) ?? []);
@@ -52,12 +69,7 @@ function* checkClaims(before: Snapshot, after: Snapshot): Iterable<RuleProblem> 
     const workloadAfter = after.ownerOf(oldPod);
     const isScaledDown =
       isLive(workloadAfter) && replicasOf(workloadAfter) < replicasOf(workloadBefore);
-    const problem = {
-      rule: 'data-lost',
-      object: nameOf(claim),
-      // ../assumptions.ts reduces the problem to a note if the workload was only scaled down.
-      cause: { type: 'claim-released', isScaledDown },
-    } as const;
+    const problem = { object: nameOf(claim), isScaledDown };
     if (!isLive(after.get(uid))) {
       const message = 'the upgrade deletes this claim, and with it the data';
       yield { ...problem, message, advice: keepAdvice };

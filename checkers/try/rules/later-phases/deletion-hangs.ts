@@ -1,7 +1,5 @@
-// The rule `deletion-hangs` of `frontdesk try`: after the uninstallation, a finalizer keeps a
-// deleted object. For example, a chart removes an operator together with a custom resource that
-// only this operator can finalize. The `snapshot` has an `Entry` for each object that the cluster
-// has had, and `snapshot.installed` are the user's objects that remain.
+// After the uninstallation, a finalizer keeps a deleted object. For example, a chart removes an
+// operator together with a custom resource that only this operator can finalize.
 // https://kubernetes.io/docs/concepts/overview/working-with-objects/finalizers/
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { PolicyRule } from '../../../../apiserver/auth/authorization/authorizer.js';
@@ -10,8 +8,42 @@ import { isTerminating, type Pod } from '../../../../apiserver/kinds/objects.js'
 import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
 import { livePods, podOf } from '../../snapshot/pods.js';
 import { isLive, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { RuleProblem } from '../rule.js';
+import type { Problem, Rule } from '../rule.js';
 import { rulesOf } from '../shared/permissions.js';
+
+interface Facts {
+  /** Whether the uninstallation has removed nothing that looks like the finalizer's controller. */
+  readonly keepsController?: boolean;
+  /** Whether only the operator, which does not run here, would add the finalizer. */
+  readonly hasNoFinalizerYet?: boolean;
+}
+
+export const deletionHangsRule: Rule<Facts> = {
+  name: 'deletion-hangs',
+  severity: 'warning',
+  summary: 'An object cannot be deleted when the project is uninstalled.',
+  example:
+    "A hook's Pod still uses a claim, or a custom resource has a finalizer and its operator is uninstalled.",
+  fix: 'Delete that object first.',
+  checks: {
+    *uninstall(snapshot, { projectStartMs, sinceMs }) {
+      yield* checkDeletions(snapshot, projectStartMs);
+      yield* checkOperatorsResources(snapshot, projectStartMs, sinceMs);
+    },
+  },
+  assumptions: [
+    {
+      name: 'controller-removes-finalizer',
+      summary: 'The controller of a finalizer is not part of the project, and keeps running.',
+      explain: ({ keepsController }) => keepsController && 'your cluster runs that controller',
+    },
+    {
+      name: 'operator-adds-no-finalizer',
+      summary: 'The operator that is uninstalled with its custom resource adds no finalizer to it.',
+      explain: ({ hasNoFinalizerYet }) => hasNoFinalizerYet && 'the operator adds none',
+    },
+  ],
+};
 
 /** The garbage collector removes these finalizers from any object. */
 const garbageCollectorFinalizers = ['foregroundDeletion', 'orphan'];
@@ -21,12 +53,8 @@ const garbageCollectorFinalizers = ['foregroundDeletion', 'orphan'];
  */
 const kubernetesFinalizer = /(^|\.)(kubernetes|k8s)\.io(\/|$)/;
 
-/**
- * Reports the objects that are still terminating after the uninstallation.
- * @param projectStartMs When the installation of the project under test began. Older objects come
- * from the manifests of the flag -f, which describe what the user's cluster already has.
- */
-export function* checkDeletions(snapshot: Snapshot, projectStartMs = 0): Iterable<RuleProblem> {
+/** Reports the objects that are still terminating after the uninstallation. */
+function* checkDeletions(snapshot: Snapshot, projectStartMs: number): Iterable<Problem<Facts>> {
   for (const entry of snapshot.installed) {
     if (entry.isGone || !isTerminating(entry.object)) continue;
     if (entry.type === 'PersistentVolumeClaim') yield* checkClaimInUse(entry, snapshot);
@@ -36,13 +64,12 @@ export function* checkDeletions(snapshot: Snapshot, projectStartMs = 0): Iterabl
 }
 
 /** A claim is protected while a Pod uses it. A Pod that is only still stopping does not count. */
-function* checkClaimInUse(claim: Entry, snapshot: Snapshot): Iterable<RuleProblem> {
+function* checkClaimInUse(claim: Entry, snapshot: Snapshot): Iterable<Problem<Facts>> {
   const { name, namespace } = claim.object.metadata;
   const pod = livePods(snapshot, namespace).find((it) => claimNamesOf(it).includes(name));
   if (pod === undefined) return;
   const workload = snapshot.ownerOf(pod)?.object ?? pod;
   yield {
-    rule: 'deletion-hangs',
     object: nameOf(claim),
     message: `its deletion hangs, because ${labelOf(workload)} remains and still uses it`,
     advice: '; delete that too, as with a helm.sh/hook-delete-policy',
@@ -50,11 +77,10 @@ function* checkClaimInUse(claim: Entry, snapshot: Snapshot): Iterable<RuleProble
 }
 
 /** A volume is protected while it is bound, and the claims of a StatefulSet outlive it. */
-function* checkVolumeInUse(volume: Entry, snapshot: Snapshot): Iterable<RuleProblem> {
+function* checkVolumeInUse(volume: Entry, snapshot: Snapshot): Iterable<Problem<Facts>> {
   const claim = snapshot.get(getString(volume.object, 'spec', 'claimRef', 'uid'));
   if (!isLive(claim)) return;
   yield {
-    rule: 'deletion-hangs',
     object: nameOf(volume),
     message: `its deletion hangs, because ${labelOf(claim.object)} remains and is still bound to it`,
     advice: '; keep the volume too, as with helm.sh/resource-policy: keep',
@@ -66,7 +92,7 @@ function* checkFinalizers(
   entry: Entry,
   snapshot: Snapshot,
   projectStartMs: number,
-): Iterable<RuleProblem> {
+): Iterable<Problem<Facts>> {
   const isCustom = entry.resource?.isCustom === true;
   const finalizers = (entry.object.metadata.finalizers ?? [])
     .filter((name) => !garbageCollectorFinalizers.includes(name))
@@ -78,13 +104,12 @@ function* checkFinalizers(
   const isOperatorRemoved = possibleOperatorGroups.some((it) =>
     removesOperatorOf(it, snapshot, projectStartMs),
   );
-  // Unless the operator is removed, ../assumptions.ts reduces this to a note without the advice.
+
   yield {
-    rule: 'deletion-hangs',
     object: nameOf(entry),
     message: `its deletion waits for a controller to remove the finalizer ${finalizers.join(', ')}`,
     advice: ', but the operator is uninstalled with it; delete it first, as in a pre-delete hook',
-    cause: { type: 'finalizer', isOperatorRemoved },
+    keepsController: !isOperatorRemoved,
   };
 }
 
@@ -160,11 +185,11 @@ function isPreDeleteHook({ isHook, object }: Entry): boolean {
  * Finds the custom resources that are deleted together with their operator. Their deletion succeeds
  * here, where no operator runs, but would hang if the real operator added a finalizer.
  */
-export function* checkOperatorsResources(
+function* checkOperatorsResources(
   snapshot: Snapshot,
   projectStartMs: number,
   uninstallStartMs: number,
-): Iterable<RuleProblem> {
+): Iterable<Problem<Facts>> {
   const preDeleteHooks = snapshot.entries
     .filter(isPreDeleteHook)
     .flatMap((entry) => podOf(entry) ?? []);
@@ -182,11 +207,10 @@ export function* checkOperatorsResources(
     );
     if (mayBeDeletedByHook) continue;
     yield {
-      rule: 'deletion-hangs',
       object: nameOf(entry),
       message: `it is deleted together with its operator ${operator.metadata.name}, so a finalizer would make its deletion hang`,
       group: `the operator ${operator.metadata.name} is uninstalled`,
-      cause: { type: 'possible-finalizer' },
+      hasNoFinalizerYet: true,
     };
   }
 }

@@ -1,15 +1,56 @@
-// The rules `immutable-field`, `field-conflict` and `object-rejected` of `frontdesk try`, which
-// explain why the server has rejected a write of an upgrade. For example, a chart that has its
-// version in a Deployment's selector gets `the upgrade changes spec.selector, which cannot change`.
-// The `snapshot` holds the user's requests, and an `Entry` for each stored object.
+// The rules that explain why the server has rejected a write of an upgrade. For example, a chart
+// that has its version in a Deployment's selector gets `the upgrade changes spec.selector, which
+// cannot change`. Exactly one of them reports each write.
 import type { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { apiVersionOf } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { RecordedRequest } from '../../../recorder.js';
-import { shorten } from '../../report/redact.js';
-import { isRead, typeOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { RuleProblem } from '../rule.js';
+import { knownProjects } from '../../../known-projects.js';
+import type { RejectedWrite } from '../../snapshot/rejected-writes.js';
+import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
+import type { Problem, Rule } from '../rule.js';
 import { findChangedFields } from '../shared/changed-fields.js';
+import { shorten } from '../shared/shorten.js';
+
+interface ImmutableFacts {
+  readonly stored: AnyObject;
+}
+
+export const immutableFieldRule: Rule<ImmutableFacts> = {
+  name: 'immutable-field',
+  severity: 'error',
+  summary: 'An upgrade changes a field that cannot change.',
+  example: "A selector or a claim template has the chart's version.",
+  fix: 'Keep the old value. Rename only an object that holds no data.',
+  checks: { rejectedWrite: checkImmutableField },
+  assumptions: [
+    {
+      name: 'tool-replaces-object',
+      summary: 'Argo CD or Flux deletes an immutable object first, as its annotation asks.',
+      explain: ({ stored: { metadata } }) => {
+        const labelsAndAnnotations = { ...metadata.labels, ...metadata.annotations };
+        const isReplaced = knownProjects.some((it) => it.replacesObject?.(labelsAndAnnotations));
+        return isReplaced && 'Argo CD or Flux deletes the object first, as its annotation asks';
+      },
+    },
+  ],
+};
+
+export const fieldConflictRule: Rule = {
+  name: 'field-conflict',
+  severity: 'error',
+  summary: 'An upgrade sets a field that another manager has changed.',
+  example: 'Helm 4 applies `replicas`, which an autoscaler has changed.',
+  fix: 'Leave the field out.',
+  checks: { rejectedWrite: checkConflict },
+};
+
+export const objectRejectedRule: Rule = {
+  name: 'object-rejected',
+  severity: 'error',
+  summary: 'The server rejects an object of the new version.',
+  example: 'The new version has an invalid or forbidden object.',
+  fix: "Follow the server's message.",
+  checks: { rejectedWrite: checkOtherRejection },
+};
 
 const maxDetailLength = 300;
 /**
@@ -18,46 +59,6 @@ const maxDetailLength = 300;
  */
 const immutableText = /immutable|(may not|cannot) change|updates to .* are forbidden/;
 
-type Explanation = Pick<RuleProblem, 'rule' | 'message' | 'advice' | 'cause'>;
-
-export interface Rejection extends RuleProblem {
-  /** The whole message of the server's error, which a tool such as Helm quotes when it fails. */
-  readonly serverMessage: string;
-}
-
-/** The path of a create request has no name, but its error does. */
-const targetNameOf = ({ name, error }: RecordedRequest): string =>
-  name ?? error?.details?.name ?? '';
-
-/** Returns the last create, update or patch of each object since `sinceMs`. */
-function lastWrites(snapshot: Snapshot, sinceMs: number): RecordedRequest[] {
-  const byObject = new Map<string, RecordedRequest>();
-  for (const request of snapshot.requests) {
-    if (request.startedAtMs < sinceMs || isRead(request) || request.verb === 'delete') continue;
-    const key = [typeOf(request.resource), request.namespace, targetNameOf(request)];
-    byObject.set(JSON.stringify(key), request);
-  }
-  return [...byObject.values()];
-}
-
-/** Reports the writes that the server has rejected since `sinceMs`, and never accepted later. */
-export function checkRejections(snapshot: Snapshot, sinceMs: number): Rejection[] {
-  return lastWrites(snapshot, sinceMs).flatMap((request) => {
-    const { resource, namespace, error } = request;
-    // Tools try to create what may exist. If that is a failure, the tool's own error reports it.
-    if (error === undefined || error.reason === 'AlreadyExists') return [];
-    const name = targetNameOf(request);
-    const apiVersion = apiVersionOf(resource.group, resource.version);
-    const stored = snapshot.latest(typeOf(resource), namespace, name);
-    const explanation =
-      explainConflict(error) ??
-      explainImmutableField(error, request, stored) ??
-      explainOtherRejection(error, request);
-    const object = { apiVersion, kind: resource.kind, namespace, name };
-    return { severity: 'error', object, ...explanation, serverMessage: error.message };
-  });
-}
-
 const fieldErrorsOf = (error: ApiError) => error.details?.causes ?? [];
 
 const formatFields = (error: ApiError): string =>
@@ -65,37 +66,42 @@ const formatFields = (error: ApiError): string =>
     .map(({ field = '' }) => field)
     .join(', ');
 
+const findConflict = (error: ApiError) =>
+  fieldErrorsOf(error).find(({ reason }) => reason === 'FieldManagerConflict');
+
+function findImmutableField({ error, request, stored }: RejectedWrite) {
+  const isInvalidUpdate = error.code === 422 && request.verb !== 'create' && stored !== undefined;
+  if (!isInvalidUpdate) return undefined;
+  return fieldErrorsOf(error).find(({ message }) => immutableText.test(message));
+}
+
 /** See https://kubernetes.io/docs/reference/using-api/server-side-apply/#conflicts. */
-function explainConflict(error: ApiError): Explanation | undefined {
-  const conflict = fieldErrorsOf(error).find(({ reason }) => reason === 'FieldManagerConflict');
-  if (conflict === undefined) return undefined;
-  return {
-    rule: 'field-conflict',
+function* checkConflict({ object, error }: RejectedWrite): Iterable<Problem> {
+  const conflict = findConflict(error);
+  if (conflict === undefined) return;
+  yield {
+    object,
     message: `the upgrade sets ${formatFields(error)}, which another manager has changed: ${conflict.message}`,
     advice: '; leave the field out of the manifest',
   };
 }
 
-function explainImmutableField(
-  error: ApiError,
-  request: RecordedRequest,
-  stored: Entry | undefined,
-): Explanation | undefined {
-  const fieldError = fieldErrorsOf(error).find(({ message }) => immutableText.test(message));
-  const isInvalidUpdate = error.code === 422 && request.verb !== 'create';
-  if (!isInvalidUpdate || stored === undefined || fieldError === undefined) return undefined;
+function* checkImmutableField(write: RejectedWrite): Iterable<Problem<ImmutableFacts>> {
+  const { object, error, request, stored } = write;
+  const fieldError = findImmutableField(write);
+  if (stored === undefined || fieldError === undefined) return;
   // A Forbidden field error says which fields may change. An Invalid one only quotes the new value.
   const [firstLine = ''] = fieldError.message.split('\n');
   const detail = fieldError.reason === 'FieldValueForbidden' ? ` (${firstLine})` : '';
   const changed = findChangedFields(request, stored);
-  return {
-    rule: 'immutable-field',
+  yield {
+    object,
     message:
       changed.length > 0
         ? `the upgrade changes ${changed.join(', ')}, which cannot change`
         : `the upgrade changes ${formatFields(error)}, which cannot change${detail}`,
     advice: adviseOnImmutableField(stored),
-    cause: { type: 'immutable-field', object: stored.object },
+    stored: stored.object,
   };
 }
 
@@ -112,12 +118,15 @@ function adviseOnImmutableField({ type, object, resource }: Entry): string {
   return mayHoldData ? advice : `${advice}, or give the object a new name`;
 }
 
-function explainOtherRejection(error: ApiError, { resource }: RecordedRequest): Explanation {
+function* checkOtherRejection(write: RejectedWrite): Iterable<Problem> {
+  const {
+    object,
+    error,
+    request: { resource },
+  } = write;
+  if (findConflict(error) !== undefined || findImmutableField(write) !== undefined) return;
   // The message of an invalid patch quotes the patch, and with it the values of a Secret.
   const detail =
     resource.kind === 'Secret' ? `status ${error.code} ${formatFields(error)}` : error.message;
-  return {
-    rule: 'object-rejected',
-    message: `it was rejected: ${shorten(detail, maxDetailLength)}`,
-  };
+  yield { object, message: `it was rejected: ${shorten(detail, maxDetailLength)}` };
 }

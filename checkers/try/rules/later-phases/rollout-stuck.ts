@@ -1,35 +1,33 @@
-// The rule `rollout-stuck` of `frontdesk try`: a rollout cannot finish, because the old Pods hold
-// what the new ones need. For example, the old Pod keeps a ReadWriteOnce volume until the new Pod
-// is ready, and the new Pod cannot start without that volume. `before` and `after` are snapshots of
-// the cluster around an upgrade or a restart, with an `Entry` for each object.
+// A rollout cannot finish, because the old Pods hold what the new ones need. For example, the old
+// Pod keeps a ReadWriteOnce volume until the new Pod is ready, and the new Pod cannot start without
+// that volume. The restart phase also reports a restart that the server rejects.
 // https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#rolling-update-deployment
 import {
-  getObject,
   getString,
   semanticDeepEqual,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { Objects, Pod } from '../../../../apiserver/kinds/objects.js';
 import type { CoreV1 } from '../../../../schemas/built-in-types.js';
 import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { livePods, podOf, rolloutKinds } from '../../snapshot/pods.js';
+import { livePods, podOf } from '../../snapshot/pods.js';
 import { describeReadiness } from '../../snapshot/readiness.js';
 import { nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
-import type { ClusterState } from '../../trial/trial.js';
-import { isSingleNodeClaim } from '../installation/volume-multi-attach.js';
-import type { RuleProblem } from '../rule.js';
+import type { Rollout } from '../moments.js';
+import type { Problem, Rule } from '../rule.js';
+import { isSingleNodeClaim } from '../shared/volumes.js';
+
+export const rolloutStuckRule: Rule = {
+  name: 'rollout-stuck',
+  severity: 'warning',
+  summary: 'A rollout cannot finish.',
+  example:
+    "A rolling update needs the old Pod's `ReadWriteOnce` claim, or its place under anti-affinity.",
+  fix: 'Use `Recreate`, or `maxUnavailable: 1`.',
+  checks: { rollout: checkRollouts },
+  isOnePerObject: true,
+};
 
 const hostnameLabel = 'kubernetes.io/hostname';
-
-const templateOf = ({ object }: Entry) => getObject(object, 'spec', 'template');
-
-/** Returns the workloads whose Pod template has changed. */
-export const findRolledOut = (before: Snapshot, after: Snapshot): Entry[] =>
-  after.installed
-    .filter(({ object }) => rolloutKinds.includes(object.kind))
-    .filter((workload) => {
-      const old = before.get(workload.object.metadata.uid);
-      return old !== undefined && !semanticDeepEqual(templateOf(old), templateOf(workload));
-    });
 
 const podsOf = ({ object: { metadata } }: Entry, snapshot: Snapshot): Pod[] =>
   livePods(snapshot, metadata.namespace).filter(
@@ -124,26 +122,22 @@ function findHeldClaim(workload: Entry, snapshot: Snapshot): string | undefined 
   });
 }
 
-/**
- * Reports the rollouts that hang in this run, and those that could hang on a volume in another.
- * @param rolledOut The workloads whose Pod template has changed.
- * @param stuck Those of them whose rollout has not finished.
- */
-export function* checkRollouts(
-  rolledOut: readonly Entry[],
-  stuck: readonly Entry[],
-  { snapshot, readiness }: ClusterState,
-): Iterable<RuleProblem> {
+/** Reports the rollouts that hang in this run, and those that could hang on a volume in another. */
+function* checkRollouts({
+  rolledOut,
+  stuck,
+  after: { snapshot, readiness },
+}: Rollout): Iterable<Problem> {
   for (const workload of rolledOut) {
-    const problem = { rule: 'rollout-stuck', object: nameOf(workload) } as const;
+    const object = nameOf(workload);
     const claim = findHeldClaim(workload, snapshot);
     const workloadReadiness = readiness.get(workload.object.metadata.uid);
     if (claim !== undefined) {
       const message = `a rollout hangs if the new Pod lands on another Node, because the old Pod keeps the ReadWriteOnce claim ${claim}`;
-      yield { ...problem, message, advice: '; use the strategy Recreate' };
+      yield { object, message, advice: '; use the strategy Recreate' };
     } else if (stuck.includes(workload) && workloadReadiness !== undefined) {
       const message = `the rollout cannot finish: ${describeReadiness(workloadReadiness)}`;
-      yield { ...problem, message, advice: adviseOnPlacement(workload, snapshot) };
+      yield { object, message, advice: adviseOnPlacement(workload, snapshot) };
     }
   }
 }

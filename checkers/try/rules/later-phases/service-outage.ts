@@ -1,7 +1,5 @@
-// The rule `service-outage` of `frontdesk try`: a Service loses all its ready endpoints while Pods
-// are replaced, as with the strategy Recreate. A `Snapshot` is a snapshot of the cluster that also
-// has each write to each object, so even a short gap in the Endpoints shows. A problem's `cause`
-// holds the facts from which ../assumptions.ts may reduce it to a note.
+// A Service loses all its ready endpoints while Pods are replaced, as with the strategy Recreate. A
+// snapshot has each write to each object, so even a short gap in the Endpoints shows.
 // https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#strategy
 import {
   getObjects,
@@ -9,16 +7,40 @@ import {
   getStringMap,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { pluralize } from '../../../report.js';
-import {
-  isLive,
-  labelOf,
-  nameOf,
-  type AnyObject,
-  type Entry,
-  type Snapshot,
-} from '../../snapshot/snapshot.js';
-import type { RuleProblem } from '../rule.js';
+import { isLive, labelOf, nameOf, type AnyObject, type Entry } from '../../snapshot/snapshot.js';
+import type { Rollout, RunContext } from '../moments.js';
+import type { Problem, Rule } from '../rule.js';
 import { formatLabels } from '../shared/labels.js';
+
+interface Facts {
+  /** The number of ready endpoints before the outage. */
+  readonly podCount: number;
+  readonly hasNewSelector: boolean;
+  /** Whether `try` has restarted several workloads of the Service at once, as the user may not. */
+  readonly isJointRestart: boolean;
+}
+
+export const serviceOutageRule: Rule<Facts> = {
+  name: 'service-outage',
+  severity: 'warning',
+  summary: 'A Service has no ready endpoint while Pods are replaced.',
+  example: 'A Service selects the version, so it has no endpoints until new Pods are ready.',
+  fix: 'Select labels that stay the same.',
+  checks: { rollout: checkOutages },
+  assumptions: [
+    {
+      name: 'outage-by-design',
+      summary: 'A Service with one Pod may be down while that Pod is replaced.',
+      explain: ({ podCount, hasNewSelector }) =>
+        podCount === 1 && !hasNewSelector && 'a single replica may be down while it is replaced',
+    },
+    {
+      name: 'restarted-separately',
+      summary: 'You do not restart all workloads of a Service at once.',
+      explain: ({ isJointRestart }) => isJointRestart && 'you restart its workloads one at a time',
+    },
+  ],
+};
 
 /** Returns the UIDs of the Pods that are ready endpoints. */
 function readyPodsOf(endpoints: AnyObject): string[] {
@@ -37,13 +59,10 @@ const wasEmptySince = (endpoints: Entry | undefined, sinceMs: number): boolean =
 const formatSelector = (service: Entry | undefined): string =>
   formatLabels(getStringMap(service?.object, 'spec', 'selector'));
 
-/** Compares the cluster before an upgrade or a restart, which began at `sinceMs`, with that after. */
-export function* checkOutages(
-  before: Snapshot,
-  after: Snapshot,
-  sinceMs: number,
-  during: 'upgrade' | 'restart',
-): Iterable<RuleProblem> {
+function* checkOutages(
+  { before, after: { snapshot: after }, during }: Rollout,
+  { sinceMs }: RunContext,
+): Iterable<Problem<Facts>> {
   for (const { object: endpoints } of before.list('Endpoints').filter(isLive)) {
     const { namespace, name, uid } = endpoints.metadata;
     const podUids = readyPodsOf(endpoints);
@@ -59,7 +78,6 @@ export function* checkOutages(
     const workloads = new Set(podUids.flatMap((podUid) => after.rootOf(after.get(podUid)) ?? []));
     const workloadNames = [...workloads].map(({ object }) => labelOf(object)).join(' and ');
     yield {
-      rule: 'service-outage',
       object: nameOf(service),
       message: `it falls from ${pluralize(podUids.length, 'ready endpoint')} to none while Pods are replaced`,
       advice: hasNewSelector
@@ -67,13 +85,9 @@ export function* checkOutages(
         : `; the rollout of ${workloadNames} must keep a Pod ready: use RollingUpdate with a lower maxUnavailable`,
       // The report groups the Services that lose their endpoints because of the same workloads.
       group: hasNewSelector ? undefined : `${workloadNames} in ${namespace ?? ''} has no ready Pod`,
-      cause: {
-        type: 'outage',
-        podCount: podUids.length,
-        hasNewSelector,
-        // `try` restarts all workloads at once, whereas the user may restart them one at a time.
-        isJointRestart: during === 'restart' && workloads.size > 1,
-      },
+      podCount: podUids.length,
+      hasNewSelector,
+      isJointRestart: during === 'restart' && workloads.size > 1,
     };
   }
 }

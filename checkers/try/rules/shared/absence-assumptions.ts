@@ -1,22 +1,12 @@
-// Some problems are harmless under an assumption that `frontdesk try` cannot verify. Such a problem
-// is reported as a note instead of a finding. For example, a missing Secret is only a note if a
-// cert-manager Certificate names it, "assuming that" the Certificate's controller creates it.
-//
-// A check attaches a `cause` to its problem, with the facts that the assumptions need (problem.ts).
-// In a cause, `subject` is the object that was checked, and `target` is the object that it names.
-//
-// The first assumption that applies wins. The names are a public interface, and
-// docs/reference/try.md explains each one.
-import { getString, getStringMap } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { Assumption } from '../../../assumptions.js';
-import { knownProjects } from '../../../known-projects.js';
+// The assumptions that something which is missing here exists in the user's real cluster. For
+// example, a missing Secret is only a note if a cert-manager Certificate names it, "assuming that"
+// the Certificate's controller creates it.
+import { describeObject } from '../../../report.js';
 import { labelOf } from '../../snapshot/snapshot.js';
-import { unrenderedSourceAssumption, type GitOpsFacts } from '../../trial/gitops-state.js';
-import { rulesThatNeedPhases } from '../all-rules.js';
-import { measuresWithoutRequests } from '../installation/missing-scale-target.js';
-import { matchesOtherPlatform } from '../installation/no-matching-node.js';
-import type { Cause, CauseOf, RuleProblem } from '../rule.js';
+import type { Omission, RuleAssumption } from '../rule.js';
+import type { AbsenceFacts, MissingObject } from './absence.js';
 import { findCreatingWorkloads, predictObjects } from './creators.js';
+import { candidateNames } from './explain-absence.js';
 import {
   findOperatorInputForObject,
   findOperatorInputForPods,
@@ -26,214 +16,155 @@ import {
   isSystemObject,
   selectsSystemPods,
 } from './likely-origins.js';
-import { isGoverningServiceUsed } from './signs-of-use.js';
+import { findSimilarName } from './suggest.js';
 
-/** The words that follow "assuming that", or a falsy value if the assumption does not apply. */
-type Explanation = string | false | undefined;
-
-/** An assumption has one function for each type of cause that it can excuse. */
-type Explainers = { [Type in Cause['type']]?: (cause: CauseOf<Type>) => Explanation };
-
-/** The outer key is the name of an assumption, and the inner key is a type of cause. */
-const explainersByName: Readonly<Record<string, Explainers>> = {
-  'system-object': {
-    'missing-object': (cause) => isSystemObject(cause) && 'it is part of your cluster',
-    'no-matching-pod': (cause) =>
-      selectsSystemPods(cause) && 'it selects system Pods, which are not simulated',
+export const clusterProvides: RuleAssumption<AbsenceFacts> = {
+  name: 'cluster-provides',
+  summary:
+    "Your cluster has the namespace `monitoring`, the StorageClass `gp3`, a node pool, or a ClusterIssuer. `shpo` beside the project's `shop` stays a warning.",
+  explain: ({ absence }) => {
+    switch (absence?.type) {
+      case 'missing-object':
+        return isExpectedFromCluster(absence) && 'your cluster has it';
+      case 'no-matching-pod':
+        return absence.isPeer && !absence.isTypo && 'your cluster has such Pods';
+      case 'unknown-value':
+        return absence.intended === undefined && 'your cluster has it';
+      case undefined:
+        return undefined;
+    }
   },
-  'controller-creates-object': {
-    'missing-object': ({ subject, target }) => {
+};
+
+function isExpectedFromCluster({ subject, target: { kind, namespace } }: MissingObject): boolean {
+  // Only a project without an IngressClass of its own expects the class from the cluster.
+  const isClustersClass = kind === 'IngressClass' && subject.list(kind).length === 0;
+  // An ExternalName Service may be the alias of a Service that another project installs.
+  const isAlias = subject.entry.type === 'Service' && namespace !== subject.namespace;
+  return isClustersClass || isAlias;
+}
+
+/** Each of these names something in a real cluster that would provide what is missing. */
+export const originAssumptions: readonly RuleAssumption<AbsenceFacts>[] = [
+  {
+    name: 'system-object',
+    summary:
+      "`k8s-app: kube-dns` in `kube-system` selects your cluster's Pods. Your cluster also has the system accounts, and OpenShift's roles.",
+    explain: ({ absence }) => {
+      if (absence?.type === 'missing-object')
+        return isSystemObject(absence) && 'it is part of your cluster';
+      if (absence?.type !== 'no-matching-pod') return undefined;
+      return selectsSystemPods(absence) && 'it selects system Pods, which are not simulated';
+    },
+  },
+  {
+    name: 'controller-creates-object',
+    summary:
+      "cert-manager, External Secrets, Sealed Secrets, Vault's operator or the Secrets Store CSI driver creates the Secret that its resource names, or OpenTelemetry's operator a ServiceAccount.",
+    explain: ({ absence }) => {
+      if (absence?.type !== 'missing-object') return undefined;
+      const { subject, target } = absence;
       const predicted = predictObjects(subject, target).find(({ name }) => name === target.name);
       // `input` is the object from which the controller creates it, such as a Certificate.
       return predicted && `the controller of ${labelOf(predicted.input)} creates it`;
     },
   },
-  'container-creates-object': {
-    'missing-object': ({ subject, target }) => {
+  {
+    name: 'container-creates-object',
+    summary:
+      'A Job creates the Secret `tls`: it may create Secrets, can start without this one, and its arguments or its Role name `tls`.',
+    explain: ({ absence }) => {
+      if (absence?.type !== 'missing-object') return undefined;
+      const { subject, target } = absence;
       const creators = findCreatingWorkloads(subject, target);
       const creator = creators.find(({ names }) => names.includes(target.name));
       return creator && `${creator.label}, which names it and may create it, does so`;
     },
   },
-  'operator-creates-object': {
-    'missing-object': (cause) => {
-      const customResource = findOperatorInputForObject(cause);
-      return customResource && `the operator of ${labelOf(customResource)} creates it`;
-    },
-    'no-matching-pod': (cause) => {
-      const customResource = findOperatorInputForPods(cause);
+  {
+    name: 'operator-creates-object',
+    summary:
+      'The operator of the Postgres resource `shop` creates the Secret `shop-app`, which is named after it.',
+    explain: ({ absence }) => {
+      if (absence?.type === 'missing-object') {
+        const customResource = findOperatorInputForObject(absence);
+        return customResource && `the operator of ${labelOf(customResource)} creates it`;
+      }
+      if (absence?.type !== 'no-matching-pod') return undefined;
+      const customResource = findOperatorInputForPods(absence);
       return customResource && `the operator of ${labelOf(customResource)} creates such Pods`;
     },
   },
-  'controller-adds-label': {
-    'no-matching-pod': (cause) => {
-      const template = findTemplateOfFuturePods(cause);
+  {
+    name: 'controller-adds-label',
+    summary: "A selector names a label that a workload's controller adds to future Pods.",
+    explain: ({ absence }) => {
+      if (absence?.type !== 'no-matching-pod') return undefined;
+      const template = findTemplateOfFuturePods(absence);
       return template && `it selects a future Pod of ${template.metadata.name}`;
     },
   },
-  'pod-labels-itself': {
-    'no-matching-pod': (cause) => {
-      const workload = findSelfLabelingWorkload(cause);
+  {
+    name: 'pod-labels-itself',
+    summary: "A Pod that may change Pods adds the missing label, as a database's leader does.",
+    explain: ({ absence }) => {
+      if (absence?.type !== 'no-matching-pod') return undefined;
+      const workload = findSelfLabelingWorkload(absence);
       return workload && `a Pod of ${workload}, which may change Pods, labels itself`;
     },
   },
-  'container-creates-pods': {
-    'no-matching-pod': (cause) => {
-      const workload = findPodCreatingWorkload(cause);
+  {
+    name: 'container-creates-pods',
+    summary: 'A container that may create Pods creates the selected ones.',
+    explain: ({ absence }) => {
+      if (absence?.type !== 'no-matching-pod') return undefined;
+      const workload = findPodCreatingWorkload(absence);
       return workload && `${workload}, which may create Pods, creates such Pods`;
     },
   },
-  'cluster-provides': {
-    'missing-object': ({ subject, target: { kind, namespace } }) => {
-      // Only a project without an IngressClass of its own expects the class from the cluster.
-      const isClustersClass = kind === 'IngressClass' && subject.list(kind).length === 0;
-      // An ExternalName Service may be the alias of a Service that another project installs.
-      const isAlias = subject.entry.type === 'Service' && namespace !== subject.namespace;
-      return (isClustersClass || isAlias) && 'your cluster has it';
-    },
-    // A peer selector, as in a NetworkPolicy's `from`, may be meant for the Pods of other software.
-    'no-matching-pod': ({ isPeer, isTypo }) => isPeer && !isTypo && 'your cluster has such Pods',
-    // `intended` is an existing value that the unknown one probably misspells.
-    'unknown-value': ({ intended }) => intended === undefined && 'your cluster has it',
-    // `try` has added simulated Nodes, so that the project's Pods can be scheduled.
-    'added-nodes': ({ isOtherPlatform }) => !isOtherPlatform && 'your cluster has such Nodes',
+  clusterProvides,
+];
+
+/** A Secret that is missing beside a HelmRelease with a remote chart, for example, may be in that chart. */
+export const unrenderedSourceProvides: RuleAssumption<AbsenceFacts> = {
+  name: 'unrendered-source-provides',
+  summary:
+    'A Flux or Argo CD source that was not rendered delivers the missing object to that namespace.',
+  explain: ({ absence }, { notRendered }) => {
+    const source = findUnrenderedProvider(absence, notRendered);
+    return (
+      source && `${describeObject(source.object)}, which was not rendered, delivers what is missing`
+    );
   },
-  'other-platform': {
-    'added-nodes': ({ isOtherPlatform }) =>
-      isOtherPlatform && 'it is meant for Nodes of another platform',
-    'no-matching-node': ({ subject }) =>
-      matchesOtherPlatform(subject) && 'it is meant for Nodes of another platform',
-  },
-  // The Pod of a CronJob would be rejected now, for example by a quota.
-  'rejection-is-temporary': {
-    'pod-rejected': ({ isTemporary }) => isTemporary && 'this has passed at the scheduled time',
-  },
-  'metrics-available': {
-    'no-metrics': ({ subject, event }) => {
-      const isAboutResources = getString(event, 'reason').endsWith('ResourceMetric');
-      const failsInEveryCluster = isAboutResources && measuresWithoutRequests(subject);
-      return !failsInEveryCluster && 'your cluster can measure and scale the target';
-    },
-  },
-  'same-without-field': {
-    'dropped-field': ({ isHarmless }) =>
-      isHarmless && 'nothing changes, because the value asks for the default behavior',
-  },
-  'webhook-does-not-match': {
-    webhook: ({ hasMatchConditions }) =>
-      hasMatchConditions && 'its matchConditions exclude the request',
-  },
-  'installer-waits': {
-    // `possibleWait` describes an earlier action of the installer.
-    webhook: ({ possibleWait }) => possibleWait && `${possibleWait} waits for the webhook`,
-  },
-  'webhook-admits': { 'webhook-url': () => 'it admits every request unchanged' },
-  // A stand-in is a CRD that `try` has made up for custom resources of an unknown kind.
-  'crd-is-installed': { 'stand-in': () => 'your cluster has it, and accepts them' },
-  'deprecated-but-harmless': {
-    // Each server warning has this cause, as does an RBAC rule for a resource that is not served.
-    'possible-deprecation': ({ isDeprecation }) => isDeprecation && 'nothing depends on it',
-  },
-  'port-is-not-used': {
-    'undeclared-port': ({ getsTraffic }) =>
-      !getsTraffic && 'they get no traffic, since the port is named or the Service is headless',
-    'blocked-port': ({ isUsed }) => !isUsed && 'it is closed on purpose',
-  },
-  'other-policy-allows': {
-    'blocked-port': ({ subject }) => {
-      // Network plugins have policies of their own, such as CiliumNetworkPolicy.
-      const resources = subject.customResources(subject.namespace).map(({ object }) => object);
-      const policy = resources.find(({ kind }) => kind.endsWith('NetworkPolicy'));
-      return policy && `${labelOf(policy)}, which was not evaluated, allows it`;
-    },
-  },
-  'pods-need-no-dns': {
-    'missing-object': ({ subject, target }) =>
-      subject.entry.type === 'StatefulSet' &&
-      target.kind === 'Service' &&
-      !isGoverningServiceUsed(subject, target.name) &&
-      'its Pods need stable names, but no DNS records',
-  },
-  'container-listens': {
-    'undeclared-port': ({ mayListen }) => mayListen && 'a container listens there anyway',
-  },
-  'variable-is-provided': {
-    'unset-variable': ({ isMistake, hasUnknownSource }) =>
-      (!isMistake || hasUnknownSource) &&
-      'a webhook or a missing envFrom source defines it, or the program expands it',
-  },
-  'tool-replaces-object': {
-    'immutable-field': ({ object: { metadata } }) => {
-      const labelsAndAnnotations = { ...metadata.labels, ...metadata.annotations };
-      const isReplaced = knownProjects.some(({ replacesObject }) =>
-        replacesObject?.(labelsAndAnnotations),
-      );
-      return isReplaced && 'Argo CD or Flux deletes the object first, as its annotation asks';
-    },
-  },
-  'outage-by-design': {
-    outage: ({ podCount, hasNewSelector }) =>
-      podCount === 1 && !hasNewSelector && 'a single replica may be down while it is replaced',
-  },
-  'restarted-separately': {
-    outage: ({ isJointRestart }) => isJointRestart && 'you restart its workloads one at a time',
-  },
-  'new-project': { 'no-old-version': () => 'it is new, and was not renamed' },
-  'change-is-intended': {
-    'claim-released': ({ isScaledDown }) => isScaledDown && 'you meant to scale it down',
-    'secret-replaced': ({ isRandom }) => !isRandom && 'you meant to change it',
-  },
-  'value-is-reissued': {
-    'secret-replaced': ({ isReissuable, isStale: isOldValueInUse }) =>
-      isReissuable && !isOldValueInUse && 'the chart issues a new certificate or salt on purpose',
-  },
-  'restarted-later': {
-    'stale-config': ({ workload, config }) => {
-      if (getString(workload, 'spec', 'updateStrategy', 'type') === 'OnDelete')
-        return 'you delete them yourself, as the strategy OnDelete requires';
-      const annotations = {
-        ...getStringMap(workload, 'spec', 'template', 'metadata', 'annotations'),
-        ...workload.metadata.annotations,
-      };
-      const isRestarted = knownProjects.some((it) => it.restartsWorkload?.(annotations, config));
-      return isRestarted && 'Reloader or Wave restarts them, as an annotation asks';
-    },
-  },
-  'controller-removes-finalizer': {
-    finalizer: ({ isOperatorRemoved }) => !isOperatorRemoved && 'your cluster runs that controller',
-  },
-  'operator-adds-no-finalizer': { 'possible-finalizer': () => 'the operator adds none' },
-  // The flag is `helm upgrade --reuse-values`.
-  'values-are-not-reused': { 'reused-values': () => 'you do not upgrade with that flag' },
 };
 
-type TryAssumption = Assumption<RuleProblem, { readonly hasPhases: boolean } & GitOpsFacts>;
+export const absenceAssumptions = [...originAssumptions, unrenderedSourceProvides];
 
-function toAssumption(name: string, explainers: Explainers): TryAssumption {
-  return {
-    name,
-    explain: ({ cause }) => {
-      if (cause === undefined) return undefined;
-      // Safe because each function gets only causes of its type.
-      return explainers[cause.type]?.(cause as never) || undefined;
-    },
-  };
+/** Returns undefined if the reference looks like a mistake, such as a typo. */
+function findUnrenderedProvider(
+  absence: AbsenceFacts['absence'],
+  notRendered: readonly Omission[],
+): Omission | undefined {
+  if (notRendered.length === 0) return undefined;
+  if (absence?.type === 'no-matching-pod')
+    return absence.isTypo ? undefined : findSourceFor(absence.subject.namespace, notRendered);
+  if (absence?.type !== 'missing-object') return undefined;
+  const { subject, target } = absence;
+  // An object that has existed at some time in this run did not come from an unrendered source.
+  const hasEverExisted =
+    subject.snapshot.named(target.kind, target.namespace, target.name).length > 0;
+  const isTypo = findSimilarName(target.name, candidateNames(subject, target)) !== undefined;
+  return hasEverExisted || isTypo ? undefined : findSourceFor(target.namespace, notRendered);
 }
 
-/**
- * A run of only `-f` or a command has no phases (install, upgrade and so on). Some rules give only
- * notes in such a run, so that existing CI jobs with --fail-on-warning keep passing.
- */
-export const needsPhasesAssumption: TryAssumption = {
-  name: 'rule-needs-phases',
-  explain: ({ rule }, { hasPhases }) =>
-    !hasPhases && rulesThatNeedPhases.some((it) => it === rule)
-      ? `this is intended (with PATH or --phases, it is the warning ${rule})`
-      : undefined,
-};
-
-export const assumptions: readonly TryAssumption[] = [
-  ...Object.entries(explainersByName).map(([name, explainers]) => toAssumption(name, explainers)),
-  unrenderedSourceAssumption,
-  needsPhasesAssumption,
-];
+/** Returns a source that may deliver objects to the namespace. */
+function findSourceFor(
+  namespace: string | undefined,
+  sources: readonly Omission[],
+): Omission | undefined {
+  // Any source may deliver a cluster-scoped object.
+  if (namespace === undefined) return sources[0];
+  const forThisNamespace = sources.find(({ targetNamespace }) => targetNamespace === namespace);
+  const forAnyNamespace = sources.find(({ targetNamespace }) => targetNamespace === '');
+  return forThisNamespace ?? forAnyNamespace;
+}

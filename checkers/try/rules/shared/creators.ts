@@ -5,9 +5,6 @@
 //   findCreatingWorkloads  A workload of the project, such as a Job that may create Secrets.
 //   predictObjects         A well-known controller, such as cert-manager for a Certificate.
 //   findOperatorInput      An unknown operator, such as one that creates `db-app` for Cluster `db`.
-//
-// The `subject` is the object with the reference, and the `target` is the missing object. The
-// subject's `snapshot` has an `Entry` for each object that the cluster has had.
 import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
 import type { Container } from '../../../../simulation/behaviors/container-plan.js';

@@ -1,6 +1,6 @@
-// Finds the likeliest reason why an object that a manifest refers to is missing. The `subject` is
-// the object with the reference, and the `target` is the missing one. Each reason is a suffix for
-// the finding's message, as in `secret "db" not found (volume config); it is in namespace default`.
+// Finds the likeliest reason why an object that a manifest refers to is missing. Each reason is a
+// suffix for the finding's message, as in `secret "db" not found (volume config); it is in
+// namespace default`.
 import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
 import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
 import { closestTo } from '../../../../runtime/suggest.js';

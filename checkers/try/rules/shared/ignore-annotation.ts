@@ -1,11 +1,11 @@
 // Reads the annotation `frontdesk.test/ignore`, which accepts findings about its object. Its value
-// is a comma-separated list of --ignore patterns, such as `missing-secret,missing-class`. The rule
-// `invalid-ignore` reports a pattern that is malformed or names an unknown rule.
+// is a comma-separated list of --ignore patterns, such as `missing-secret,missing-class`.
 import { valueAt } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { errorMessage } from '../../../../runtime/error-message.js';
 import { ignoreAnnotation } from '../../../../simulation/behaviors/admission.js';
-import type { RuleProblem } from '../rule.js';
+import type { IgnorableNames } from '../moments.js';
+import type { Problem } from '../rule.js';
 import { parseIgnorePattern, type IgnorePattern } from './ignore-pattern.js';
 
 /**
@@ -14,23 +14,25 @@ import { parseIgnorePattern, type IgnorePattern } from './ignore-pattern.js';
  */
 const annotatedPaths = [[], ['spec', 'template'], ['spec', 'jobTemplate', 'spec', 'template']];
 
-export function readIgnoreAnnotation(object: KubeObject | undefined): {
+export function readIgnoreAnnotation(
+  object: KubeObject | undefined,
+  names: IgnorableNames,
+): {
   patterns: IgnorePattern[];
-  problems: RuleProblem[];
+  problems: Problem[];
 } {
   const values = annotatedPaths
     .map((path) => valueAt(object, [...path, 'metadata', 'annotations', ignoreAnnotation]))
     .filter((value) => typeof value === 'string');
   const patterns: IgnorePattern[] = [];
-  const problems: RuleProblem[] = [];
+  const problems: Problem[] = [];
   const patternTexts = values.join(',').match(/[^\s,]+/g) ?? [];
   for (const text of patternTexts) {
     try {
-      patterns.push(parseIgnorePattern(text));
+      patterns.push(parseIgnorePattern(text, names));
     } catch (error) {
-      // The severity stays at its default, a warning, because a later release may know the rule.
       const message = `the annotation ${ignoreAnnotation} cannot accept "${text}": ${errorMessage(error)}`;
-      problems.push({ rule: 'invalid-ignore', message });
+      problems.push({ message });
     }
   }
   return { patterns, problems };

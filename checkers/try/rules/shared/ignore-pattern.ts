@@ -1,11 +1,9 @@
 // Parses and matches the patterns of --ignore, which accept the findings of a rule or the notes of
 // an assumption. For example, `missing-secret:deploy/web-*` accepts each missing Secret of the
-// Deployments whose names start with `web-`. An assumption, such as `change-is-intended`, is a
-// reason to report a problem only as a note.
+// Deployments whose names start with `web-`.
 import { didYouMean } from '../../../../runtime/suggest.js';
-import { ruleNames } from '../all-rules.js';
+import type { IgnorableNames } from '../moments.js';
 import type { RuleProblem, Target } from '../rule.js';
-import { assumptions } from './absence-assumptions.js';
 
 /** A problem to match against a pattern. `assumption` is set if the problem is a note. */
 export type Candidate = Pick<RuleProblem, 'rule' | 'object' | 'target'> & {
@@ -22,16 +20,16 @@ export interface IgnorePattern {
 }
 
 /** Parses `RULE`, `RULE:KIND/NAME` or `RULE:KIND/NAMESPACE/NAME`. @throws Error with the reason. */
-export function parseIgnorePattern(text: string): IgnorePattern {
+export function parseIgnorePattern(text: string, known: IgnorableNames): IgnorePattern {
   // The text is split at its first colon, as into `missing-secret` and `deploy/web-*`.
   const [, name = '', path] = /^([^:]*)(?::(.*))?$/s.exec(text) ?? [];
-  const names = [...ruleNames, ...assumptions.map((it) => it.name)];
+  const names = [...known.rules, ...known.assumptions];
   if (!names.includes(name)) {
-    const advice = didYouMean(name, names) || `; the rules are ${ruleNames.join(', ')}`;
+    const advice = didYouMean(name, names) || `; the rules are ${known.rules.join(', ')}`;
     throw new Error(`unknown rule ${JSON.stringify(name)}${advice}`);
   }
   const matchesName = ({ rule, assumption }: Candidate): boolean =>
-    [rule, assumption].includes(name);
+    [rule.name, assumption].includes(name);
   if (path === undefined) return { text, name, matches: matchesName };
   const hasTwoOrThreeSegments = /^[^/]+(\/[^/]+){1,2}$/.test(path);
   if (!hasTwoOrThreeSegments)

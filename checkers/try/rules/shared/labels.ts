@@ -4,7 +4,8 @@
 // "near miss".
 import { ownValue } from '../../../../apiserver/apimachinery/json/json.js';
 import { closestTo } from '../../../../runtime/suggest.js';
-import { isWithinTypoDistance } from './suggest.js';
+import type { AnyObject } from '../../snapshot/snapshot.js';
+import { correctTypo, isWithinTypoDistance } from './suggest.js';
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -88,3 +89,15 @@ export function describeDifference({ actual, absent }: LabelDifference): string 
   if (absent.length > 0) parts.push(`no label ${absent.join(' or ')}`);
   return parts.join(' and ');
 }
+
+export const labelKeysOf = (objects: readonly AnyObject[]): string[] =>
+  objects.flatMap(({ metadata }) => Object.keys(metadata.labels ?? {}));
+
+/** Returns the key of a Node's label that `key` misspells. */
+export const correctLabelKey = (
+  key: string,
+  nodeLabelKeys: readonly string[],
+): string | undefined =>
+  correctTypo(key, nodeLabelKeys) ??
+  // `topology.` may be missing, as in `kubernetes.io/zone`, or be added to a key that lacks it.
+  nodeLabelKeys.find((other) => other === `topology.${key}` || key === `topology.${other}`);

@@ -1,26 +1,16 @@
-// Decides whether something that is missing in the cluster of `frontdesk try` is likely to exist in
-// a real one, where system components, operators and the project's own containers run. For example,
-// a Service that selects `cnpg.io/cluster=db` will get its Pods from an operator. ../assumptions.ts
-// then reduces the finding to a note, so these functions must not accept a mere typing mistake.
-//
-// Each exported function tests one possible origin. Its argument has these facts about the finding:
-//
-//   subject  The object with the reference or the selector, and lookups of the other objects.
-//   target   The kind, namespace and name of the missing object.
-//   wanted   The labels that the selector asks for.
-//   isTypo   Whether a Pod has almost those labels, such as `app=shpo` for `app=shop`.
+// Decides whether something that is missing here is likely to exist in a real cluster, where system
+// components, operators and the project's own containers run. For example, a Service that selects
+// `cnpg.io/cluster=db` will get its Pods from an operator. Each exported function tests one
+// possible origin for absence-assumptions.ts, so it must not accept a mere typing mistake.
 import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
 import { knownProjects } from '../../../known-projects.js';
-import type { CauseOf } from '../rule.js';
+import type { MissingObject, MissingPods } from './absence.js';
 import { findOperatorInput } from './creators.js';
 import { candidateNames } from './explain-absence.js';
 import { compareLabels, type Labels } from './labels.js';
 import { findWorkloadThatManagesPods } from './permissions.js';
 import { correctTypo, findSimilarName } from './suggest.js';
-
-type MissingObject = CauseOf<'missing-object'>;
-type MissingPods = CauseOf<'no-matching-pod'>;
 
 const systemObjects = knownProjects.flatMap((project) => project.systemObjects ?? []);
 const systemPods = knownProjects.flatMap((project) => project.systemPods ?? []);

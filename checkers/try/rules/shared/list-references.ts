@@ -12,7 +12,7 @@ import {
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
 import { requiredReferences } from '../../../../simulation/kubelet/references.js';
-import { knownProjects, objectsInSpec } from '../../../known-projects.js';
+import { knownProjects, objectsInSpec, type CustomReference } from '../../../known-projects.js';
 import { podOf } from '../../snapshot/pods.js';
 import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
 
@@ -209,3 +209,10 @@ export function* listReferences(entry: Entry): Iterable<Reference> {
   if (routeTypes.includes(type)) yield* fromRoute(object);
   yield* referencesByType[type]?.(object) ?? [];
 }
+
+/**
+ * Returns the reference fields of a type such as `Certificate.cert-manager.io`, if it is well
+ * known.
+ */
+export const customReferencesOf = (type: string): CustomReference[] =>
+  knownProjects.flatMap(({ references }) => references?.[type] ?? []);

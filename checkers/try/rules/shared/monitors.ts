@@ -1,7 +1,5 @@
 // Checks that a ServiceMonitor or a PodMonitor of the Prometheus Operator selects something, and
-// that the ports it names exist. The `subject` is the monitor, together with a way to list the
-// other objects of the installation. custom-references.ts adds the name of the rule to each
-// problem.
+// that the ports it names exist.
 // https://prometheus-operator.dev/docs/platform/troubleshooting/#troubleshooting-servicemonitor-changes
 import {
   getBool,
@@ -16,7 +14,8 @@ import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/
 import { objectsInSpec, type CustomReference } from '../../../known-projects.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
-import type { RuleProblem } from '../rule.js';
+import type { Problem } from '../rule.js';
+import type { AbsenceFacts, Diagnosis } from './absence.js';
 import { findNearMiss } from './labels.js';
 import { describeOwnerOf } from './pod-selectors.js';
 import { suggest } from './suggest.js';
@@ -49,7 +48,7 @@ export function* checkMonitor(
   subject: Subject,
   { kind, path }: CustomReference,
   endpoints: readonly JsonObject[],
-): Iterable<Omit<RuleProblem, 'rule'>> {
+): Iterable<Problem<AbsenceFacts>> {
   const selector = getObject(subject.object, 'spec', 'selector');
   // The monitor's CRD requires a selector.
   if (selector === undefined) return;
@@ -61,7 +60,7 @@ export function* checkMonitor(
   if (selected.length === 0) {
     const elsewhere = inAnyNamespace.find(({ metadata }) => matcher.matches(metadata.labels));
     const message = `selector ${matcher.text} matches no ${kind}`;
-    yield { message, ...diagnoseNoMatch(subject, inScope, elsewhere) };
+    yield { message, evidence: matcher.text, ...diagnoseNoMatch(subject, inScope, elsewhere) };
     return;
   }
   const portNames = selected.flatMap(portNamesOf);
@@ -73,8 +72,6 @@ export function* checkMonitor(
 }
 
 /**
- * Returns advice, and the facts (`cause`) from which ../assumptions.ts may reduce the problem to a
- * note.
  * @param elsewhere An object that the selector matches in a namespace where the monitor does not
  * look.
  */
@@ -82,7 +79,7 @@ function diagnoseNoMatch(
   subject: Subject,
   inScope: readonly AnyObject[],
   elsewhere: AnyObject | undefined,
-): Pick<RuleProblem, 'advice' | 'cause'> {
+): Diagnosis {
   const { snapshot, object, namespace = '' } = subject;
   const wanted = getStringMap(object, 'spec', 'selector', 'matchLabels');
   // The near miss is the target whose labels are closest to the selector. Only those that the user
@@ -100,7 +97,7 @@ function diagnoseNoMatch(
       elsewhere === undefined
         ? describeOwnerOf(nearMiss, snapshot)
         : `; it matches one in namespace ${elsewhere.metadata.namespace ?? ''}`,
-    // This type of cause also serves for a selector of Services.
-    cause: { type: 'no-matching-pod', subject, wanted, isTypo, isPeer: isForOtherSoftware },
+    // This type of absence also serves for a selector of Services.
+    absence: { type: 'no-matching-pod', subject, wanted, isTypo, isPeer: isForOtherSoftware },
   };
 }

@@ -1,7 +1,6 @@
-// Reads from the roles and bindings in a snapshot of the cluster (`Snapshot`) what a Pod may do
-// through the API. No container runs in `frontdesk try`, so other checks take its permissions as a
-// sign of what it would do. For example, a Job that may create Secrets might create one that is
-// missing.
+// Reads from the roles and bindings in a snapshot of the cluster what a Pod may do through the API.
+// No container runs in `frontdesk try`, so other checks take its permissions as a sign of what it
+// would do. For example, a Job that may create Secrets might create one that is missing.
 // https://kubernetes.io/docs/reference/access-authn-authz/rbac/
 import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { authenticatedGroup } from '../../../../apiserver/apimachinery/user-info.js';

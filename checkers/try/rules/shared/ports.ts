@@ -1,5 +1,4 @@
-// Relates the ports of a Service to the Pods that it selects, for the checks of `frontdesk try`.
-// A `Subject` is the object that is being checked, with a way to look up the other objects.
+// Relates the ports of a Service to the Pods that it selects.
 // https://kubernetes.io/docs/concepts/services-networking/service/#field-spec-ports
 import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
 import type { Objects, Pod } from '../../../../apiserver/kinds/objects.js';

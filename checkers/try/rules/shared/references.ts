@@ -1,10 +1,6 @@
-// The `missing-*` rules of `frontdesk try`: an object refers to another object, a key or a Service
-// port that does not exist, as in `secret "db" has no key "password" (environment of container
+// Looks up the objects that a subject refers to, and checks that each exists and has the keys and
+// the port that are needed, as in `secret "db" has no key "password" (environment of container
 // web)`.
-//
-// The `subject` is the object with the reference, and the `target` is the object that it names. In
-// a problem, `group` joins the reports of one mistake, and `cause` holds the facts from which
-// ../assumptions.ts may reduce it to a note.
 import {
   getInt,
   getObjects,
@@ -13,38 +9,25 @@ import {
 import { keyFor } from '../../../../apiserver/kinds/objects.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
-import type { RuleName } from '../all-rules.js';
-import type { RuleProblem, Target } from '../rule.js';
+import type { Problem, Target } from '../rule.js';
+import type { AbsenceFacts } from './absence.js';
 import { dataKeysOf } from './config-uses.js';
 import { predictKeys } from './creators.js';
 import { explainAbsence } from './explain-absence.js';
 import { listReferences, type Reference } from './list-references.js';
 import { suggest } from './suggest.js';
 
-/** For each kind that can be referenced, the rule that reports a missing object, and its scope. */
-const targetKinds: Record<Reference['kind'], { rule: RuleName; isNamespaced: boolean }> = {
-  Secret: { rule: 'missing-secret', isNamespaced: true },
-  ConfigMap: { rule: 'missing-configmap', isNamespaced: true },
-  ServiceAccount: { rule: 'missing-service-account', isNamespaced: true },
-  Service: { rule: 'missing-service', isNamespaced: true },
-  PersistentVolumeClaim: { rule: 'missing-claim', isNamespaced: true },
-  PersistentVolume: { rule: 'missing-volume', isNamespaced: false },
-  Role: { rule: 'missing-role', isNamespaced: true },
-  ClusterRole: { rule: 'missing-role', isNamespaced: false },
-  IngressClass: { rule: 'missing-class', isNamespaced: false },
-  PriorityClass: { rule: 'missing-class', isNamespaced: false },
-  RuntimeClass: { rule: 'missing-class', isNamespaced: false },
-  StorageClass: { rule: 'missing-class', isNamespaced: false },
-  ValidatingAdmissionPolicy: { rule: 'missing-policy', isNamespaced: false },
-  MutatingAdmissionPolicy: { rule: 'missing-policy', isNamespaced: false },
-};
+const namespacedKinds: readonly Reference['kind'][] = [
+  'ConfigMap',
+  'PersistentVolumeClaim',
+  'Role',
+  'Secret',
+  'Service',
+  'ServiceAccount',
+];
 
 /** See https://kubernetes.io/docs/concepts/configuration/secret/#docker-config-secrets. */
 const pullSecretTypes = ['kubernetes.io/dockerconfigjson', 'kubernetes.io/dockercfg'];
-
-export function* checkReferences(subject: Subject): Iterable<RuleProblem> {
-  for (const reference of listReferences(subject.entry)) yield* checkReference(subject, reference);
-}
 
 /** For example, `secret "db"`. */
 const labelOf = ({ kind, name }: Target): string => `${kind.toLowerCase()} "${name}"`;
@@ -59,75 +42,81 @@ function mentionOtherNamespace(subject: Subject, { namespace }: Target): string 
   return isElsewhere ? ` in namespace ${namespace}` : '';
 }
 
-/** Checks that the target exists, and then that it has the type, keys and port that are needed. */
-export function* checkReference(subject: Subject, reference: Reference): Iterable<RuleProblem> {
-  // `from` says where the reference is, such as `environment of container web`.
-  const { kind, name = '', from } = reference;
-  if (name === '') return;
-  const { rule, isNamespaced } = targetKinds[kind];
-  const namespace = isNamespaced ? (reference.namespace ?? subject.namespace) : undefined;
-  const target = { kind, namespace, name };
-  const found = subject.find(kind, namespace, name);
+/** A reference that has a name, with the result of looking it up. */
+export interface ResolvedReference extends Reference {
+  readonly subject: Subject;
+  readonly target: Target;
+  /** Undefined if the target is missing. */
+  readonly found: AnyObject | undefined;
+}
+
+export function resolveReferences(
+  subject: Subject,
+  references: Iterable<Reference> = listReferences(subject.entry),
+): ResolvedReference[] {
+  return [...references].flatMap((reference) => {
+    const { kind, name = '' } = reference;
+    if (name === '') return [];
+    const namespace = namespacedKinds.includes(kind)
+      ? (reference.namespace ?? subject.namespace)
+      : undefined;
+    const target = { kind, namespace, name };
+    return { ...reference, subject, target, found: subject.find(kind, namespace, name) };
+  });
+}
+
+/** Checks that the target exists, and that a pull Secret has a type that the kubelet reads. */
+export function* checkTarget(reference: ResolvedReference): Iterable<Problem<AbsenceFacts>> {
+  const { subject, target, found, from, isPullSecret } = reference;
+  if (found === undefined && !worksWithoutTarget(subject, target))
+    yield {
+      target,
+      message: `${labelOf(target)} not found${mentionOtherNamespace(subject, target)} (${from})`,
+      advice: explainAbsence(subject, target),
+      absence: { type: 'missing-object', subject, target },
+      group: `${fullNameOf(target)} is missing`,
+    };
+  const type = isPullSecret === true ? secretTypeOf(reference) : undefined;
+  if (type === undefined || pullSecretTypes.includes(type)) return;
+  const message = `${labelOf(target)} has type ${type} (${from}), so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
+  yield { target, message };
+}
+
+/** The type of a missing Secret is known only if cert-manager would create it. */
+function secretTypeOf({ subject, target, found }: ResolvedReference): string | undefined {
+  if (found !== undefined) return getString(found, 'type');
+  return predictKeys(subject, target).length > 0 ? 'kubernetes.io/tls' : undefined;
+}
+
+export function* checkKeys({
+  subject,
+  target,
+  found,
+  from,
+  keys = [],
+}: ResolvedReference): Iterable<Problem> {
   // cert-manager does not run here. In a real cluster, it writes keys such as `tls.crt` to the
-  // Secret of a Certificate.
+  // Secret of a Certificate, so those are known even if the Secret is missing.
   const predictedKeys = predictKeys(subject, target);
-
-  if (found !== undefined) {
-    yield* checkPullSecretType(reference, target, getString(found, 'type'));
-    yield* checkKeys(reference, target, [...dataKeysOf(found), ...predictedKeys]);
-    yield* checkPort(subject, reference, target, found);
-    return;
-  }
-
-  if (worksWithoutTarget(subject, target)) return;
-  yield {
-    rule,
-    target,
-    message: `${labelOf(target)} not found${mentionOtherNamespace(subject, target)} (${from})`,
-    advice: explainAbsence(subject, target),
-    cause: { type: 'missing-object', subject, target },
-    group: `${fullNameOf(target)} is missing`,
-  };
-  // If cert-manager would create the missing Secret, its type and keys are known and can be checked.
-  if (predictedKeys.length > 0) {
-    yield* checkPullSecretType(reference, target, 'kubernetes.io/tls');
-    yield* checkKeys(reference, target, predictedKeys);
-  }
-}
-
-function* checkPullSecretType(
-  { kind, from, isPullSecret }: Reference,
-  target: Target,
-  secretType: string,
-): Iterable<RuleProblem> {
-  if (isPullSecret !== true || pullSecretTypes.includes(secretType)) return;
-  const message = `${labelOf(target)} has type ${secretType} (${from}), so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
-  yield { rule: targetKinds[kind].rule, target, message };
-}
-
-function* checkKeys(
-  { from, keys = [] }: Reference,
-  target: Target,
-  presentKeys: readonly string[],
-): Iterable<RuleProblem> {
+  if (found === undefined && predictedKeys.length === 0) return;
+  const presentKeys = [...dataKeysOf(found), ...predictedKeys];
   for (const key of keys.filter((it) => !presentKeys.includes(it))) {
     const message = `${labelOf(target)} has no key "${key}" (${from})${suggest(key, presentKeys, 'it has')}`;
-    const group = `${fullNameOf(target)} lacks the key ${key}`;
-    yield { rule: 'missing-key', target, message, group };
+    yield { target, message, group: `${fullNameOf(target)} lacks the key ${key}` };
   }
 }
 
-function* checkPort(
-  subject: Subject,
-  { from, port }: Reference,
-  target: Target,
-  service: AnyObject,
-): Iterable<RuleProblem> {
-  if (port === undefined || acceptsPort(service, port)) return;
+export function* checkServicePort({
+  subject,
+  target,
+  found,
+  from,
+  port,
+}: ResolvedReference): Iterable<Problem> {
+  if (found === undefined || port === undefined || acceptsPort(found, port)) return;
   const inNamespace = mentionOtherNamespace(subject, target);
-  const message = `${labelOf(target)}${inNamespace} has no port ${JSON.stringify(port)} (${from})${suggestPort(service, port)}`;
-  const group = `${fullNameOf(target)} lacks the port ${port}`;
-  yield { rule: 'missing-port', target, message, group };
+  const message = `${labelOf(target)}${inNamespace} has no port ${JSON.stringify(port)} (${from})${suggestPort(found, port)}`;
+  yield { target, message, group: `${fullNameOf(target)} lacks the port ${port}` };
 }
 
 function acceptsPort(service: AnyObject, wanted: string | number): boolean {

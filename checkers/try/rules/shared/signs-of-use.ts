@@ -1,7 +1,6 @@
 // Looks in a project's objects for signs that something depends on a Service, such as an Ingress
 // that names it or a variable `DB_HOST=db:5432`. No container runs in `frontdesk try`, so these
-// signs are all that tells a broken Service from one that is not needed. The `subject` is the
-// object under test, and `snapshot.installed` are all objects that the project has installed.
+// signs are all that tells a broken Service from one that is not needed.
 import {
   getObject,
   getString,
@@ -14,8 +13,7 @@ import { objectsInSpec } from '../../../known-projects.js';
 import { allContainersOf, podOf, textsOf } from '../../snapshot/pods.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
-import { customReferencesOf } from '../installation/custom-reference.js';
-import { listReferences } from './list-references.js';
+import { customReferencesOf, listReferences } from './list-references.js';
 import { isInScope } from './monitors.js';
 import { targetOf } from './ports.js';
 import { findSimilarName } from './suggest.js';

@@ -3,7 +3,10 @@ import { isExplained } from '../../../../checkers/try/phases/run-step.js';
 
 const web = { kind: 'Deployment', namespace: 'shop', name: 'web' };
 const serverMessage = 'Deployment.apps "web" is invalid: "make && run": field is immutable';
-const rejected = { failedHooks: [], rejections: [{ object: web, serverMessage }] };
+const rejected = {
+  failedHooks: [],
+  rejections: [{ object: web, error: { message: serverMessage } }],
+};
 const hookFailed = { failedHooks: [{ object: { kind: 'Job', name: 'migrate' } }], rejections: [] };
 const helm = (...parts) => ({ type: 'helm', fullText: `UPGRADE FAILED: ${parts.join(' && ')}` });
 

@@ -23,6 +23,6 @@ it.each([
       );
     const renaming = new Renaming('shop', { namespace: 'default' });
     const problems = checkAddresses(install('shop', 'shop'), install('alt', 'alt-shop'), renaming);
-    expect(problems.some(({ rule }) => rule === 'missing-service')).toBe(isReported);
+    expect(problems.some(({ rule }) => rule.name === 'missing-service')).toBe(isReported);
   },
 );

@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { missingServiceAccountRule } from '../../../../checkers/try/rules/installation/missing-objects.js';
 import { findNewProblems } from '../../../../checkers/try/side-installations/new-problems.js';
 import { Renaming } from '../../../../checkers/try/side-installations/renaming.js';
 
 const missingAccount = (binding: string, namespace: string, account: string) => ({
-  rule: 'missing-service-account',
+  rule: missingServiceAccountRule,
   object: { apiVersion: 'v1', kind: 'RoleBinding', namespace, name: binding },
   target: { kind: 'ServiceAccount', namespace, name: account },
   message: `serviceaccount "${account}" not found (subjects)`,

@@ -1,0 +1,69 @@
+// Applies the rules to an installed project, after the installation and again after the upgrade.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { Pod } from '../../../apiserver/kinds/objects.js';
+import { pluralize } from '../../report.js';
+import type { StepInput } from '../installers/step.js';
+import { applyRules, checkObjects } from '../rules/apply-rules.js';
+import type { RunContext } from '../rules/moments.js';
+import type { RuleProblem } from '../rules/rule.js';
+import { podOf } from '../snapshot/pods.js';
+import type { ClusterState } from '../snapshot/readiness.js';
+import type { Entry, Snapshot } from '../snapshot/snapshot.js';
+import type { Trial } from '../trial/trial.js';
+
+interface CheckOptions {
+  /** What the steps were given that have led to this state. */
+  readonly inputs: readonly StepInput[];
+  /** Objects that were deleted before this time are not checked again. */
+  readonly sinceMs?: number;
+  /** The workloads whose new Pods wait for their old ones. */
+  readonly stuck?: readonly Entry[];
+}
+
+export async function checkInstalled(
+  trial: Trial,
+  state: ClusterState,
+  { inputs, sinceMs, stuck = [] }: CheckOptions,
+): Promise<RuleProblem[]> {
+  const { snapshot } = state;
+  const run = await objectRunContext(trial, snapshot, sinceMs);
+  return [
+    ...inputs.flatMap(({ manifests, command, problems = [] }) => [
+      ...(manifests ? applyRules('manifests', { ...manifests, snapshot }, run) : []),
+      ...(command ? applyRules('command', { ...command, snapshot }, run) : []),
+      ...problems,
+    ]),
+    ...applyRules('workloads', { ...state, stuck }, run),
+    ...checkObjects(snapshot, run),
+    ...applyRules('installed', snapshot, run),
+  ];
+}
+
+export const describeObjectChecks = ({ snapshot }: ClusterState): string =>
+  `the admission, references and readiness of ${pluralize(snapshot.installed.length, 'object')}`;
+
+/** Returns the context for the moment `object`, for which each CronJob's Pod is created in a dry run. */
+export async function objectRunContext(
+  trial: Pick<Trial, 'client' | 'runContext'>,
+  snapshot: Snapshot,
+  sinceMs?: number,
+): Promise<RunContext> {
+  const cronJobPods = new Map<string, Pod | ApiError>();
+  for (const cronJob of snapshot.list('CronJob')) {
+    const pod = podOf(cronJob);
+    if (pod === undefined || cronJob.isGone || !cronJob.isUserCreated) continue;
+    const { name, namespace, uid, labels, annotations } = pod.metadata;
+    const metadata = { generateName: `${name}-`, namespace, labels, annotations };
+    try {
+      // Safe because the response is the Pod, with the requests that default from its limits.
+      cronJobPods.set(
+        uid,
+        (await trial.client.create({ ...pod, metadata }, { dryRun: true })) as Pod,
+      );
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      cronJobPods.set(uid, error);
+    }
+  }
+  return { ...trial.runContext(sinceMs), cronJobPods };
+}

@@ -1,0 +1,55 @@
+// The phase `uninstall` removes the project, and lists what stays behind.
+import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
+import { isTerminating } from '../../../apiserver/kinds/objects.js';
+import type { ObjectName } from '../../report.js';
+import { applyRules, checkNewHooks } from '../rules/apply-rules.js';
+import { nameOf, type Entry, type Snapshot } from '../snapshot/snapshot.js';
+import { objectRunContext } from './check-installed.js';
+import { stoppedAtFailure, type PhaseContext, type PhaseResult } from './phase.js';
+import { runStep } from './run-step.js';
+
+export async function uninstall({
+  trial,
+  plan: { project },
+  before,
+}: PhaseContext): Promise<PhaseResult> {
+  const sinceMs = trial.clock.monotonic();
+  const description =
+    project.releaseName === undefined ? 'the deletions' : 'the hooks and the deletions';
+  if (
+    project.uninstall === undefined ||
+    (await runStep(trial, project.uninstall, { phase: 'uninstall' })).hasFailed
+  )
+    return stoppedAtFailure(description);
+  let snapshot = await trial.observe();
+  if (snapshot.installed.some(({ object }) => isTerminating(object))) {
+    await trial.settle();
+    snapshot = await trial.observe();
+  }
+  const run = await objectRunContext(trial, snapshot, sinceMs);
+  return {
+    next: before,
+    problems: [...checkNewHooks(snapshot, run), ...applyRules('uninstall', snapshot, run)],
+    leftovers: listLeftovers(snapshot, trial.projectStartMs),
+    checked: [description],
+  };
+}
+
+/** Whether a controller will delete the object, together with its owner or after a Job's TTL. */
+function isCleanedUpLater({ type, object }: Entry): boolean {
+  const hasOwner = (object.metadata.ownerReferences ?? []).length > 0;
+  return hasOwner || (type === 'Job' && isSet(object, 'spec', 'ttlSecondsAfterFinished'));
+}
+
+/**
+ * Lists the project's objects that remain after its uninstallation.
+ * @param projectStartMs When its installation began. Older objects belong to the cluster.
+ */
+function listLeftovers(snapshot: Snapshot, projectStartMs: number): ObjectName[] {
+  // A PVC counts even if the user has not created it, because those of a StatefulSet outlive it.
+  const belongsToProject = ({ isUserCreated, type, createdAtMs }: Entry): boolean =>
+    createdAtMs > projectStartMs && (isUserCreated || type === 'PersistentVolumeClaim');
+  return snapshot.entries
+    .filter((entry) => belongsToProject(entry) && !entry.isGone && !isCleanedUpLater(entry))
+    .map(nameOf);
+}

@@ -1,0 +1,128 @@
+// The phase `upgrade` leads from the old version to the current one. Without an old version, it
+// upgrades the current one to a copy of itself.
+import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { TrySettings } from '../input/options.js';
+import { listOf } from '../input/values-files.js';
+import { applyRules } from '../rules/apply-rules.js';
+import {
+  checkReplacedSecrets,
+  describeUncheckedSecrets,
+} from '../rules/later-phases/config-changes.js';
+import { isBlockedByOldPods } from '../rules/later-phases/rollout-stuck.js';
+import type { RunContext } from '../rules/moments.js';
+import type { RuleProblem } from '../rules/rule.js';
+import { describeChanges, findRolledOut } from '../snapshot/changes.js';
+import { findUnready, hasSucceeded, type ClusterState } from '../snapshot/readiness.js';
+import type { Snapshot } from '../snapshot/snapshot.js';
+import type { Trial } from '../trial/trial.js';
+import { identityOf } from '../trial/verdict.js';
+import { checkInstalled, describeObjectChecks } from './check-installed.js';
+import { stoppedAtFailure, type PhaseContext, type PhaseResult, type Results } from './phase.js';
+import { runStep } from './run-step.js';
+
+/** An autoscaler scales down after five minutes by default. */
+const autoscalerDelayMs = 330_000;
+
+export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
+  const { trial, earlier } = context;
+  const { installOld, project } = context.plan;
+  const { snapshot: before } = await letTimePass(trial, context.before);
+  // This previews `helm upgrade --reuse-values`, so it must run while the old version is installed.
+  // Its error counts only if the upgrade without that flag succeeds.
+  const reuseError = installOld && (await project.findReuseError?.(trial));
+  const sinceMs = trial.clock.monotonic();
+  const step = installOld ? project.upgrade : (project.upgradeSelf ?? project.upgrade);
+  const description = describeUpgrade(context);
+  const { hasFailed, input } = await runStep(trial, step, { phase: 'upgrade' });
+  if (hasFailed) return stoppedAtFailure(description);
+
+  const after = await trial.waitForWorkloads();
+  const run = trial.runContext(sinceMs);
+  const rolledOut = findRolledOut(before, after.snapshot);
+  const stuck = findUnready(rolledOut, after).filter((it) =>
+    isBlockedByOldPods(it, before, after.snapshot),
+  );
+  const inputs = [earlier.oldVersion?.preparation ?? {}, input];
+  const changesOnlyVersions = installOld === undefined && !hasNewValues(trial.settings);
+  const problems = [
+    ...attributeToOldVersion(
+      await checkInstalled(trial, after, { inputs, sinceMs, stuck }),
+      earlier,
+    ),
+    ...applyRules('rollout', { during: 'upgrade', before, after, rolledOut, stuck }, run),
+    ...applyRules(
+      'upgrade',
+      { before, after: after.snapshot, changesOnlyVersions, reuseError },
+      run,
+    ),
+  ];
+  const repetition = await repeatAndCheck(context, before, after, run);
+  return {
+    ...repetition,
+    installed: after,
+    currentVersion: earlier.currentVersion ?? after.snapshot,
+    changes: describeChanges(before, after.snapshot),
+    problems: [...problems, ...(repetition.problems ?? [])],
+    checked: [installOld ? `${description}, and then ${describeObjectChecks(after)}` : description],
+  };
+}
+
+/**
+ * A real upgrade comes long after the installation. To imitate that, this deletes the successful
+ * Jobs that have a TTL, and advances the clock so that autoscalers can scale down.
+ */
+async function letTimePass(trial: Trial, installed: ClusterState): Promise<ClusterState> {
+  const { snapshot } = installed;
+  const expiring = snapshot
+    .list('Job')
+    .filter(({ isGone, object }) => !isGone && isSet(object, 'spec', 'ttlSecondsAfterFinished'))
+    .filter(hasSucceeded);
+  // A failure is ignored, because the TTL controller may have deleted the Job first.
+  for (const { object } of expiring)
+    await trial.client.delete(object, { propagationPolicy: 'Background' }).catch(() => undefined);
+  const hasAutoscaler = snapshot.list('HorizontalPodAutoscaler').length > 0;
+  if (hasAutoscaler) await trial.advanceTime(autoscalerDelayMs);
+  return hasAutoscaler || expiring.length > 0 ? trial.waitForWorkloads('idle') : installed;
+}
+
+function describeUpgrade({ trial, plan: { installOld, project } }: PhaseContext): string {
+  if (installOld) return `from ${trial.settings.upgradeFrom ?? 'the old version'}`;
+  const isChart = project.releaseName !== undefined;
+  return isChart ? 'to a copy with raised versions' : 'by applying the manifests again';
+}
+
+const hasNewValues = ({ upgradeValues, upgradeSet, upgradeSetString }: TrySettings): boolean =>
+  [upgradeValues, upgradeSet, upgradeSetString].some((it) => listOf(it).length > 0);
+
+/** A problem that the old version already had is not due to the upgrade. */
+function attributeToOldVersion(
+  problems: readonly RuleProblem[],
+  { oldVersion }: Results,
+): RuleProblem[] {
+  const known = new Set(oldVersion?.problems.map(identityOf));
+  return problems.map((it) => (known.has(identityOf(it)) ? { ...it, phase: 'install' } : it));
+}
+
+/**
+ * If the upgrade has replaced a Secret's value, the same upgrade runs again: a value that then
+ * changes once more is random, as with `randAlphaNum`.
+ */
+async function repeatAndCheck(
+  { trial, plan: { project } }: PhaseContext,
+  before: Snapshot,
+  after: ClusterState,
+  run: RunContext,
+): Promise<PhaseResult> {
+  const replaced = [...checkReplacedSecrets({ before, after, afterRepeat: after.snapshot })];
+  let last = after;
+  if (replaced.length > 0 && project.isRepeatable) {
+    const { hasFailed } = await runStep(trial, project.upgrade, { phase: 'upgrade' });
+    if (hasFailed) return { next: 'stopped' };
+    last = await trial.waitForWorkloads();
+  }
+  return {
+    next: last,
+    problems: applyRules('repeatedUpgrade', { before, after, afterRepeat: last.snapshot }, run),
+    notChecked: describeUncheckedSecrets(before, after.snapshot, replaced),
+  };
+}

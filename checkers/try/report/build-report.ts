@@ -1,0 +1,91 @@
+// Puts the results and the verdict of a run into the public form of its report.
+import { append } from '../../append.js';
+import { describeObject } from '../../report.js';
+import { allPhases } from '../input/option-table.js';
+import type { Plan } from '../installers/plan.js';
+import { judgePhases } from '../phases/run-phases.js';
+import type { ComparedResults } from '../side-installations/side-installations.js';
+import type { ClusterState } from '../snapshot/readiness.js';
+import { nameOf } from '../snapshot/snapshot.js';
+import { mainFileOf } from '../trial/origins.js';
+import type { Trial } from '../trial/trial.js';
+import type { TryVerdict } from '../trial/verdict.js';
+import type { TryFinding, TryReport, TryWorkload } from '../types.js';
+import { describeCoverage } from './coverage.js';
+import { redactReport } from './redact.js';
+
+const simulationNotice = 'No container ran: the Pods were simulated.';
+
+export function buildReport(
+  trial: Trial,
+  plan: Plan,
+  results: ComparedResults,
+  { ok, findings, notes }: TryVerdict,
+): TryReport {
+  const { settings } = trial;
+  const { errors, installed, leftovers, sideTrials } = results;
+  const phases = judgePhases(trial, results, sideTrials);
+  const source = mainFileOf(settings.path ?? settings.kustomize) ?? plan.project.firstFile;
+  const notRendered = trial.gitOps.notRendered.map(({ object, reason, keepsOldVersion }) => ({
+    object,
+    reason,
+    ...(keepsOldVersion && { keepsOldVersion }),
+  }));
+  const report = {
+    ok: ok && phases.every(({ result }) => result !== 'failed'),
+    note: simulationNotice,
+    phases,
+    upgrade: results.changes,
+    ...(leftovers && { uninstall: { remaining: leftovers } }),
+    command: results.command,
+    errors: errors.map(({ message }) => message),
+    ...(errors.length > 0 && { errorSources: errors.map((error) => error.source ?? null) }),
+    ...(source && { source }),
+    objects: installed?.snapshot.installed.map(nameOf) ?? [],
+    workloads: installed ? listWorkloads(installed, findings) : [],
+    findings,
+    notes,
+    ...(notRendered.length > 0 && { notRendered }),
+    coverage: describeCoverage(trial, plan, results),
+    lowestRelease:
+      settings.kubernetesVersion === undefined ? trial.versions.lowestRelease : undefined,
+  };
+  return redactReport(report, [trial, ...sideTrials]);
+}
+
+/** Returns each installed workload with its readiness and the messages of its warnings. */
+function listWorkloads(
+  { snapshot, readiness }: ClusterState,
+  findings: readonly TryFinding[],
+): TryWorkload[] {
+  const warnings = new Map<string, string[]>();
+  for (const { severity, ignored, object, message } of findings)
+    if (severity === 'warning' && !ignored) append(warnings, describeObject(object), message);
+  return snapshot.installed.flatMap((entry) => {
+    const name = nameOf(entry);
+    const state = readiness.get(entry.object.metadata.uid);
+    if (state === undefined) return [];
+    return { ...name, ...state, warnings: warnings.get(describeObject(name)) ?? [] };
+  });
+}
+
+/** Returns the report of a run that could not start or go on, as when its input cannot be read. */
+export function reportOfRefusal(error: string, path?: string): TryReport {
+  const source = mainFileOf(path);
+  return {
+    ok: false,
+    note: simulationNotice,
+    phases: [],
+    upgrade: undefined,
+    command: undefined,
+    lowestRelease: undefined,
+    errors: [error],
+    errorSources: [null],
+    ...(source && { source }),
+    objects: [],
+    workloads: [],
+    findings: [],
+    notes: [],
+    coverage: { checked: [], notChecked: [...allPhases] },
+  };
+}

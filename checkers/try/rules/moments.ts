@@ -1,0 +1,123 @@
+// The moments of a run at which rules look at the cluster, and what their checks get at each.
+import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { Pod } from '../../../apiserver/kinds/objects.js';
+import type { Resource } from '../../../apiserver/kinds/resource.js';
+import type { BehaviorSources } from '../../../simulation/behaviors/plan.js';
+import type { Source } from '../../report.js';
+import type { ClusterState } from '../snapshot/readiness.js';
+import type { RejectedWrite } from '../snapshot/rejected-writes.js';
+import type { Entry, Snapshot } from '../snapshot/snapshot.js';
+import type { Subject } from '../snapshot/subject.js';
+
+/** The moments, in the order in which a run reaches them. */
+export interface Moments {
+  /** A step has applied manifests, and the cluster has settled. */
+  readonly manifests: AppliedManifests & { readonly snapshot: Snapshot };
+  /** The user's command has succeeded, and the cluster has settled. */
+  readonly command: FinishedCommand & { readonly snapshot: Snapshot };
+  /** After the installation, and again after the upgrade. */
+  readonly workloads: ClusterState & {
+    /** The workloads whose new Pods wait for their old ones. The moment `rollout` covers them. */
+    readonly stuck: readonly Entry[];
+  };
+  /** Once for each of the user's objects, after the installation and again after the upgrade. */
+  readonly object: Subject;
+  /** Once for the whole cluster, after its objects. */
+  readonly installed: Snapshot;
+  /** A step has failed, in any phase. */
+  readonly failedStep: Snapshot;
+  /** Once for each write that the server has rejected in a failed upgrade. */
+  readonly rejectedWrite: RejectedWrite;
+  /** An upgrade or a restart has replaced Pods. */
+  readonly rollout: Rollout;
+  readonly upgrade: Upgrade;
+  /** After the upgrade, which has run a second time if it has replaced the value of a Secret. */
+  readonly repeatedUpgrade: {
+    readonly before: Snapshot;
+    readonly after: ClusterState;
+    /** The same as `after.snapshot` if there was no second upgrade. */
+    readonly afterRepeat: Snapshot;
+  };
+  /** The server has refused to evict a Pod in a dry run. */
+  readonly refusedEviction: RefusedEviction;
+  /** The project has been removed. */
+  readonly uninstall: Snapshot;
+  /** After the last phase. */
+  readonly end: Snapshot;
+}
+
+export type Moment = keyof Moments;
+
+/** The facts about the run that each check gets as its second argument. */
+export interface RunContext {
+  /** When the step or the phase began whose effects are checked. It is 0 for the installation. */
+  readonly sinceMs: number;
+  /** When the project's installation began. Older objects, such as those of `-f`, are the cluster's. */
+  readonly projectStartMs: number;
+  /** The times at which `try` had just waited for the cluster, and so for its webhooks. */
+  readonly settledTimesMs: readonly number[];
+  /** The resources that the cluster serves. */
+  readonly resources: readonly Resource[];
+  /** The minor Kubernetes version that the server behaves as, such as 36. */
+  readonly newestMinor: number;
+  readonly skipsWebhooks: boolean;
+  /** The rules for how simulated Pods behave, such as that a container fails. */
+  readonly behaviors: BehaviorSources;
+  /** The names that --ignore and its annotation accept. */
+  readonly ignorableNames: IgnorableNames;
+  /** At the moment `object`, the result of a dry run that creates each CronJob's Pod, by its UID. */
+  readonly cronJobPods?: ReadonlyMap<string, Pod | ApiError>;
+}
+
+export interface IgnorableNames {
+  readonly rules: readonly string[];
+  readonly assumptions: readonly string[];
+}
+
+export interface AppliedManifests {
+  /** The manifests that the server has accepted. */
+  readonly accepted: readonly SourceManifest[];
+  readonly defaultNamespace: string;
+  /** The manifests in subdirectories, which only -R (--recursive) would have included. */
+  readonly skipped: readonly { readonly directory: string; readonly kind: string }[];
+}
+
+export interface FinishedCommand {
+  readonly args: readonly string[];
+  readonly startMs: number;
+  readonly isUpgrade: boolean;
+  /** Whether the manifests of `-f` accompany the command. */
+  readonly hasManifests: boolean;
+}
+
+export interface Rollout {
+  readonly during: 'upgrade' | 'restart';
+  readonly before: Snapshot;
+  readonly after: ClusterState;
+  /** The workloads whose Pod template has changed. */
+  readonly rolledOut: readonly Entry[];
+  /** Those of them whose rollout has not finished. */
+  readonly stuck: readonly Entry[];
+}
+
+export interface Upgrade {
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+  /** Whether the project was upgraded to a copy of itself, with the same values. */
+  readonly changesOnlyVersions: boolean;
+  /** The error that the same upgrade would have with `helm upgrade --reuse-values`. */
+  readonly reuseError: ToolError | undefined;
+}
+
+export interface ToolError {
+  readonly message: string;
+  readonly source?: Source | undefined;
+}
+
+export interface RefusedEviction {
+  readonly snapshot: Snapshot;
+  readonly workload: Entry;
+  readonly pod: Pod;
+  readonly error: ApiError;
+}

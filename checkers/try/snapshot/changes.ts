@@ -1,0 +1,29 @@
+// Compares the snapshots before and after an upgrade.
+import { getObject, semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { TryChanges } from '../types.js';
+import { rolloutKinds, runningPods } from './pods.js';
+import { isLive, nameOf, type Entry, type Snapshot } from './snapshot.js';
+
+/** Helm's hooks are left out, because they come and go by design. */
+export const listDeleted = (before: Snapshot, after: Snapshot): Entry[] =>
+  before.installed.filter(({ type, isHook, object: { metadata } }) => {
+    const current = after.latest(type, metadata.namespace, metadata.name);
+    return !isHook && current?.deletedAtMs !== undefined;
+  });
+
+export function describeChanges(before: Snapshot, after: Snapshot): TryChanges {
+  const replacedPods = runningPods(before).filter((pod) => !isLive(after.get(pod.metadata.uid)));
+  const restarted = new Set(replacedPods.map((pod) => after.ownerOf(pod)).filter(isLive));
+  return { restarted: [...restarted].map(nameOf), deleted: listDeleted(before, after).map(nameOf) };
+}
+
+const templateOf = ({ object }: Entry) => getObject(object, 'spec', 'template');
+
+/** Returns the workloads whose Pod template has changed. */
+export const findRolledOut = (before: Snapshot, after: Snapshot): Entry[] =>
+  after.installed
+    .filter(({ object }) => rolloutKinds.includes(object.kind))
+    .filter((workload) => {
+      const old = before.get(workload.object.metadata.uid);
+      return old !== undefined && !semanticDeepEqual(templateOf(old), templateOf(workload));
+    });

@@ -1,0 +1,20 @@
+// What the steps of one phase meet while they act, such as a missing CRD for which they create a
+// stand-in. It becomes a part of that phase's result.
+import type { ToolError } from '../rules/moments.js';
+import type { RuleProblem } from '../rules/rule.js';
+import type { TryCommand } from '../types.js';
+
+/** A failure that no rule explains, such as a rejected manifest or a wait that timed out. */
+export interface RunError extends ToolError {
+  /** The tool's own error, if it comes from a step. */
+  readonly cause?: ToolError;
+}
+
+export class StepLog {
+  readonly problems: RuleProblem[] = [];
+  readonly errors: RunError[] = [];
+  /** Lines for the report's "Not checked" section. */
+  readonly notChecked: string[] = [];
+  /** The user's command with its exit code, once it has ended. */
+  command: TryCommand | undefined;
+}
