@@ -6,11 +6,15 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ModernFakeTimers } from '@jest/fake-timers';
+import fc from 'fast-check';
 import runWithCircus from 'jest-circus/runner';
 import { ModuleMocker } from 'jest-mock';
 import { runCleanups } from '../../../dist/test/support/cleanup.js';
 
 const require = createRequire(import.meta.url);
+
+// Without a seed, a property-based test could fail a change that has nothing to do with it.
+fc.configureGlobal({ seed: Number(process.env.PROPERTY_SEED ?? 1) });
 
 // Each entry point of jest-circus has its own copy of the code, and the first to load provides the
 // event handlers. That must be the one that runs the tests, or uncaught errors are not attributed.
