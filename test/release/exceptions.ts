@@ -83,7 +83,9 @@ const olderHelpAndHints: Exception[] = [
   },
 ];
 
+/** Each release has an entry, because `--all-releases` tests those that are listed here. */
 export const exceptions: Record<string, Exception[]> = {
+  e6d70b6f: [],
   '6a4228fd': [
     ...olderLinesAndFlags,
     spiesOnApply,

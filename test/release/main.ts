@@ -1,6 +1,6 @@
 // Runs the documentation examples and the library and CLI tests of a release against this build:
 //
-//   npm run test:release -- [--commit COMMIT] [PART_OF_A_PATH ...]
+//   npm run test:release -- [--commit COMMIT | --all-releases] [PART_OF_A_PATH ...]
 //
 // The release's files come from the Git history. Its entry points are replaced by those of the
 // current package, and its own server is made unusable, so no request reaches the old code.
@@ -147,12 +147,8 @@ function report(results, known) {
   return broken.length === 0;
 }
 
-async function main(directory) {
-  const { values, positionals: filters } = parseArgs({
-    allowPositionals: true,
-    options: { commit: { type: 'string', default: recordedCommits.at(-1) } },
-  });
-  const { commit = '' } = values;
+/** Returns whether the release's tests pass, apart from the exceptions. */
+async function testRelease(commit, filters, directory) {
   if (!hasHistory(commit)) throw new Error(`this clone does not have the commit ${commit}`);
   const entryPoints = await prepareRelease(commit, directory);
   const selected = readdirSync(join(directory, 'test'), { recursive: true, encoding: 'utf8' })
@@ -168,9 +164,18 @@ async function main(directory) {
   return report(runJest(files, directory), exceptions[commit] ?? []);
 }
 
-const directory = realpathSync(mkdtempSync(join(tmpdir(), 'frontdesk-release-')));
-try {
-  process.exitCode = (await main(directory)) ? 0 : 1;
-} finally {
-  rmSync(directory, { recursive: true, force: true });
+const { values, positionals: filters } = parseArgs({
+  allowPositionals: true,
+  options: {
+    commit: { type: 'string', default: recordedCommits.at(-1) },
+    'all-releases': { type: 'boolean' },
+  },
+});
+for (const commit of values['all-releases'] ? Object.keys(exceptions) : [values.commit]) {
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'frontdesk-release-')));
+  try {
+    if (!(await testRelease(commit, filters, directory))) process.exitCode = 1;
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
 }
