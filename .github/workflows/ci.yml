@@ -1,4 +1,5 @@
-# Runs the checks of .ci/run as separate jobs, and tests the package on each system.
+# Runs each stage of .ci/run as a job: the gate for a change, and the full tier every night and for
+# a release.
 name: CI
 
 on:
@@ -6,38 +7,49 @@ on:
     branches: [main]
     tags: ['v*']
   pull_request:
+  schedule:
+    - cron: '17 3 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
+
+# A new push to a pull request makes its earlier run pointless.
+concurrency:
+  group: ci-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 defaults:
   run:
     shell: bash
 
 jobs:
-  lint:
+  plan:
     runs-on: ubuntu-24.04
-    timeout-minutes: 20
+    timeout-minutes: 5
+    env:
+      IS_FULL: ${{ github.ref_type == 'tag' || (github.event_name != 'push' && github.event_name != 'pull_request') }}
+    outputs:
+      stages: ${{ steps.list.outputs.stages }}
+      is-full: ${{ steps.list.outputs.is-full }}
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 24
-      # This also installs the packages.
-      - run: npm run build
-      - run: npm run format:check
-      - run: npm run typecheck
-      - run: npm run lint
-      - run: npm run lint:unused
+      - id: list
+        run: |
+          if [ "$IS_FULL" = true ]; then tier=(--full); else tier=(); fi
+          echo "stages=$(.ci/run --list "${tier[@]}" | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+          echo "is-full=$IS_FULL" >>"$GITHUB_OUTPUT"
 
-  tests:
+  # The runner's image has Chrome, Java, Maven and Python.
+  stage:
+    needs: plan
+    name: ${{ matrix.stage }}
     strategy:
       fail-fast: false
       matrix:
-        # The oldest and the newest supported version.
-        node: ['20.19.0', '26']
+        stage: ${{ fromJSON(needs.plan.outputs.stages) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with:
@@ -45,50 +57,21 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
-      - uses: ./.github/actions/install-test-programs
-      # A path adds the end-to-end tests and the slow ones.
-      - run: npm test -- dist/test/
-
-  long-tests:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0
-      - uses: actions/setup-node@v5
-        with:
           node-version: 24
-      - uses: ./.github/actions/install-test-programs
-      - run: npm run playground
-      - run: npm run test:long -- --testPathIgnorePatterns=/dist/test/browser/
-      # The browser tests time out beside others, and would be skipped if the image had no browser.
-      - run: command -v chromium || command -v google-chrome
-      - run: npm run test:long -- --testPathPatterns=/dist/test/browser/
-      - run: npm run soak -- --seconds=60
-      - run: npm run chaos -- --seconds=95
-
-  # The runner's image has Java, Maven and Python.
-  examples:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with:
-          node-version: 24
-      - uses: actions/setup-go@v6
+          cache: npm
+      - if: matrix.stage == 'examples'
+        uses: actions/setup-go@v6
         with:
           go-version: stable
           cache-dependency-path: docs/examples/*/go.sum
-      - run: npm run examples
+      - uses: ./.github/actions/prepare-runner
+      - run: .ci/run ${{ matrix.stage }}
 
-  smoke-test:
+  other-systems:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04, macos-15, windows-2025]
+        os: [macos-15, windows-2025]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
@@ -96,9 +79,12 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      - run: npm run test:installed
+          cache: npm
+      - run: .ci/run installed
 
   package:
+    needs: plan
+    if: needs.plan.outputs.is-full == 'true'
     strategy:
       fail-fast: false
       matrix:

@@ -1,0 +1,66 @@
+# Installs the programs that tests need besides Node.js. A stage names those that it needs.
+# $scratch is the temporary directory of .ci/run.
+
+# need_packages PROGRAM...: installs the Debian package of each program that is not on PATH. A
+# failure is only reported here, because the tests that need a missing program say so themselves.
+need_packages() {
+  local program packages=()
+  for program in "$@"; do
+    command -v "$program" >/dev/null || packages+=("$(package_of "$program")")
+  done
+  [ ${#packages[@]} -gt 0 ] || return 0
+  if ! can_install_packages; then
+    echo "!!! cannot install ${packages[*]} without root and apt-get"
+  elif ! { apt_get update && apt_get install -y --no-install-recommends "${packages[@]}"; }; then
+    echo "!!! failed to install ${packages[*]}"
+  fi
+}
+
+# sudo is used only on a GitHub runner, never on a developer's machine.
+can_install_packages() {
+  command -v apt-get >/dev/null && { [ "$(id -u)" = 0 ] || [ -n "${GITHUB_ACTIONS:-}" ]; }
+}
+
+apt_get() {
+  local command=(env DEBIAN_FRONTEND=noninteractive apt-get -qq "$@")
+  if [ "$(id -u)" = 0 ]; then "${command[@]}"; else sudo "${command[@]}"; fi >/dev/null
+}
+
+package_of() {
+  case $1 in
+    etcd) echo etcd-server ;;
+    etcdctl) echo etcd-client ;;
+    bwrap) echo bubblewrap ;;
+    *) echo "$1" ;;
+  esac
+}
+
+# The browser tests would be skipped without a browser, so this fails instead.
+need_browser() {
+  command -v google-chrome >/dev/null || need_packages chromium
+  command -v google-chrome || command -v chromium
+}
+
+# Provides the Kubernetes binaries with which the simulated controllers are compared.
+need_kubernetes() {
+  local path="${KUBE_BIN_DIR:+$KUBE_BIN_DIR:}$PATH"
+  if (PATH=$path && command -v kube-controller-manager && command -v kube-scheduler) >/dev/null; then
+    return
+  fi
+  if ! command -v micromamba >/dev/null; then
+    echo '!!! put kube-controller-manager and kube-scheduler on PATH, or install micromamba'
+    return 1
+  fi
+  export KUBE_BIN_DIR="$scratch/kubernetes/bin"
+  # The tests of a real kubelet run it as an unprivileged user.
+  chmod go+x "$scratch"
+  [ -d "$KUBE_BIN_DIR" ] ||
+    micromamba create -q -y -p "$scratch/kubernetes" -c conda-forge kubernetes-server=1.34
+}
+
+# with_node VERSION COMMAND...: runs a command with that version of Node.js. Inside the project, the
+# package would shadow `node` in every npm script.
+with_node() {
+  npm install --silent --no-audit --no-fund --prefix "$scratch/node-$1" "node@$1"
+  PATH="$scratch/node-$1/node_modules/node/bin:$PATH" "${@:2}"
+}

@@ -1,0 +1,137 @@
+# The stages of .ci/run. The function stage_NAME is the stage NAME, which can also run alone,
+# because the npm scripts install and build what they need. The GitHub workflow runs each stage as a
+# job.
+
+# The gate takes at most 20 minutes on two cores. It uses fixed seeds, so that only a change can
+# make it fail. It has all tests of data safety, and a sample of each other slow kind of test.
+gate_stages=(lint tests data-safety end-to-end browser-sample release-sample examples-sample)
+
+# The full tier has everything that the gate has: `all-tests` includes the gate's three stages of
+# Jest tests, and each sample is replaced by the whole.
+full_stages=(
+  lint all-tests browser node-versions release installed examples mutants stress soak chaos
+)
+
+# These stages leave time for `lint`, which runs beside them. The others wait for it, because they
+# would time out or because they rebuild the bundle.
+stages_beside_lint=(tests data-safety end-to-end all-tests)
+
+# Rendering without a GPU takes a whole core, so these tests time out if others run beside them.
+browser_tests=test/browser/
+
+# run_tests PATH...: runs every test below the paths, including the long and the slow ones. A path
+# may be the start of several file names. Jest ignores one that matches nothing, so a renamed test
+# would be missed without the check.
+run_tests() {
+  local path
+  for path in "$@"; do
+    compgen -G "$path*" >/dev/null || { echo "!!! no test matches $path" && return 1; }
+  done
+  node scripts/test.mjs unit,integration,smoke,e2e,long "${@/#//dist/}"
+}
+
+stage_lint() {
+  # The build holds a lock that the tests wait for, so it keeps its priority.
+  node scripts/prepare.mjs --tests --playground
+  local check status=0
+  for check in format:check typecheck lint:unused lint; do
+    nice -n 19 npm run --silent "$check" || status=1
+  done
+  return $status
+}
+
+# The README's test command, which needs only Node.js.
+stage_tests() { npm test; }
+
+# Crashes, snapshots, backups, membership changes, and the data and interfaces of earlier releases.
+stage_data-safety() {
+  need_packages etcd etcdctl
+  run_tests \
+    test/store/{crash.,upgrade/,backup/,import-etcd/,consensus/snapshot.} \
+    test/store/member/{growing-cluster,hash-kv-etcd}. \
+    test/store-simulation/more-seeds. \
+    test/contracts/member. \
+    test/e2e/{durability,serve-cluster}.
+}
+
+# Real clients and processes: all short tests, and a long one of each kind.
+stage_end-to-end() {
+  need_packages etcd etcdctl bwrap openssl
+  npm run --silent test:e2e -- --testPathIgnorePatterns=/dist/test/store/upgrade/
+  run_tests \
+    test/e2e/{real-etcd-apiserver,etcdctl/etcdctl,kubectl-nodes}. \
+    test/store/etcd-server/differential. \
+    test/differential/{validation,responses}. \
+    test/checkers/try/charts. \
+    test/checkers/test-controller/verdicts.
+}
+
+stage_all-tests() {
+  need_packages etcd etcdctl haproxy bwrap openssl
+  need_kubernetes
+  export PROPERTY_SEED=${PROPERTY_SEED:-$RANDOM}
+  echo "PROPERTY_SEED=$PROPERTY_SEED"
+  # These two paths select every project. The short tests fill the time that the long ones leave.
+  npm test -- dist/test/ .long. --testPathIgnorePatterns=/dist/$browser_tests
+}
+
+stage_browser() {
+  need_browser
+  need_packages etcdctl
+  npm run --silent playground
+  run_tests $browser_tests
+}
+
+stage_browser-sample() {
+  need_browser
+  need_packages etcdctl
+  run_tests ${browser_tests}{console,playground}.
+}
+
+# The oldest and the newest supported Node.js run `npm test`, and the end-to-end tests that depend
+# on the runtime: startup, HTTP/1, HTTP/2, TLS, gRPC, streams and the native LMDB module.
+stage_node-versions() {
+  local version
+  for version in 20.19.0 26; do
+    with_node $version npm test
+    with_node $version run_tests \
+      test/e2e/{readme,broken-requests,kubectl-apply,kubectl-http2,client-node,etcd3}. \
+      test/apiserver/http/watch. \
+      test/runtime/net/{http1-pipelining,http2-aborted-streams,tls-options}. \
+      test/store/upgrade/data-directory.
+  done
+}
+
+# Programs that were written against a release must keep working.
+stage_release() {
+  need_packages etcd etcdctl haproxy bwrap openssl
+  npm run --silent test:release -- --all-releases
+}
+
+stage_release-sample() {
+  npm run --silent test:release -- test/e2e/readme. test/cli/commands/ test/cluster/testing/
+}
+
+# The GitHub workflow also runs this on macOS and Windows.
+stage_installed() {
+  npm start --silent -- --help >/dev/null
+  npm run --silent test:installed
+}
+
+stage_examples() {
+  # Compiling client-go is most of the time of the Go examples, and is faster without optimization.
+  if command -v go >/dev/null; then
+    GOFLAGS="$(go env GOFLAGS) '-gcflags=all=-N -l -dwarf=false' -ldflags=-w"
+    export GOFLAGS
+  fi
+  npm run --silent examples
+}
+
+stage_examples-sample() { npm run --silent examples -- node-test; }
+
+stage_mutants() { npm run --silent mutants; }
+
+# Each of these prints its new seed.
+stage_stress() { npm run --silent stress; }
+stage_soak() { npm run --silent soak -- --seconds=120; }
+stage_chaos() { npm run --silent chaos -- --seconds=95; }

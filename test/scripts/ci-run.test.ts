@@ -1,0 +1,79 @@
+// Runs .ci/run with small stages in place of the real ones.
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+
+const stages = `
+gate_stages=(lint first)
+full_stages=(lint broken first)
+stages_beside_lint=(first)
+stage_lint() { echo 'output of lint'; [ -z "\${LINT_FAILS:-}" ]; }
+stage_first() { echo 'output of first'; }
+stage_broken() { false; echo 'after the failure'; }
+`;
+
+let clone;
+beforeAll(() => {
+  clone = mkdtempSync(join(tmpdir(), 'frontdesk-ci-'));
+  cpSync(join(root, '.ci'), join(clone, '.ci'), { recursive: true });
+  writeFileSync(join(clone, '.ci/stages.sh'), stages);
+});
+afterAll(() => rmSync(clone, { recursive: true }));
+
+function run(args, { env = {}, directory = clone } = {}) {
+  const options = { encoding: 'utf8', env: { ...process.env, ...env } };
+  const { status, stdout, stderr } = spawnSync(
+    'bash',
+    [join(directory, '.ci/run'), ...args],
+    options,
+  );
+  const rows = stdout.matchAll(/^(\S+) +\d+:\d\d {2}(\w+)$/gm);
+  const results = Object.fromEntries([...rows].map(([, stage, result]) => [stage, result]));
+  return { status, stdout, stderr, results };
+}
+
+describe('.ci/run', () => {
+  it('runs the gate by default', () => {
+    const { status, stdout, results } = run([]);
+    expect(results).toEqual({ lint: 'passed', first: 'passed' });
+    expect(stdout).toMatch(/output of first\n--- lint .*\noutput of lint/);
+    expect(status).toBe(0);
+  });
+
+  it('stops a stage at its first failure, runs the later stages, and fails', () => {
+    const { status, stdout, results } = run(['--full']);
+    expect(results).toEqual({ lint: 'passed', broken: 'FAILED', first: 'passed' });
+    expect(stdout).not.toContain('after the failure');
+    expect(status).toBe(1);
+  });
+
+  it('fails if the stage in the background fails', () => {
+    const { status, results } = run([], { env: { LINT_FAILS: '1' } });
+    expect(results).toEqual({ lint: 'FAILED', first: 'passed' });
+    expect(status).toBe(1);
+  });
+
+  it('runs only the named stage', () => {
+    expect(run(['first']).results).toEqual({ first: 'passed' });
+  });
+
+  it('rejects an unknown stage before it runs any', () => {
+    expect(run(['first', 'frist'])).toMatchObject({
+      status: 2,
+      stdout: '',
+      stderr: expect.stringContaining('unknown stage or flag: frist'),
+    });
+  });
+
+  it('defines each stage of the two real tiers', () => {
+    const list = (args) => run(['--list', ...args], { directory: root }).stdout;
+    const names = (list([]) + list(['--full'])).trim().split('\n');
+    expect(names).toEqual(expect.arrayContaining(['tests', 'release']));
+    expect(list(names).trim().split('\n')).toEqual(names);
+  });
+});
