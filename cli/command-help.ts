@@ -19,6 +19,14 @@ MEMBER is leader, follower or a name such as member-1.
   lag-watches           Delay watch events, so that the caches of clients are stale.
   link                  Print a new link to the console.`;
 
+const createDetails = `KIND is one of these, each with its own flags:
+  configmap        --from-literal, --from-file, --from-env-file
+  deployment       --image, --replicas, --port
+  namespace
+  secret generic   --from-literal, --from-file, --from-env-file, --type
+  secret tls       --cert, --key
+  serviceaccount`;
+
 export const commandHelp = {
   serve: {
     flagGroups,
@@ -72,10 +80,10 @@ export const commandHelp = {
     ],
   },
   create: {
-    details:
-      'A configmap takes --from-literal and --from-file. A deployment takes --image, --replicas and --port.',
+    details: createDetails,
     examples: [
       ['Create a ConfigMap.', 'frontdesk create configmap prices --from-literal=apple=1'],
+      ['Create a Secret.', 'frontdesk create secret generic login --from-literal=password=s3cret'],
       [
         'Print a manifest to start from.',
         'frontdesk create deployment shop --image=nginx --dry-run=client -o yaml',
@@ -85,6 +93,9 @@ export const commandHelp = {
   run: { examples: [['Create a Pod.', 'frontdesk run cache --image=redis --port=6379']] },
   label: {
     examples: [['Add one label and remove another.', 'frontdesk label pod cache tier=data run-']],
+  },
+  annotate: {
+    examples: [['Set an annotation.', 'frontdesk annotate pod cache example.com/owner=shop']],
   },
   patch: {
     examples: [
@@ -100,6 +111,69 @@ export const commandHelp = {
     ],
   },
   scale: { examples: [['Ask for three Pods.', 'frontdesk scale deployment/web --replicas=3']] },
+  expose: {
+    examples: [
+      ['Give a Pod a Service with a node port.', 'frontdesk expose pod cache --type=NodePort'],
+    ],
+  },
+  set: {
+    examples: [
+      ['Change the image of every container.', `frontdesk set image deployment/web '*=nginx:1.27'`],
+    ],
+  },
+  edit: {
+    details:
+      'The editor is $KUBE_EDITOR, $EDITOR, or else vi or notepad. It opens again after an error.',
+    examples: [['Edit a ConfigMap.', 'frontdesk edit configmap prices']],
+  },
+  rollout: {
+    details: 'The workload is a Deployment, a DaemonSet or a StatefulSet.',
+    examples: [
+      [
+        'Wait until the new Pods are available.',
+        'frontdesk rollout status deployment/web --timeout=2m',
+      ],
+      ['List the revisions.', 'frontdesk rollout history deployment/web'],
+      ['Return to the previous one.', 'frontdesk rollout undo deployment/web'],
+    ],
+  },
+  wait: {
+    examples: [
+      ['Wait until a Pod is ready.', 'frontdesk wait --for=condition=Ready pod/cache'],
+      [
+        'Wait for a value.',
+        `frontdesk wait --for=jsonpath='{.status.readyReplicas}'=3 deployment/web`,
+      ],
+    ],
+  },
+  diff: {
+    details: `The exit code is 0 without a difference, 1 with one, and 2 after an error. The values of a Secret
+are hidden.`,
+    examples: [
+      [
+        'Check that the cluster matches a manifest.',
+        'frontdesk diff -f manifests/examples/pod.yaml',
+      ],
+    ],
+  },
+  describe: {
+    details: 'Every kind has the same layout. The values of a Secret are hidden.',
+    examples: [['Describe a Deployment.', 'frontdesk describe deployment web']],
+  },
+  logs: {
+    examples: [
+      [
+        'Print the last lines of one Pod of a Deployment.',
+        'frontdesk logs deployment/web --tail=20',
+      ],
+    ],
+  },
+  explain: { examples: [['Describe a field.', 'frontdesk explain deployment.spec.strategy']] },
+  'api-resources': {
+    examples: [
+      ['List the cluster-scoped resources.', 'frontdesk api-resources --namespaced=false'],
+    ],
+  },
   inspect: {
     examples: [
       [

@@ -12,17 +12,22 @@ const historyFlags = ['--history=', '--keys-only', '--limit=', '--reverse', '--s
 const watchFlags = ['--resource-version=', '--show-resource-version'];
 const clientFlags = [...Object.values(kubectlFlags).flat(), ...historyFlags, ...watchFlags];
 
-/**
- * Returns the command name and its arguments. Only client flags can precede the name. Without a
- * name, the default is `serve`.
- */
+/** Returns the command name and its arguments. Without a name, the default is `serve`. */
 export function splitCommand(argv: readonly string[]): readonly [string, readonly string[]] {
+  const [name = 'serve', args] = splitFirstWord(argv);
+  return [name, args];
+}
+
+/** Takes a command or a subcommand out of the arguments. Only client flags can precede it. */
+export function splitFirstWord(
+  argv: readonly string[],
+): readonly [string | undefined, readonly string[]] {
   let index = 0;
   // A flag that is listed with `=` takes a value, which is the next word unless it is attached.
   while (includesFlag(clientFlags, flagNameOf(argv[index] ?? '')))
     index += clientFlags.includes(`${argv[index] ?? ''}=`) ? 2 : 1;
   const name = argv[index] ?? '';
-  if (name === '' || name.startsWith('-')) return ['serve', argv];
+  if (name === '' || name.startsWith('-')) return [undefined, argv];
   return [name, [...argv.slice(0, index), ...argv.slice(index + 1)]];
 }
 

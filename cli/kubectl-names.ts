@@ -4,9 +4,8 @@ const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** The commands that frontdesk does not have. */
 export const kubectlCommands = words(`
-  annotate api-resources api-versions attach auth autoscale certificate cluster-info config cordon
-  cp debug describe diff drain edit events exec explain expose kuberc kustomize logs options plugin
-  port-forward proxy rollout set taint top uncordon wait`);
+  api-versions attach auth autoscale certificate cluster-info config cordon cp debug drain events
+  exec kuberc kustomize options plugin port-forward proxy taint top uncordon`);
 
 /** The flags by command, including those that frontdesk has. A flag with `=` takes a value. */
 export const kubectlFlags = {
@@ -34,25 +33,44 @@ export const kubectlFlags = {
 };
 
 const printFlags = '--allow-missing-template-keys --show-managed-fields --template=';
+const metadataFlags = words(`
+  ${printFlags} -A --all-namespaces --field-manager= --field-selector= -k= --kustomize= --list
+  --local --resource-version=`);
 
 /** The flags that frontdesk lacks, of the commands that it took over from kubectl. */
 export const kubectlOnlyFlags: Readonly<Record<string, readonly string[]>> = {
   create: words(`
-    ${printFlags} --append-hash --edit --field-manager= --from-env-file= -k= --kustomize= --raw=
+    ${printFlags} --append-hash --edit --field-manager= -k= --kustomize= --raw=
     --save-config -l= --selector= --validate= --windows-line-endings`),
   run: words(`
     ${printFlags} --annotations= --attach --cascade= --expose --field-manager= -f= --filename=
     --force --grace-period= --image-pull-policy= -k= --kustomize= --leave-stdin-open
     --override-type= --overrides= --pod-running-timeout= --privileged -q --quiet -R --recursive --rm
     --save-config -i --stdin --timeout= -t --tty --wait`),
-  label: words(`
-    ${printFlags} -A --all-namespaces --field-manager= --field-selector= -k= --kustomize= --list
-    --local --resource-version=`),
+  label: metadataFlags,
   patch: words(`${printFlags} --field-manager= -k= --kustomize= --local`),
   replace: words(`
     ${printFlags} --cascade= --field-manager= --force --grace-period= -k= --kustomize= --raw=
     --save-config --subresource= --timeout= --wait`),
   scale: words(`${printFlags} -k= --kustomize= --resource-version= --timeout=`),
+  annotate: metadataFlags,
+  wait: words(`${printFlags} --local`),
+  diff: words(`
+    --concurrency= -k= --kustomize= --prune --prune-allowlist= -l= --selector= --show-managed-fields`),
+  expose: words(`
+    ${printFlags} --field-manager= -k= --kustomize= --load-balancer-ip= --override-type=
+    --overrides= --record --save-config`),
+  set: words(`${printFlags} --field-manager= -k= --kustomize= --local --record`),
+  rollout: words(`${printFlags} --field-manager= -k= --kustomize= -o= --output=`),
+  logs: words(`
+    --all-pods --ignore-errors --insecure-skip-tls-verify-backend --limit-bytes= --max-log-requests=
+    --pod-running-timeout=`),
+  explain: words('-o= --output='),
+  'api-resources': words('--cached --show-managed-fields'),
+  edit: words(`
+    ${printFlags} --field-manager= -k= --kustomize= -o= --output= --output-patch --record
+    --save-config --subresource= --windows-line-endings`),
+  describe: words('--chunk-size= -k= --kustomize='),
 };
 
 /** Returns the flag of an argument without its value: `-n` for `-nshop`, `--as` for `--as=ann`. */

@@ -25,6 +25,8 @@ export interface ConsoleBackendOptions {
   readonly store: ConsoleStore;
   /** The key prefix of the API's objects. */
   readonly keyRoot: string;
+  /** Also shows the keys outside `keyRoot`, which an etcd client can write. */
+  readonly showsAllKeys?: boolean | undefined;
   readonly links: readonly MemberLink[];
   readonly clock: Clock;
   /**
@@ -82,7 +84,8 @@ export class ConsoleBackend {
     this.#options = options;
     this.#newLink = newLink;
     this.#startedAt = clock.now();
-    this.#keyBrowser = new KeyBrowser(store, keyRoot, options.opensOn === 'keys');
+    const visiblePrefix = options.showsAllKeys === true ? '' : `${keyRoot}/`;
+    this.#keyBrowser = new KeyBrowser(store, keyRoot, options.opensOn === 'keys', visiblePrefix);
     this.#commands = new ControlCommands(
       options.links,
       options.processes,

@@ -98,6 +98,8 @@ export type ConsoleEvent = EventBase &
         readonly plural: string;
         readonly namespace: string;
         readonly name: string;
+        /** Set for a call to the etcd API. Its `plural` is `keys`, and its `name` is the key. */
+        readonly etcdCall?: { readonly isRange: boolean; readonly isSerializable: boolean };
       }
     | {
         readonly type: 'user';

@@ -55,12 +55,20 @@ export class KeyBrowser {
   readonly root: string;
   readonly #store: ConsoleStore;
   readonly #listsAllSizes: boolean;
+  /** The prefix of the keys that are shown. It is empty if those outside the root are shown too. */
+  readonly visiblePrefix: string;
 
   /**
    * @param root The key prefix, such as `/registry`.
    * @param listsAllSizes Lists the size of every key, which means reading the whole store.
    */
-  constructor(store: ConsoleStore, root: string, listsAllSizes = false) {
+  constructor(
+    store: ConsoleStore,
+    root: string,
+    listsAllSizes = false,
+    visiblePrefix = `${root}/`,
+  ) {
+    this.visiblePrefix = visiblePrefix;
     this.#listsAllSizes = listsAllSizes;
     this.#store = store;
     this.root = root;
@@ -74,7 +82,7 @@ export class KeyBrowser {
 
   /** Yields at least one page. All pages are read at one revision, and 0 means the current one. */
   async *keys(at: number, mayRead = mayReadAll): AsyncGenerator<KeyPage> {
-    const range = { ...rangeOf(`${this.root}/`), revision: at };
+    const range = { ...rangeOf(this.visiblePrefix), revision: at };
     let valueLimit = valuesPerPage;
     for (let listedCount = 0; ;) {
       const keysOnly = listedCount >= maxValues && !this.#listsAllSizes;
@@ -152,7 +160,7 @@ export class KeyBrowser {
     signal: AbortSignal,
     now: () => number,
   ): Promise<void> {
-    const query = { ...rangeOf(`${this.root}/`), startRevision: from };
+    const query = { ...rangeOf(this.visiblePrefix), startRevision: from };
     for await (const { revision, events } of this.#store.watch(query, signal)) {
       if (events.length === 0) continue;
       const changes = events.slice(0, maxChangesPerRevision).map(toKeyChange);

@@ -231,18 +231,12 @@ export class Recorder {
   #onReceived(traceMark: ReceivedMark): boolean {
     const { id, method, path, search, userAgent, parent, atMs } = traceMark;
     if (!(this.#filter?.(traceMark) ?? this.#sampler.sample(traceMark))) return false;
-    const info = parseRequestInfoOrPath(method, path, search);
-    const { verb } = info;
     const recordsDetails =
       this.#filter === undefined && this.#sampler.shouldRecordDetails(userAgent);
     this.#requests.set(id, { method, recordsDetails, versions: [], ...(parent && { parent }) });
-    const target =
-      info.type === 'resource'
-        ? { plural: info.plural, namespace: info.namespace, name: info.name }
-        : { plural: '', namespace: '', name: '' };
     const query = search === '' ? '' : `?${search}`;
     this.#emit(
-      { type: 'request', id, method, path: path + query, agent: userAgent, verb, ...target },
+      { type: 'request', id, method, path: path + query, agent: userAgent, ...targetOf(traceMark) },
       atMs,
     );
     return true;
@@ -315,6 +309,17 @@ function keepVersion(request: RecordedRequest, source: FieldSource, object: unkn
   const { recordsDetails, method, body, versions } = request;
   if (recordsDetails && method === 'POST' && (body?.length ?? 0) <= maxComparedBytes)
     versions.push([source, structuredClone(object)]);
+}
+
+function targetOf({ method, path, search, etcdCall }: ReceivedMark) {
+  if (etcdCall !== undefined) {
+    const { verb, key, ...details } = etcdCall;
+    return { verb, plural: 'keys', namespace: '', name: key, etcdCall: details };
+  }
+  const info = parseRequestInfoOrPath(method, path, search);
+  return info.type === 'resource'
+    ? { verb: info.verb, plural: info.plural, namespace: info.namespace, name: info.name }
+    : { verb: info.verb, plural: '', namespace: '', name: '' };
 }
 
 /** Treats a malformed path as a non-resource path. The request pipeline rejects it later. */

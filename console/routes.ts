@@ -145,7 +145,7 @@ export const routes: Readonly<Record<string, (deps: RouteDeps) => RouteHandler>>
     limited(async ({ query }, response, { user }) => {
       const key = stringOrEmpty(query['key']);
       const isVisible =
-        key.startsWith(`${keyBrowser.root}/`) && permissions.keyFilter(user)?.(key) !== false;
+        key.startsWith(keyBrowser.visiblePrefix) && permissions.keyFilter(user)?.(key) !== false;
       const revealsSecret = query['reveal'] === '1';
       const revision = parseNonNegativeInt(query['revision']);
       const found = isVisible ? await keyBrowser.key(key, revision, revealsSecret) : undefined;

@@ -36,14 +36,15 @@ export const parseStoredObject = (value: Uint8Array): JsonObject | undefined =>
 
 /**
  * Formats an object as YAML. Other values are shown as stored and truncated, in base64 unless they
- * look like JSON.
+ * are text or look like JSON.
  */
 export function formatStoredValue(value: Uint8Array): string {
   if (parseStoredObject(value) !== undefined)
     return Buffer.from(jsonToYaml(protobufToJson(value))).toString();
   const start = value.subarray(0, maxDisplayedBytes);
-  const isText = start[0] === 0x7b; // '{'
-  const text = isText ? decodeUtf8(start) : Buffer.from(start).toString('base64');
+  const decoded = decodeUtf8(start);
+  const isText = decoded.startsWith('{') || !/(?![\t\n])[\p{Cc}\ufffd]/u.test(decoded);
+  const text = isText ? decoded : Buffer.from(start).toString('base64');
   if (start.length === value.length) return text;
   const [totalKib, displayedKib] = [value.length, start.length].map((bytes) =>
     Math.round(bytes / 1024),
@@ -54,7 +55,9 @@ export function formatStoredValue(value: Uint8Array): string {
 export const typeOfChange = ({ type, kv }: WatchEvent): 'created' | 'updated' | 'deleted' =>
   type === 'delete' ? 'deleted' : kv.version === 1 ? 'created' : 'updated';
 
+/** The empty prefix selects all keys, which etcd writes as the range from `\0` to `\0`. */
 export function rangeOf(prefix: string): { key: Uint8Array; end: Uint8Array } {
+  if (prefix === '') return { key: Uint8Array.of(0), end: Uint8Array.of(0) };
   const key = encodeUtf8(prefix);
   return { key, end: prefixEnd(key) };
 }

@@ -10,12 +10,13 @@ import { fromRoot, root } from './project.mjs';
 
 const output = 'dist/site/index.html';
 
-/** The data files that the server and the client read. The field descriptions are too large. */
+/** The data files that the server and the client read. */
 const packageFiles = [
   'schemas/kubernetes-types.json',
   'schemas/protobuf.json',
   'schemas/resources.json',
   'manifests/bootstrap/rbac.json',
+  'dist/bundle/field-texts.json',
   'dist/bundle/type-checks.txt',
   'dist/bundle/input-checks.txt',
 ];

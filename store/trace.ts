@@ -30,6 +30,15 @@ export interface WatchCause {
   readonly isDeletion: boolean;
 }
 
+/** What a call to the etcd API asks for, in the terms of a request to the API server. */
+export interface EtcdCallDetails {
+  readonly verb: 'get' | 'watch' | 'update' | 'delete';
+  /** The key, or the start of the range. */
+  readonly key: string;
+  readonly isRange: boolean;
+  readonly isSerializable: boolean;
+}
+
 /**
  * The name and details of each mark, in the order in which a write reaches them. `id` is always the
  * request's audit ID, and `index` is a Raft log index.
@@ -46,6 +55,8 @@ export interface MarkDetails {
     readonly search: string;
     readonly userAgent: string;
     readonly parent?: TraceParent;
+    /** Set if the request bypasses the API server. Only the playground reports such calls. */
+    readonly etcdCall?: EtcdCallDetails | undefined;
   };
   /** The request has passed the HTTP filter `name`. `user` is its identity at that point. */
   filterPassed: {

@@ -25,7 +25,7 @@ const modeOrBoolean =
   };
 
 const templateFormats = /^(?:jsonpath|custom-columns)(?:=|$)/;
-export const kubectlOnlyFormats =
+const kubectlOnlyFormats =
   /^(?:kyaml|(?:go-)?template(?:-?file)?|jsonpath-(?:file|as-json)|custom-columns-file)(?:=|$)/;
 
 function outputFormat(text: string): string {
@@ -115,7 +115,8 @@ export const clientFlags = {
     help: 'How to delete dependents, such as the Pods of a Job: background, foreground or orphan.',
     parse: modeOrBoolean(['background', 'foreground', 'orphan'], 'background', 'orphan'),
   },
-  'ignore-not-found': switchFlag('Treat an object that does not exist as successfully deleted.'),
+  all: switchFlag('Select all objects of the resource in the namespace.'),
+  'ignore-not-found': switchFlag('Do not treat an object that does not exist as an error.'),
   wait: switchFlag('Wait until the objects are gone, which includes waiting for their finalizers.'),
   'server-side': {
     ...switchFlag('Use server-side apply. Implied by --field-manager and --force-conflicts.'),
@@ -176,10 +177,34 @@ const readFlags = [
 ] as const;
 
 const flagsByCommand = {
-  apply: [...manifestFlags, 'server-side', 'force-conflicts', 'field-manager', 'validate'],
-  get: [...readFlags, 'sort-by', 'watch', 'output-watch-events', 'raw'],
+  apply: [
+    ...manifestFlags,
+    'server-side',
+    'force-conflicts',
+    'field-manager',
+    'validate',
+    'output',
+  ],
+  get: [
+    ...readFlags,
+    'filename',
+    'recursive',
+    'ignore-not-found',
+    'sort-by',
+    'watch',
+    'output-watch-events',
+    'raw',
+  ],
   watch: [...readFlags, 'resource-version'],
-  delete: [...manifestFlags, 'selector', 'field-selector', 'cascade', 'ignore-not-found', 'wait'],
+  delete: [
+    ...manifestFlags,
+    'selector',
+    'field-selector',
+    'all',
+    'cascade',
+    'ignore-not-found',
+    'wait',
+  ],
   inspect: [
     ...connectionFlags,
     'namespace',
@@ -212,10 +237,24 @@ const keyLimitFlag = {
   parse: clientFlags.limit.parse,
 };
 
+/** The -o of the commands that write objects. */
+export const objectOutputFlag = {
+  ...clientFlags.output,
+  help: 'Print the object as yaml, json, name or jsonpath=TEMPLATE.',
+  parse: (text: string): string =>
+    text.startsWith('jsonpath=') || kubectlOnlyFormats.test(text)
+      ? text
+      : oneOf('yaml', 'json', 'name', 'jsonpath')(text),
+};
+
+const overrides: Partial<Record<ClientCommand, FlagTable>> = {
+  apply: { output: objectOutputFlag },
+  inspect: { output: keyOutputFlag, limit: keyLimitFlag },
+};
+
 export function flagsForCommand(command: ClientCommand): FlagTable {
   const flags = flagsByCommand[command].map((name) => [name, clientFlags[name]] as const);
-  const overrides = command === 'inspect' ? { output: keyOutputFlag, limit: keyLimitFlag } : {};
-  return { ...Object.fromEntries(flags), ...overrides };
+  return { ...Object.fromEntries(flags), ...overrides[command] };
 }
 
 /** Splits combined shorthands that start with a switch (-R, -A or -w): `-Rf` becomes `-R -f`. */

@@ -31,6 +31,18 @@ export interface ClientHost {
   readonly listFiles: (path: string) => Promise<readonly string[] | undefined>;
   readonly kubeconfigs: Kubeconfigs;
   readonly connect: (config: ClientConfig) => Promise<ClientTransport>;
+  readonly openEditor: () => Promise<TextEditor>;
+  /** Rejects unless the PEM key belongs to the certificate. A browser cannot check that. */
+  readonly checkKeyPair?: (certificate: string, key: string) => Promise<void>;
+  /** A sentence that says how to start the controllers. */
+  readonly controllersAdvice: string;
+}
+
+export interface TextEditor {
+  /** Resolves to the saved file when the user is done. `title` names the edited object. */
+  readonly edit: (text: string, title: string) => Promise<Uint8Array>;
+  /** Keeps a text that could not be applied, and resolves to the path of its file. */
+  readonly saveDraft: (text: string) => Promise<string>;
 }
 
 export interface Kubeconfigs {

@@ -34,7 +34,17 @@ export const createLocalHost = (): ClientHost => ({
     temporaryDirectoryOf,
   },
   connect: (config) => HttpTransport.open(config),
+  openEditor: async () => (await import('./local-editor.js')).localEditor,
+  checkKeyPair,
+  controllersAdvice:
+    'To run them, start the server with --simulated-nodes=1, or run `frontdesk learn start-controllers`.',
 });
+
+async function checkKeyPair(certificate: string, key: string): Promise<void> {
+  const { createPrivateKey, X509Certificate } = await import('node:crypto');
+  if (!new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)))
+    throw new Error('private key does not match public key');
+}
 
 async function listFiles(path: string): Promise<readonly string[] | undefined> {
   if (!(await stat(path)).isDirectory()) return undefined;

@@ -1,4 +1,5 @@
 // Finds the objects that a command acts on: by name, by selector or from manifests.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { ApiClient } from '../../cluster/client/api-client.js';
 import { nameOf, namespaceOf, readManifestSet } from '../../cluster/client/manifests.js';
@@ -15,10 +16,9 @@ import { selectorQuery, splitShorthands, type ClientArguments } from './flags.js
 import { reportError, type ClientHost } from './host.js';
 import { KubectlOnlyError } from './kubectl-advice.js';
 
-type FlagName = 'namespace' | 'filename' | 'recursive' | 'selector' | 'field-selector';
-type Flags = Partial<Pick<ClientArguments['flags'], FlagName>> & {
-  readonly all?: boolean | undefined;
-};
+type FlagName =
+  'namespace' | 'all-namespaces' | 'filename' | 'recursive' | 'selector' | 'field-selector' | 'all';
+type Flags = Partial<Pick<ClientArguments['flags'], FlagName>>;
 
 interface TargetArguments {
   readonly flags: Flags;
@@ -28,6 +28,8 @@ interface TargetArguments {
 export interface Target {
   readonly path: string;
   readonly resource: ServedResource;
+  /** Undefined for a cluster-scoped object. */
+  readonly namespace: string | undefined;
   readonly name: string;
   /** The position of the manifest, if the target comes from one. */
   readonly source?: string;
@@ -39,20 +41,52 @@ export interface Plan {
   readonly isComplete: boolean;
 }
 
+export type Planner = (client: ApiClient) => Promise<Plan>;
+
+/** Whether the targets come from a list, and not from names or manifests. */
+export const isSelection = (flags: Flags): boolean =>
+  selectorQuery(flags).size > 0 || flags.all === true;
+
+function targetOf(resource: ServedResource, namespace: string | undefined, name: string): Target {
+  const path = resourcePath(resource, namespace, name);
+  return { path, resource, namespace: resource.namespaced ? namespace : undefined, name };
+}
+
+/** Like `createPlanner`, but a resource without a name selects all of its objects. */
+export async function createReadPlanner(
+  verb: string,
+  { flags, positionals }: TargetArguments,
+  argv: readonly string[],
+  host: ClientHost,
+): Promise<Planner> {
+  const all = positionals.length === 1 && !positionals[0]?.includes('/');
+  const plan = await createPlanner(verb, { flags: { ...flags, all }, positionals }, argv, host);
+  return async (client) => {
+    const result = await plan(client);
+    const namespace = flags.namespace ?? client.namespace;
+    const place = flags['all-namespaces'] === true ? '' : ` in ${namespace} namespace.`;
+    if (result.targets.length === 0 && result.isComplete)
+      host.stderr(`No resources found${place}\n`);
+    return result;
+  };
+}
+
 /** Checks the arguments and reads the files, so that their errors do not depend on a server. */
 export async function createPlanner(
   verb: string,
   args: TargetArguments,
   argv: readonly string[],
   host: ClientHost,
-): Promise<(client: ApiClient) => Promise<Plan>> {
+): Promise<Planner> {
   const { flags, positionals } = args;
-  if (selectorQuery(flags).size > 0 || flags.all === true) {
+  if (isSelection(flags)) {
     const words = parseSelectedResources(verb, args, argv);
     return (client) => planSelection(client, words, flags);
   }
   if (flags.filename === undefined) {
     const names = parseNames(verb, positionals);
+    if (flags['all-namespaces'] === true)
+      throw new UsageError('a resource cannot be retrieved by name across all namespaces');
     return (client) => planNames(client, names, flags);
   }
   if (positionals.length > 0) throw new UsageError('specify either resource names or -f, not both');
@@ -68,7 +102,7 @@ function parseNames(verb: string, words: readonly string[]): ResourceAndName[] {
   if (first.includes('/')) return words.map(splitResourceAndName);
   if (names.length === 0)
     throw new UsageError(
-      `specify what to ${verb}: RESOURCE NAME, ${verb === 'patch' ? '' : 'RESOURCE -l LABELS, '}or -f FILE`,
+      `specify what to ${verb}: RESOURCE NAME, ${['patch', 'expose'].includes(verb) ? '' : 'RESOURCE -l LABELS, '}or -f FILE`,
     );
   for (const name of names) checkName(name);
   return names.map((name) => [first, name]);
@@ -83,8 +117,7 @@ async function planNames(
   const targets: Target[] = [];
   for (const [word, name] of names) {
     const resource = await resources.resolveName(word);
-    const path = resourcePath(resource, flags.namespace ?? client.namespace, name);
-    targets.push({ path, resource, name });
+    targets.push(targetOf(resource, flags.namespace ?? client.namespace, name));
   }
   return { targets, isComplete: true };
 }
@@ -95,11 +128,15 @@ function parseSelectedResources(
   { flags, positionals }: TargetArguments,
   argv: readonly string[],
 ): string[] {
+  if (flags.filename !== undefined && selectorQuery(flags).size === 0)
+    throw new UsageError('specify either a resource or -f, not both');
   if (flags.filename !== undefined) throw new KubectlOnlyError('-f does not take a selector');
   const [first = ''] = positionals;
   if (first === '') throw new UsageError(`specify the resource to ${verb}: RESOURCE -l LABELS`);
   if (positionals.length > 1 || first.includes('/'))
-    throw new UsageError('specify either resource names or a selector, not both');
+    throw new UsageError(
+      `specify either resource names or ${flags.all === true ? '--all' : 'a selector'}, not both`,
+    );
   // The server reads a blank selector as one that matches every object.
   if ([...selectorQuery(flags).values()].some((selector) => !/\w/.test(selector)))
     throw new UsageError('a selector may not be blank');
@@ -117,17 +154,16 @@ async function planSelection(
   flags: Flags,
 ): Promise<Plan> {
   const resources = new RestMapper(client);
-  const namespace = flags.namespace ?? client.namespace;
+  const namespace =
+    flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
   const query = selectorQuery(flags).toString();
   const targets: Target[] = [];
   for (const word of words) {
     for (const resource of await resources.resolveNameOrCategory(word)) {
       const list = await client.json({ path: `${resourcePath(resource, namespace)}?${query}` });
       // Safe because the server responds with a list.
-      for (const { metadata } of (list as { items: { metadata: { name: string } }[] }).items) {
-        const path = resourcePath(resource, namespace, metadata.name);
-        targets.push({ path, resource, name: metadata.name });
-      }
+      for (const { metadata } of (list as { items: KubeObject[] }).items)
+        targets.push(targetOf(resource, metadata.namespace, metadata.name ?? ''));
     }
   }
   return { targets, isComplete: true };
@@ -163,11 +199,10 @@ async function planManifests(
         isComplete = false;
       });
     if (resource === undefined) continue;
-    const name = nameOf(object);
-    const path = withSource(source, () =>
-      resourcePath(resource, namespaceOf(object, resource, namespaces), name),
+    const target = withSource(source, () =>
+      targetOf(resource, namespaceOf(object, resource, namespaces), nameOf(object)),
     );
-    targets.push({ path, resource, name, source });
+    targets.push({ ...target, source });
   }
   return { targets, isComplete };
 }

@@ -1,32 +1,54 @@
-// Flags of create, run, label, patch, replace and scale. Names and shorthands are kubectl's.
+// Flags of create, run, label, annotate, patch, replace and scale, and the parts that the other
+// commands from kubectl build their tables from. Names and shorthands are kubectl's.
 import { fileFlag, switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
-import { integerIn, list, oneOf } from '../../cluster/flags/parser/value-parsers.js';
-import type { Flag, FlagValues } from '../../runtime/flag-parser.js';
-import { clientFlags, kubectlOnlyFormats } from './flags.js';
+import { durationIn, integerIn, list, oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import { UsageError, type Flag, type FlagValues } from '../../runtime/flag-parser.js';
+import { clientFlags, objectOutputFlag } from './flags.js';
 
-const { kubeconfig, context, as, namespace, filename, recursive, selector, validate } = clientFlags;
+const { kubeconfig, context, as, namespace, filename, recursive, selector, all, validate } =
+  clientFlags;
 
-const commonFlags = {
+/** The flags that choose the server, the user and the namespace. */
+export const namespacedFlags = {
   kubeconfig,
   context,
   as,
   'request-timeout': clientFlags['request-timeout'],
   namespace,
-  'dry-run': clientFlags['dry-run'],
-  output: {
-    ...clientFlags.output,
-    help: 'Print the object as yaml, json, name or jsonpath=TEMPLATE.',
-    parse: (text: string): string =>
-      text.startsWith('jsonpath=') || kubectlOnlyFormats.test(text)
-        ? text
-        : oneOf('yaml', 'json', 'name', 'jsonpath')(text),
-  },
 };
+
+export const commonFlags = {
+  ...namespacedFlags,
+  'dry-run': clientFlags['dry-run'],
+  output: objectOutputFlag,
+};
+
+export const fileFlags = { filename, recursive };
+
+/** The flags that choose objects in place of their names. */
+export const targetFlags = { ...fileFlags, selector, all };
 
 export type WriteFlags = FlagValues<typeof commonFlags>;
 
+/** A timer cannot wait for more than 24.8 days. */
+const maxTimeoutMs = 24 * 86_400_000;
+
+export const timeoutFlag = (help: string, defaultValue: string): Flag<number> => ({
+  value: 'DURATION',
+  default: defaultValue,
+  help,
+  parse: durationIn(-maxTimeoutMs, maxTimeoutMs),
+});
+
+/** Splits the `KEY=VALUE` of a flag or an argument. */
+export function splitPair(pair: string, subject: string): [key: string, value: string] {
+  const [key = '', value] = pair.split(/=(.*)/s);
+  if (key === '' || value === undefined) throw new UsageError(`invalid ${subject}: ${pair}`);
+  return [key, value];
+}
+
 /** Defines a repeatable flag whose values may contain commas. No argument can contain a NUL. */
-const repeatedFlag = (value: string, help: string): Flag<readonly string[]> => ({
+export const repeatedFlag = (value: string, help: string): Flag<readonly string[]> => ({
   value,
   default: undefined,
   help: `${help} Repeatable.`,
@@ -35,7 +57,7 @@ const repeatedFlag = (value: string, help: string): Flag<readonly string[]> => (
   parse: (text) => text.split('\0'),
 });
 
-const commaListFlag = (value: string, help: string): Flag<readonly string[]> => ({
+export const commaListFlag = (value: string, help: string): Flag<readonly string[]> => ({
   value,
   default: undefined,
   help: `${help} Repeatable or comma-separated.`,
@@ -59,34 +81,47 @@ const port: Flag<number> = {
 
 export const manifestFlags = { ...commonFlags, filename, recursive, validate };
 
-const selectionFlags = {
-  ...commonFlags,
-  filename,
-  recursive,
-  selector,
-  all: switchFlag('Select all objects of the resource in the namespace.'),
+export const selectionFlags = { ...commonFlags, ...targetFlags };
+
+export const dataFlags = {
+  'from-literal': repeatedFlag('KEY=VALUE', 'Key and value to store.'),
+  'from-file': commaListFlag(
+    '[KEY=]PATH',
+    'File to store, by default under its name, or a directory of such files.',
+  ),
+  'from-env-file': commaListFlag('FILE', 'File with a KEY=VALUE to store on each line.'),
+};
+
+export const secretFlags = {
+  generic: {
+    ...commonFlags,
+    ...dataFlags,
+    type: textFlag('TYPE', 'Type of the Secret. Defaults to Opaque.'),
+  },
+  tls: {
+    ...commonFlags,
+    cert: fileFlag('PEM file with the certificate.'),
+    key: fileFlag('PEM file with the private key of the certificate.'),
+  },
 };
 
 export const createFlags = {
-  configmap: {
-    ...commonFlags,
-    'from-literal': repeatedFlag('KEY=VALUE', 'Key and value to store.'),
-    'from-file': commaListFlag(
-      '[KEY=]PATH',
-      'File to store, by default under its name, or a directory of such files.',
-    ),
-  },
+  configmap: { ...commonFlags, ...dataFlags },
   deployment: {
     ...commonFlags,
     image: commaListFlag('IMAGE', 'Image of a container.'),
     replicas: { ...countFlag('Number of Pods.'), shorthand: 'r', default: '1' },
     port,
   },
-  namespace: commonFlags,
 };
 
 export const writeFlags = {
-  create: { ...manifestFlags, ...createFlags.configmap, ...createFlags.deployment },
+  create: {
+    ...manifestFlags,
+    ...createFlags.deployment,
+    ...secretFlags.generic,
+    ...secretFlags.tls,
+  },
   run: {
     ...commonFlags,
     image: textFlag('IMAGE', 'Image of the container.'),
@@ -107,6 +142,10 @@ export const writeFlags = {
   label: {
     ...selectionFlags,
     overwrite: switchFlag('Allow a new value for a label that has one.'),
+  },
+  annotate: {
+    ...selectionFlags,
+    overwrite: switchFlag('Allow a new value for an annotation that has one.'),
   },
   patch: {
     ...commonFlags,

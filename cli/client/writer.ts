@@ -1,5 +1,5 @@
-// The common part of create, run, label, patch, replace and scale: the connection, the options of
-// their requests, and the line or the object that they print.
+// The common part of the commands that act on one object after another, such as label and scale: the
+// connection, the options of their requests, and the line or the object that they print.
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
@@ -14,10 +14,12 @@ import { formatObjectName, type ServedResource } from '../../cluster/client/rest
 import { formatValue } from '../commands/inspect-format.js';
 import { compileFlag, parseTemplate, type Template } from '../output/json-path-template.js';
 import { connect, reportError, reportWarning, type ClientHost } from './host.js';
-import type { Plan, Target } from './targets.js';
+import type { Planner, Target } from './targets.js';
 import type { WriteFlags } from './write-flags.js';
 
-type Flags = WriteFlags & { readonly validate?: keyof typeof fieldValidations | undefined };
+type Flags = Partial<WriteFlags> & {
+  readonly validate?: keyof typeof fieldValidations | undefined;
+};
 type ResourceName = Pick<ServedResource, 'groupVersion' | 'singular'>;
 
 export class Writer {
@@ -57,7 +59,7 @@ export class Writer {
 
   /** Resolves to the exit code. As in kubectl, a target that fails does not stop the others. */
   forEachTarget(
-    plan: (client: ApiClient) => Promise<Plan>,
+    plan: Planner,
     write: (target: Target, client: ApiClient) => Promise<void>,
   ): Promise<number> {
     return this.withClient(async (client) => {
@@ -89,6 +91,18 @@ export class Writer {
     else if (format === 'name') stdout(`${name}\n`);
     else if (this.#template !== undefined) stdout(this.#template(toJson(object)));
     else stdout(formatValue(withoutManagedFields(object), format, true));
+  }
+
+  /** Prints the objects in the format of -o. As in `kubectl apply`, several make one List. */
+  printAll(objects: readonly KubeObject[]): void {
+    const items = this.#template === undefined ? objects.map(withoutManagedFields) : [...objects];
+    const list = { apiVersion: 'v1', kind: 'List', metadata: {}, items };
+    for (const object of items.length > 1 && this.#format !== 'name' ? [list] : items)
+      this.print(
+        { groupVersion: object.apiVersion, singular: object.kind.toLowerCase() },
+        object,
+        '',
+      );
   }
 }
 

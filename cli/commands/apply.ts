@@ -1,11 +1,13 @@
 // frontdesk apply. As in kubectl, an object that fails does not stop the others.
-import { Applier } from '../../cluster/client/applier.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { describeManifestError } from '../../cluster/client/manifest-errors.js';
 import { readManifestSet } from '../../cluster/client/manifests.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { parseClientArguments } from '../client/flags.js';
+import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';
 import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
+import { RecordingApplier } from '../client/recording-applier.js';
+import type { Writer } from '../client/writer.js';
 
 export async function apply(argv: readonly string[], host: ClientHost): Promise<number> {
   const { flags, positionals } = parseClientArguments('apply', argv);
@@ -17,11 +19,12 @@ export async function apply(argv: readonly string[], host: ClientHost): Promise<
   }
   if (flags['server-side'] === false && flags['force-conflicts'] === true)
     throw new UsageError('--force-conflicts only works with --server-side');
+  const printer = flags.output === undefined ? undefined : await loadPrinter(flags, host);
   const { manifests, errors } = await readManifestSet(flags, host.manifests);
   for (const error of errors) reportError(host, error);
   let exitCode = errors.length === 0 ? 0 : 1;
   const client = await connect(host, flags);
-  const applier = new Applier(client, {
+  const applier = new RecordingApplier(client, {
     namespace: flags.namespace,
     dryRun: flags['dry-run'],
     validate: flags.validate,
@@ -32,14 +35,24 @@ export async function apply(argv: readonly string[], host: ClientHost): Promise<
       reportWarning(host, text);
     },
   });
+  const applied: KubeObject[] = [];
   for (const manifest of manifests) {
     try {
-      host.stdout(`${await applier.apply(manifest.object)}\n`);
+      const { line, after } = await applier.apply(manifest.object);
+      if (printer === undefined) host.stdout(`${line}\n`);
+      else applied.push(after);
     } catch (error) {
       reportError(host, describeManifestError(error, manifest));
       exitCode = 1;
     }
   }
   client.close();
+  printer?.printAll(applied);
   return exitCode;
+}
+
+/** The code that formats objects is loaded only for -o, so that a plain apply starts sooner. */
+async function loadPrinter(flags: ClientArguments['flags'], host: ClientHost): Promise<Writer> {
+  const { Writer } = await import('../client/writer.js');
+  return new Writer('apply', flags, host);
 }

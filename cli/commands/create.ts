@@ -1,12 +1,21 @@
 // frontdesk create and run, which build an object from flags. `create -f` is in replace.ts.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { pemBlocks } from '../../apiserver/apimachinery/pem.js';
 import { resourcePath, RestMapper } from '../../cluster/client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { readConfigMapData } from '../client/config-map-data.js';
+import { readConfigMapData, readSecretData } from '../client/data-sources.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';
-import { createFlags, writeFlags, type WriteFlags } from '../client/write-flags.js';
+import { chooseSubcommand } from '../client/subcommand.js';
+import {
+  commonFlags,
+  createFlags,
+  secretFlags,
+  splitPair,
+  writeFlags,
+  type WriteFlags,
+} from '../client/write-flags.js';
 import { Writer } from '../client/writer.js';
 import { createFromManifests } from './replace.js';
 
@@ -24,16 +33,21 @@ export async function create(argv: readonly string[], host: ClientHost): Promise
     case 'namespace':
     case 'ns':
       return createNamespace(argv, host);
+    case 'secret':
+      return createSecret(argv.toSpliced(argv.indexOf(kind), 1), host);
+    case 'serviceaccount':
+    case 'sa':
+      return createServiceAccount(argv, host);
     default:
       if (/\.(?:ya?ml|json)$/.test(kind))
         throw new UsageError('name the manifests with -f: create -f FILE');
       throw new KubectlOnlyError(
-        `create builds a configmap, deployment or namespace, but no ${JSON.stringify(kind)}`,
+        `create builds a configmap, deployment, namespace, secret or serviceaccount, but no ${JSON.stringify(kind)}`,
       );
   }
 }
 
-/** The kind usually comes first. Its flags may be unknown here, as those of a Secret are. */
+/** The kind usually comes first. Its flags may be unknown here, as those of a Job are. */
 function kindOf(argv: readonly string[]): string | undefined {
   const [first] = argv;
   if (first?.startsWith('-') !== true) return first;
@@ -43,15 +57,56 @@ function kindOf(argv: readonly string[]): string | undefined {
 async function createConfigMap(argv: readonly string[], host: ClientHost): Promise<number> {
   const { flags, positionals } = parseKubectlArguments(createFlags.configmap, 'create', argv);
   const metadata = { name: onlyName(positionals.slice(1)) };
-  const data = await readConfigMapData(flags['from-literal'], flags['from-file'], host);
+  const data = await readConfigMapData(flags, host);
   return send({ apiVersion: 'v1', kind: 'ConfigMap', metadata, ...data }, 'create', flags, host);
 }
 
 function createNamespace(argv: readonly string[], host: ClientHost): Promise<number> {
-  const { flags, positionals } = parseKubectlArguments(createFlags.namespace, 'create', argv);
+  const { flags, positionals } = parseKubectlArguments(commonFlags, 'create', argv);
   const metadata = { name: onlyName(positionals.slice(1)) };
   const object = { apiVersion: 'v1', kind: 'Namespace', metadata, spec: {}, status: {} };
   return send(object, 'create', { ...flags, namespace: undefined }, host);
+}
+
+function createServiceAccount(argv: readonly string[], host: ClientHost): Promise<number> {
+  const { flags, positionals } = parseKubectlArguments(commonFlags, 'create', argv);
+  const metadata = { name: onlyName(positionals.slice(1)) };
+  return send({ apiVersion: 'v1', kind: 'ServiceAccount', metadata }, 'create', flags, host);
+}
+
+function createSecret(fullArgv: readonly string[], host: ClientHost): Promise<number> {
+  const [type, argv] = chooseSubcommand('create secret', secretFlags, fullArgv);
+  return type === 'tls' ? createTlsSecret(argv, host) : createGenericSecret(argv, host);
+}
+
+async function createGenericSecret(argv: readonly string[], host: ClientHost): Promise<number> {
+  const { flags, positionals } = parseKubectlArguments(secretFlags.generic, 'create', argv);
+  const metadata = { name: onlyName(positionals) };
+  const data = await readSecretData(flags, host);
+  const secret = { apiVersion: 'v1', kind: 'Secret', metadata, ...data, type: flags.type };
+  return send(secret, 'create', flags, host);
+}
+
+async function createTlsSecret(argv: readonly string[], host: ClientHost): Promise<number> {
+  const { flags, positionals } = parseKubectlArguments(secretFlags.tls, 'create', argv);
+  const metadata = { name: onlyName(positionals) };
+  if (flags.cert === undefined || flags.key === undefined)
+    throw new UsageError('key and cert must be specified');
+  const certificate = await readPem(flags.cert, 'CERTIFICATE', host);
+  const key = await readPem(flags.key, 'PRIVATE KEY', host);
+  await host.checkKeyPair?.(certificate.toString(), key.toString());
+  const data = { 'tls.crt': certificate.toString('base64'), 'tls.key': key.toString('base64') };
+  const secret = { apiVersion: 'v1', kind: 'Secret', metadata, data, type: 'kubernetes.io/tls' };
+  return send(secret, 'create', flags, host);
+}
+
+async function readPem(path: string, label: string, host: ClientHost): Promise<Buffer> {
+  const bytes = Buffer.from(await host.readFile(path));
+  const block = [...pemBlocks(bytes.toString())].find((each) => each.label.endsWith(label));
+  if (block === undefined) throw new Error(`failed to find a PEM block "${label}" in ${path}`);
+  if (block.hasHeaders || block.label.startsWith('ENCRYPTED'))
+    throw new Error(`${path} is encrypted; a TLS Secret needs a key without a passphrase`);
+  return bytes;
 }
 
 function createDeployment(argv: readonly string[], host: ClientHost): Promise<number> {
@@ -118,12 +173,6 @@ export function run(argv: readonly string[], host: ClientHost): Promise<number> 
 function toEnvVar(pair: string): { name: string; value?: string } {
   const [name, value] = splitPair(pair, 'env');
   return value === '' ? { name } : { name, value };
-}
-
-function splitPair(pair: string, subject: string): [key: string, value: string] {
-  const [key = '', value] = pair.split(/=(.*)/s);
-  if (key === '' || value === undefined) throw new UsageError(`invalid ${subject}: ${pair}`);
-  return [key, value];
 }
 
 function onlyName(words: readonly string[]): string {

@@ -2,9 +2,10 @@
 import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
 import { dryRunSuffixes } from '../../cluster/client/manifests.js';
 import { formatObjectName } from '../../cluster/client/rest-mapper.js';
+import { UsageError } from '../../runtime/flag-parser.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
-import { createPlanner, type Target } from '../client/targets.js';
+import { createPlanner, isSelection, type Target } from '../client/targets.js';
 
 type Flags = ClientArguments['flags'];
 
@@ -19,9 +20,11 @@ const propagationPolicies = {
 export async function deleteObjects(argv: readonly string[], host: ClientHost): Promise<number> {
   const args = parseClientArguments('delete', argv);
   const { flags } = args;
+  if (flags.all === true && selectorQuery(flags).size > 0)
+    throw new UsageError('cannot set --all and a selector at the same time');
   const plan = await createPlanner('delete', args, argv, host);
   // The deletion of one selected object can remove another, as with a ReplicaSet and its Pods.
-  const ignoresNotFound = flags['ignore-not-found'] === true || selectorQuery(flags).size > 0;
+  const ignoresNotFound = flags['ignore-not-found'] === true || isSelection(flags);
   const client = await connect(host, flags);
   try {
     const { targets, isComplete } = await plan(client);

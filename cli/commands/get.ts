@@ -1,10 +1,11 @@
 // frontdesk get and watch. They print the server's tables, or the objects in another format.
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { ServerError } from '../../cluster/client/api-client.js';
+import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { connect, reportError, watchLines, type ClientHost } from '../client/host.js';
 import { formatDocument, formatValue } from './inspect-format.js';
+import { KubectlOnlyError } from '../client/kubectl-advice.js';
 import { itemsOf } from '../client/list-items.js';
 import {
   checkName,
@@ -42,6 +43,7 @@ interface Output {
 interface ObjectOrList {
   readonly metadata?: { readonly name?: string; readonly resourceVersion?: string };
   readonly items?: readonly ObjectOrList[];
+  readonly rows?: Table['rows'];
 }
 
 // Safe because the server responds with an object, a list or a Table. JSON.parse would round
@@ -49,23 +51,40 @@ interface ObjectOrList {
 const parseResponse = (body: string): ObjectOrList => parseTrustedJson(body) as ObjectOrList;
 
 export async function get(argv: readonly string[], host: ClientHost): Promise<number> {
-  const { flags, positionals } = parseClientArguments('get', argv);
-  if (flags.raw !== undefined) return getRaw(flags.raw, { flags, positionals }, host);
+  const args = parseClientArguments('get', argv);
+  const { flags } = args;
+  if (flags.raw !== undefined) return getRaw(flags.raw, args, host);
   const output = parseOutput(flags);
   if (flags.watch === true) {
     if (flags['sort-by'] !== undefined) throw new UsageError('--sort-by cannot sort a watch');
-    const args = await parseResourceArgs('get', argv, host);
-    await listAndWatch(args, output, flags['output-watch-events'] === true, host);
-    args.client.close();
+    if (flags.filename !== undefined) throw new KubectlOnlyError('-f does not take --watch');
+    const watched = await parseResourceArgs('get', argv, host);
+    await listAndWatch(watched, output, flags['output-watch-events'] === true, host);
+    watched.client.close();
     return 0;
   }
   if (flags['output-watch-events'] === true)
     throw new UsageError('--output-watch-events needs --watch');
+  const plan =
+    flags.filename === undefined ? planNames(args) : await planManifests(args, argv, host);
+  const client = await connect(host, flags);
+  try {
+    const { targets, isComplete } = await plan(client);
+    const exitCode = await printCurrent(targets, output, flags, host);
+    return isComplete ? exitCode : 1;
+  } finally {
+    client.close();
+  }
+}
+
+/** Resolves arguments that have been checked to what the server has. */
+type GetPlanner = (client: ApiClient) => Promise<{ targets: ResourceArgs[]; isComplete: boolean }>;
+
+function planNames({ flags, positionals }: ClientArguments): GetPlanner {
   const requested = parseTargets(positionals);
   if (selectorQuery(flags).size > 0 && requested.some(([, name]) => name !== undefined))
     throw new UsageError('specify either resource names or a selector, not both');
-  const client = await connect(host, flags);
-  try {
+  return async (client) => {
     const resources = new RestMapper(client);
     const namespace =
       flags['all-namespaces'] === true ? undefined : (flags.namespace ?? client.namespace);
@@ -74,10 +93,24 @@ export async function get(argv: readonly string[], host: ClientHost): Promise<nu
       for (const resource of await resources.resolveNameOrCategory(word))
         targets.push({ client, resource, name, namespace, flags });
     }
-    return await printCurrent(targets, output, flags, host);
-  } finally {
-    client.close();
-  }
+    return { targets, isComplete: true };
+  };
+}
+
+async function planManifests(
+  args: ClientArguments,
+  argv: readonly string[],
+  host: ClientHost,
+): Promise<GetPlanner> {
+  const { flags } = args;
+  if (flags['all-namespaces'] === true) throw new UsageError('specify either -A or -f, not both');
+  // The code that reads manifests is loaded only for -f, so that a plain get starts sooner.
+  const { createPlanner } = await import('../client/targets.js');
+  const plan = await createPlanner('get', args, argv, host);
+  return async (client) => {
+    const { targets, isComplete } = await plan(client);
+    return { targets: targets.map((target) => ({ ...target, client, flags })), isComplete };
+  };
 }
 
 /** Prints the response as it arrives, so that the path can also be that of a watch. */
@@ -86,7 +119,7 @@ async function getRaw(
   { flags, positionals }: ClientArguments,
   host: ClientHost,
 ): Promise<number> {
-  if (positionals.length > 0)
+  if (positionals.length > 0 || flags.filename !== undefined)
     throw new UsageError('arguments may not be passed when --raw is specified');
   if (flags.watch === true || flags.output !== undefined || selectorQuery(flags).size > 0)
     throw new UsageError('--raw may not be specified with --watch, --output or a selector');
@@ -165,7 +198,9 @@ async function printCurrent(
   const showsTable = isTable(output.format);
   if (showsTable && flags['sort-by'] !== undefined) query.set('includeObject', 'Object');
   const accept = showsTable ? tableMediaType : 'application/json';
+  const ignoresNotFound = flags['ignore-not-found'] === true;
   const results: Result[] = [];
+  let exitCode = 0;
   for (const target of targets) {
     const path = `${resourcePath(target.resource, target.namespace, target.name)}?${query.toString()}`;
     try {
@@ -173,19 +208,26 @@ async function printCurrent(
       results.push({ target, response: parseResponse(body) });
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
+      if (error.code === 404 && ignoresNotFound) continue;
       reportError(host, error);
+      exitCode = 1;
     }
   }
   const [first] = results;
-  if (first === undefined) return 1;
+  const isEmpty = ({ response }: Result): boolean =>
+    (response.items ?? response.rows)?.length === 0;
+  if (first === undefined || (ignoresNotFound && results.every(isEmpty))) return exitCode;
   if (showsTable) {
     const showKinds = targets.some(({ resource }) => resource !== first.target.resource);
     const text = formatTables(results, output, showKinds);
     if (text === '') reportEmpty(targets, flags, host);
     else host.stdout(text);
-  } else
-    host.stdout(formatObjects(results, output, targets.length === 1 ? first : undefined, flags));
-  return results.length === targets.length ? 0 : 1;
+  } else {
+    // As in kubectl, a file yields a List only if several of its objects were found.
+    const isSingle = (flags.filename === undefined ? targets : results).length === 1;
+    host.stdout(formatObjects(results, output, isSingle ? first : undefined, flags));
+  }
+  return exitCode;
 }
 
 function reportEmpty(targets: readonly ResourceArgs[], flags: Flags, host: ClientHost): void {

@@ -1,4 +1,5 @@
 // `frontdesk help` lists the commands by group. `help COMMAND` describes one of them.
+import { wrap } from '../../cluster/flags/parser/help.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import type { Command } from '../command.js';
 import { commands } from '../command-table.js';
@@ -39,8 +40,9 @@ function overview(): string {
   const width = Math.max(...entries.map(([name]) => name.length)) + 3;
   const sections = [...new Set(entries.map(([, { group }]) => group))].map((title) => {
     const members = entries.filter(([, { group }]) => group === title);
-    // These verbs are well known, so they share a line, and the list fits on one screen.
-    if (title === 'As in kubectl') return `${title}: ${members.map(([name]) => name).join(', ')}`;
+    // These verbs are well known, so they are only named, and the list fits on one screen.
+    const names = members.map(([name]) => name).join(', ');
+    if (title === 'As in kubectl') return wrap(`${title}: ${names}`, maxWidth - 2).join('\n  ');
     const rows = members.map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);
     return [`${title}:`, ...rows].join('\n');
   });

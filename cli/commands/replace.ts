@@ -25,7 +25,9 @@ async function sendManifests(
   const { flags, positionals } = parseKubectlArguments(manifestFlags, verb, argv);
   if (positionals.length > 0) throw new UsageError(`name the manifests with -f: ${verb} -f FILE`);
   if (verb === 'create' && flags.filename === undefined)
-    throw new UsageError('specify what to create: configmap, deployment, namespace or -f FILE');
+    throw new UsageError(
+      'specify what to create: configmap, deployment, namespace, secret, serviceaccount or -f FILE',
+    );
   const writer = new Writer(verb, flags, host);
   const { manifests, errors } = await readManifestSet(flags, host.manifests);
   for (const error of errors) reportError(host, error);

@@ -27,7 +27,7 @@ export function describeBackup(status: BackupStatus, format: StatusFormat): stri
     case 'table':
       return formatTable(
         ['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE', 'VERSION'],
-        cellsOf(status),
+        [cellsOf(status)],
       );
   }
 }
@@ -40,9 +40,13 @@ const cellsOf = (status: BackupStatus): readonly string[] => [
   status.version,
 ];
 
-function formatTable(headings: readonly string[], cells: readonly string[]): string {
+/** Formats rows in a box, as etcd's tools do. */
+export function formatTable(
+  headings: readonly string[],
+  rows: readonly (readonly string[])[],
+): string {
   const widths = headings.map((heading, index) =>
-    Math.max(heading.length, (cells[index] ?? '').length),
+    Math.max(heading.length, ...rows.map((cells) => (cells[index] ?? '').length)),
   );
   const border = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+`;
   const centered = headings.map((text, index) => {
@@ -50,9 +54,11 @@ function formatTable(headings: readonly string[], cells: readonly string[]): str
     const left = Math.floor(padding / 2);
     return `${' '.repeat(left)}${text}${' '.repeat(padding - left)}`;
   });
-  const rightAligned = cells.map((text, index) => text.padStart(widths[index] ?? 0));
+  const rightAligned = rows.map((cells) =>
+    cells.map((text, index) => text.padStart(widths[index] ?? 0)),
+  );
   const formatRow = (texts: readonly string[]): string => `| ${texts.join(' | ')} |`;
-  return [border, formatRow(centered), border, formatRow(rightAligned), border].join('\n');
+  return [border, formatRow(centered), border, ...rightAligned.map(formatRow), border].join('\n');
 }
 
 const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const;

@@ -94,6 +94,16 @@ export class TablePrinter {
   }
 }
 
+/** Aligns rows of text in columns. */
+export function formatColumns(rows: readonly (readonly string[])[]): string {
+  const columnDefinitions = (rows[0] ?? []).map((name) => ({ name, priority: 0 }));
+  const options = { wide: false, namespaces: false, events: false, expectsMoreRows: false };
+  return new TablePrinter({ ...options, heading: 'none' }).print({
+    columnDefinitions,
+    rows: rows.map((cells) => ({ cells })),
+  });
+}
+
 const watchWidthOf = (heading: string): number =>
   heading === 'NAME' || heading === 'NAMESPACE' ? watchWidths[heading] : watchWidths.other;
 

@@ -18,6 +18,8 @@ export interface ApiRequest {
   readonly accept?: string;
   readonly contentType?: string;
   readonly body?: string;
+  /** Ends this request alone. */
+  readonly signal?: AbortSignal;
 }
 
 export interface ApiClientOptions {
@@ -106,7 +108,7 @@ export class ApiClient {
   }
 
   async #request(apiRequest: ApiRequest): Promise<HttpResponse> {
-    const { method = 'GET', path, body } = apiRequest;
+    const { method = 'GET', path, body, signal } = apiRequest;
     const { accept = 'application/json', contentType = 'application/json' } = apiRequest;
     this.#signal.throwIfAborted();
     const response = await this.#requestWithinTimeout({
@@ -118,7 +120,7 @@ export class ApiClient {
         ...(body !== undefined && { 'Content-Type': contentType }),
       },
       body: body === undefined ? undefined : Buffer.from(body),
-      signal: this.#signal,
+      signal: signal === undefined ? this.#signal : AbortSignal.any([this.#signal, signal]),
     });
     if (response.code >= 400) throw toServerError(await readBody(response), response.code);
     return response;

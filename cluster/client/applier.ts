@@ -27,7 +27,8 @@ export interface ApplierOptions extends Pick<WriteOptions, 'onWarning'> {
   readonly forceConflicts?: boolean | undefined;
   readonly fieldManager?: string | undefined;
   /** Replaces HTTP for the objects. Discovery always uses it. */
-  readonly endpointOf?: ((object: KubeObject, options: WriteOptions) => ObjectEndpoint) | undefined;
+  readonly endpointOf?:
+    ((object: KubeObject, options: WriteOptions, path: string) => ObjectEndpoint) | undefined;
 }
 
 interface AppliedObject {
@@ -72,7 +73,7 @@ export class Applier {
     const label = formatObjectName(resource, name);
     const path = resourcePath(resource, namespace, name);
     const endpoint =
-      this.#options.endpointOf?.(object, this.#writeOptions) ??
+      this.#options.endpointOf?.(object, this.#writeOptions, path) ??
       new HttpEndpoint(this.#client, path, this.#writeOptions);
     let result: string;
     try {

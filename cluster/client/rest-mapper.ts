@@ -11,6 +11,7 @@ export interface ServedResource {
   readonly kind: string;
   readonly shortNames: readonly string[];
   readonly categories: readonly string[];
+  readonly verbs: readonly string[];
   readonly namespaced: boolean;
 }
 
@@ -23,6 +24,7 @@ interface ResourceList {
     readonly namespaced: boolean;
     readonly shortNames?: readonly string[];
     readonly categories?: readonly string[];
+    readonly verbs: readonly string[] | null;
   }[];
 }
 
@@ -67,14 +69,22 @@ export class RestMapper {
       return [await this.resolveName(word)];
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      const members = new Map<string, ServedResource>();
-      for await (const resource of this.#discover('', [])) {
-        const key = formatObjectName(resource, '');
-        if (resource.categories.includes(word) && !members.has(key)) members.set(key, resource);
-      }
-      if (members.size === 0) throw error;
-      return [...members.values()];
+      const { resources } = await this.listPreferred();
+      const members = resources.filter(({ categories }) => categories.includes(word));
+      if (members.length === 0) throw error;
+      return members;
     }
+  }
+
+  /** Lists each resource once, in the best version that has it, and the versions that failed. */
+  async listPreferred(): Promise<{ resources: ServedResource[]; failures: string[] }> {
+    const byName = new Map<string, ServedResource>();
+    const failures: string[] = [];
+    for await (const resource of this.#discover('', failures)) {
+      const key = formatObjectName(resource, '');
+      if (!byName.has(key)) byName.set(key, resource);
+    }
+    return { resources: [...byName.values()], failures };
   }
 
   async resolveKind(apiVersion: string, kind: string): Promise<ServedResource> {
@@ -149,13 +159,14 @@ export class RestMapper {
     })) as ResourceList;
     return document.resources
       .filter(({ name }) => !name.includes('/'))
-      .map(({ name, singularName, kind, namespaced, shortNames = [], categories = [] }) => ({
+      .map(({ name, singularName, kind, namespaced, verbs, shortNames = [], categories = [] }) => ({
         groupVersion,
         plural: name,
         singular: singularName === '' ? kind.toLowerCase() : singularName,
         kind,
         shortNames,
         categories,
+        verbs: verbs ?? [],
         namespaced,
       }));
   }
@@ -167,7 +178,7 @@ const isNamed = (resource: ServedResource, name: string): boolean =>
   resource.kind.toLowerCase() === name ||
   resource.shortNames.includes(name);
 
-const groupVersionPath = (groupVersion: string): string =>
+export const groupVersionPath = (groupVersion: string): string =>
   groupVersion.includes('/') ? `/apis/${groupVersion}` : `/api/${groupVersion}`;
 
 /**

@@ -2,12 +2,12 @@
 // timeout error shows the cluster's diagnosis, the object, its field managers and its Events.
 import { setTimeout as delay } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type {
   LocalClient,
   ObjectRef,
   Stored,
 } from '../../apiserver/apimachinery/local-client-types.js';
+import { watchStates, type WatchedCollection } from '../client/watch-states.js';
 import { toMs } from './durations.js';
 import type { Waits } from './wait-types.js';
 
@@ -97,7 +97,7 @@ function until<T extends object>(
   const report = (elapsed = '') =>
     buildReport(cluster, key, `is not as expected${elapsed}${reason}`, lastSeen);
   const run = async (): Promise<Stored<T>> => {
-    for await (lastSeen of watchStates<T>(cluster.client(), key, AbortSignal.timeout(timeoutMs))) {
+    for await (lastSeen of followObject<T>(cluster.client(), key, timeoutMs)) {
       const outcome = lastSeen === undefined ? '' : await check(lastSeen).catch(errorToReason);
       if (outcome !== true) reason = outcome;
       else if (lastSeen !== undefined) return lastSeen;
@@ -112,7 +112,7 @@ function untilGone(cluster: Cluster, ref: ObjectRef, timeoutMs: number): Wait<vo
   let lastSeen: Stored<object> | undefined;
   const report = (elapsed = '') => buildReport(cluster, key, `is still there${elapsed}`, lastSeen);
   const run = async (): Promise<void> => {
-    for await (lastSeen of watchStates(cluster.client(), key, AbortSignal.timeout(timeoutMs)))
+    for await (lastSeen of followObject<object>(cluster.client(), key, timeoutMs))
       if (lastSeen === undefined) return;
     throw new Error(await report(` after ${timeoutMs / 1000} s`));
   };
@@ -154,26 +154,16 @@ async function buildReport(
   return `${await withDiagnosis(cluster, `${key.kind} ${key.name} ${problem}`)}\n${details}`;
 }
 
-/** Yields the object's current state and every later one, or undefined while it does not exist. */
-async function* watchStates<T>(
+function followObject<T>(
   client: LocalClient,
   { name, ...kind }: ObjectKey,
-  signal: AbortSignal,
+  timeoutMs: number,
 ): AsyncGenerator<Stored<T> | undefined> {
-  const fieldSelector = `metadata.name=${name}`;
-  while (!signal.aborted) {
-    const { items, metadata } = await client.list<T>(kind, { fieldSelector });
-    yield items[0];
-    const options = { fieldSelector, resourceVersion: metadata.resourceVersion, signal };
-    try {
-      for await (const { type, object } of client.watch<T>(kind, options)) {
-        yield type === 'DELETED' ? undefined : object;
-      }
-    } catch (error) {
-      // On 410 Gone, list again and restart the watch.
-      if (!(error instanceof ApiError) || error.code !== 410) throw error;
-    }
-  }
+  const collection: WatchedCollection<Stored<T>> = {
+    list: (options) => client.list<T>(kind, options),
+    watch: (options) => client.watch<T>(kind, options),
+  };
+  return watchStates(collection, name, AbortSignal.timeout(timeoutMs));
 }
 
 interface ObjectKey {

@@ -28,7 +28,7 @@ export const whatIsStored: Lesson = {
       completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
       explanation: `The value is the object as JSON. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, and the API server also writes keys of its own. Your first revision is therefore not 1, and your next one may skip some numbers.`,
       etcdctl: {
-        purpose: 'If you have etcdctl, the client of etcd, it reads the same key:',
+        purpose: 'The client of etcd, etcdctl, reads the same key:',
         command: 'etcdctl get /registry/configmaps/default/notes',
       },
     },

@@ -46,7 +46,7 @@ export interface LessonStep {
   readonly keepsRunning?: true;
   /** The action that completes the step, or several that must happen in order. */
   readonly completesOn: ActionMatcher | readonly ActionMatcher[];
-  /** A related etcdctl command, which is optional because the learner may not have etcdctl. */
+  /** A related etcdctl command, which is optional because only the playground includes etcdctl. */
   readonly etcdctl?: { readonly purpose: string; readonly command: string };
   /** Explains the result. It must be true however the step was completed. */
   readonly explanation: string;

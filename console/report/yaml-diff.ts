@@ -1,10 +1,7 @@
 // Compares two versions of an object as YAML, and keeps the changed lines with their parent keys.
-import diffModule from '@jest/diff-sequences';
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
-
-// Safe because the package's ES module exports the function, but its types describe the CommonJS one.
-const diffSequences = diffModule as unknown as typeof diffModule.default;
+import { diffLines } from './diff-lines.js';
 
 const contextLines = 2;
 const maxLines = 300;
@@ -30,17 +27,7 @@ export function yamlDiff(
   const next = toLines(after);
   if (Math.min(old.length, next.length) > maxComparedLines)
     return '@The object is too large to compare.';
-  const lines: string[] = [];
-  let [oldIndex, nextIndex] = [0, 0];
-  const addUpTo = (count: number, oldStart: number, nextStart: number): void => {
-    while (oldIndex < oldStart) lines.push(`-${old[oldIndex++] ?? ''}`);
-    while (nextIndex < nextStart) lines.push(`+${next[nextIndex++] ?? ''}`);
-    for (const line of old.slice(oldStart, oldStart + count)) lines.push(` ${line}`);
-    [oldIndex, nextIndex] = [oldStart + count, nextStart + count];
-  };
-  diffSequences(old.length, next.length, (a, b) => old[a] === next[b], addUpTo);
-  addUpTo(0, old.length, next.length);
-  const kept = withContext(lines).map((line) =>
+  const kept = withContext(diffLines(old, next)).map((line) =>
     line.length > maxLineLength ? `${line.slice(0, maxLineLength)}…` : line,
   );
   if (kept.length === 0) return '@Only managedFields or the last applied configuration changed.';

@@ -1,6 +1,9 @@
 // The program of a member's worker: one real server, in the browser's host.
+//
+// The worker talks only to the supervisor, which is the member's network and disk, and passes on the
+// calls of the page. The supervisor first calls `start`. It can also pause the member, as SIGSTOP
+// pauses a process.
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { providePackageFiles } from '../../apiserver/paths.js';
 import { parseFlags } from '../../cluster/flags/config.js';
 import { startServer, type RunningServer } from '../../cluster/server/server.js';
@@ -10,19 +13,67 @@ import { FaultInjector } from '../../store/index.js';
 import { browserHost } from './browser-host.js';
 import { Channel, type ChannelMessage } from './channel.js';
 import { diskStorage } from './disk-storage.js';
+import { serveEtcdCall } from './etcd-service.js';
 import { PauseGate } from './pause-gate.js';
 import { PeerTransport } from './peer-transport.js';
 import type { MemberApi, MemberSignal, MemberStart, SupervisorApi } from './protocol.js';
 
+/** Holds back every message and timer while the member is paused. */
 const gate = new PauseGate();
+/** The server's only source of timers, so that none of them bypasses the gate. */
 const clock = gate.wrap(systemClock);
+
+/** Sends calls to the supervisor. The supervisor's own calls arrive in `createApi`. */
+const supervisor = new Channel<SupervisorApi>((message) => {
+  self.postMessage(message);
+}, createApi());
+/** Carries Raft messages to and from the other members, through the supervisor. */
+const transport = new PeerTransport(supervisor, clock);
+
+/** Undefined until `start` has finished, which needs a quorum. */
 let server: RunningServer | undefined;
+/** Undefined until the server listens, which is shortly before that. */
 let serveRequest: MemberApi['apiRequest'] | undefined;
 
-function storeMember() {
-  const member = server?.recorderSource.node;
-  assert(member, 'the member has not started');
-  return member;
+/** Receives each message of the supervisor. A signal bypasses the gate, or no pause would end. */
+export function onMessage(message: ChannelMessage | MemberSignal): void {
+  if (message === 'pause') gate.pause();
+  else if (message === 'resume') gate.resume();
+  else
+    gate.run(() => {
+      supervisor.receive(message);
+    });
+}
+
+function createApi(): MemberApi {
+  return {
+    start,
+
+    // The other members call these, also while this one is starting.
+    setReachablePeers: (urls) => {
+      transport.setReachable(urls);
+    },
+    receiveFromPeer: (messages) => {
+      transport.receive(messages);
+    },
+    answerPeer: (call) => transport.answer(call),
+
+    // The shell's kubectl and etcdctl call these.
+    apiRequest(sink, request) {
+      assert(serveRequest, 'the member has not started');
+      return serveRequest(sink, request);
+    },
+    callEtcd: (sink, call) => serveEtcdCall(running().member, running().trace, sink, call),
+
+    // The console injects faults and browses the keys with these.
+    command: (command) => server?.link.sendCommand(command),
+    range: (query) => running().member.storeFor().range(query),
+    status: () => running().member.storeFor().status(),
+    compact: (revision) => running().member.storeFor().compact(revision),
+    async watch({ push, signal }, query) {
+      for await (const batch of running().member.storeFor().watch(query, signal)) push(batch);
+    },
+  };
 }
 
 async function start({ flags, disk, packageFiles }: MemberStart): Promise<void> {
@@ -49,47 +100,9 @@ async function start({ flags, disk, packageFiles }: MemberStart): Promise<void> 
   });
 }
 
-/** Returns the file that `etcdctl snapshot save` would write: the database and its SHA-256. */
-async function saveSnapshot(): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of (await storeMember().maintenance.snapshot()).chunks)
-    chunks.push(new Uint8Array(chunk));
-  const database = Buffer.concat(chunks);
-  return Buffer.concat([database, createHash('sha256').update(database).digest()]);
-}
-
-const api: MemberApi = {
-  start,
-  saveSnapshot,
-  setReachablePeers: (urls) => {
-    transport.setReachable(urls);
-  },
-  receiveFromPeer: (messages) => {
-    transport.receive(messages);
-  },
-  answerPeer: (call) => transport.answer(call),
-  command: (command) => server?.link.sendCommand(command),
-  apiRequest(sink, request) {
-    assert(serveRequest, 'the member has not started');
-    return serveRequest(sink, request);
-  },
-  range: (query) => storeMember().storeFor().range(query),
-  status: () => storeMember().storeFor().status(),
-  compact: (revision) => storeMember().storeFor().compact(revision),
-  async watch({ push, signal }, query) {
-    for await (const batch of storeMember().storeFor().watch(query, signal)) push(batch);
-  },
-};
-
-const supervisor = new Channel<SupervisorApi>((message) => {
-  self.postMessage(message);
-}, api);
-const transport = new PeerTransport(supervisor, clock);
-
-export function onMessage(message: ChannelMessage | MemberSignal): void {
-  if (typeof message === 'string') gate[message]();
-  else
-    gate.run(() => {
-      supervisor.receive(message);
-    });
+/** Returns the server's member of the store, and the trace that the console records. */
+function running() {
+  const { node: member, trace } = server?.recorderSource ?? {};
+  assert(member && trace, 'the member has not started');
+  return { member, trace };
 }

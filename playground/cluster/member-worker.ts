@@ -51,6 +51,11 @@ export class MemberWorker implements MemberLink {
     return this.#isListening && this.state !== 'paused';
   }
 
+  get runsControllers(): boolean {
+    const command = this.#activeFaults.get('controllers');
+    return command?.type === 'controllers' && command.isRunning;
+  }
+
   /** Starts or resumes the member. Resolves when it is ready, and rejects if it ends before that. */
   async start(): Promise<void> {
     if (this.state === 'paused') this.#signal('resume', 'running');

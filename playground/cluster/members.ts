@@ -4,6 +4,7 @@ import { ConsoleRequestError } from '../../console/control-commands.js';
 import type { MemberState } from '../../console/events.js';
 import type { ConsoleStore } from '../../console/stored-value.js';
 import { iterate, type Channel } from './channel.js';
+import { defaultEndpoint } from './etcd-protocol.js';
 import { MemberWorker } from './member-worker.js';
 import type { Assets, MemberApi } from './protocol.js';
 
@@ -41,7 +42,12 @@ export class Members {
         new MemberWorker(name, peerUrl, {
           scriptUrl,
           packageFiles: assets.packageFiles,
-          flags: [`--name=${name}`, `--listen-peer-urls=${peerUrl}`, ...sharedFlags],
+          flags: [
+            `--name=${name}`,
+            `--listen-peer-urls=${peerUrl}`,
+            `--advertise-client-urls=http://${name}:2379`,
+            ...sharedFlags,
+          ],
           findPeer: (url) =>
             this.all.find((peer) => peer.peerUrl === url && peer.isReachable)?.channel,
           onStateChange: (state) => {
@@ -65,6 +71,26 @@ export class Members {
     if (channel === undefined)
       throw new ConsoleRequestError('no member is running: start them with `frontdesk learn heal`');
     return channel;
+  }
+
+  /**
+   * Returns the first running member among etcdctl's endpoints, or else a paused one, which accepts
+   * a call but does not answer. The scheme and the port of an endpoint are optional.
+   */
+  connect(endpoints: readonly string[]): Channel<MemberApi> {
+    const candidates = endpoints.map((endpoint) => {
+      const address = endpoint.replace(/^https?:\/\//, '').replace(/^localhost:/, '127.0.0.1:');
+      if (address === defaultEndpoint) return this.#preferred;
+      const member = this.all.find(({ name }) => [name, `${name}:2379`].includes(address));
+      if (member !== undefined) return member;
+      const names = this.all.map(({ name }) => name).join(', ');
+      throw new Error(`the playground has no endpoint ${endpoint}; choose from ${names}`);
+    });
+    const chosen =
+      candidates.find((member) => member?.state === 'running') ??
+      candidates.find((member) => member?.state === 'paused');
+    if (chosen?.channel !== undefined) return chosen.channel;
+    throw new Error(`connection refused: no member is serving at ${endpoints.join(', ')}`);
   }
 
   /** The store, through whichever member serves. A watch fails when that changes. */

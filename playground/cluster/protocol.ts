@@ -14,6 +14,7 @@ import type {
 } from '../../store/kv.js';
 import type { Sink } from './channel.js';
 import type { DiskChange, DiskImage } from './disk-image.js';
+import type { EtcdCall, EtcdResponse } from './etcd-protocol.js';
 
 /** The name of the supervisor's worker. Any other worker is a member. */
 export const supervisorName = 'supervisor';
@@ -48,7 +49,8 @@ export interface ClusterApi {
   readonly apiRequest: (sink: Sink<ResponsePart>, request: PlainRequest) => Promise<void>;
   readonly consoleRequest: (sink: Sink<ResponsePart>, request: PlainRequest) => Promise<void>;
   readonly control: (command: ControlCommand) => Promise<string>;
-  readonly saveSnapshot: () => Promise<Uint8Array>;
+  readonly callEtcd: (sink: Sink<EtcdResponse>, call: EtcdCall) => Promise<void>;
+  readonly areControllersRunning: () => Promise<boolean>;
   readonly restoreSnapshot: (snapshot: Uint8Array, fileName: string) => Promise<string>;
 }
 
@@ -95,7 +97,7 @@ export interface MemberApi {
   readonly watch: (sink: Sink<WatchBatch>, query: WatchQuery) => Promise<void>;
   readonly status: () => Promise<StoreStatus>;
   readonly compact: (revision: number) => Promise<number>;
-  readonly saveSnapshot: () => Promise<Uint8Array>;
+  readonly callEtcd: ClusterApi['callEtcd'];
 }
 
 /** These bypass the channel, which a paused member does not read. */

@@ -24,7 +24,10 @@ const api: ClusterApi = {
     (await started()).members.serving.stream('apiRequest', sink, request),
   consoleRequest: async (sink, request) => (await started()).serveConsole(sink, request),
   control: async (command) => (await started()).control(command),
-  saveSnapshot: async () => (await started()).members.serving.call('saveSnapshot'),
+  callEtcd: async (sink, call) =>
+    (await started()).members.connect(call.endpoints).stream('callEtcd', sink, call),
+  areControllersRunning: async () =>
+    (await started()).members.all.some((member) => member.runsControllers),
   restoreSnapshot: async (snapshot, fileName) => (await started()).restore(snapshot, fileName),
 };
 

@@ -39,6 +39,7 @@ export class Supervisor {
     const options = {
       store: this.members.store,
       keyRoot: '/registry',
+      showsAllKeys: true,
       links: this.members.all,
       clock: systemClock,
       mayControl: true,

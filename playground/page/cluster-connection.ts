@@ -1,6 +1,7 @@
 // The page's side of one cluster. It starts the supervisor's worker, and is the shell's host.
 import type { ControlCommand } from '../../console/events.js';
 import { Channel, iterate, type ChannelMessage } from '../cluster/channel.js';
+import type { EtcdCall, EtcdMethod, EtcdResponse } from '../cluster/etcd-protocol.js';
 import {
   supervisorName,
   type Assets,
@@ -46,8 +47,15 @@ export class ClusterConnection implements ShellHost {
     return this.#supervisor.call('control', command);
   }
 
-  saveSnapshot(): Promise<Uint8Array> {
-    return this.#supervisor.call('saveSnapshot');
+  callEtcd<Method extends EtcdMethod>(
+    call: EtcdCall<Method>,
+    signal: AbortSignal,
+  ): AsyncIterable<EtcdResponse<Method>> {
+    return iterate<EtcdResponse>((sink) => this.#supervisor.stream('callEtcd', sink, call), signal);
+  }
+
+  areControllersRunning(): Promise<boolean> {
+    return this.#supervisor.call('areControllersRunning');
   }
 
   restoreSnapshot(snapshot: Uint8Array, fileName: string): Promise<string> {

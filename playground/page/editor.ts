@@ -3,6 +3,7 @@ import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import { setDiagnostics, type Diagnostic } from '@codemirror/lint';
+import { EditorState, type Extension } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import type { Problem } from '../shell/types.js';
@@ -15,6 +16,7 @@ const colors = HighlightStyle.define([
 
 export class Editor {
   readonly #view: EditorView;
+  readonly #extensions: Extension;
 
   /** @param onApply Called for Ctrl+Enter. Tab is not bound, so that it moves the focus. */
   constructor(text: string, onApply: () => void) {
@@ -22,17 +24,28 @@ export class Editor {
       onApply();
       return true;
     };
-    this.#view = new EditorView({
-      doc: text,
-      extensions: [
-        lineNumbers(),
-        history(),
-        yaml(),
-        syntaxHighlighting(colors),
-        keymap.of([{ key: 'Mod-Enter', run: apply }, ...defaultKeymap, ...historyKeymap]),
-        EditorView.contentAttributes.of({ 'aria-label': 'Manifest' }),
-      ],
-    });
+    this.#extensions = [
+      lineNumbers(),
+      history(),
+      yaml(),
+      syntaxHighlighting(colors),
+      keymap.of([{ key: 'Mod-Enter', run: apply }, ...defaultKeymap, ...historyKeymap]),
+      EditorView.contentAttributes.of({ 'aria-label': 'Manifest' }),
+    ];
+    this.#view = new EditorView({ doc: text, extensions: this.#extensions });
+  }
+
+  /** Shows another text. Returns a function that brings back the present one, with its history. */
+  swap(text: string): () => void {
+    const { state } = this.#view;
+    this.#view.setState(EditorState.create({ doc: text, extensions: this.#extensions }));
+    return () => {
+      this.#view.setState(state);
+    };
+  }
+
+  focus(): void {
+    this.#view.focus();
   }
 
   get element(): HTMLElement {

@@ -18,6 +18,7 @@ function Mounted({ element }: { readonly element: HTMLElement }) {
 export function WorkPanel({ state }: StateProps) {
   const { isOpen } = state.console.lessons;
   const isStarting = state.status.value.type === 'starting';
+  const edit = state.edit.value;
   const tab = (title: string, showsLessons: boolean) => (
     <button
       type="button"
@@ -32,10 +33,25 @@ export function WorkPanel({ state }: StateProps) {
     <section id="work" aria-label="Manifest and lessons">
       <div class="toolbar">
         <div role="tablist">
-          {tab('Manifest', false)}
+          {tab(edit?.title ?? 'Manifest', false)}
           {tab('Lessons', true)}
         </div>
-        {!isOpen.value && (
+        {!isOpen.value && edit && (
+          <>
+            <button type="button" class="last" onClick={edit.cancel}>
+              Cancel
+            </button>
+            <button
+              type="button"
+              class="primary"
+              title="Save the object (Ctrl+Enter)"
+              onClick={edit.save}
+            >
+              Save
+            </button>
+          </>
+        )}
+        {!isOpen.value && !edit && (
           <button
             type="button"
             class="primary"

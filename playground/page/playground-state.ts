@@ -18,11 +18,22 @@ import { Terminals } from './terminals.js';
 export type ClusterStatus =
   { readonly type: 'starting' | 'ready' } | { readonly type: 'failed'; readonly reason: string };
 
+/** An object that `kubectl edit` shows in the editor, in place of the manifest. */
+export interface Edit {
+  readonly title: string;
+  readonly save: () => void;
+  readonly cancel: () => void;
+}
+
 const watchCommand = 'frontdesk inspect -w /registry/ # time and resourceVersion';
 
 export class PlaygroundState {
   readonly console: ConsoleState;
-  readonly editor = new Editor(exampleManifest, () => void this.apply());
+  readonly editor = new Editor(exampleManifest, () => {
+    if (this.edit.value) this.edit.value.save();
+    else void this.apply();
+  });
+  readonly edit = signal<Edit | undefined>(undefined);
   readonly terminals: Signal<Terminals>;
   readonly status = signal<ClusterStatus>({ type: 'starting' });
   readonly isApplying = signal(false);
@@ -55,7 +66,7 @@ export class PlaygroundState {
     const { app, lessons } = this.console;
     // A lesson that an earlier visit left open belongs to a cluster that no longer exists.
     lessons.select(undefined);
-    this.terminals = signal(new Terminals(new Shell(cluster)));
+    this.terminals = signal(this.#createTerminals(cluster));
     // The buttons that fail a member are there from the start. A lesson introduces the others.
     lessons.introduced.value = new Set([...lessons.introduced.value, 'fault']);
     app.isDark.subscribe(() => {
@@ -88,7 +99,7 @@ export class PlaygroundState {
     const [oldCluster, oldTerminals] = [this.#cluster.value, this.terminals.value];
     const cluster = new ClusterConnection(this.#assets);
     this.#cluster.value = cluster;
-    this.terminals.value = new Terminals(new Shell(cluster));
+    this.terminals.value = this.#createTerminals(cluster);
     oldTerminals.close();
     oldCluster.stop();
     this.isApplying.value = false;
@@ -107,6 +118,7 @@ export class PlaygroundState {
       lessons.isOpen.value = true;
     }
     if (link.type === 'manifest') {
+      this.edit.value?.cancel();
       this.editor.text = link.text;
       this.#showResult(undefined);
       lessons.isOpen.value = false;
@@ -132,6 +144,45 @@ export class PlaygroundState {
     } catch {
       this.notice.value = `The address bar now has a link to ${subject}.`;
     }
+  }
+
+  #createTerminals(cluster: ClusterConnection): Terminals {
+    return new Terminals(new Shell(cluster, (...args) => this.#editText(...args)));
+  }
+
+  async #editText(text: string, title: string, abort: AbortSignal): Promise<string> {
+    abort.throwIfAborted();
+    if (this.edit.value)
+      throw new Error(`the editor still shows ${this.edit.value.title}; save or cancel that first`);
+    const { isOpen: showsLessons } = this.console.lessons;
+    const [showedLessons, focused] = [showsLessons.value, document.activeElement];
+    showsLessons.value = false;
+    this.#showResult(undefined);
+    const restoreManifest = this.editor.swap(text);
+    // The editor can take the focus only after its tab is shown.
+    requestAnimationFrame(() => {
+      this.editor.focus();
+    });
+    const saved = await new Promise<string>((resolve) => {
+      const finish = (result: string): void => {
+        abort.removeEventListener('abort', cancel);
+        restoreManifest();
+        this.edit.value = undefined;
+        showsLessons.value = showedLessons;
+        if (focused instanceof HTMLElement) focused.focus();
+        resolve(result);
+      };
+      const cancel = (): void => {
+        finish(text);
+      };
+      const save = (): void => {
+        finish(this.editor.text);
+      };
+      abort.addEventListener('abort', cancel);
+      this.edit.value = { title, save, cancel };
+    });
+    abort.throwIfAborted();
+    return saved;
   }
 
   #showResult(result: ApplyResult | undefined): void {

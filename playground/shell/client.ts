@@ -8,6 +8,7 @@ import { KubectlOnlyError } from '../../cli/client/kubectl-advice.js';
 import { commandHelp } from '../../cli/command-help.js';
 import { splitCommand } from '../../cli/command-name.js';
 import { describeCommand, maxWidth } from '../../cli/commands/describe-command.js';
+import { kubectlCommands } from '../../cli/kubectl-names.js';
 import { runControlCommand } from '../../cli/learn/control-commands.js';
 import type { ClientConfig, ConfigOverrides } from '../../cluster/client/kubeconfig-loader.js';
 import type { ClientTransport } from '../../cluster/client/transport.js';
@@ -15,27 +16,34 @@ import { describeFailure } from '../../cluster/describe-failure.js';
 import type { ControlCommand } from '../../console/events.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { didYouMean } from '../../runtime/suggest.js';
+import { defaultEndpoint } from '../cluster/etcd-protocol.js';
 import { readAll } from './pipe.js';
 import { requireStdin, type ProgramContext } from './program.js';
-import type { ShellHost } from './types.js';
+import type { EditText, HttpRequest, ShellHost } from './types.js';
 
 /** Only the path of this URL is used. */
 const serverUrl = 'https://playground.invalid';
 const liveConfig: ClientConfig = { cluster: { server: serverUrl }, user: {}, namespace: 'default' };
 
-export const clientCommandNames = [
-  ...Object.keys(clientCommands),
-  'learn',
-  'snapshot save',
-  'version',
-];
+const clientCommandNames = [...Object.keys(clientCommands), 'learn', 'snapshot save', 'version'];
+
+const controllersAdvice = 'To start the controllers, type: frontdesk learn start-controllers';
+const draftFile = 'edited.yaml';
+
+/** Matches a request that changes a workload, which has no effect until a controller acts on it. */
+const changesWorkload = ({ method, path }: HttpRequest): boolean =>
+  ['POST', 'PUT', 'PATCH'].includes(method) &&
+  /^\/apis\/(?:apps|batch)\//.test(path) &&
+  !path.includes('dryRun=');
 
 export class ClientProgram {
   readonly #cluster: ShellHost;
+  readonly #editText: EditText;
   /** The kubeconfigs that `at` has written, by the value of $KUBECONFIG that selects them. */
   readonly #kubeconfigs = new Map<string, ClientConfig>();
 
-  constructor(cluster: ShellHost) {
+  constructor(cluster: ShellHost, editText: EditText) {
+    this.#editText = editText;
     this.#cluster = cluster;
   }
 
@@ -44,15 +52,16 @@ export class ClientProgram {
     argv: readonly string[],
     context: ProgramContext,
   ): Promise<number> {
-    const host = this.#createHost(name, context);
+    const accepted: HttpRequest[] = [];
+    const host = this.#createHost(name, context, (request) => accepted.push(request));
     try {
-      return await this.#dispatch(argv, host, context);
+      const exitCode = await this.#dispatch(argv, host, context);
+      if (accepted.some(changesWorkload) && !(await this.#cluster.areControllersRunning()))
+        host.stderr(`Note: no Pods change yet. ${controllersAdvice}\n`);
+      return exitCode;
     } catch (error) {
-      const advice = '; the playground has only a part of kubectl';
-      reportError(
-        host,
-        error instanceof KubectlOnlyError ? new Error(error.message + advice) : error,
-      );
+      const isKubectlOnly = error instanceof KubectlOnlyError;
+      reportError(host, isKubectlOnly ? new Error(`${error.message}; ${adviseOn(argv)}`) : error);
       return describeFailure(error).code;
     }
   }
@@ -74,8 +83,9 @@ export class ClientProgram {
     const [subcommand, file, extra] = args;
     if (subcommand !== 'save' || file === undefined || extra !== undefined)
       throw new UsageError(`the playground has only ${snapshotUsage}`);
-    const snapshot = await this.#cluster.saveSnapshot();
-    context.files.write(file, snapshot);
+    const call = { endpoints: [defaultEndpoint], method: 'snapshot', request: undefined } as const;
+    for await (const snapshot of this.#cluster.callEtcd(call, context.signal))
+      context.files.write(file, snapshot);
     host.stdout(`Snapshot saved at ${file}\n`);
     return 0;
   }
@@ -87,7 +97,12 @@ export class ClientProgram {
       : this.#cluster.control(command);
   }
 
-  #createHost(name: ClientHost['name'], context: ProgramContext): ClientHost {
+  /** @param onAccepted Receives each request that succeeds. */
+  #createHost(
+    name: ClientHost['name'],
+    context: ProgramContext,
+    onAccepted: (request: HttpRequest) => void,
+  ): ClientHost {
     const { stdout, stderr, signal, files, variables, onProblem } = context;
     const current = variables.get('KUBECONFIG') ?? '';
     const host: ClientHost = {
@@ -116,7 +131,16 @@ export class ClientProgram {
         },
         temporaryDirectoryOf: () => undefined,
       },
-      connect: (config) => Promise.resolve(this.#connect(config)),
+      connect: (config) => Promise.resolve(this.#connect(config, onAccepted)),
+      openEditor: () =>
+        Promise.resolve({
+          edit: async (text, title) => Buffer.from(await this.#editText(text, title, signal)),
+          saveDraft: (text) => {
+            files.write(draftFile, text);
+            return Promise.resolve(draftFile);
+          },
+        }),
+      controllersAdvice,
     };
     return host;
   }
@@ -128,15 +152,21 @@ export class ClientProgram {
     return as === undefined ? config : { ...config, user: { as } };
   }
 
-  #connect({ cluster, user }: ClientConfig): ClientTransport {
+  #connect(
+    { cluster, user }: ClientConfig,
+    onAccepted: (request: HttpRequest) => void,
+  ): ClientTransport {
     const impersonation = user.as === undefined ? {} : { 'Impersonate-User': user.as };
     return {
-      request: (request) =>
-        this.#cluster.request({
+      request: async (request) => {
+        const response = await this.#cluster.request({
           ...request,
           path: cluster.server.slice(serverUrl.length) + request.path,
           headers: { ...request.headers, ...impersonation },
-        }),
+        });
+        if (response.code < 400) onAccepted(request);
+        return response;
+      },
       close: () => undefined,
     };
   }
@@ -147,14 +177,29 @@ const snapshotUsage = 'snapshot save FILE, and learn restore FILE to restore it'
 function findCommand(name: string): (typeof clientCommands)[string] {
   const command = Object.hasOwn(clientCommands, name) ? clientCommands[name] : undefined;
   if (command !== undefined) return command;
-  const available = clientCommandNames.join(', ');
-  const hint =
-    name === 'describe'
-      ? '; use get -o yaml to see a whole object.'
-      : didYouMean(name, clientCommandNames) || '.';
-  throw new UsageError(
-    `the playground has no command ${JSON.stringify(name)}${hint} It has: ${available}`,
-  );
+  const problem = `the playground has no command ${JSON.stringify(name)}`;
+  if (kubectlCommands.includes(name)) throw new KubectlOnlyError(problem);
+  const hint = didYouMean(name, clientCommandNames) || '.';
+  throw new UsageError(`${problem}${hint} It has: ${clientCommandNames.join(', ')}`);
+}
+
+/** What tutorials type that the client lacks, and what to do instead. The first match counts. */
+const alternatives: readonly (readonly [pattern: RegExp, advice: string])[] = [
+  [
+    /^(?:attach|cp|debug|exec|port-forward|proxy|top)\b/,
+    "it needs the real kubectl and real containers, and the playground's Pods are simulated",
+  ],
+  [/go-template|--template/, "use jsonpath here, as in -o jsonpath='{.items[*].metadata.name}'"],
+  [/^rollout\b.* (?:pause|resume)\b/, 'set spec.paused with kubectl edit or kubectl patch here'],
+  [/^set\b(?!.* image\b)/, 'use kubectl edit here'],
+  [/^(?:autoscale|create)\b/, 'write its manifest in the editor, and press Apply'],
+];
+
+function adviseOn(argv: readonly string[]): string {
+  const line = splitCommand(argv).flat().join(' ');
+  const [, advice = 'this needs the real kubectl, and a local cluster from `frontdesk learn`'] =
+    alternatives.find(([pattern]) => pattern.test(line)) ?? [];
+  return advice;
 }
 
 async function* readManifests(
@@ -174,9 +219,9 @@ async function* readManifests(
 async function showHelp(name: string | undefined, { stdout, screen }: ClientHost): Promise<number> {
   if (name === undefined) {
     for (const [each, { summary }] of Object.entries(clientCommands))
-      stdout(`${each.padEnd(10)}${summary}\n`);
-    stdout(`${'learn'.padEnd(10)}Kill, pause, slow down and heal members.\n`);
-    stdout(`${'snapshot'.padEnd(10)}Save a snapshot of the store.\n`);
+      stdout(`${each.padEnd(15)}${summary}\n`);
+    stdout(`${'learn'.padEnd(15)}Kill, pause, slow down and heal members.\n`);
+    stdout(`${'snapshot'.padEnd(15)}Save a snapshot of the store.\n`);
     stdout("\nfrontdesk help COMMAND shows a command's examples and flags.\n");
   } else if (name === 'learn') stdout(`${commandHelp.learn.details.replace(/^.*\n/, '')}\n`);
   else if (name === 'snapshot') stdout(`The playground has ${snapshotUsage}.\n`);

@@ -1,7 +1,6 @@
 // Edits one command line in a terminal emulator, with the common keys of readline.
 import type { Terminal } from './types.js';
 
-const prompt = '$ ';
 const maxHistory = 500;
 
 /** Splits a terminal's input into escape sequences, control characters and runs of text. */
@@ -33,6 +32,7 @@ const wideCharacter = /[\p{Script=Han}\u3000-\u30ff\uac00-\ud7a3\uff01-\uff60]/u
 
 export class LineEditor {
   readonly #terminal: Terminal;
+  readonly #prompt: string;
   readonly #history: string[] = [];
   #historyIndex = 0;
   /** The line that was being typed when the user went back in the history. */
@@ -42,7 +42,8 @@ export class LineEditor {
   /** The row of the cursor, from the row of the prompt. */
   #cursorRow = 0;
 
-  constructor(terminal: Terminal) {
+  constructor(terminal: Terminal, prompt: string) {
+    this.#prompt = prompt;
     this.#terminal = terminal;
   }
 
@@ -111,7 +112,7 @@ export class LineEditor {
 
   #finish(line: string): string {
     this.#show(line, '');
-    if (this.#positionAfter(line).column > 0) this.#terminal.write('\r\n');
+    if (line === '' || this.#positionAfter(line).column > 0) this.#terminal.write('\r\n');
     this.#before = '';
     if (line.trim() !== '' && line !== this.#history.at(-1)) this.#history.push(line);
     if (this.#history.length > maxHistory) this.#history.shift();
@@ -128,7 +129,7 @@ export class LineEditor {
     // After a full row, the cursor stays in that row until another character is printed.
     const wrap = end.column === 0 ? ' ' : '';
     const place = `${move(end.row - cursor.row, 'A')}\r${move(cursor.column, 'C')}`;
-    this.#terminal.write(erase + prompt + before + after + wrap + place);
+    this.#terminal.write(erase + this.#prompt + before + after + wrap + place);
     this.#before = before;
     this.#after = after;
     this.#cursorRow = cursor.row;
@@ -137,7 +138,7 @@ export class LineEditor {
   #positionAfter(text: string): { readonly row: number; readonly column: number } {
     const { columns } = this.#terminal;
     let cells = 0;
-    for (const character of prompt + text) {
+    for (const character of this.#prompt + text) {
       if (!wideCharacter.test(character)) cells += /\p{M}/u.test(character) ? 0 : 1;
       // A wide character does not start in the last column.
       else cells += cells % columns === columns - 1 ? 3 : 2;

@@ -35,3 +35,16 @@ export async function readAll(input: AsyncIterable<string> | Iterable<string>): 
   for await (const chunk of input) text += chunk;
   return text;
 }
+
+/** Yields each line as soon as it is complete, without its line break. */
+export async function* linesOf(
+  input: AsyncIterable<string> | Iterable<string>,
+): AsyncGenerator<string> {
+  let partialLine = '';
+  for await (const text of input) {
+    const lines = (partialLine + text).split('\n');
+    partialLine = lines.pop() ?? '';
+    yield* lines;
+  }
+  if (partialLine !== '') yield partialLine;
+}

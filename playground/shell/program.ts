@@ -7,8 +7,10 @@ import { ShellError } from './syntax.js';
 export type Input = AsyncIterable<string> | Iterable<string>;
 
 export interface ProgramContext {
-  /** Undefined for the terminal, which no command reads. */
+  /** Undefined for the terminal, which only `etcdctl txn` reads, with `typedLines`. */
   readonly stdin: Input | undefined;
+  /** Yields each line that the user types, with its line break. */
+  readonly typedLines?: () => Input;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
   /** The terminal, file or pipe behind stdout. */

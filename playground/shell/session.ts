@@ -2,7 +2,7 @@
 import type { Screen } from '../../cli/output/screen.js';
 import { interruptedCode } from './interpreter.js';
 import { LineEditor, splitKeys } from './line-editor.js';
-import type { ProgramContext } from './program.js';
+import type { Input, ProgramContext } from './program.js';
 import type { ApplyResult, Session, Terminal } from './types.js';
 
 /** The part of a command's context that belongs to its terminal. */
@@ -28,13 +28,15 @@ export class TerminalSession implements Session {
   /** The commands that were entered and have not ended. The first one runs. */
   readonly #commands: AbortController[] = [];
   #lastCommand: Promise<unknown> = Promise.resolve();
+  /** Set while the running command waits for a typed line. */
+  #reader: { readonly editor: LineEditor; readonly onLine: (line: string) => void } | undefined;
   #isAtRowStart = true;
   #isClosed = false;
 
   constructor(terminal: Terminal, deps: SessionDeps) {
     this.#terminal = terminal;
     this.#deps = deps;
-    this.#editor = new LineEditor(terminal);
+    this.#editor = new LineEditor(terminal, '$ ');
     this.#editor.start();
   }
 
@@ -72,6 +74,7 @@ export class TerminalSession implements Session {
     if (this.#commands[0]?.signal.aborted === false) this.#write('^C\n');
     this.#pendingKeys = [];
     for (const command of this.#commands) command.abort();
+    this.#finishReading('');
   }
 
   close(): void {
@@ -79,7 +82,32 @@ export class TerminalSession implements Session {
     this.interrupt();
   }
 
+  async *#typedLines(signal: AbortSignal): AsyncGenerator<string> {
+    const editor = new LineEditor(this.#terminal, '');
+    for (;;) {
+      signal.throwIfAborted();
+      editor.start();
+      const line = await new Promise<string>((onLine) => {
+        this.#reader = { editor, onLine };
+        this.#handleKeys();
+      });
+      signal.throwIfAborted();
+      yield `${line}\n`;
+    }
+  }
+
+  #finishReading(line: string): void {
+    this.#reader?.onLine(line);
+    this.#reader = undefined;
+  }
+
   #handleKeys(): void {
+    while (this.#reader !== undefined) {
+      const key = this.#pendingKeys.shift();
+      if (key === undefined) return;
+      const line = this.#reader.editor.handleKey(key);
+      if (line !== undefined) this.#finishReading(line);
+    }
     while (!this.isBusy && !this.#isClosed) {
       const key = this.#pendingKeys.shift();
       if (key === undefined) return;
@@ -102,6 +130,7 @@ export class TerminalSession implements Session {
   }
 
   #onCommandEnd(): void {
+    this.#reader = undefined;
     this.#commands.shift();
     if (this.#isClosed) return;
     if (!this.#isAtRowStart) this.#write('\n');
@@ -115,7 +144,8 @@ export class TerminalSession implements Session {
     const write = (text: string): void => {
       if (!signal.aborted) this.#write(text);
     };
-    return { stdout: write, stderr: write, screen, signal, variables: this.#variables };
+    const typedLines = (): Input => this.#typedLines(signal);
+    return { stdout: write, stderr: write, typedLines, screen, signal, variables: this.#variables };
   }
 
   #write(text: string): void {

@@ -4,7 +4,8 @@ import { plainScreen, type Screen } from '../../cli/output/screen.js';
 import { describeFailure } from '../../cluster/describe-failure.js';
 import { wrap } from '../../cluster/flags/parser/help.js';
 import { didYouMean } from '../../runtime/suggest.js';
-import { clientCommandNames, ClientProgram } from './client.js';
+import { ClientProgram } from './client.js';
+import { etcdctl } from './etcdctl/etcdctl.js';
 import { Files } from './files.js';
 import { builtinNames, Interpreter } from './interpreter.js';
 import type { Program } from './program.js';
@@ -12,6 +13,7 @@ import { applyLine, manifestFile, TerminalSession, type TerminalContext } from '
 import {
   maxManifestBytes,
   type ApplyResult,
+  type EditText,
   type Problem,
   type Session,
   type ShellHost,
@@ -20,12 +22,12 @@ import {
 import { utilities } from './utilities.js';
 
 const utilityNames = [...utilities.keys(), ...builtinNames].sort();
-const clientHelp = `frontdesk or kubectl: ${clientCommandNames.join(', ')}`;
 const helpLines = [
-  clientHelp,
+  'kubectl, k or frontdesk: apply, get, describe and more',
+  'etcdctl: get, put, watch and more',
   `Utilities: ${utilityNames.join(', ')}`,
   'Syntax: for "…" | > >> < && || ; & $X $(…) {a,b} {1..5}',
-  'For the flags of a command, type: frontdesk help COMMAND',
+  'For their commands, type: kubectl help, or etcdctl help',
 ];
 
 /** Breaks the lines between words. The terminal would break them inside words. */
@@ -34,11 +36,13 @@ const wrapLines = (lines: readonly string[], { columns }: Screen): string =>
 
 export class Shell {
   readonly #files = new Files();
+  readonly #host: ShellHost;
   readonly #client: ClientProgram;
   readonly #interpreter = new Interpreter((name) => this.#findProgram(name));
 
-  constructor(host: ShellHost) {
-    this.#client = new ClientProgram(host);
+  constructor(host: ShellHost, editText: EditText) {
+    this.#host = host;
+    this.#client = new ClientProgram(host, editText);
   }
 
   /** Prints a prompt in the terminal. */
@@ -91,6 +95,8 @@ export class Shell {
   #findProgram(name: string): Program {
     if (name === 'frontdesk' || name === 'kubectl')
       return (args, context) => this.#client.run(name, args, context);
+    if (name === 'k') return this.#findProgram('kubectl');
+    if (name === 'etcdctl') return (args, context) => etcdctl(this.#host, args, context);
     if (name === 'help')
       return (_args, { stdout, screen }) => {
         stdout(wrapLines(helpLines, screen));
@@ -100,14 +106,27 @@ export class Shell {
   }
 }
 
+/** What to do in place of the other programs that tutorials use. */
+const alternatives = new Map([
+  ['curl', 'needs a network and real containers. To read the API, type: kubectl get --raw /api'],
+  [
+    'etcdutl',
+    'needs a local cluster. To restore a snapshot here, type: frontdesk learn restore FILE',
+  ],
+  [
+    'minikube',
+    'not needed, because this page already runs a cluster. To see its Node, type: kubectl get nodes',
+  ],
+]);
+
 /** The message is short, so that its first line stays visible in a terminal of eight rows. */
 const unknownProgram =
   (name: string): Program =>
   (_args, { stderr, screen }) => {
-    const suggestion = didYouMean(name, ['frontdesk', 'kubectl', 'help', ...utilityNames]);
-    const reason = /^(?:etcdctl|etcdutl)$/.test(name)
-      ? 'needs a local cluster, because the playground has no etcd API. To see the keys, type: frontdesk inspect'
-      : `not supported in the playground${suggestion || '.'}`;
-    stderr(wrapLines([`${name}: ${reason}`, clientHelp, 'For all commands, type: help'], screen));
+    const programs = ['frontdesk', 'kubectl', 'etcdctl', 'help', ...utilityNames];
+    const reason =
+      alternatives.get(name) ??
+      `not supported in the playground${didYouMean(name, programs) || '.'}`;
+    stderr(wrapLines([`${name}: ${reason}`, 'For all commands, type: help'], screen));
     return 127;
   };

@@ -1,6 +1,7 @@
 // The interfaces between the shell and the page's cluster, terminals and editor.
 import type { HttpRequest, HttpResponse } from '../../cluster/client/transport.js';
 import type { ControlCommand } from '../../console/events.js';
+import type { EtcdCall, EtcdMethod, EtcdResponse } from '../cluster/etcd-protocol.js';
 
 export type { HttpRequest, HttpResponse } from '../../cluster/client/transport.js';
 
@@ -10,10 +11,21 @@ export interface ShellHost {
   request(request: HttpRequest): Promise<HttpResponse>;
   /** Executes a console command other than `restore` and `link`, and resolves to its confirmation. */
   control(command: ControlCommand): Promise<string>;
-  saveSnapshot(): Promise<Uint8Array>;
+  /** Sends a call to a member's store, and yields its responses. Rejects when the signal aborts. */
+  callEtcd<Method extends EtcdMethod>(
+    call: EtcdCall<Method>,
+    signal: AbortSignal,
+  ): AsyncIterable<EtcdResponse<Method>>;
+  areControllersRunning(): Promise<boolean>;
   /** Resolves to a confirmation when the members serve reads again. */
   restoreSnapshot(snapshot: Uint8Array, fileName: string): Promise<string>;
 }
+
+/**
+ * Shows a text in the page's editor, and resolves to the text that the user saves. If the user
+ * cancels, that is the unchanged text. Rejects when the signal aborts.
+ */
+export type EditText = (text: string, title: string, signal: AbortSignal) => Promise<string>;
 
 /** A terminal emulator, such as xterm.js. */
 export interface Terminal {

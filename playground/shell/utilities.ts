@@ -1,6 +1,6 @@
 // The few Unix utilities that the lessons use, each with only its common options.
 import { setTimeout as delay } from 'node:timers/promises';
-import { readAll } from './pipe.js';
+import { linesOf, readAll } from './pipe.js';
 import { requireStdin, type Input, type Program, type ProgramContext } from './program.js';
 import { ShellError } from './syntax.js';
 
@@ -46,6 +46,14 @@ const table: Readonly<Record<string, Utility>> = {
     run({ operands }, { files, stdout }) {
       if (operands.length > 0) throw new ArgumentError();
       return print(stdout, files.names.map((name) => `${name}\n`).join(''));
+    },
+  },
+  printf: {
+    usage: 'TEXT, with \\n for a line break',
+    run({ operands: [text, extra] }, { stdout }) {
+      if (text === undefined || extra !== undefined || /%|\\[^n]/.test(text))
+        throw new ArgumentError();
+      return print(stdout, text.replaceAll('\\n', '\n'));
     },
   },
   rm: {
@@ -144,16 +152,9 @@ const inputOf = (paths: readonly string[], context: ProgramContext): Input =>
     ? requireStdin(context)
     : paths.map((path) => context.files.read(path).toString());
 
-/** Yields each line as soon as it is complete, without its line break. */
-async function* linesOf(paths: readonly string[], context: ProgramContext): AsyncGenerator<string> {
+function linesIn(paths: readonly string[], context: ProgramContext): AsyncGenerator<string> {
   if (paths.length > 1) throw new ArgumentError();
-  let partialLine = '';
-  for await (const text of inputOf(paths, context)) {
-    const lines = (partialLine + text).split('\n');
-    partialLine = lines.pop() ?? '';
-    yield* lines;
-  }
-  if (partialLine !== '') yield partialLine;
+  return linesOf(inputOf(paths, context));
 }
 
 /** In a basic regular expression, `+?|(){}` are special only after a backslash. */
@@ -171,7 +172,7 @@ async function grep({ has, operands }: Call, context: ProgramContext): Promise<n
   if (text === undefined) throw new ArgumentError();
   const pattern = toRegExp(text, has('E'), has('i') ? 'i' : '');
   let count = 0;
-  for await (const line of linesOf(paths, context)) {
+  for await (const line of linesIn(paths, context)) {
     if (pattern.test(line) === has('v')) continue;
     if (has('q')) return 0;
     count++;
@@ -188,7 +189,7 @@ async function head({ operands }: Call, context: ProgramContext): Promise<number
   if (paths.some((path) => path.startsWith('-'))) throw new ArgumentError();
   let remaining = Number(count ?? 10);
   if (remaining === 0) return 0;
-  for await (const line of linesOf(paths, context)) {
+  for await (const line of linesIn(paths, context)) {
     context.stdout(`${line}\n`);
     if (--remaining === 0) break;
   }
@@ -207,7 +208,7 @@ async function sed({ has, operands }: Call, context: ProgramContext): Promise<nu
     if (escaped === undefined || escaped === '$') return '$$';
     return /\d/.test(escaped) ? `$0${escaped}` : escaped === 'n' ? '\n' : escaped;
   });
-  for await (const line of linesOf(paths, context))
+  for await (const line of linesIn(paths, context))
     context.stdout(`${line.replace(pattern, replacement)}\n`);
   return 0;
 }

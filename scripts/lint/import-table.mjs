@@ -304,6 +304,7 @@ export const mayImport = {
   // The test controls are loaded on demand, and know nothing of the server that loads them.
   'cluster/test-controls': [
     ...apiBase,
+    'cluster/client/watch-states',
     'cluster/cluster-error',
     'cluster/keep-process-alive',
     'simulation',
@@ -336,6 +337,7 @@ export const mayImport = {
     'cluster',
     'console',
     'apiserver/pki/self-signed',
+    'apiserver/kinds/columns/duration',
     'apiserver/kinds/objects',
     'apiserver/kubeconfig',
     'apiserver/crd/json-path',
@@ -349,8 +351,11 @@ export const mayImport = {
     'cli',
     'cluster/client',
     'cluster/describe-failure',
-    'cluster/flags/parser/help',
+    'cluster/flags/parser',
     'console/events',
+    'playground/cluster/etcd-protocol',
+    'store/errors',
+    'store/kv',
   ],
   'playground/node': [],
   'playground/cluster': [
@@ -364,6 +369,7 @@ export const mayImport = {
   'playground/page': [
     'playground/shell',
     'playground/cluster/channel',
+    'playground/cluster/etcd-protocol',
     'playground/cluster/protocol',
     'console/ui',
     'console/lessons',

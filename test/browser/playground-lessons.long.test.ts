@@ -23,6 +23,14 @@ const outputs = {
   '10.3': /AlreadyExists/,
 };
 
+const etcdctlOutputs = {
+  '1.3': /"day":"monday"/,
+  '2.3': /\/registry\/pods\/default\/demo/,
+  '5.3': /http:\/\/member-3:2379/,
+  '6.1': /3\.6\.\d+/,
+  '7.2': /Snapshot saved at backup.db/,
+};
+
 describeWithBrowser('the lessons in the playground', (executablePath) => {
   const ui = usePlayground(executablePath);
   const drawer = () => ui.page.locator('#lessons');
@@ -30,6 +38,16 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
   async function run(terminal: number): Promise<void> {
     await drawer().getByRole('button', { name: 'Run', exact: true }).click();
     if (terminal === 1) await ui.untilIdle();
+  }
+
+  async function runEtcdctl(output: RegExp): Promise<void> {
+    const summary = drawer().getByText('With etcdctl', { exact: true });
+    await ui.type('clear');
+    await summary.click();
+    await drawer().locator('details').getByRole('button', { name: /^Run/ }).click();
+    await ui.expectOutput(output);
+    await ui.untilIdle();
+    await summary.click();
   }
 
   /** Saves the page after each step, if CONSOLE_SCREENSHOTS names a directory. */
@@ -60,8 +78,8 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
         await drawer().locator('.done').nth(n).waitFor();
         await screenshot(id);
         expect(await drawer().locator('.done').count()).toBe(n + 1);
-        expect(await drawer().getByText('needs a local cluster').count()).toBe(etcdctl ? 1 : 0);
         if (id in outputs) await ui.expectOutput(outputs[id]);
+        if (etcdctl) await runEtcdctl(etcdctlOutputs[id]);
         // The controllers also act on the example's objects, which the chart leaves out.
         if (id === '9.2')
           expect(await ui.page.locator('#diagram').textContent()).not.toContain('web');

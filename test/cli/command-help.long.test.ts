@@ -25,10 +25,22 @@ const sessions = [
       'patch',
       'replace',
       'scale',
+      'annotate',
+      'expose',
+      'set',
+      'edit',
+      'rollout',
+      'wait',
+      'diff',
+      'describe',
+      'logs',
+      'explain',
+      'api-resources',
       'delete',
     ],
     // The examples name the revision 100, which must be before their first Pod.
-    setup: `start_server
+    setup: `start_server --simulated-nodes=1
+      export KUBE_EDITOR=true
       for i in {1..100}; do echo "--- {apiVersion: v1, kind: Secret, metadata: {name: s$i}}"; done |
         sed 's/^--- /---\\n/' | frontdesk apply -f -`,
   },

@@ -85,7 +85,21 @@ const olderHelpAndHints: Exception[] = [
 
 /** Each release has an entry, because `--all-releases` tests those that are listed here. */
 export const exceptions: Record<string, Exception[]> = {
-  e6d70b6f: [],
+  e6d70b6f: [
+    {
+      file: 'test/cli/client/kubectl-advice.test.ts',
+      title: /(?:describe|logs|--all|create secret).* points to kubectl|export line/,
+      message: /\/a b\/config does not exist|unrecognized condition/,
+      reason: 'it expects an error for describe, logs, wait, create secret and delete --all',
+    },
+    {
+      file: 'test/cli/commands/help.test.ts',
+      title: /lists every command under a heading/,
+      message: /As in kubectl: create, run, label, annotate, /,
+      reason: 'the line lists the new commands too',
+    },
+    spiesOnDelete,
+  ],
   '6a4228fd': [
     ...olderLinesAndFlags,
     spiesOnApply,

@@ -92,7 +92,9 @@ export function requestCaption(eventStore: EventStore, request: RequestRecord): 
           plain(`entry ${column.index}, term ${column.term}`),
           plain(`revision ${record?.revision ?? 'none yet'}`),
         ];
-  const written = txn ? [...transactionPanel(request).columns.flat(), dim(' '), ...entry] : [];
+  // The panel shows the API server's compare-and-swap, which a call to the etcd API does not have.
+  const condition = request.etcdCall ? [] : [...transactionPanel(request).columns.flat(), dim(' ')];
+  const written = txn ? [...condition, ...entry] : [];
   return {
     headline: formatRequestLine(request),
     description: response

@@ -10,6 +10,7 @@ const interactiveClients = new Set([
   'kustomize',
   'Mozilla',
   'frontdesk',
+  'etcdctl',
 ]);
 
 /** Returns the product name of a User-Agent: `kubectl` for `kubectl/v1.36.0 (linux/amd64) …`. */
@@ -99,12 +100,18 @@ const statusTexts: Readonly<Record<number, string>> = {
 };
 
 /** Returns a line such as `201 Created`, or an empty string if there is no response yet. */
-export const formatStatusLine = ({ response }: RequestRecord): string =>
-  response === undefined ? '' : `${response.code} ${statusTexts[response.code] ?? ''}`.trim();
+export function formatStatusLine({ response, etcdCall }: RequestRecord): string {
+  if (response === undefined) return '';
+  // gRPC has no HTTP status of its own to show.
+  if (etcdCall) return response.code < 400 ? 'OK' : 'Error';
+  return `${response.code} ${statusTexts[response.code] ?? ''}`.trim();
+}
 
 /** Returns the key or key prefix that the URL names, which is right for built-in resources. */
-export const keyOfRequest = ({ plural, namespace, name }: RequestRecord): string =>
-  ['/registry', plural, namespace].filter((part) => part !== '').join('/') + `/${name}`;
+export const keyOfRequest = ({ plural, namespace, name, etcdCall }: RequestRecord): string =>
+  etcdCall
+    ? name
+    : ['/registry', plural, namespace].filter((part) => part !== '').join('/') + `/${name}`;
 
 export const formatLatency = ({ at, response }: RequestRecord): string =>
   formatDuration((response?.at ?? at) - at);

@@ -4,6 +4,7 @@ import { formatAtCommand, shells } from '../../../apiserver/apimachinery/shells.
 import { describeAction } from '../view-model/controller-chart.js';
 import { actionCaption } from './actions.js';
 import { dim, httpPanel, largePanel, plain, type Caption } from './detail-panel.js';
+import { etcdCallCaptions } from './etcd-calls.js';
 import type { EventStore } from '../state/event-store.js';
 import { pluralize } from './format.js';
 import type { Frame } from '../view-model/frame.js';
@@ -47,7 +48,8 @@ export function selectCaption(
   if (cue === undefined) return introCaption(frame, endpoints);
   if (cue.action) return actionCaption(eventStore, describeAction(eventStore, cue.action));
   const request = eventStore.requests.get(cue.request ?? '');
-  const ofRequest = request && requestCaptions[cue.scene]?.({ eventStore, cue, frame, request });
+  const captions = request?.etcdCall ? etcdCallCaptions : requestCaptions;
+  const ofRequest = request && captions[cue.scene]?.({ eventStore, cue, frame, request });
   if (ofRequest) return { panel: httpPanel(request), ...ofRequest };
   const context = { ...frame, eventStore, cue, name: cue.member ?? 'A member' };
   const ofMember = memberCaptions[cue.scene]?.(context);

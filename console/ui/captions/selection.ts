@@ -160,7 +160,7 @@ export function keyCaption(
     description: `Version ${version}, created at revision ${create}${mod === create ? '' : `, last modified at ${mod}`}, ${formatBytes(bytes)}.${leaseNote}`,
     panel: {
       size: 'commands',
-      columns: [[plain(`$ ${etcdctl}`), dim('The stored JSON, shown as YAML:')]],
+      columns: [[plain(`$ ${etcdctl}`), dim('The stored value, with JSON shown as YAML:')]],
     },
     sheet: {
       sourcedLines: mod === create && creation?.txn?.key === key ? creation.lines : undefined,

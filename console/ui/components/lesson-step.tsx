@@ -130,20 +130,22 @@ export function FinishedStep({ lessons, step, isLast, isSkipped }: FinishedStepP
   );
 }
 
-/** The playground has no etcd API. There the command is folded, to leave room for the next step. */
-const EtcdctlCommand = ({ purpose, command }: NonNullable<LessonStep['etcdctl']>) =>
-  embedder.value === undefined ? (
+/** In the playground, the command is folded, to leave room for the next step. */
+function EtcdctlCommand({ purpose, command }: NonNullable<LessonStep['etcdctl']>) {
+  const content = (
     <>
       <p>{purpose}</p>
-      <LessonCommand text={command} />
+      <LessonCommand text={command} terminal="first" />
     </>
-  ) : (
+  );
+  if (embedder.value === undefined) return content;
+  return (
     <details>
-      <summary>With etcdctl (needs a local cluster)</summary>
-      <p>{markdown(`\`frontdesk learn\` starts one on your machine. ${purpose}`)}</p>
-      <LessonCommand text={command} />
+      <summary>With etcdctl</summary>
+      {content}
     </details>
   );
+}
 
 /** Renders text between backticks as code. It makes no links, because the text may be a user's. */
 export const withInlineCode = (text: string) =>

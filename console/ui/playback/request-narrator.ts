@@ -85,6 +85,14 @@ export class RequestNarrator {
     if (request.verb === 'list' && this.#focus !== undefined) this.#showListedKeys(request);
     if (detailLevel === 'first') this.#hasNarratedWrite = true;
     this.#narrate(detailLevel === 'read' ? 'read' : 'request');
+    if (request.etcdCall && detailLevel === 'read') this.#showStoreRead(request);
+  }
+
+  /** A read through the etcd API passes none of the API server's stages. */
+  #showStoreRead({ name: key }: RequestRecord): void {
+    if (this.#eventStore.key(key) !== undefined) this.#cursor.offerRow(key, 'narrated');
+    this.#moveTo('key');
+    this.#cursor.showFor(0.7);
   }
 
   #showListedKeys(request: RequestRecord): void {

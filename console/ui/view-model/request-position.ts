@@ -37,6 +37,10 @@ export interface RequestPosition {
   readonly secondsSinceSubmit: number | undefined;
 }
 
+/** The line of a call to the etcd API crosses the API server's box, so its title explains that. */
+export const apiServerTitle = (narrated: RequestPosition | undefined): string =>
+  narrated?.request.etcdCall ? 'API server: bypassed' : 'API server';
+
 const moveSeconds = 0.55;
 const fadeSeconds = 0.6;
 

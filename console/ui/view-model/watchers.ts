@@ -60,10 +60,13 @@ function watcherOf(
     );
     if (record?.delivered === undefined || record.delivered.at > realTime) continue;
     delivered.push({ columnNumber: column.columnNumber, at: record.delivered.at });
-    const change = record.changes.find(({ key }) => key.includes(`/${first.plural}/`));
+    const change = record.changes.find(
+      ({ key }) => first.etcdCall ?? key.includes(`/${first.plural}/`),
+    );
     if (change === undefined) continue;
     const type = change.type === 'delete' ? 'DELETED' : change.version === 1 ? 'ADDED' : 'MODIFIED';
-    lastEvent = `${type} ${nameInKey(change.key)}`;
+    const etcdType = change.type.toUpperCase();
+    lastEvent = `${first.etcdCall ? etcdType : type} ${nameInKey(change.key)}`;
   }
   const name = requesterName(first);
   // Omit the verb after a long name, which already identifies a controller.

@@ -31,6 +31,6 @@ export function clusterService(node: MemberApi): readonly MethodHandler[] {
   ];
 }
 
-function toWireMember({ id, name, peerUrls, clientUrls, isLearner }: MemberInfo): Member {
+export function toWireMember({ id, name, peerUrls, clientUrls, isLearner }: MemberInfo): Member {
   return { ID: id, name, peerURLs: peerUrls, clientURLs: clientUrls, isLearner };
 }

@@ -12,15 +12,19 @@ import { Kubectl } from '../../support/kubectl.js';
 import { runCli } from '../in-process.js';
 
 it.each([
-  ['describe pod web', 'unknown command "describe"'],
-  ['-n shop logs web', 'unknown command "logs"'],
+  ['top pod web', 'unknown command "top"'],
+  ['-n shop exec web', 'unknown command "exec"'],
+  ['rollout pause deploy/web', 'unknown command "rollout pause"'],
+  ['set env deploy/web A=1', 'unknown command "set env"'],
+  ['create secret docker-registry a', 'unknown command "create secret docker-registry"'],
+  ['logs web --all-pods', 'unknown flag: --all-pods'],
   ['apply -k base', 'unknown flag: -k'],
   ['apply view-last-applied cm/a', 'apply has no subcommands'],
-  ['delete pods --all', 'unknown flag: --all'],
+  ['delete pods --now', 'unknown flag: --now'],
   ['delete -f a.yaml -l a=b', '-f does not take a selector'],
   [
-    'create secret generic a',
-    'create builds a configmap, deployment or namespace, but no "secret"',
+    'create job a',
+    'create builds a configmap, deployment, namespace, secret or serviceaccount, but no "job"',
   ],
   ['run a --image=b --rm', 'unknown flag: --rm'],
   ['get pods -Lapp', 'unknown flag: -L'],
@@ -36,13 +40,13 @@ it.each([
 
 it("the export line names the server's kubeconfig if KUBECONFIG is empty", async () => {
   process.env['KUBECONFIG'] = '';
-  expect((await runCli(['wait'])).stderr).toContain(resolve('frontdesk-data', 'kubeconfig'));
+  expect((await runCli(['top'])).stderr).toContain(resolve('frontdesk-data', 'kubeconfig'));
 });
 
 it('there is no export line if KUBECONFIG already names the cluster', async () => {
   process.env['KUBECONFIG'] = '/a b/config';
-  expect((await runCli(['delete', 'pods', '--all'])).stderr).toBe(
-    'frontdesk: unknown flag: --all; use kubectl for this\n',
+  expect((await runCli(['delete', 'pods', '--now'])).stderr).toBe(
+    'frontdesk: unknown flag: --now; use kubectl for this\n',
   );
 });
 
@@ -65,7 +69,10 @@ it("the tables have every command and flag of kubectl's help", async () => {
   }
   for (const [command, missing] of Object.entries(kubectlOnlyFlags)) {
     const own = Object.keys(await commands[command].flags()).map((name) => `--${name}`);
-    const names = await listed(/(?<=^ {4}(?:-., )?)--[\w-]+/gm, command, '--help');
-    expect(names.filter((name) => !includesFlag([...own, ...missing], name))).toEqual([]);
+    const subcommands = Object.keys((await commands[command].subcommands?.()) ?? {});
+    for (const words of subcommands.length === 0 ? [[]] : subcommands.map((name) => [name])) {
+      const names = await listed(/(?<=^ {4}(?:-., )?)--[\w-]+/gm, command, ...words, '--help');
+      expect(names.filter((name) => !includesFlag([...own, ...missing], name))).toEqual([]);
+    }
   }
 });

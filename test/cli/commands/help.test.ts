@@ -14,9 +14,10 @@ describe('help', () => {
     expect(lines.length).toBeLessThanOrEqual(40);
     expect(stdout).toMatch(/\nFind bugs:\n {2}try .*\n {2}test-controller /);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
-    expect(stdout).toContain('\nAs in kubectl: create, run, label, patch, replace, scale\n');
+    const named = /\nAs in kubectl: ([^]*?)\n\n/.exec(stdout)?.[1].split(/,\s+/);
     for (const [name, { group }] of Object.entries(commands))
-      if (group !== 'As in kubectl') expect(stdout).toContain(`\n  ${name} `);
+      if (group === 'As in kubectl') expect(named).toContain(name);
+      else expect(stdout).toContain(`\n  ${name} `);
   });
 
   it('shows the description and flags of each command', async () => {

@@ -1,61 +1,13 @@
-// Runs each command line with the real kubectl and with frontdesk, each in a namespace of its own,
-// and compares the output, the errors and the stored objects.
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+// Compares create, run, scale, label, patch, replace and get --raw with the real kubectl.
+import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { Kubectl } from '../../support/kubectl.js';
-import { until } from '../../support/until.js';
-import { runCli, useCli } from '../in-process.js';
+import { expect, it } from '@jest/globals';
+import { useCli } from '../in-process.js';
+import { useKubectlComparison } from '../kubectl-comparison.js';
 
 const cli = useCli();
+const compare = useKubectlComparison(cli);
 const timeoutMs = 120_000;
-let home: string;
-let kubectl: Kubectl;
-beforeAll(async () => {
-  home = await mkdtemp(join(tmpdir(), 'frontdesk-kubectl-'));
-  kubectl = await Kubectl.newest(cli.kubeconfigPath(), home);
-});
-afterAll(() => rm(home, { recursive: true }));
-
-/** A line whose commands succeed with the same output, or a line and a part of both errors. */
-type Step = string | readonly [line: string, error: string];
-
-async function compare(steps: readonly Step[]): Promise<void> {
-  for (const name of ['ours', 'theirs']) {
-    await cli.run('create', 'namespace', name);
-    await until(async () => (await cli.run('get', 'sa', 'default', '-n', name)).code === 0);
-  }
-  for (const step of steps) {
-    const [line, error] = [step].flat();
-    const [verb, ...args] = line.split(' ');
-    const theirs = await kubectl.run([verb, '-n', 'theirs', ...args]);
-    const ours = await runCli([verb, '-n', 'ours', '--kubeconfig', cli.kubeconfigPath(), ...args]);
-    const stderr = error === undefined ? '' : expect.stringContaining(error);
-    const stdout = theirs.stdout.replaceAll('theirs', 'ours');
-    for (const { code, ...output } of [{ ...theirs, stdout }, ours])
-      expect({ line, ...output, fails: code !== 0 }).toEqual({
-        line,
-        stdout,
-        stderr,
-        fails: error !== undefined,
-      });
-  }
-  expect(await contentOf('ours')).toEqual(await contentOf('theirs'));
-}
-
-async function contentOf(namespace: string) {
-  const { stdout } = await cli.run('get', 'cm,pods,deploy', '-n', namespace, '-o', 'json');
-  return JSON.parse(stdout.replace(/kube-api-access-\w+/g, 'token')).items.map(
-    ({ metadata: { name, labels }, data, binaryData, spec }) => ({
-      name,
-      labels,
-      data,
-      binaryData,
-      spec,
-    }),
-  );
-}
 
 const preview = '--dry-run=client -o yaml';
 

@@ -25,12 +25,18 @@ afterAll(() => transport.close());
 beforeEach(() => {
   calls = [];
   const record = (...call) => Promise.resolve(`Call ${calls.push(call)}.`);
-  shell = new Shell({
-    request: (request) => transport.request(request),
-    control: record,
-    saveSnapshot: () => Promise.resolve(Uint8Array.of(0xff, 0)),
-    restoreSnapshot: (bytes) => record([...bytes]),
-  });
+  shell = new Shell(
+    {
+      request: (request) => transport.request(request),
+      control: record,
+      async *callEtcd() {
+        yield Uint8Array.of(0xff, 0) as never;
+      },
+      areControllersRunning: () => Promise.resolve(false),
+      restoreSnapshot: (bytes) => record([...bytes]),
+    },
+    (text) => Promise.resolve(text.replace('x: old', 'x: new')),
+  );
 });
 
 function openTerminal(columns = 1000) {
@@ -60,6 +66,7 @@ describe('the language', () => {
     `echo 'a+ "2" b' | sed 's/"2"/"3"/' | sed 's|\\(a\\)+|<\\1&$>|g' | sed -E 's/ +b$//'`,
     `echo 'version: "12"' | tr -dc 0-9; echo; eval "export a='b c'; echo \\$a"`,
     'for i in 1 2; do sleep 0.0$i && echo $i > f$i & done; wait; cat f1 f2',
+    `printf 'a\\n\\nb\\n'`,
     'cat none 2> /dev/null || cat none 2>&1 | wc -l',
   ])('runs %s as bash does', async (line) => {
     const cwd = mkdtempSync(join(tmpdir(), 'frontdesk-shell-'));
@@ -102,13 +109,19 @@ describe('the language', () => {
 
 describe('the commands', () => {
   it.each([
-    ['vim a', 127, /^vim: not supported in the playground\.[^]*apply, get[^]*type: help/],
+    ['vim a', 127, /^vim: not supported in the playground\.[^]*type: help/],
     ['help', 0, /apply, get[^]*grep/],
     ['kubctl get pods', 127, /did you mean kubectl\?/],
     ['kubectl gte pods', 2, /no command "gte"; did you mean get\? It has: apply/],
-    ['etcdctl get a', 127, /^etcdctl: needs a local cluster/],
-    ['kubectl describe pod a', 2, /no command "describe"; use get -o yaml.* It has: apply, get/],
-    ['kubectl get pods -L a', 2, /unknown flag: -L; the playground has only a part of kubectl/],
+    ['k get ns default -o name', 0, /^namespace\/default/],
+    ['curl localhost', 127, /needs a network/],
+    ['kubectl exec -ti a -- bash', 2, /no command "exec"; it needs the real kubectl and real cont/],
+    ['kubectl rollout pause deploy/a', 2, /"rollout pause"; set spec.paused with kubectl edit/],
+    ['kubectl set resources deploy/a', 2, /"set resources"; use kubectl edit/],
+    ['kubectl get pods -o go-template --template a', 2, /use jsonpath here/],
+    ['kubectl get pods -L a', 2, /unknown flag: -L; this needs the real kubectl/],
+    ['kubectl create deploy a --image=a', 0, /created\nNote: .* frontdesk learn start-controllers/],
+    ['kubectl create deploy a --image=a --dry-run=server', 0, /dry run\)\n$/],
     ['kubectl version', 0, /not the real kubectl/],
     ['kubectl scale --help', 0, /--current-replicas/],
     ['kubectl get pods --as bob', 1, /User "bob" cannot list/],
@@ -119,7 +132,7 @@ describe('the commands', () => {
     });
   });
 
-  it.each(['help', 'vim a', 'etcdctl get a'])('%s fits a small terminal', async (line) => {
+  it.each(['help', 'vim a', 'minikube start'])('%s fits a small terminal', async (line) => {
     const rows = (await openTerminal(60).run(line)).output.trimEnd().split('\n');
     expect(rows.filter((row) => row.length > 60)).toEqual([]);
     expect(rows.length).toBeLessThanOrEqual(7);
@@ -163,6 +176,14 @@ describe('the commands', () => {
     expect((await openTerminal().run(read)).output).toBe('two\n');
     expect((await run(`eval "$(frontdesk at now)" && ${read}`)).output).toMatch(/\ntwo\n$/);
     expect((await run('frontdesk log cm/a | cat')).output).toContain('with kubectl-replace');
+  });
+
+  it("edit uses the page's editor", async () => {
+    const { run } = openTerminal();
+    await run('k create cm a --from-literal=x=old');
+    expect((await run('k edit cm a && k get cm a -o jsonpath={.data.x}')).output).toBe(
+      'configmap/a edited\nnew\n',
+    );
   });
 
   it('learn and snapshot reach the host, and a snapshot keeps its bytes', async () => {

@@ -14,7 +14,7 @@ import { FlowRaftLogs } from './raft-log.js';
 import { clamp } from '../../playback/animation.js';
 import { formatDuration } from '../../captions/format.js';
 import { streamWidth } from '../timeline/breakpoints.js';
-import type { RequestPosition } from '../../view-model/request-position.js';
+import { apiServerTitle, type RequestPosition } from '../../view-model/request-position.js';
 import { formatRequestLine, nameOf } from '../../captions/requests.js';
 import { createTimelineContext, type FlowContext } from '../context.js';
 import { Diagram, Region, titleOffset } from '../shapes.js';
@@ -68,13 +68,13 @@ export function RequestFlow({ app }: { readonly app: AppState }) {
   );
 }
 
-function Regions({ flow }: FlowContext) {
+function Regions({ flow, frame }: FlowContext) {
   const { y, stops, logFrom, quorumX, memberYs, table, width, pad } = flow;
   const [first, last = y] = [memberYs[0], memberYs.at(-1)];
   return (
     <g>
       <Region
-        title="API server"
+        title={apiServerTitle(frame.narrated)}
         left={stops.client + 26}
         right={logFrom - 34}
         top={y - 88}

@@ -40,6 +40,7 @@ function keyOf({ frame }: TimelineContext): string | undefined {
   if (request === undefined) return undefined;
   if (request.txn) return request.txn.key;
   const { plural, name } = request;
+  if (request.etcdCall) return name;
   return frame.rows.find(({ key }) => key.includes(`/${plural}/`) && key.endsWith(`/${name}`))?.key;
 }
 
@@ -71,6 +72,7 @@ function RequestPath(context: TimelineContext & { narrated: RequestPosition }) {
     narrated.to === 'key' ? 1 : narrated.from === 'key' ? 1 - narrated.progress : 0;
   const isComparing =
     compareSeconds !== undefined &&
+    narrated.request.etcdCall === undefined &&
     (narrated.isRejected
       ? narrated.request.response?.code === 409
       : comparisonOpacity > 0 && !isApplied(context));
@@ -230,6 +232,7 @@ function stageNote(
     case 'validation':
       return isRejectedHere ? 'failed' : to === 'validation' ? 'checking' : 'passed';
     case 'transaction':
+      if (request.etcdCall) return '';
       if (txn === undefined)
         return response?.expected ? `not at revision ${response.expected}` : '';
       return `${txn.expected === 0 ? 'if the key is absent' : `if at revision ${txn.expected}`}: ${txn.deletes ? 'delete' : 'put'}`;

@@ -14,6 +14,7 @@ import {
   minLabelSize,
   type TimelineContext,
 } from '../context.js';
+import { apiServerTitle } from '../../view-model/request-position.js';
 import { Diagram, Region, titleOffset } from '../shapes.js';
 import { widthOf } from '../labels.js';
 
@@ -46,7 +47,7 @@ export function Timeline({ app }: { readonly app: AppState }) {
   );
 }
 
-function Regions({ app, layout }: TimelineContext) {
+function Regions({ app, layout, frame }: TimelineContext) {
   const { pad, width, left, nowX, right, rulerY, logY, markerYs, memberYs, smallFontSize } = layout;
   const regionProps = { left: pad - 12, right: width - pad + 12 };
   const isBrowsing = app.keyFilter.value !== undefined;
@@ -60,7 +61,7 @@ function Regions({ app, layout }: TimelineContext) {
       {!isBrowsing && (
         <Region
           {...regionProps}
-          title="API server"
+          title={apiServerTitle(frame.narrated)}
           left={nowX - 26}
           indent={right - nowX + 26}
           top={markerYs.client + 26}
@@ -75,7 +76,7 @@ function Regions({ app, layout }: TimelineContext) {
       />
       {!isBrowsing && heading('revision', rulerY)}
       <text class="muted" x={right} y={rulerY} font-size={smallFontSize}>
-        keys under /registry/
+        keys, without /registry/
       </text>
       {memberYs.length > 0 && (
         <Region

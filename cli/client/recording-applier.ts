@@ -1,0 +1,65 @@
+// Applies manifests, and keeps each object as it was before and after, for `apply -o` and `diff`.
+import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { Applier, type ApplierOptions } from '../../cluster/client/applier.js';
+import { HttpEndpoint } from '../../cluster/client/object-endpoint.js';
+
+export interface AppliedManifest {
+  /** The line to print, such as `pod/web created`. */
+  readonly line: string;
+  /** Undefined for a new object. */
+  readonly before: KubeObject | undefined;
+  /** The server's response. If nothing was sent, it is the live object, or else the manifest. */
+  readonly after: KubeObject;
+}
+
+export class RecordingApplier {
+  readonly #applier: Applier;
+  #endpoint: RecordingEndpoint | undefined;
+
+  constructor(client: ApiClient, options: ApplierOptions) {
+    this.#applier = new Applier(client, {
+      ...options,
+      endpointOf: (_object, writeOptions, path) =>
+        (this.#endpoint = new RecordingEndpoint(client, path, writeOptions)),
+    });
+  }
+
+  async apply(manifest: KubeObject): Promise<AppliedManifest> {
+    const previous = this.#endpoint;
+    const line = await this.#applier.apply(manifest);
+    // A dry run opens no endpoint for an object whose CRD does not exist yet.
+    const endpoint = this.#endpoint === previous ? undefined : this.#endpoint;
+    return { line, before: endpoint?.before, after: endpoint?.after ?? manifest };
+  }
+}
+
+class RecordingEndpoint extends HttpEndpoint {
+  before: KubeObject | undefined;
+  after: KubeObject | undefined;
+  #hasAppliedInDryRun = false;
+
+  override async get(): Promise<KubeObject | undefined> {
+    this.before = await super.get();
+    this.after = this.before;
+    return this.before;
+  }
+
+  override async create(object: Json): Promise<KubeObject | undefined> {
+    // Safe because the applier sends a whole object.
+    this.after = object as KubeObject;
+    const created = await super.create(object);
+    this.after = created ?? this.after;
+    return created;
+  }
+
+  override async patch(
+    ...args: Parameters<HttpEndpoint['patch']>
+  ): Promise<KubeObject | undefined> {
+    const patched = await super.patch(...args);
+    // A dry run stores nothing, so the result of a second patch would lack the applied changes.
+    if (!this.#hasAppliedInDryRun) this.after = patched ?? this.after;
+    this.#hasAppliedInDryRun ||= args[0] === 'apply' && this.options.dryRun === 'server';
+    return patched;
+  }
+}

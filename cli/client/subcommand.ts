@@ -1,0 +1,31 @@
+// Finds the subcommand in the arguments of `rollout`, `set` and `create secret`.
+import { UsageError } from '../../runtime/flag-parser.js';
+import { didYouMean } from '../../runtime/suggest.js';
+import { splitFirstWord } from '../command-name.js';
+import { KubectlOnlyError } from './kubectl-advice.js';
+
+const kubectlOnlySubcommands: Readonly<Record<string, readonly string[]>> = {
+  'create secret': ['docker-registry'],
+  rollout: ['pause', 'resume'],
+  set: ['env', 'resources', 'selector', 'serviceaccount', 'sa', 'subject'],
+};
+
+/** Returns the name of one of the `subcommands`, and the other arguments. */
+export function chooseSubcommand<Name extends string>(
+  command: string,
+  subcommands: Readonly<Record<Name, unknown>>,
+  argv: readonly string[],
+): [name: Name, argv: readonly string[]] {
+  const [word = '', rest] = splitFirstWord(argv);
+  // Safe because the word is one of the keys.
+  if (Object.hasOwn(subcommands, word)) return [word as Name, rest];
+  const names = Object.keys(subcommands);
+  const problem = `unknown command "${command} ${word}"`;
+  if (kubectlOnlySubcommands[command]?.includes(word) === true) throw new KubectlOnlyError(problem);
+  const suggestion = word === '' ? '' : didYouMean(word, names);
+  throw new UsageError(
+    suggestion === ''
+      ? `specify a subcommand: ${command} ${names.join('|')}`
+      : problem + suggestion,
+  );
+}

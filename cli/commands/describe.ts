@@ -1,0 +1,75 @@
+// frontdesk describe. It collects what output/description.ts prints.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
+import { resourcePath } from '../../cluster/client/rest-mapper.js';
+import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
+import { readDependents, type Dependents } from '../client/dependents.js';
+import { clientFlags, parseKubectlArguments } from '../client/flags.js';
+import type { ClientHost } from '../client/host.js';
+import { noteNeverAttended } from '../client/missing-controllers.js';
+import { readList } from '../client/objects.js';
+import { createReadPlanner, type Target } from '../client/targets.js';
+import { fileFlags, namespacedFlags } from '../client/write-flags.js';
+import { readObject, Writer } from '../client/writer.js';
+import { formatDescription } from '../output/description.js';
+
+export const describeFlags = {
+  ...namespacedFlags,
+  ...fileFlags,
+  selector: clientFlags.selector,
+  'all-namespaces': clientFlags['all-namespaces'],
+  'show-events': { ...switchFlag("Include the object's Events."), default: 'true' },
+};
+
+export async function describe(argv: readonly string[], host: ClientHost): Promise<number> {
+  const args = parseKubectlArguments(describeFlags, 'describe', argv);
+  const plan = await createReadPlanner('describe', args, argv, host);
+  const dependentsByNamespace = new Map<string | undefined, Dependents>();
+  let separator = '';
+  return new Writer('describe', args.flags, host).forEachTarget(plan, async (target, client) => {
+    const { namespace } = target;
+    const matchesPrefix = args.positionals.length === 2 && !args.positionals[0]?.includes('/');
+    for (const object of await readMatches(client, target, matchesPrefix)) {
+      const dependents =
+        dependentsByNamespace.get(namespace) ?? (await readDependents(client, namespace));
+      dependentsByNamespace.set(namespace, dependents);
+      const events = args.flags['show-events'] ? await readEvents(client, object) : undefined;
+      host.stdout(separator + formatDescription({ object, dependents, events, nowMs: Date.now() }));
+      separator = '\n\n';
+      noteNeverAttended(host, object);
+    }
+  });
+}
+
+/** As in kubectl, `RESOURCE NAME` falls back to the objects whose names start with NAME. */
+async function readMatches(
+  client: ApiClient,
+  { resource, namespace, name, path }: Target,
+  matchesPrefix: boolean,
+): Promise<readonly KubeObject[]> {
+  try {
+    return [await readObject(client, path)];
+  } catch (error) {
+    if (!matchesPrefix || !(error instanceof ServerError && error.code === 404)) throw error;
+    const { items } = await readList(client, resourcePath(resource, namespace));
+    const matches = items.filter(({ metadata }) => metadata.name?.startsWith(name));
+    if (matches.length === 0) throw error;
+    return matches;
+  }
+}
+
+async function readEvents(
+  client: ApiClient,
+  { kind, metadata: { name = '', namespace, uid } }: KubeObject,
+): Promise<readonly KubeObject[] | Error> {
+  const path = `/api/v1${namespace === undefined ? '' : `/namespaces/${namespace}`}/events`;
+  // A kubelet's Events about its Node have the name in place of the UID.
+  const identity = kind === 'Node' ? `name=${name}` : `uid=${uid ?? ''}`;
+  const fieldSelector = `involvedObject.kind=${kind},involvedObject.${identity}`;
+  try {
+    return (await readList(client, path, { fieldSelector })).items;
+  } catch (error) {
+    if (error instanceof ServerError) return error;
+    throw error;
+  }
+}

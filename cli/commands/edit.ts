@@ -1,0 +1,92 @@
+// frontdesk edit. It sends only what the user changed, so a concurrent change to another field stays.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import {
+  decodeText,
+  ManifestError,
+  readManifests,
+} from '../../apiserver/apimachinery/manifest-reader.js';
+import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
+import { ServerError } from '../../cluster/client/api-client.js';
+import type { HttpEndpoint } from '../../cluster/client/object-endpoint.js';
+import { describeFailure } from '../../cluster/describe-failure.js';
+import { createApplyPatch } from '../../cluster/server/initial-objects/apply-patch.js';
+import { clientFlags, parseKubectlArguments } from '../client/flags.js';
+import { reportError, type ClientHost, type TextEditor } from '../client/host.js';
+import { createReadPlanner } from '../client/targets.js';
+import { fileFlags, namespacedFlags } from '../client/write-flags.js';
+import { readObject, Writer } from '../client/writer.js';
+import { formatValue } from './inspect-format.js';
+
+export const editFlags = { ...namespacedFlags, ...fileFlags, validate: clientFlags.validate };
+
+/** The last line holds the error of an attempt, so that the lines that it names do not move. */
+const headerOf = (error = ''): string =>
+  `# Saving a changed text updates the object.\n#${error && ` Error: ${error}`}\n`;
+
+const withoutHeader = (text: string): string =>
+  text.replaceAll('\r\n', '\n').replace(/^(?:#.*\n)+/, '');
+
+export async function edit(argv: readonly string[], host: ClientHost): Promise<number> {
+  const args = parseKubectlArguments(editFlags, 'edit', argv);
+  const writer = new Writer('edit', args.flags, host);
+  const plan = await createReadPlanner('edit', args, argv, host);
+  const editor = await host.openEditor();
+  return writer.forEachTarget(plan, async ({ resource, path }, client) => {
+    const live = withoutManagedFields(await readObject(client, path));
+    const stored = await editUntilValid(live, writer.endpoint(client, path), editor, host);
+    if (stored === undefined) host.stderr('Edit cancelled, no changes made.\n');
+    else writer.print(resource, stored, 'edited');
+  });
+}
+
+/** Resolves to undefined if the user changed nothing. After an error, the changes are kept in a file. */
+async function editUntilValid(
+  live: KubeObject,
+  endpoint: HttpEndpoint,
+  editor: TextEditor,
+  host: ClientHost,
+): Promise<KubeObject | undefined> {
+  const title = `${live.kind} ${live.metadata.name ?? ''}`;
+  let body = formatValue(live, 'yaml', true);
+  let problem: string | undefined;
+  const giveUp = async (error: unknown): Promise<never> => {
+    host.stderr(`A copy of your changes has been stored to "${await editor.saveDraft(body)}"\n`);
+    throw error;
+  };
+  for (;;) {
+    const saved = await editor
+      .edit(headerOf(problem) + body, title)
+      .catch((error: unknown) =>
+        problem === undefined ? Promise.reject(error as Error) : giveUp(error),
+      );
+    const edited = withoutHeader(decodeText(saved));
+    if (edited === body || edited.trim() === '')
+      return problem === undefined
+        ? undefined
+        : giveUp(new Error('Edit cancelled, no valid changes were saved.'));
+    body = edited;
+    try {
+      const change = createApplyPatch(live, parseEdited(headerOf() + body, live), live);
+      return change && (await endpoint.patch(change.type, change.patch));
+    } catch (error) {
+      if (!isCorrectable(error)) return giveUp(error);
+      reportError(host, error);
+      problem = describeFailure(error).line;
+    }
+  }
+}
+
+const isCorrectable = (error: unknown): boolean =>
+  error instanceof ManifestError ||
+  (error instanceof ServerError && [400, 422].includes(error.code));
+
+function parseEdited(text: string, live: KubeObject): KubeObject {
+  const [first, ...others] = readManifests(Buffer.from(text), 'the edited text');
+  if (first === undefined || others.length > 0)
+    throw new ManifestError('the edited text must hold exactly one object');
+  const identityOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
+    JSON.stringify([apiVersion, kind, metadata.name, metadata.namespace]);
+  if (identityOf(first.object) !== identityOf(live))
+    throw new ManifestError('apiVersion, kind, name and namespace cannot be changed');
+  return first.object;
+}

@@ -1,0 +1,87 @@
+// frontdesk wait. All objects share one timeout, and each is checked at least once.
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { clientFlags, parseKubectlArguments } from '../client/flags.js';
+import type { ClientHost } from '../client/host.js';
+import { withControllersNote } from '../client/missing-controllers.js';
+import { deadlineAfter, followTarget } from '../client/objects.js';
+import { createPlanner, isSelection, type Planner, type Target } from '../client/targets.js';
+import {
+  commonFlags,
+  namespacedFlags,
+  repeatedFlag,
+  targetFlags,
+  timeoutFlag,
+} from '../client/write-flags.js';
+import { readObject, Writer } from '../client/writer.js';
+import { parseWaitCondition, type WaitCondition } from './wait-condition.js';
+
+export const waitFlags = {
+  ...namespacedFlags,
+  ...targetFlags,
+  'field-selector': clientFlags['field-selector'],
+  'all-namespaces': clientFlags['all-namespaces'],
+  output: commonFlags.output,
+  for: {
+    ...repeatedFlag('CONDITION', ''),
+    help: 'What to wait for: condition=NAME[=STATUS], jsonpath={PATH}[=VALUE], create or delete.',
+  },
+  timeout: timeoutFlag('Time to wait. With 0, check once. A negative value sets no limit.', '30s'),
+};
+
+const createPollIntervalMs = 250;
+
+export async function wait(argv: readonly string[], host: ClientHost): Promise<number> {
+  const args = parseKubectlArguments(waitFlags, 'wait', argv);
+  const { for: [text = '', ...others] = [], timeout: timeoutMs = 0 } = args.flags;
+  if (others.length > 0) throw new UsageError('--for may be given only once');
+  const condition = parseWaitCondition(text);
+  const writer = new Writer('wait', args.flags, host);
+  const plan = await createPlanner('wait for', args, argv, host);
+  const deadline = deadlineAfter(timeoutMs < 0 ? Infinity : timeoutMs);
+  const waitFor = async (target: Target, client: ApiClient): Promise<void> => {
+    const { resource, name, path } = target;
+    // This reports a name that does not exist, which would otherwise only time out.
+    if (condition.type === 'state') await readObject(client, path);
+    let first: KubeObject | undefined;
+    for await (const object of withControllersNote(host, followTarget(client, target, deadline))) {
+      first ??= object;
+      if (!isMet(condition, object, first)) continue;
+      const { groupVersion: apiVersion, kind } = resource;
+      // As in kubectl, a name that never existed gets no line.
+      if (first !== undefined || isSelection(args.flags))
+        writer.print(resource, object ?? { apiVersion, kind, metadata: { name } }, 'condition met');
+      return;
+    }
+    const problem =
+      timeoutMs === 0 ? 'condition not met for' : 'timed out waiting for the condition on';
+    throw new Error(`${problem} ${resource.plural}/${name}`);
+  };
+  return writer.forEachTarget(planFor(condition, plan, deadline), waitFor);
+}
+
+/** @param first The first state in which the object existed. */
+function isMet(
+  condition: WaitCondition,
+  object: KubeObject | undefined,
+  first: KubeObject | undefined,
+): boolean {
+  if (object === undefined) return condition.type === 'delete';
+  if (condition.type === 'state') return condition.isMet(object);
+  // An object with another UID has replaced the deleted one.
+  return condition.type === 'create' || object.metadata.uid !== first?.metadata.uid;
+}
+
+/** Decides what it means that a selector matches no object. */
+const planFor =
+  ({ type }: WaitCondition, plan: Planner, deadline: AbortSignal): Planner =>
+  async (client) => {
+    for (;;) {
+      const result = await plan(client);
+      if (result.targets.length > 0 || !result.isComplete || type === 'delete') return result;
+      if (type === 'state') throw new Error('no matching resources found');
+      if (deadline.aborted) throw new Error('timed out waiting for the condition');
+      await client.pause(createPollIntervalMs);
+    }
+  };

@@ -1,0 +1,64 @@
+// The revisions of a workload. A Deployment keeps them in ReplicaSets, and a DaemonSet or a
+// StatefulSet in ControllerRevisions.
+import { getInt, getObject, valueAt } from '../../apiserver/apimachinery/field-accessors.js';
+import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
+import type { Json, JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { labelSelectorFrom } from '../../apiserver/apimachinery/selectors/label-selector.js';
+import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
+import type { ApiClient } from '../../cluster/client/api-client.js';
+import { readList } from '../client/objects.js';
+
+export interface Revision {
+  readonly number: number;
+  /** The ReplicaSet or the ControllerRevision. */
+  readonly holder: KubeObject;
+  /** The Pod template, as the workload had it. */
+  readonly template: JsonObject;
+}
+
+const revisionAnnotation = 'deployment.kubernetes.io/revision';
+
+/** Returns 0 for a Deployment that its controller has not seen yet. */
+export const revisionNumberOf = ({ metadata }: KubeObject): number =>
+  Number(metadata.annotations?.[revisionAnnotation] ?? 0);
+
+/** Resolves to the revisions, oldest first. */
+export async function readRevisions(client: ApiClient, workload: KubeObject): Promise<Revision[]> {
+  const { namespace = '', uid } = workload.metadata;
+  const isDeployment = workload.kind === 'Deployment';
+  const plural = isDeployment ? 'replicasets' : 'controllerrevisions';
+  const labelSelector = labelSelectorFrom(valueAt(workload, ['spec', 'selector'])).text;
+  const path = `/apis/apps/v1/namespaces/${namespace}/${plural}`;
+  const { items } = await readList(client, path, { labelSelector });
+  return items
+    .filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid))
+    .map(isDeployment ? fromReplicaSet : fromControllerRevision)
+    .filter(({ number }) => number > 0)
+    .sort((one, other) => one.number - other.number);
+}
+
+function fromReplicaSet(holder: KubeObject): Revision {
+  const template = cloneJson(getObject(holder, 'spec', 'template') ?? {});
+  delete getObject(template, 'metadata', 'labels')?.['pod-template-hash'];
+  return { number: revisionNumberOf(holder), holder, template };
+}
+
+function fromControllerRevision(holder: KubeObject): Revision {
+  const template = cloneJson(getObject(holder, 'data', 'spec', 'template') ?? {});
+  delete template['$patch'];
+  return { number: getInt(holder, 'revision'), holder, template };
+}
+
+/** Returns the JSON patch that takes a workload back to a revision. */
+export function createRollbackPatch(workload: KubeObject, { holder, template }: Revision): Json {
+  const setTemplate = { op: 'replace', path: '/spec/template', value: template };
+  if (workload.kind !== 'Deployment') return [setTemplate];
+  // The annotations, such as the change cause, belong to the revision, except the bookkeeping.
+  const isBookkeeping = ([key]: [string, string]): boolean =>
+    key === lastAppliedAnnotation || key.startsWith('deployment.kubernetes.io/');
+  const annotations = Object.fromEntries([
+    ...Object.entries(workload.metadata.annotations ?? {}).filter(isBookkeeping),
+    ...Object.entries(holder.metadata.annotations ?? {}).filter((entry) => !isBookkeeping(entry)),
+  ]);
+  return [setTemplate, { op: 'add', path: '/metadata/annotations', value: annotations }];
+}

@@ -1,0 +1,33 @@
+// The calls of the page's etcdctl. A request has the store's own types, and a response has those of
+// etcd's gRPC API, whose fields etcdctl prints.
+import type { PartialMessage } from '../../store/etcd-server/codec.js';
+import type * as wire from '../../store/etcd-server/messages.js';
+import type { DeleteOp, PutOp, RangeQuery, Txn, WatchQuery } from '../../store/kv.js';
+
+/** The request and the response of each method. Only `watch` has more than one response. */
+interface Methods {
+  range: [RangeQuery, PartialMessage<wire.RangeResponse>];
+  put: [PutOp, PartialMessage<wire.PutResponse>];
+  delete: [DeleteOp, PartialMessage<wire.DeleteRangeResponse>];
+  txn: [Txn, PartialMessage<wire.TxnResponse>];
+  watch: [WatchQuery, PartialMessage<wire.WatchResponse>];
+  compact: [{ readonly revision: number; readonly physical: boolean }, undefined];
+  members: [undefined, PartialMessage<wire.Messages['etcdserverpb.MemberListResponse']>];
+  status: [undefined, PartialMessage<wire.StatusResponse>];
+  /** The response is the whole file: the database and its SHA-256. */
+  snapshot: [undefined, Uint8Array];
+}
+
+export type EtcdMethod = keyof Methods;
+export type EtcdRequest<Method extends EtcdMethod> = Methods[Method][0];
+export type EtcdResponse<Method extends EtcdMethod = EtcdMethod> = Methods[Method][1];
+
+export interface EtcdCall<Method extends EtcdMethod = EtcdMethod> {
+  /** The first of these that runs gets the call. */
+  readonly endpoints: readonly string[];
+  readonly method: Method;
+  readonly request: EtcdRequest<Method>;
+}
+
+/** etcdctl's default. As in `frontdesk learn`, it leads to the member that serves clients. */
+export const defaultEndpoint = '127.0.0.1:2379';

@@ -1,0 +1,209 @@
+// Serves the calls of the page's etcdctl in one member, and reports them to the console.
+import { createHash, randomUUID } from 'node:crypto';
+import { errorMessage } from '../../runtime/error-message.js';
+import { decodeUtf8 } from '../../runtime/utf8.js';
+import { StoreError } from '../../store/errors.js';
+import { enums } from '../../store/etcd-server/messages.js';
+import { toWireMember } from '../../store/etcd-server/services/cluster-service.js';
+import { responseHeader } from '../../store/etcd-server/services/headers.js';
+import {
+  toDeleteResponse,
+  toPutResponse,
+  toRangeResponse,
+  toTxnResponse,
+  toWireKeyValue,
+} from '../../store/etcd-server/services/kv-responses.js';
+import { etcdVersion } from '../../store/etcd-server/version.js';
+import {
+  isReadOnly,
+  requestIdKey,
+  type DeleteOp,
+  type Op,
+  type PutOp,
+  type Txn,
+  type TxnResult,
+} from '../../store/kv.js';
+import type { MemberApi } from '../../store/member-api.js';
+import type { EtcdCallDetails, Tracer } from '../../store/trace.js';
+import type { Sink } from './channel.js';
+import type { EtcdCall, EtcdMethod, EtcdRequest, EtcdResponse } from './etcd-protocol.js';
+
+interface CallContext<Response> extends Sink<Response> {
+  readonly member: MemberApi;
+  /** Runs a transaction in a way that lets the console follow it through the Raft log. */
+  readonly runTxn: (txn: Txn) => Promise<TxnResult>;
+  /** Tells the console that a watch has received a revision. */
+  readonly onDelivered: (revision: number) => void;
+}
+
+interface Handler<Method extends EtcdMethod> {
+  /** The service and method in etcd's API. */
+  readonly path: string;
+  /** What the console shows. A call that concerns no key has only a row in its list of requests. */
+  readonly describe?: (request: EtcdRequest<Method>) => EtcdCallDetails;
+  readonly serve: (
+    request: EtcdRequest<Method>,
+    context: CallContext<EtcdResponse<Method>>,
+  ) => Promise<void>;
+}
+
+const verbs = { range: 'get', put: 'update', delete: 'delete', txn: 'update' } as const;
+
+const describeOp = (op: Op): EtcdCallDetails => ({
+  verb: verbs[op.type],
+  isRange: 'end' in op,
+  key: op.type === 'txn' ? '' : decodeUtf8(op.key),
+  isSerializable: op.type === 'range' && op.linearizable === false,
+});
+
+/** Describes a transaction by its first write, or else by the first key that it reads. */
+function describeTxn({ compare, success, failure }: Txn): EtcdCallDetails {
+  const ops = [...success, ...failure];
+  const key = compare[0]?.key ?? new Uint8Array(0);
+  return describeOp(ops.find(({ type }) => type !== 'range') ?? ops[0] ?? { type: 'range', key });
+}
+
+async function serveWrite(
+  op: PutOp | DeleteOp,
+  { member, runTxn, push }: CallContext<EtcdResponse<'put' | 'delete'>>,
+): Promise<void> {
+  const { revision, responses } = await runTxn({ compare: [], success: [op], failure: [] });
+  const header = responseHeader(member, revision);
+  for (const result of responses) {
+    if (result.type === 'put') push(toPutResponse(header, result));
+    if (result.type === 'delete') push(toDeleteResponse(header, result));
+  }
+}
+
+const handlers: { readonly [Method in EtcdMethod]: Handler<Method> } = {
+  range: {
+    path: 'KV/Range',
+    describe: (query) => describeOp({ ...query, type: 'range' }),
+    async serve(query, { member, push }) {
+      const result = await member.storeFor().range(query);
+      push(toRangeResponse(responseHeader(member, result.revision), result));
+    },
+  },
+  put: { path: 'KV/Put', describe: describeOp, serve: serveWrite },
+  delete: { path: 'KV/DeleteRange', describe: describeOp, serve: serveWrite },
+  txn: {
+    path: 'KV/Txn',
+    describe: describeTxn,
+    async serve(txn, { member, runTxn, push }) {
+      const result = await runTxn(txn);
+      push(toTxnResponse(responseHeader(member, result.revision), result));
+    },
+  },
+  watch: {
+    path: 'Watch/Watch',
+    describe: (query) => ({ ...describeOp({ ...query, type: 'range' }), verb: 'watch' }),
+    serve: serveWatch,
+  },
+  compact: {
+    path: 'KV/Compact',
+    async serve({ revision, physical }, { member, push }) {
+      await member.storeFor().compact(revision, physical);
+      push(undefined);
+    },
+  },
+  members: {
+    path: 'Cluster/MemberList',
+    async serve(_request, { member, push }) {
+      const members = await member.cluster.members(false);
+      push({ header: responseHeader(member, 0), members: members.map(toWireMember) });
+    },
+  },
+  status: {
+    path: 'Maintenance/Status',
+    async serve(_request, { member, push }) {
+      const status = await member.maintenance.status();
+      push({
+        header: responseHeader(member),
+        version: etcdVersion,
+        dbSize: status.dbSizeBytes,
+        leader: status.leader,
+        raftIndex: status.raftIndex,
+        raftTerm: status.raftTerm,
+        raftAppliedIndex: status.raftAppliedIndex,
+        errors: status.errors,
+        dbSizeInUse: status.dbSizeInUseBytes,
+        isLearner: status.isLearner,
+      });
+    },
+  },
+  snapshot: {
+    path: 'Maintenance/Snapshot',
+    async serve(_request, { member, push }) {
+      const chunks: Uint8Array[] = [];
+      for await (const chunk of (await member.maintenance.snapshot()).chunks)
+        chunks.push(new Uint8Array(chunk));
+      const database = Buffer.concat(chunks);
+      push(Buffer.concat([database, createHash('sha256').update(database).digest()]));
+    },
+  },
+};
+
+async function serveWatch(
+  query: EtcdRequest<'watch'>,
+  { member, push, signal, onDelivered }: CallContext<EtcdResponse<'watch'>>,
+): Promise<void> {
+  try {
+    for await (const batch of member.storeFor().watch(query, signal)) {
+      const events = batch.events.map(({ type, kv, prevKv }) => ({
+        type: type === 'put' ? enums.EventType.PUT : enums.EventType.DELETE,
+        kv: toWireKeyValue(kv),
+        ...(prevKv && { prev_kv: toWireKeyValue(prevKv) }),
+      }));
+      push({ header: responseHeader(member, batch.revision), events });
+      onDelivered(batch.revision);
+    }
+  } catch (error) {
+    if (error instanceof StoreError && error.code === 'compacted') {
+      const header = responseHeader(member, 0);
+      push({ header, canceled: true, compact_revision: error.compactRevision ?? 0 });
+    }
+    throw error;
+  }
+}
+
+/** The console knows the outcome of a request by its HTTP status. */
+function httpStatusOf(error: unknown): number {
+  if (!(error instanceof StoreError)) return 500;
+  if (error.code === 'compacted') return 410;
+  const unavailable = 14;
+  return error.grpcStatus === unavailable ? 503 : 400;
+}
+
+/** Resolves when all responses have been pushed. */
+export async function serveEtcdCall<Method extends EtcdMethod>(
+  member: MemberApi,
+  trace: Tracer,
+  sink: Sink<EtcdResponse<Method>>,
+  { method, request }: EtcdCall<Method>,
+): Promise<void> {
+  const { path, describe, serve }: Handler<Method> = handlers[method];
+  const id = randomUUID();
+  const runTxn = (txn: Txn): Promise<TxnResult> => {
+    if (!isReadOnly(txn)) trace.mark?.('txnSubmitted', { id, txn });
+    return member.storeFor().txn({ ...txn, [requestIdKey]: id });
+  };
+  const etcdCall = describe?.(request);
+  const onDelivered = (revision: number): void => {
+    trace.mark?.('delivered', { revision, key: etcdCall?.key ?? '', watchers: 1, ids: [id] });
+  };
+  const head = { method: 'gRPC', path: `/etcdserverpb.${path}`, search: '', userAgent: 'etcdctl' };
+  trace.mark?.('received', { id, ...head, etcdCall });
+  // A client that gives up disconnects, although the member may still be waiting for a quorum.
+  const close = (): unknown => trace.mark?.('closed', { id });
+  sink.signal.addEventListener('abort', close);
+  try {
+    if (method === 'watch') trace.mark?.('responded', { id, code: 200 });
+    await serve(request, { ...sink, member, runTxn, onDelivered });
+    if (method !== 'watch') trace.mark?.('responded', { id, code: 200 });
+  } catch (error) {
+    trace.mark?.('responded', { id, code: httpStatusOf(error), message: errorMessage(error) });
+    throw error;
+  } finally {
+    close();
+  }
+}

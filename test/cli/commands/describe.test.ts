@@ -1,0 +1,118 @@
+// The layout of describe is frontdesk's own, so it is not compared with kubectl's.
+import { expect, it } from '@jest/globals';
+import { useCli } from '../in-process.js';
+
+const cli = useCli({ simulatedNodes: 1 });
+const run = (line: string) => cli.run(...line.split(' '));
+
+it('shows the fields, the conditions, the dependents and the Events of a Deployment', async () => {
+  await run('create deployment web --image=nginx');
+  await run('rollout status deploy/web');
+  const { stdout, stderr } = await run('describe deployments');
+  expect(stderr).toBe('');
+  expect(stdout).toMatch(/^Name: +web\nNamespace: +default\nKind: +Deployment \(apps\/v1\)\n/);
+  expect(stdout).toMatch(/^Spec:\n[^]*^ +- image: nginx$[^]*^Status:\n {2}availableReplicas: 1$/m);
+  expect(stdout).toMatch(/^ {2}Available +True +\d+s +MinimumReplicasAvailable +Deployment has/m);
+  expect(stdout).toMatch(/^Owns:\n {2}ReplicaSet\/web-\w+\n {4}Pod\/web-\w+-\w+\nEvents:/m);
+  expect(stdout).toMatch(/^ {2}Normal +ScalingReplicaSet +\d+s +deployment-controller +Scaled up/m);
+  expect(stdout).not.toMatch(/managedFields|resources: {}|conditions:/);
+  expect((await run('describe pod web-')).stdout).toMatch(/^Owned By: +ReplicaSet\/web-/m);
+  expect((await run('describe pod/web-')).stderr).toContain('pods "web-" not found');
+});
+
+it('shows a custom resource in the same layout, and escapes control characters', async () => {
+  const schema = {
+    openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
+  };
+  await cli.apply({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: 'cakes.example.com' },
+    spec: {
+      group: 'example.com',
+      scope: 'Cluster',
+      names: { plural: 'cakes', kind: 'Cake' },
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
+    },
+  });
+  await run('wait --for=condition=Established crd/cakes.example.com');
+  const created = await cli.apply(
+    {
+      apiVersion: 'example.com/v1',
+      kind: 'Cake',
+      metadata: { name: 'a', annotations: { note: '\u001b[2J' } },
+      spec: { candles: 0, icing: {} },
+      size: 3,
+      status: { conditions: [{ type: 'Baked', status: 'False', message: 'two\nlines' }] },
+    },
+    '-o=jsonpath={.metadata.uid}',
+  );
+  const owner = { apiVersion: 'example.com/v1', kind: 'Cake', name: 'a', uid: created.stdout };
+  const metadata = { name: 'recipe', ownerReferences: [owner] };
+  await cli.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
+  expect((await run('describe cake a')).stdout.replace(/^Created:.*\n/m, '')).toBe(`\
+Name:         a
+Kind:         Cake (example.com/v1)
+Labels:       <none>
+Annotations:  note: ^[[2J
+Size:         3
+Spec:
+  candles: 0
+  icing: {}
+Conditions:
+  TYPE    STATUS   AGE         REASON   MESSAGE
+  Baked   False    <unknown>            two lines
+Owns:
+  ConfigMap/recipe in default
+Events:       <none>
+`);
+});
+
+it('says what a user may not list, and still describes the object', async () => {
+  const rbac = 'rbac.authorization.k8s.io';
+  const metadata = { name: 'read' };
+  const rules = [{ apiGroups: [''], resources: ['serviceaccounts'], verbs: ['get'] }];
+  await cli.apply({ apiVersion: `${rbac}/v1`, kind: 'Role', metadata, rules });
+  await cli.apply({
+    apiVersion: `${rbac}/v1`,
+    kind: 'RoleBinding',
+    metadata,
+    roleRef: { apiGroup: rbac, kind: 'Role', name: 'read' },
+    subjects: [{ kind: 'User', name: 'ann' }],
+  });
+  await run('create sa robot');
+  expect(await run('describe sa robot --as ann')).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/<could not list configmaps, .* more>\nEvents:\n.*Forbidden/),
+  });
+});
+
+it("describe and diff print no value of a Secret, not even from an annotation's copy", async () => {
+  const secret = (password: string, namespace = 'default') => ({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'login', namespace, annotations: { 'example.com/original': password } },
+    stringData: { password },
+  });
+  const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'new' } };
+  const diff = async (...objects: object[]) =>
+    cli.run('diff', '-f', await cli.write('secret.yaml', ...objects));
+  const created = await diff(secret('hunter2'));
+  await cli.apply(secret('hunter2'));
+  const [described, changed] = [await run('describe secret login'), await diff(secret('hunter3'))];
+  const results = [
+    created,
+    described,
+    changed,
+    await diff(namespace, secret('hunter3', 'new')),
+    await diff({ ...secret('hunter3'), data: { password: 'hunter4!' } }),
+    await diff({ ...secret('hunter3'), stringData: { password: ['hunter4'] } }),
+    await diff({ ...secret('hunter3'), stringData: 'hunter4' }),
+    await diff({ ...secret('hunter3'), stringdata: {} }),
+    await diff({ ...secret('hunter3'), type: 'example.com/other' }),
+  ];
+  expect(results.map(({ code }) => code)).toEqual([1, 0, 1, 1, 2, 2, 2, 2, 2]);
+  expect(JSON.stringify(results)).not.toMatch(/hunter|aHVudGVy/);
+  expect(described.stdout).toContain('password: 7 bytes');
+  expect(changed.stdout).toContain('-  password: "*** (before)"\n+  password: "*** (after)"\n');
+});

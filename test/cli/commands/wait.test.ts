@@ -1,0 +1,83 @@
+// What a comparison with kubectl does not reach: changes during a wait, and missing controllers.
+import { expect, it } from '@jest/globals';
+import { until } from '../../support/until.js';
+import { createLocalHost } from '../../../cli/client/local-host.js';
+import { clientCommands } from '../../../cli/client-commands.js';
+import { useCli } from '../in-process.js';
+
+const cli = useCli();
+const run = (line: string) => cli.run(...line.split(' '));
+
+/** Starts a command with an output of its own, and counts its watches. */
+function start(line: string) {
+  const [name, ...args] = line.split(' ');
+  const local = createLocalHost();
+  const state = { output: '', watches: 0 };
+  const print = (text: string) => void (state.output += text);
+  const connect: typeof local.connect = async (config) => {
+    const transport = await local.connect(config);
+    return {
+      close: () => transport.close(),
+      request: (request) =>
+        transport
+          .request(request)
+          .finally(() => (state.watches += Number(request.path.includes('watch=true')))),
+    };
+  };
+  const host = { ...local, stdout: print, stderr: print, connect };
+  const result = clientCommands[name]
+    .load()
+    .then((command) => command([...args, '--kubeconfig', cli.kubeconfigPath()], host))
+    .catch(() => 1)
+    .then((code) => ({ code, output: state.output }));
+  return { state, result };
+}
+
+it.each([
+  ['--for=create cm/b', 'create cm b', 'b'],
+  ['--for=delete cm/a', 'delete cm a', 'a'],
+  [
+    '--for=jsonpath={.metadata.finalizers[0]}=a.b/c cm/a',
+    'patch cm a -p {"metadata":{"finalizers":["a.b/c"]}}',
+    'a',
+  ],
+])('wait %s ends after %s', async (args, change, name) => {
+  await run('create cm a');
+  const { state, result } = start(`wait ${args}`);
+  await until(() => state.watches === 1);
+  await run(change);
+  expect(await result).toEqual({ code: 0, output: `configmap/${name} condition met\n` });
+});
+
+it('wait outlasts --request-timeout', async () => {
+  const { state, result } = start('wait --for=create cm/a --request-timeout=1s');
+  await until(() => state.watches === 2);
+  await run('create cm a');
+  expect((await result).code).toBe(0);
+});
+
+it('wait ignores a condition of an earlier generation', async () => {
+  await run('create deploy a --image=a');
+  const status = { observedGeneration: 1, conditions: [{ type: 'Available', status: 'True' }] };
+  await run(`patch deploy a --subresource=status -p ${JSON.stringify({ status })}`);
+  const check = 'wait --for=condition=Available deploy/a --timeout=0';
+  expect((await run(check)).code).toBe(0);
+  await run('scale deploy a --replicas=2');
+  expect((await run(check)).code).toBe(1);
+});
+
+it('a command that needs the controllers says how to start them', async () => {
+  await run('create deploy a --image=a');
+  await until(async () => (await run('run p --image=a')).code === 0);
+  const lines = [
+    'rollout status deploy/a --timeout=4s',
+    'wait --for=condition=Ready pod/p --timeout=4s',
+    'rollout history deploy/a',
+    'rollout undo deploy/a',
+    'logs deploy/a',
+    'logs p',
+  ];
+  for (const { output } of await Promise.all(lines.map((line) => start(line).result)))
+    expect(output).toMatch(/^Note: no controller has acted on \w+ [ap] yet.*--simulated-nodes=1/m);
+  expect((await run('describe deploy a')).stderr).toContain('--simulated-nodes=1');
+}, 20_000);
