@@ -9,7 +9,6 @@ const apiBase = ['apiserver/apimachinery', 'apiserver/paths', 'apiserver/release
 const checkerBase = [
   'cluster',
   'console/report/redactor',
-  'console/report/secret-forms',
   'simulation',
   'controllers',
   'apiserver',
