@@ -33,6 +33,8 @@ export class Driver {
   #hasFailed = false;
   /** When the WAL write in progress started, or undefined if there is none. */
   #savingSinceMs: number | undefined;
+  /** Settles with the latest WAL write, which outlives the loop if applying throws. */
+  #lastSave: Promise<void> | undefined;
   #isSendingUrgent = false;
   #cancelTick: () => void = () => undefined;
   #leader: MemberId = noMember;
@@ -111,6 +113,7 @@ export class Driver {
     this.#stopped = true;
     this.#cancelTick();
     await this.#running;
+    await this.#lastSave;
     this.#rejectAll();
   }
 
@@ -186,7 +189,7 @@ export class Driver {
       const saving = ready.save ? log.save(ready.save) : undefined;
       // The promise is awaited below. This prevents an unhandled rejection if applying throws
       // first.
-      saving?.catch(() => undefined);
+      this.#lastSave = saving?.catch(() => undefined);
       // This need not wait for the save: `ready.apply` holds only entries that are on disk.
       this.#applyCommitted(ready);
       if (saving) {

@@ -276,7 +276,10 @@ export class Replica {
     await this.halt();
   }
 
-  /** Stops without transferring leadership. Pending calls fail with 'stopped'. */
+  /**
+   * Stops without transferring leadership. Pending calls fail with 'stopped'. Once it has settled,
+   * no task uses the data directory any more, so another replica may open it at once.
+   */
   halt(): Promise<void> {
     this.#stopped ??= this.#halt();
     return this.#stopped;
@@ -289,6 +292,7 @@ export class Replica {
     try {
       await this.machine.close();
     } finally {
+      await this.#components.snapshots.idle();
       this.#components.log.close();
     }
   }

@@ -39,6 +39,8 @@ export class StateMachine {
   readonly #hub: WatchHub;
   readonly reader: StateReader;
   #state: State;
+  /** The states that a snapshot has replaced, each with the pending close of its backend. */
+  readonly #replaced = new Map<State, Promise<void>>();
   #isClosed = false;
 
   /**
@@ -160,7 +162,7 @@ export class StateMachine {
    */
   async defragment(): Promise<void> {
     await this.flush();
-    await this.#state.backend.defragment();
+    await this.#openBackend().defragment();
   }
 
   get compactRevision(): number {
@@ -197,7 +199,7 @@ export class StateMachine {
   /** Computes etcd's Hash over all buckets of this member. */
   async hash(): Promise<number> {
     await this.flush();
-    return hashBackend(this.#state.backend);
+    return hashBackend(this.#openBackend());
   }
 
   status(): StateMachineStatus {
@@ -206,7 +208,7 @@ export class StateMachine {
 
   /** Returns a consistent view of the backend as of some log entry. Close it promptly. */
   view(): BackendView {
-    return committedView(this.#state.backend.view());
+    return committedView(this.#openBackend().view());
   }
 
   /**
@@ -230,23 +232,34 @@ export class StateMachine {
     assert(state.buffer.applied.index > old.buffer.applied.index, 'the state never goes back');
     this.#state = state;
     this.#hub.install(state);
-    return Promise.all([old.buffer.idle(), old.reads.idle()]).then(() => old.backend.close());
+    const closed = Promise.all([old.buffer.idle(), old.reads.idle()])
+      .then(() => old.backend.close())
+      .finally(() => this.#replaced.delete(old));
+    this.#replaced.set(old, closed);
+    return closed;
   }
 
-  /** Ends all watches with 'stopped', flushes pending writes and closes the backend. */
+  /** Ends all watches with 'stopped', flushes pending writes and closes every backend. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#state.compaction.stop();
-    this.#state.reads.close();
+    for (const { reads } of [this.#state, ...this.#replaced.keys()]) reads.close();
     this.#state.buffer.dropOpen();
     this.#hub.close();
     try {
       await this.#state.reads.idle();
       await this.#state.buffer.close();
     } finally {
+      await Promise.allSettled(this.#replaced.values());
       await this.#state.backend.close();
     }
+  }
+
+  /** Returns the backend for a new task, which close() would not wait for once it has begun. */
+  #openBackend(): Backend {
+    if (this.#isClosed) throw new StoreError('stopped');
+    return this.#state.backend;
   }
 }
 

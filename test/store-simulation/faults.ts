@@ -65,6 +65,11 @@ const kinds = {
       faults.restartLater(machine);
     });
   },
+  reopen: (faults) => {
+    faults.withRunning((machine) => {
+      void machine.reopen();
+    });
+  },
   pause: (faults) => {
     faults.withRunning((machine) => {
       faults.pause(machine);

@@ -1,5 +1,6 @@
-// A simulated machine: a disk and a backend that survive restarts, and at most one process. The
+// A simulated machine: a disk and a backend that survive restarts, and at most one replica. Its
 // process runs the production member code on simulated dependencies.
+import type { BackendStorage } from '../../store/consensus/backend-storage.js';
 import type { MemberId } from '../../store/consensus/raft/message.js';
 import type { ReplicaStart } from '../../store/consensus/replica-deps.js';
 import { SimulatedDisk } from './disk.js';
@@ -29,6 +30,9 @@ export interface MachineOptions {
 
 /** The error codes of injected disk faults. */
 const diskErrors: readonly string[] = ['EIO', 'ENOSPC'];
+
+/** How long a halted replica's process lives on, so that a task that it left behind can show. */
+const lingerMs = 5_000;
 
 export class Machine {
   readonly id: MemberId;
@@ -93,13 +97,55 @@ export class Machine {
 
   /** Simulates SIGTERM. */
   async stop(): Promise<void> {
+    const life = await this.#stopReplica();
+    if (life && this.life === life) this.#end('has stopped');
+  }
+
+  /**
+   * Stops the replica and opens its directory again at once, as a program that embeds the store
+   * can. No process exits, so whatever the old replica has left running goes on.
+   */
+  async reopen(): Promise<void> {
+    const life = await this.#stopReplica();
+    if (!life || this.life !== life) return;
+    this.life = undefined;
+    this.#world.trace(`${String(this.id)} has stopped, and its process lives on`);
+    life.process.later(lingerMs, () => {
+      life.process.kill();
+    });
+    notifyOfDeath(life);
+    this.start();
+  }
+
+  /** Resolves to the incarnation whose replica it has stopped. That may have ended meanwhile. */
+  async #stopReplica(): Promise<Incarnation | undefined> {
     const { life } = this;
-    if (!life?.node || life.process.isPaused) return;
+    if (!life?.node || life.process.isPaused) return undefined;
     this.#world.trace(`${String(this.id)} is asked to stop`);
     await life.node.replica.stop().catch((error: unknown) => {
       this.#failed(life, error);
     });
-    if (this.life === life) this.#end('has stopped');
+    return life;
+  }
+
+  /** Fails the run if a replica starts or finishes a change of the backends after it has halted. */
+  #mountStorage(life: Incarnation): BackendStorage {
+    const storage = this.storage.mount(life.process);
+    const checked = async <T>(name: string, change: () => Promise<T>): Promise<T> => {
+      const check = (): void => {
+        if (life.process.isAlive && this.life !== life)
+          this.#world.fail(new Error(`${String(this.id)} runs ${name}() after it has halted`));
+      };
+      check();
+      return change().finally(check);
+    };
+    return {
+      ...storage,
+      stage: () => checked('stage', () => storage.stage()),
+      seal: (index) => checked('seal', () => storage.seal(index)),
+      adopt: () => checked('adopt', () => storage.adopt()),
+      discard: () => checked('discard', () => storage.discard()),
+    };
   }
 
   async #open(life: Incarnation): Promise<void> {
@@ -108,7 +154,7 @@ export class Machine {
     const node = await openNode(
       {
         disk: this.disk.mount(process),
-        backendStorage: this.storage.mount(process),
+        backendStorage: this.#mountStorage(life),
         transport: this.#network.transportOf(this.id, process),
         clock: process.clock,
         random: random.next,
@@ -132,6 +178,10 @@ export class Machine {
   /** Handles a fatal error, which is expected after a disk fault and is a bug at any other time. */
   #failed(life: Incarnation, error: unknown): void {
     if (!life.process.isAlive) return;
+    if (this.life !== life) {
+      this.#world.fail(new Error(`${String(this.id)} fails after it has halted`, { cause: error }));
+      return;
+    }
     const code = diskErrorOf(error);
     this.#end(`fatal error: ${asError(error).message}`);
     if (code === '') this.#world.fail(error);
@@ -148,9 +198,13 @@ export class Machine {
     life.process.kill();
     this.#network.detach(this.id);
     this.storage.crash();
-    life.died.abort();
-    for (const listener of life.onDeath) listener();
+    notifyOfDeath(life);
   }
+}
+
+function notifyOfDeath({ died, onDeath }: Incarnation): void {
+  died.abort();
+  for (const listener of onDeath) listener();
 }
 
 function diskErrorOf(error: unknown): string {

@@ -51,6 +51,38 @@ describe('a restarted member', () => {
     for (const machine of cluster.running) machine.kill();
   });
 
+  it('catches up if it is reopened at once while it receives a snapshot', async () => {
+    const world = new World(1);
+    const cluster = new Cluster(world, { initialMembers: 3, maxDrift: 0, syncMs: 1 });
+    cluster.startAll();
+    await world.run(5_000, () => cluster.leader?.isLeading === true);
+    const leader = cluster.leader!;
+    const id = cluster.initialMembers.find((each) => each !== leader.identity.memberId)!;
+    const machine = cluster.machines.get(id)!;
+    machine.kill();
+    while (leader.logFirstIndex < 10) {
+      const put = { type: 'put', key: Buffer.from('a'), value: Buffer.alloc(300) } as const;
+      void leader.propose({ type: 'txn', txn: { compare: [], success: [put], failure: [] } });
+      await world.run(world.nowMs + 50);
+    }
+    // The next chunk then arrives after the old replica has closed its backend.
+    cluster.network.faults = { ...cluster.network.faults, usualMs: 30 };
+    let isReceiving = false;
+    const mount = machine.storage.mount.bind(machine.storage);
+    machine.storage.mount = (process) => {
+      const storage = mount(process);
+      return { ...storage, stage: () => ((isReceiving = true), storage.stage()) };
+    };
+    machine.start();
+    await world.run(world.nowMs + 5_000, () => isReceiving);
+    expect(isReceiving).toBe(true);
+    void machine.reopen();
+    await world.run(world.nowMs + 10_000);
+    expect(world.failure).toBeUndefined();
+    expect(machine.node?.replica.appliedIndex).toBe(leader.commitIndex);
+    for (const each of cluster.running) each.kill();
+  });
+
   it('recovers the membership from its backend even if the WAL does not mark it committed', async () => {
     const world = new World(1);
     const process = new Process(world, { rate: 1, wallOffsetMs: 0 });

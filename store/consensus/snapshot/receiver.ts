@@ -48,9 +48,12 @@ export class SnapshotReceiver {
   readonly #storage: BackendStorage;
   readonly #machine: StateMachine;
   readonly #wake: () => void;
-  #isBusy = false;
   #isClosed = false;
+  #receiving: Promise<void> | undefined;
+  /** The snapshot that waits for the driver. */
   #received: ReceivedSnapshot | undefined;
+  /** The snapshot that the driver has taken, and has neither rejected nor installed. */
+  #taken: ReceivedSnapshot | undefined;
 
   /** @param wake called when a received snapshot is ready for the driver. */
   constructor(storage: BackendStorage, machine: StateMachine, wake: () => void) {
@@ -64,22 +67,13 @@ export class SnapshotReceiver {
    * another one is being received.
    */
   async receive(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    if (this.#isBusy || this.#isClosed)
+    if (this.#receiving || this.#isClosed)
       throw new SnapshotRejectedError('cannot receive a snapshot now');
-    this.#isBusy = true;
+    this.#receiving = this.#receive(message, chunks);
     try {
-      const isStale = message.snapshot.index <= this.#machine.appliedIndex;
-      const stored = isStale ? undefined : await this.#stage(message.snapshot, chunks);
-      await new Promise<void>((installed, failed) => {
-        this.#received = { message, stored, installed, failed };
-        if (this.#isClosed) this.close();
-        else this.#wake();
-      });
-    } catch (error) {
-      await this.#storage.discard();
-      throw error;
+      await this.#receiving;
     } finally {
-      this.#isBusy = false;
+      this.#receiving = undefined;
     }
   }
 
@@ -87,6 +81,7 @@ export class SnapshotReceiver {
   take(): ReceivedSnapshot | undefined {
     const received = this.#received;
     this.#received = undefined;
+    if (received) this.#taken = received;
     return received;
   }
 
@@ -94,6 +89,7 @@ export class SnapshotReceiver {
    * Called when the core ignores the snapshot, because it has that data or follows another leader.
    */
   reject(received: ReceivedSnapshot): void {
+    this.#taken = undefined;
     received.failed(new SnapshotRejectedError('the snapshot is not needed'));
   }
 
@@ -106,12 +102,38 @@ export class SnapshotReceiver {
     const backend = await this.#storage.adopt();
     // The old backend closes in the background, so that a running backup can finish.
     this.#machine.install(backend, received.stored).catch(() => undefined);
+    this.#taken = undefined;
     received.installed();
   }
 
   close(): void {
     this.#isClosed = true;
-    this.take()?.failed(new SnapshotRejectedError('the member is stopping'));
+    (this.#received ?? this.#taken)?.failed(new SnapshotRejectedError('the member is stopping'));
+    this.#received = undefined;
+  }
+
+  /**
+   * Resolves when the receiver no longer uses the storage. Call it after close(), and after the
+   * transport has stopped, which ends the wait for a chunk.
+   */
+  async idle(): Promise<void> {
+    await this.#receiving?.catch(() => undefined);
+  }
+
+  async #receive(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    try {
+      const isStale = message.snapshot.index <= this.#machine.appliedIndex;
+      const stored = isStale ? undefined : await this.#stage(message.snapshot, chunks);
+      await new Promise<void>((installed, failed) => {
+        this.#received = { message, stored, installed, failed };
+        if (this.#isClosed) this.close();
+        else this.#wake();
+      });
+    } catch (error) {
+      // The WAL may already refer to a taken snapshot, so only the next start can discard that.
+      if (!this.#taken) await this.#storage.discard();
+      throw error;
+    }
   }
 
   async #stage(
