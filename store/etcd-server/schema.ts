@@ -1,4 +1,14 @@
 // Parses the tables in rpc.ts into message and method descriptors for the codec and the gateway.
+// The tables abbreviate protobuf declarations:
+//
+//   In rpc.ts                                   In etcd's rpc.proto
+//   limit: 'int64 3'                            int64 limit = 3;
+//   lease: 'id 6'                               int64 lease = 6;  (decoded as a bigint)
+//   kvs: 'KeyValue[] 2'                         repeated mvccpb.KeyValue kvs = 2;
+//   request_put: 'PutRequest? 2'                oneof request { PutRequest request_put = 2; }
+//   ['SnapshotRequest', 'stream SnapshotResponse']
+//                                               rpc Snapshot(SnapshotRequest)
+//                                                   returns (stream SnapshotResponse)
 import assert from 'node:assert/strict';
 import * as rpc from './rpc.js';
 
@@ -43,21 +53,36 @@ export interface Schema {
   readonly methods: ReadonlyMap<string, RpcMethodDescriptor>;
 }
 
-const scalars: readonly string[] = [
-  'int32',
-  'uint32',
-  'int64',
-  'uint64',
-  'bool',
-  'string',
-  'bytes',
-];
-const identities: Readonly<Record<string, ScalarKind>> = { id: 'int64', uid: 'uint64' };
-const enums = new Map<string, Readonly<Record<string, number>>>(Object.entries(rpc.enums));
-const fullNames = new Map(Object.keys(rpc.messages).map((name) => [shortName(name), name]));
+/** What a type name in the tables stands for. */
+type FieldType = Pick<ProtoFieldDescriptor, 'kind' | 'type' | 'isIdentity'>;
+
+const scalar = (kind: ScalarKind): FieldType => ({ kind, type: '', isIdentity: false });
+const identity = (kind: ScalarKind): FieldType => ({ kind, type: '', isIdentity: true });
+
+/** Every type name that the tables may use. They name a message without its package. */
+const fieldTypes = new Map<string, FieldType>([
+  ['int32', scalar('int32')],
+  ['uint32', scalar('uint32')],
+  ['int64', scalar('int64')],
+  ['uint64', scalar('uint64')],
+  ['bool', scalar('bool')],
+  ['string', scalar('string')],
+  ['bytes', scalar('bytes')],
+  ['id', identity('int64')],
+  ['uid', identity('uint64')],
+]);
+for (const name of Object.keys(rpc.enums))
+  fieldTypes.set(name, { kind: 'enum', type: name, isIdentity: false });
+for (const fullName of Object.keys(rpc.messages)) {
+  const name = fullName.slice(fullName.lastIndexOf('.') + 1);
+  fieldTypes.set(name, { kind: 'message', type: fullName, isIdentity: false });
+}
+
+const fieldNotation = /^(?<typeName>\w+)(?<modifier>\[\]|\?)? (?<number>\d+)$/;
+const streamPrefix = 'stream ';
 
 export const schema: Schema = {
-  enums,
+  enums: new Map(Object.entries(rpc.enums)),
   messages: new Map(
     Object.entries(rpc.messages).map(([name, fields]) => {
       const descriptors = Object.entries<string>(fields).map(([field, text]) =>
@@ -74,49 +99,43 @@ export const schema: Schema = {
   ),
 };
 
-function parseField(name: string, text: string): ProtoFieldDescriptor {
-  const [, type = '', mark, number] = /^(\w+)(\[\]|\?)? (\d+)$/.exec(text) ?? [];
-  const identity = identities[type];
-  const descriptor = {
+/** Parses a declaration such as `KeyValue[] 2`. */
+function parseField(name: string, declaration: string): ProtoFieldDescriptor {
+  const { typeName = '', modifier, number } = fieldNotation.exec(declaration)?.groups ?? {};
+  return {
     name,
     number: Number(number),
-    isRepeated: mark === '[]',
-    isOneof: mark === '?',
-    isIdentity: identity !== undefined,
+    isRepeated: modifier === '[]',
+    isOneof: modifier === '?',
+    ...resolveType(typeName),
   };
-  if (identity !== undefined) return { ...descriptor, kind: identity, type: '' };
-  if (isScalar(type)) return { ...descriptor, kind: type, type: '' };
-  return enums.has(type)
-    ? { ...descriptor, kind: 'enum', type }
-    : { ...descriptor, kind: 'message', type: fullNameOf(type) };
 }
 
-function parseMethod(
-  fullName: string,
-  [request, response]: readonly [string, string],
-): RpcMethodDescriptor {
+/** @param fullName such as `etcdserverpb.KV/Put`. */
+function parseMethod(fullName: string, ends: readonly [string, string]): RpcMethodDescriptor {
   const [service = '', name = ''] = fullName.split('/');
+  const request = parseMethodEnd(ends[0]);
+  const response = parseMethodEnd(ends[1]);
   return {
     service,
     name,
     path: `/${fullName}`,
-    request: fullNameOf(request.replace('stream ', '')),
-    response: fullNameOf(response.replace('stream ', '')),
-    requestStream: request.startsWith('stream '),
-    responseStream: response.startsWith('stream '),
+    request: request.message,
+    response: response.message,
+    requestStream: request.isStream,
+    responseStream: response.isStream,
   };
 }
 
-function fullNameOf(name: string): string {
-  const full = fullNames.get(name);
-  assert(full, `unknown message ${name}`);
-  return full;
+/** Parses a method's request or response, such as `PutRequest` or `stream WatchRequest`. */
+function parseMethodEnd(text: string): { readonly message: string; readonly isStream: boolean } {
+  const isStream = text.startsWith(streamPrefix);
+  const { type } = resolveType(isStream ? text.slice(streamPrefix.length) : text);
+  return { message: type, isStream };
 }
 
-function shortName(name: string): string {
-  return name.slice(name.lastIndexOf('.') + 1);
-}
-
-function isScalar(type: string): type is ScalarKind {
-  return scalars.includes(type);
+function resolveType(name: string): FieldType {
+  const type = fieldTypes.get(name);
+  assert(type, `unknown type ${name}`);
+  return type;
 }
