@@ -77,70 +77,88 @@ const checkStorageLimit: ObjectValidator = (limit, ctx) => {
     );
 };
 
-/**
- * Ordering constraints. Each entry has the smaller list, the larger list, the list to report the
- * error on, the list whose value is reported, and the names of the first two in the message.
- */
-const orderConstraints: readonly [
-  low: LimitListName,
-  high: LimitListName,
-  reportedList: LimitListName,
-  reportedValueList: LimitListName,
-  lowName: string,
-  highName: string,
-][] = [
-  ['min', 'max', 'min', 'min', 'min', 'max'],
-  ['min', 'defaultRequest', 'defaultRequest', 'defaultRequest', 'min', 'default request'],
-  ['defaultRequest', 'max', 'defaultRequest', 'defaultRequest', 'default request', 'max'],
-  [
-    'defaultRequest',
-    'default',
-    'defaultRequest',
-    'defaultRequest',
-    'default request',
-    'default limit',
-  ],
-  ['min', 'default', 'default', 'min', 'min', 'default'],
-  ['default', 'max', 'default', 'max', 'default', 'max'],
+/** What an error message calls the value of each list. */
+const valueNames = {
+  min: 'min',
+  max: 'max',
+  default: 'default',
+  defaultRequest: 'default request',
+};
+
+/** For each resource, the value in the list `low` must not exceed the one in the list `high`. */
+interface OrderRule {
+  readonly low: keyof typeof valueNames;
+  readonly high: keyof typeof valueNames;
+  /** The list that the error's field path names. */
+  readonly field: LimitListName;
+  /** Which value the error quotes as invalid. kube-apiserver does not always quote the field's. */
+  readonly quotes: 'low' | 'high';
+  /** Replaces the usual name of the high value in the message. */
+  readonly highName?: string;
+}
+
+const orderRules: readonly OrderRule[] = [
+  { low: 'min', high: 'max', field: 'min', quotes: 'low' },
+  { low: 'min', high: 'defaultRequest', field: 'defaultRequest', quotes: 'high' },
+  { low: 'defaultRequest', high: 'max', field: 'defaultRequest', quotes: 'low' },
+  {
+    low: 'defaultRequest',
+    high: 'default',
+    field: 'defaultRequest',
+    quotes: 'low',
+    highName: 'default limit',
+  },
+  { low: 'min', high: 'default', field: 'default', quotes: 'low' },
+  { low: 'default', high: 'max', field: 'default', quotes: 'high' },
 ];
 
-const checkOrders: ObjectValidator = (limit, ctx) => {
+/** One resource, such as cpu, with its value in each list of a limit. */
+interface ResourceLimits extends Readonly<Record<LimitListName, Quantity | undefined>> {
+  readonly name: string;
+}
+
+function resourceLimitsOf(limit: JsonObject, name: string): ResourceLimits {
+  const valueIn = (list: LimitListName) => asQuantity(getObject(limit, list)?.[name]);
+  return {
+    name,
+    min: valueIn('min'),
+    max: valueIn('max'),
+    default: valueIn('default'),
+    defaultRequest: valueIn('defaultRequest'),
+    maxLimitRequestRatio: valueIn('maxLimitRequestRatio'),
+  };
+}
+
+const checkResources: ObjectValidator = (limit, ctx) => {
   const names = lists
     .filter((list) => !isMisplaced(list, getString(limit, 'type')))
     .flatMap((list) => quantityEntries(getObject(limit, list)).map(([name]) => name));
-  for (const name of new Set(names))
-    checkOrder(name, (list) => asQuantity(getObject(limit, list)?.[name]), ctx);
+  for (const name of new Set(names)) {
+    const resource = resourceLimitsOf(limit, name);
+    for (const rule of orderRules) checkOrder(resource, rule, ctx);
+    ctx.check(`maxLimitRequestRatio[${name}]`, undefined, (_value, ctx) => {
+      checkRatio(resource, ctx);
+    });
+    checkOvercommit(resource, ctx);
+  }
 };
 
-function checkOrder(
-  name: string,
-  quantityIn: (list: LimitListName) => Quantity | undefined,
-  ctx: ValidationContext,
-): void {
-  for (const [low, high, reportedList, reportedValueList, lowName, highName] of orderConstraints) {
-    const [lowValue, highValue, reportedValue] = [
-      quantityIn(low),
-      quantityIn(high),
-      quantityIn(reportedValueList),
-    ];
-    if (
-      lowValue === undefined ||
-      highValue === undefined ||
-      compareQuantities(lowValue, highValue) <= 0
-    )
-      continue;
-    ctx.invalid(
-      `${reportedList}[${name}]`,
-      formatQuantity(reportedValue ?? lowValue),
-      `${lowName} value ${formatQuantity(lowValue)} is greater than ${highName} value ${formatQuantity(highValue)}`,
-    );
-  }
-  ctx.check(`maxLimitRequestRatio[${name}]`, undefined, (_value, ctx) => {
-    checkRatio(quantityIn('maxLimitRequestRatio'), quantityIn('min'), quantityIn('max'), ctx);
-  });
-  const [defaultLimit, request] = [quantityIn('default'), quantityIn('defaultRequest')];
+function checkOrder(resource: ResourceLimits, rule: OrderRule, ctx: ValidationContext): void {
+  const low = resource[rule.low];
+  const high = resource[rule.high];
+  if (low === undefined || high === undefined || compareQuantities(low, high) <= 0) return;
+  const { highName = valueNames[rule.high] } = rule;
+  ctx.invalid(
+    `${rule.field}[${resource.name}]`,
+    formatQuantity(rule.quotes === 'low' ? low : high),
+    `${valueNames[rule.low]} value ${formatQuantity(low)} is greater than ${highName} value ${formatQuantity(high)}`,
+  );
+}
+
+/** For a resource that cannot be overcommitted, the request must equal the limit. */
+function checkOvercommit(resource: ResourceLimits, ctx: ValidationContext): void {
+  const { name, default: defaultLimit, defaultRequest: request } = resource;
   if (defaultLimit === undefined || request === undefined || allowsOvercommit(name)) return;
-  // For a resource that cannot be overcommitted, the request must equal the limit.
   if (compareQuantities(defaultLimit, request) !== 0)
     ctx.invalid(
       `defaultRequest[${name}]`,
@@ -149,12 +167,8 @@ function checkOrder(
     );
 }
 
-function checkRatio(
-  ratio: Quantity | undefined,
-  min: Quantity | undefined,
-  max: Quantity | undefined,
-  ctx: ValidationContext,
-): void {
+function checkRatio(resource: ResourceLimits, ctx: ValidationContext): void {
+  const { maxLimitRequestRatio: ratio, min, max } = resource;
   if (ratio === undefined) return;
   const formatted = formatQuantity(ratio);
   if (ratio.nano < 1_000_000_000n) ctx.invalid('', formatted, `ratio ${formatted} is less than 1`);
@@ -172,7 +186,7 @@ const limit = objectValidator(
   { type: [limitType, unique] },
   checkNames,
   checkStorageLimit,
-  checkOrders,
+  checkResources,
 );
 
 /** Generates a UUID as the name if there is none. No other kind may be created without a name. */
