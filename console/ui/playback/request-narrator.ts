@@ -1,5 +1,10 @@
 // Narrates one request at a time, stage by stage, and shows each stage long enough to read its
 // caption. Under load, it shows less detail. Other requests appear only as gray timeline columns.
+//
+//   idle ── a request is chosen ──▶ running ── response or lost connection ──▶ ending ──▶ idle
+//
+// A watch starts in `ending`, because only its start is narrated. A paused write replaces the
+// narration in any phase, and a user's write replaces a read or one that is ending.
 import { requestStages, type ConsoleEvent, type EventOfType } from '../../events.js';
 import type { LessonFocus } from '../../lessons/lesson.js';
 import type { EventStore } from '../state/event-store.js';
@@ -25,12 +30,33 @@ import { isInteractive, isWrite, keyOfRequest } from '../captions/requests.js';
  */
 const afterResponseMs = 40;
 
+/** Display times in seconds, for the steps that detail-level.ts does not scale. */
+const displaySeconds = {
+  read: { authentication: 0.7, response: 1.8 },
+  keyReached: { firstWrite: 1.5, laterWrite: 0.5, afterPause: 0.7 },
+  paused: 1.5,
+  /** The request waits for a leader or a quorum. */
+  waiting: 2.4,
+  /** The request has ended without a response. */
+  aborted: 2.4,
+};
+
+/** The steps of a rejection, in seconds from its start. */
+const rejectionSeconds = {
+  read: { marked: 0, backAtClient: 1, captionEnds: 3 },
+  write: { marked: 0.8, backAtClient: 3, captionEnds: 4 },
+};
+
+type NarratorState =
+  | { readonly phase: 'idle' }
+  | { readonly phase: 'running'; readonly narrated: NarratedRequest }
+  /** Events up to the real time `lastEventAt` still belong to the request. */
+  | { readonly phase: 'ending'; readonly narrated: NarratedRequest; readonly lastEventAt: number };
+
 export class RequestNarrator {
   readonly #eventStore: EventStore;
   readonly #cursor: PlaybackCursor;
-  #current: NarratedRequest | undefined;
-  /** The real time at which the narration ends. It is Infinity until that is known. */
-  #closesAt = Infinity;
+  #state: NarratorState = { phase: 'idle' };
   #hasNarratedWrite = false;
   #focus: LessonFocus | undefined;
 
@@ -42,6 +68,10 @@ export class RequestNarrator {
   setFocus(focus: LessonFocus | undefined): void {
     if (focus !== this.#focus) this.#hasNarratedWrite = false;
     this.#focus = focus;
+  }
+
+  get #current(): NarratedRequest | undefined {
+    return this.#state.phase === 'idle' ? undefined : this.#state.narrated;
   }
 
   get request(): RequestRecord | undefined {
@@ -58,7 +88,7 @@ export class RequestNarrator {
    * over.
    */
   closeIfFinished(at: number): boolean {
-    if (this.#current === undefined || at <= this.#closesAt) return false;
+    if (this.#state.phase !== 'ending' || at <= this.#state.lastEventAt) return false;
     this.#close();
     return true;
   }
@@ -67,9 +97,9 @@ export class RequestNarrator {
     const request = this.#eventStore.requests.get(id);
     const isUserWrite = request !== undefined && isInteractive(request) && isWrite(request);
     // `kubectl scale` reads and then immediately writes, and the write is the interesting part.
-    const isOver = this.#closesAt < Infinity;
+    const isOver = this.#state.phase === 'ending';
     if (isUserWrite && (isOver || this.#current?.detailLevel === 'read')) this.#close();
-    if (request === undefined || this.#current !== undefined) return;
+    if (request === undefined || this.#state.phase !== 'idle') return;
     const detailLevel = chooseDetailLevel(request, {
       eventStore: this.#eventStore,
       backlogSeconds: this.#cursor.backlogSeconds,
@@ -81,7 +111,7 @@ export class RequestNarrator {
     if (detailLevel === undefined) return;
     this.#startNarration(request, detailLevel);
     // A watch stays open, so only its start is narrated, like any other read.
-    if (request.verb === 'watch') this.#closesAt = this.#cursor.now + afterResponseMs;
+    if (request.verb === 'watch') this.#endAfter(this.#cursor.now + afterResponseMs);
     if (request.verb === 'list' && this.#focus !== undefined) this.#showListedKeys(request);
     if (detailLevel === 'first') this.#hasNarratedWrite = true;
     this.#narrate(detailLevel === 'read' ? 'read' : 'request');
@@ -108,7 +138,7 @@ export class RequestNarrator {
     const showsFlow = ['first', 'later'].includes(detailLevel) && this.#focus === undefined;
     const track = { request: request.id, from: playbackTime, until: Infinity, path, showsFlow };
     this.#cursor.schedule.tracks.push(track);
-    this.#current = { track, request, detailLevel, done: new Set() };
+    this.#state = { phase: 'running', narrated: { track, request, detailLevel, done: new Set() } };
   }
 
   /** Switches to a paused write, which takes priority over the current request. */
@@ -131,58 +161,69 @@ export class RequestNarrator {
     }
     // A watch can fail long after its start was narrated.
     const isExpired = event.type === 'response' && event.code === 410 && isInteractive(request);
-    if (!isExpired || this.#current !== undefined) return false;
+    if (!isExpired || this.#state.phase !== 'idle') return false;
     this.#startNarration(request, 'read');
     return true;
   }
 
   handleEvent(event: Extract<ConsoleEvent, { id: string }>): void {
     if (event.id !== this.#current?.track.request && !this.#switchTo(event)) return;
-    const { detailLevel, request } = this.#current ?? {};
     switch (event.type) {
       case 'user':
         this.#moveTo('auth');
-        if (detailLevel !== 'read') this.#narrate('auth');
-        else this.#cursor.showFor(0.7);
+        if (this.#current?.detailLevel !== 'read') this.#narrate('auth');
+        else this.#cursor.showFor(displaySeconds.read.authentication);
         return;
-      case 'passed': {
-        const next = nextLocation[event.stage];
-        if (next === undefined || detailLevel === 'read') return;
-        const [location, scene] = next;
-        if (isPausedAt(request, location, this.#cursor.now)) return;
-        this.#moveTo(location);
-        this.#narrate(scene);
+      case 'passed':
+        this.#onStagePassed(event);
         return;
-      }
       case 'txn':
         this.#onTransaction(event.key);
         return;
       case 'held':
-        if (this.#current) this.#current.track.showsFlow = true;
-        // For this breakpoint, the write continues into the leader's log and waits there.
-        if (event.breakpoint === 'followers') return;
-        this.#moveTo(`before:${event.breakpoint}`);
-        this.#announce('held', 1.5);
+        this.#onHeld(event);
         return;
       case 'released':
-        if (event.breakpoint === 'admission') {
-          this.#moveTo('admission');
-          this.#narrate('defaulted');
-        } else if (event.breakpoint === 'transaction') {
-          this.#moveTo('transaction');
-          this.#narrate('compare');
-          this.#moveTo('key');
-          this.#cursor.showFor(0.7);
-        }
+        this.#onReleased(event);
         return;
       case 'response':
         this.#onResponse(event);
         return;
       case 'ended':
         // The request ended without a response, because the client disconnected.
-        if (this.#closesAt === Infinity) this.#stop('disconnected');
+        this.#abort('disconnected');
         return;
       default:
+    }
+  }
+
+  #onStagePassed({ stage }: EventOfType<'passed'>): void {
+    const { detailLevel, request } = this.#current ?? {};
+    const next = nextLocation[stage];
+    if (next === undefined || detailLevel === 'read') return;
+    const [location, scene] = next;
+    if (isPausedAt(request, location, this.#cursor.now)) return;
+    this.#moveTo(location);
+    this.#narrate(scene);
+  }
+
+  #onHeld({ breakpoint }: EventOfType<'held'>): void {
+    if (this.#current) this.#current.track.showsFlow = true;
+    // For this breakpoint, the write continues into the leader's log and waits there.
+    if (breakpoint === 'followers') return;
+    this.#moveTo(`before:${breakpoint}`);
+    this.#announce('held', displaySeconds.paused);
+  }
+
+  #onReleased({ breakpoint }: EventOfType<'released'>): void {
+    if (breakpoint === 'admission') {
+      this.#moveTo('admission');
+      this.#narrate('defaulted');
+    } else if (breakpoint === 'transaction') {
+      this.#moveTo('transaction');
+      this.#narrate('compare');
+      this.#moveTo('key');
+      this.#cursor.showFor(displaySeconds.keyReached.afterPause);
     }
   }
 
@@ -191,7 +232,8 @@ export class RequestNarrator {
     // The transaction is known before the breakpoint, but is only submitted after the release.
     if (isPausedAt(this.#current?.request, 'transaction', this.#cursor.now)) return;
     this.#moveTo('key');
-    this.#cursor.showFor(this.#current?.detailLevel === 'first' ? 1.5 : 0.5);
+    const { firstWrite, laterWrite } = displaySeconds.keyReached;
+    this.#cursor.showFor(this.#current?.detailLevel === 'first' ? firstWrite : laterWrite);
     const members = membersAt(this.#eventStore, this.#cursor.now);
     const writtenAt = this.#eventStore.column(this.columnNumber)?.at ?? Infinity;
     const isSoon = writtenAt - this.#cursor.now < sameCommandMs;
@@ -201,7 +243,7 @@ export class RequestNarrator {
   #showWaiting(scene: Scene): void {
     this.#cursor.moveTo(this.#cursor.now);
     if (scene === 'no leader') this.#moveTo('before:disk');
-    this.#announce(scene, 2.4);
+    this.#announce(scene, displaySeconds.waiting);
   }
 
   /** Called when the request's entry first appears in a log. */
@@ -211,7 +253,7 @@ export class RequestNarrator {
     this.#moveTo('log');
     this.#narrate('appended');
     if (this.#current?.request.holds.some(({ breakpoint }) => breakpoint === 'followers'))
-      this.#announce('held', 1.5);
+      this.#announce('held', displaySeconds.paused);
     else if (!hasQuorum(membersAt(this.#eventStore, this.#cursor.now)))
       this.#showWaiting('no quorum');
   }
@@ -245,43 +287,49 @@ export class RequestNarrator {
 
   #onResponse({ code, at }: EventOfType<'response'>): void {
     if (this.#current === undefined) return;
-    const { track, detailLevel } = this.#current;
-    if (code < 400) {
+    if (code >= 400) this.#showRejection(this.#current, code);
+    else {
       this.#moveTo('client');
-      if (detailLevel === 'read') this.#cursor.showFor(1.8);
+      if (this.#current.detailLevel === 'read') this.#cursor.showFor(displaySeconds.read.response);
       else this.#narrate('response');
-    } else {
-      const { playbackTime } = this.#cursor;
-      const isRead = detailLevel === 'read';
-      // A conflict is shown at the key. Any other rejection is shown at the current stage.
-      if (code === 409) {
-        this.#moveTo('transaction');
-        this.#moveTo('key');
-      }
-      track.rejectedFrom = playbackTime + (isRead ? 0 : 0.8);
-      track.path.push({ from: playbackTime + (isRead ? 1 : 3), location: 'client' });
-      this.#announce('rejected', isRead ? 3 : 4);
     }
-    this.#closesAt = at + afterResponseMs;
+    this.#endAfter(at + afterResponseMs);
+  }
+
+  #showRejection({ track, detailLevel }: NarratedRequest, code: number): void {
+    const { playbackTime } = this.#cursor;
+    const seconds = rejectionSeconds[detailLevel === 'read' ? 'read' : 'write'];
+    // A conflict is shown at the key. Any other rejection is shown at the current stage.
+    if (code === 409) {
+      this.#moveTo('transaction');
+      this.#moveTo('key');
+    }
+    track.rejectedFrom = playbackTime + seconds.marked;
+    track.path.push({ from: playbackTime + seconds.backAtClient, location: 'client' });
+    this.#announce('rejected', seconds.captionEnds);
   }
 
   /** Ends the narration if the request's member has died, which also closed the connection. */
   onMemberLost(member: string): void {
-    if (this.#current?.request.member === member && this.#closesAt === Infinity)
-      this.#stop('connection lost');
+    if (this.#current?.request.member === member) this.#abort('connection lost');
   }
 
-  #stop(scene: Scene): void {
-    if (this.#current === undefined) return;
-    this.#current.track.rejectedFrom = this.#cursor.playbackTime;
-    this.#announce(scene, 2.4);
-    this.#closesAt = this.#cursor.now;
+  /** Shows that a running request will get no response. */
+  #abort(scene: Scene): void {
+    if (this.#state.phase !== 'running') return;
+    this.#state.narrated.track.rejectedFrom = this.#cursor.playbackTime;
+    this.#announce(scene, displaySeconds.aborted);
+    this.#endAfter(this.#cursor.now);
+  }
+
+  #endAfter(lastEventAt: number): void {
+    const narrated = this.#current;
+    if (narrated) this.#state = { phase: 'ending', narrated, lastEventAt };
   }
 
   #close(): void {
     if (this.#current) this.#current.track.until = this.#cursor.playbackTime;
-    this.#current = undefined;
-    this.#closesAt = Infinity;
+    this.#state = { phase: 'idle' };
   }
 
   #moveTo(location: MarkerLocation): void {
