@@ -48,6 +48,8 @@ export interface ListType {
   readonly keys: readonly KeyField[];
   /** The keys in the order used by path elements. */
   readonly sortedKeys: readonly KeyField[];
+  /** Replaces a null item of a custom resource. */
+  readonly nullDefault?: Default | undefined;
 }
 
 export interface KeyField {
@@ -69,6 +71,8 @@ export interface MapType {
   readonly valueType: Type | undefined;
   /** Whether null values are pruned, as in a custom resource map that is not nullable. */
   readonly dropsNulls?: boolean;
+  /** Replaces a null value in a custom resource map. */
+  readonly nullDefault?: Default | undefined;
   readonly defaults: ReadonlyMap<string, Default>;
   /** The fields of a built-in struct that are serialized even when they are unset. */
   readonly zeros: readonly { readonly name: string; readonly value: Json }[];
@@ -78,7 +82,7 @@ export interface MapType {
 
 export interface Default {
   readonly value: Json;
-  /** The size of the field in JSON. */
+  /** The size in JSON, including the name of a field. */
   readonly bytes: number;
 }
 

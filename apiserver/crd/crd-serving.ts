@@ -1,6 +1,7 @@
 // Watches CRDs and keeps the resource registry, type registry and watch caches in sync with the
 // established ones. A resource is registered synchronously with the cache update, so a client that
 // sees `Established` finds it served. Runs on every server.
+import { getObjects } from '../apimachinery/field-accessors.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { parseCrd, type ParsedCrd } from './crd.js';
@@ -48,6 +49,15 @@ interface ServedCrd {
   readonly built: CrdResources;
   /** The serialized inputs of `built`, used to skip rebuilding when they are unchanged. */
   readonly fingerprint: string;
+  readonly schemas: ServedSchemas;
+}
+
+/** Schemas prune and default stored objects on read, so a new one changes them without an event. */
+interface ServedSchemas {
+  /** The serialized schemas of all versions. */
+  readonly text: string;
+  /** A client that read the objects at an earlier revision may have seen them differently. */
+  readonly sinceRevision: number;
 }
 
 class CrdServer {
@@ -92,12 +102,12 @@ class CrdServer {
     const isTerminating = object.metadata.deletionTimestamp !== undefined;
     const wasTerminating = this.#states.get(name)?.isTerminating ?? false;
     this.#states.set(name, { key, revision, isTerminating });
-    this.#serve(name, object);
+    this.#serve(name, object, revision);
     // Discovery reflects the terminating state.
     if (isTerminating !== wasTerminating) this.#deps.resources.bumpGeneration();
   }
 
-  #serve(name: string, object: KubeObject): void {
+  #serve(name: string, object: KubeObject, revision: number): void {
     const definition = parseCrd(object);
     if (!definition.isEstablished) {
       this.#unregister(name);
@@ -110,7 +120,9 @@ class CrdServer {
       object['spec'] ?? null,
       { ...names, categories: [...acceptedNames.categories] },
     ]);
-    if (this.#served.get(name)?.fingerprint === fingerprint) return;
+    const previous = this.#served.get(name);
+    if (previous?.fingerprint === fingerprint) return;
+    const schemas = this.#schemasOf(object, revision, previous?.schemas);
     this.#unregister(name);
     const { resources: registry, types, caches, convertByWebhook } = this.#deps;
     const served = { ...definition, typeKind: this.#typeKindOf(definition) };
@@ -126,8 +138,24 @@ class CrdServer {
       ({ group, version }) => !this.#builtIn.has(`${group}/${version}`),
     );
     registry.put(resources);
-    for (const resource of resources) caches.for(resource);
-    this.#served.set(name, { definition: served, built, fingerprint });
+    for (const resource of resources)
+      caches.for(resource).expireWatchesBefore(schemas.sinceRevision);
+    this.#served.set(name, { definition: served, built, fingerprint, schemas });
+  }
+
+  /** @param revision that of the CRD's last write. */
+  #schemasOf(
+    crd: KubeObject,
+    revision: number,
+    previous: ServedSchemas | undefined,
+  ): ServedSchemas {
+    const versions = getObjects(crd, 'spec', 'versions');
+    const text = stringifyJson(versions.map(({ name = '', schema = null }) => [name, schema]));
+    if (previous?.text === text) return previous;
+    // If this informer lags, the previous schemas were also served after the CRD's revision.
+    if (previous) return { text, sinceRevision: Math.max(revision, this.#deps.caches.revision) };
+    // After a restart, the last write of an edited CRD may have been the one that changed a schema.
+    return { text, sinceRevision: (crd.metadata.generation ?? 1) > 1 ? revision : 0 };
   }
 
   /**

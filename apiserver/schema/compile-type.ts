@@ -12,7 +12,7 @@ import {
   type ScalarType,
   type Type,
 } from '../apimachinery/compiled-type.js';
-import { defaultsOf, holdsDefaults } from './default-values.js';
+import { defaultsOf, holdsDefaults, nullDefaultOf } from './default-values.js';
 import { goStringType } from './go-types.js';
 import { compileListType } from './list-type.js';
 import { kubernetesTypes, refName, type SchemaName, type TypeRegistry } from './type-registry.js';
@@ -178,6 +178,7 @@ class CompiledMap implements MapType {
   readonly isStruct: boolean;
   readonly isAtomic: boolean;
   readonly keepsUnknown: boolean;
+  readonly nullDefault: Default | undefined;
   readonly #node: SchemaNode;
   readonly #context: CompileContext;
   /** Set if the object is a custom resource or a resource embedded in one. */
@@ -198,6 +199,7 @@ class CompiledMap implements MapType {
     this.isStruct = shape === 'struct';
     this.isAtomic = node['x-kubernetes-map-type'] === 'atomic' && resource !== 'root';
     this.keepsUnknown = keepsUnknown(node);
+    this.nullDefault = context.isBuiltIn ? undefined : nullDefaultOf(node.additionalProperties);
     this.#node = node;
     this.#context = { ...context, isOpen: context.isOpen || this.keepsUnknown };
     this.#resource = resource;

@@ -15,6 +15,13 @@ export function defaultsOf(node: SchemaNode): ReadonlyMap<string, Default> {
   return defaults;
 }
 
+/** Returns what replaces a null where `node` is the schema of a list's items or a map's values. */
+export function nullDefaultOf(node: SchemaNode | boolean | undefined): Default | undefined {
+  if (typeof node !== 'object' || node['nullable'] === true) return undefined;
+  const value = node.default as Json | undefined; // Safe because a schema is JSON.
+  return value === undefined ? undefined : { value, bytes: stringifyJson(value).length };
+}
+
 const holdsDefaultsCache = new WeakMap<SchemaNode, boolean>();
 
 /** Whether anything below the node has a default. */
@@ -27,6 +34,7 @@ export function holdsDefaults(node: SchemaNode, types: TypeRegistry): boolean {
   holdsDefaultsCache.set(node, false);
   const { additionalProperties, items, properties = {} } = node;
   const hasDefaults =
+    (nullDefaultOf(items) ?? nullDefaultOf(additionalProperties)) !== undefined ||
     (items !== undefined && holdsDefaults(items, types)) ||
     (typeof additionalProperties === 'object' && holdsDefaults(additionalProperties, types)) ||
     Object.values(properties).some(

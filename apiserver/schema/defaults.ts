@@ -2,7 +2,7 @@
 // every list item, so each caller limits the bytes that they may add.
 import { cloneJson, ownValue, setKey } from '../apimachinery/json/json.js';
 import { isJsonObject, type Json, type JsonObject } from '../apimachinery/kube-object.js';
-import type { MapType, Type } from '../apimachinery/compiled-type.js';
+import type { Default, ListType, MapType, Type } from '../apimachinery/compiled-type.js';
 
 /** The store's object size limit. An object with more defaults could not be written. */
 export const maxDefaultBytes = 1.5 * 2 ** 20;
@@ -32,29 +32,45 @@ export function fillDefaults(
 }
 
 function fill(value: Json, { map, list }: Type, state: DefaultingState): void {
-  if (map !== undefined) {
-    if (!isJsonObject(value)) return;
+  if (list !== undefined && Array.isArray(value)) fillItems(value, list, state);
+  else if (map !== undefined && isJsonObject(value)) {
     if (map.isStruct) fillFields(value, map, state);
-    else if (map.valueType !== undefined) fillEach(Object.values(value), map.valueType, state);
-  } else if (list !== undefined && Array.isArray(value)) fillEach(value, list.item, state);
+    else fillValues(value, map, state);
+  }
 }
 
-function fillEach(values: readonly (Json | undefined)[], type: Type, state: DefaultingState): void {
-  for (const value of values) {
+/** Counts the default against the limit, and returns whether it fits. */
+function reserve({ bytes }: Default, state: DefaultingState): boolean {
+  const fits = state.addedBytes + bytes <= state.maxBytes;
+  if (fits) state.addedBytes += bytes;
+  else state.omittedCount++;
+  return fits;
+}
+
+function fillItems(items: Json[], { item, nullDefault }: ListType, state: DefaultingState): void {
+  for (let index = 0; index < items.length && state.omittedCount < maxOmitted; index++) {
+    if (items[index] === null && nullDefault && reserve(nullDefault, state))
+      items[index] = cloneJson(nullDefault.value);
+    fill(items[index] ?? null, item, state);
+  }
+}
+
+function fillValues(object: JsonObject, map: MapType, state: DefaultingState): void {
+  const { valueType, nullDefault } = map;
+  if (valueType === undefined) return;
+  for (const key of Object.keys(object)) {
     if (state.omittedCount >= maxOmitted) return;
-    if (value !== undefined) fill(value, type, state);
+    if (object[key] === null && nullDefault && reserve(nullDefault, state))
+      setKey(object, key, cloneJson(nullDefault.value));
+    fill(object[key] ?? null, valueType, state);
   }
 }
 
 function fillFields(object: JsonObject, map: MapType, state: DefaultingState): void {
   for (const [name, fieldDefault] of map.defaults) {
     if (ownValue(object, name) !== undefined) continue;
-    if (state.addedBytes + fieldDefault.bytes > state.maxBytes) {
-      if (++state.omittedCount >= maxOmitted) return;
-      continue;
-    }
-    state.addedBytes += fieldDefault.bytes;
-    setKey(object, name, cloneJson(fieldDefault.value));
+    if (reserve(fieldDefault, state)) setKey(object, name, cloneJson(fieldDefault.value));
+    else if (state.omittedCount >= maxOmitted) return;
   }
   for (const name of candidateNames(object, map.withDefaultsBelow)) {
     const child = ownValue(object, name);

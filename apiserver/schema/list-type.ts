@@ -3,6 +3,7 @@ import { compareUtf8 } from '../apimachinery/utf8-compare.js';
 import type { Json } from '../apimachinery/kube-object.js';
 import type { SchemaNode } from '../apimachinery/schema-node.js';
 import type { ListType, Type } from '../apimachinery/compiled-type.js';
+import { nullDefaultOf } from './default-values.js';
 import type { TypeRegistry } from './type-registry.js';
 
 export function compileListType(
@@ -23,6 +24,7 @@ export function compileListType(
     kind: keyNames === undefined ? 'atomic' : keyNames.length === 0 ? 'set' : 'map',
     keys,
     sortedKeys: [...keys].sort((a, b) => compareUtf8(a.name, b.name)),
+    nullDefault: isBuiltIn ? undefined : nullDefaultOf(items),
   };
 }
 

@@ -27,7 +27,7 @@
 // The place is kept in two forms. `#position` is an index into the history, and is useless after an
 // eviction. `#cursor` is a revision, from which the store can replay. It also has a path, because
 // one transaction can change several objects and the sink can fill up between them.
-import { ApiError, gone, internalError } from '../../apimachinery/api-error.js';
+import { ApiError, internalError } from '../../apimachinery/api-error.js';
 import type { ReplayVisitor } from '../store-replay.js';
 import { UnreadableValue } from '../decryption-state.js';
 import {
@@ -37,6 +37,7 @@ import {
   type WatchCursor,
 } from './event-history.js';
 import type { CacheEntry, Stop, WatchFrameEvent, WatchSink } from './watch-cache-types.js';
+import { tooOldVersion } from './version-errors.js';
 import type { Clock } from '../../../runtime/clock.js';
 import type { Tracer } from '../../../store/index.js';
 import { tryChargeEvent, yieldBeforeItem } from '../../../runtime/scheduler/yield.js';
@@ -112,6 +113,11 @@ export class CacheWatcher {
       revision < history.startRevision ? history.first - 1 : history.positionAfter(revision);
     this.#scheduleBookmarks();
     this.#run(() => this.#catchUp());
+  }
+
+  /** Ends the watch with 410, because it cannot start from a revision before `oldest`. */
+  expire(revision: number, oldest: number): void {
+    this.#fail(tooOldVersion(revision, oldest));
   }
 
   /** Sends `state`, which must be current, followed by later changes. */
@@ -264,7 +270,7 @@ export class CacheWatcher {
     } catch (error) {
       if (error instanceof UnreadableValue) throw error;
       // The revision was compacted or the store is unavailable, so the client must relist.
-      throw gone(`too old resource version: ${revision} (${history.startRevision})`);
+      throw tooOldVersion(revision, history.startRevision);
     }
   }
 

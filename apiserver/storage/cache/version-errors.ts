@@ -1,6 +1,6 @@
-// The error for a revision that the server has not reached. It uses apimachinery's message and
-// cause, which client-go checks before it falls back.
-import { ApiError } from '../../apimachinery/api-error.js';
+// The errors for a revision that the server has not reached or no longer serves. They use
+// apimachinery's messages and causes, which client-go checks before it falls back.
+import { ApiError, gone } from '../../apimachinery/api-error.js';
 
 export function tooLargeVersion(requested: number, current: number): ApiError {
   return new ApiError(
@@ -15,3 +15,6 @@ export function tooLargeVersion(requested: number, current: number): ApiError {
     },
   );
 }
+
+export const tooOldVersion = (requested: number, oldest: number): ApiError =>
+  gone(`too old resource version: ${requested} (${oldest})`);

@@ -225,6 +225,11 @@ export class WatchCache {
     this.#watchers.history.trimThrough(revision);
   }
 
+  /** Makes a client that read the objects before `revision` list them again. */
+  expireWatchesBefore(revision: number): void {
+    this.#watchers.oldestResumable = revision;
+  }
+
   dropHistory(revision: number): void {
     this.#watchers.history.dropThrough(revision);
   }

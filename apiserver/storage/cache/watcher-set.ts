@@ -40,6 +40,8 @@ export class WatcherSet implements CacheWatcherSource {
   /** Shares replayed changes between watches for as long as their events are referenced. */
   readonly #replayed = new WeakMap<WatchEvent, Change>();
   history: EventHistory;
+  /** A watch cannot resume from an earlier revision, although the store may have its changes. */
+  oldestResumable = 0;
 
   constructor(cache: WatchedCache, reader: EntryReader, limits: CacheLimits) {
     this.#cache = cache;
@@ -80,7 +82,9 @@ export class WatcherSet implements CacheWatcherSource {
       return () => undefined;
     }
     this.#watchers.add(watcher);
-    if (from.type === 'state') {
+    if (from.type === 'after' && from.revision < this.oldestResumable)
+      watcher.expire(from.revision, this.oldestResumable);
+    else if (from.type === 'state') {
       const entries = from.entries ?? this.#cache.inScope(options);
       watcher.startWithState(asAdded(this.#cache.kind.codec, entries), from.endBookmark);
     } else watcher.startAfter(from.type === 'after' ? from.revision : this.revision);

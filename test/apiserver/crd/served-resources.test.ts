@@ -1,6 +1,7 @@
 // Tests multi-version CRDs: one stored object is pruned and defaulted for each version on read.
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { serveCrds } from '../../../apiserver/crd/crd-serving.js';
 import type { TestRequest } from '../../support/rest-fixture.js';
 import { crd, CrdFixture, specOf, type CrdVersionOptions } from '../../controllers/crd-fixture.js';
 
@@ -272,4 +273,72 @@ describe('removed versions', () => {
       expect(owners?.sort()).toEqual(['new', 'scaler']);
     },
   );
+});
+
+it('a default replaces a null list item or map value, unless that is nullable', async () => {
+  const weighted = {
+    type: 'object',
+    default: {},
+    properties: { weight: { type: 'integer', default: 1 } },
+  };
+  const text = { type: 'string', default: 'x' };
+  const properties = {
+    lanes: { type: 'array', items: weighted },
+    pools: { type: 'object', additionalProperties: weighted },
+    nested: { type: 'object', additionalProperties: { type: 'array', items: text } },
+    nullable: { type: 'array', items: { ...text, nullable: true } },
+  };
+  await fixture.createCrd(crd([{ schema: specOf(properties) }]));
+  const spec = { lanes: [null], pools: { s: null }, nested: { a: ['a', null] }, nullable: [null] };
+  expect((await fixture.create(fixture.widget('x', spec)))['spec']).toEqual({
+    lanes: [{ weight: 1 }],
+    pools: { s: { weight: 1 } },
+    nested: { a: ['a', 'x'] },
+    nullable: [null],
+  });
+});
+
+describe('a watch that resumes after a CRD was changed', () => {
+  const label = { type: 'string' };
+  const withDefault = { schema: specOf({ label, size: { type: 'integer', default: 3 } }) };
+  const widgets = { group: 'example.com', resource: 'widgets' };
+  const change = (version: CrdVersionOptions) =>
+    fixture.patchCrd('widgets.example.com', { versions: crd([version]).spec['versions'] });
+
+  /** Returns the first event after `revision`, which is at the latest that of a new object. */
+  async function resume(revision: unknown): Promise<unknown> {
+    const { events } = await fixture.watch({ ...widgets, query: `resourceVersion=${revision}` });
+    await fixture.create(fixture.widget(`after-${await currentRevision()}`));
+    await fixture.until(() => Promise.resolve(events.length > 0));
+    return [events[0].type, events[0].object['code']];
+  }
+  const currentRevision = async () => (await fixture.store.status()).revision;
+
+  let listedAt: number;
+  beforeEach(async () => {
+    await fixture.createCrd(crd([{ schema: specOf({ label }) }]));
+    await fixture.create(fixture.widget('a', { label: 'x' }));
+    listedAt = await currentRevision();
+  });
+
+  it('gets 410 if a schema has changed, until the client has listed again', async () => {
+    await change(withDefault);
+    expect(await resume(await currentRevision())).toEqual(['ADDED', undefined]);
+    await change({ ...withDefault, deprecated: true });
+    expect(await resume(listedAt)).toEqual(['ERROR', 410]);
+  });
+
+  it('gets 410 from a server that started after the change', async () => {
+    await change(withDefault);
+    // A new CrdServer knows only the stored CRD, and replaces the resource and its cache.
+    const { resources } = fixture.deps;
+    resources.remove('example.com', 'widgets');
+    await serveCrds(fixture.deps, fixture.signal);
+    expect(await resume(listedAt)).toEqual(['ERROR', 410]);
+  });
+
+  it('continues if no schema has changed', async () => {
+    await change({ schema: specOf({ label }), deprecated: true });
+    expect(await resume(listedAt)).toEqual(['ADDED', undefined]);
+  });
 });
