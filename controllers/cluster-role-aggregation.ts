@@ -8,7 +8,7 @@ import { labelSelectorFrom } from '../apiserver/apimachinery/selectors/label-sel
 import { getObjects } from '../apiserver/apimachinery/field-accessors.js';
 import { controllerIdentity } from './framework/client.js';
 import { startReconciler } from './framework/reconcile/start-reconciler.js';
-import { update } from './framework/reconcile/writes.js';
+import { apply } from './framework/reconcile/writes.js';
 import type { ControllerContext } from './framework/types.js';
 
 export const roleAggregationControllerName = 'clusterrole-aggregation-controller';
@@ -33,7 +33,7 @@ export const startRoleAggregation = (context: ControllerContext): Promise<void> 
       }
       const rules = [...rulesByText.values()];
       if (equalJson([...getObjects(role, 'rules')], rules)) return {};
-      return { writes: [update({ ...role, rules })] };
+      return { writes: [apply(role, { rules })] };
     },
   });
 

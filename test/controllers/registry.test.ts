@@ -290,3 +290,23 @@ describe('a resource registered at run time', () => {
     }
   });
 });
+
+it('the ClusterRole aggregation controller applies the rules, and removes them again', async () => {
+  const roles = { group: 'rbac.authorization.k8s.io', resource: 'clusterroles' };
+  const rules = [{ apiGroups: [''], resources: ['pods'], verbs: ['get'] }];
+  const labels = { part: 'true' };
+  const aggregationRule = { clusterRoleSelectors: [{ matchLabels: labels }] };
+  await fixture.create({ ...roles, body: { metadata: { name: 'part', labels }, rules } });
+  await fixture.create({ ...roles, body: { metadata: { name: 'whole' }, aggregationRule } });
+  const whole = () => fixture.get({ ...roles, name: 'whole' });
+  await until(async () => (await whole())['rules']?.length === 1);
+  expect((await whole()).metadata.managedFields).toContainEqual(
+    expect.objectContaining({
+      manager: 'clusterrole-aggregation-controller',
+      operation: 'Apply',
+      fieldsV1: { 'f:rules': {} },
+    }),
+  );
+  await fixture.request('delete', { ...roles, name: 'part' });
+  await until(async () => !(await whole())['rules']?.length);
+});

@@ -31,6 +31,7 @@ export type Write = WriteOptions &
     | { readonly verb: 'create'; readonly object: KubeObject }
     | { readonly verb: 'update'; readonly object: Observed }
     | { readonly verb: 'patch'; readonly object: Observed; readonly patch: JsonObject }
+    | { readonly verb: 'apply'; readonly object: Observed; readonly fields: JsonObject }
     | { readonly verb: 'delete'; readonly object: Observed; readonly options: DeleteSettings }
     | { readonly verb: 'scale'; readonly object: Observed; readonly replicas: number }
     | { readonly verb: 'bind'; readonly object: Observed; readonly nodeName: string }
@@ -93,6 +94,13 @@ export const patch = (object: Observed, body: JsonObject, options?: WriteOptions
   ...options,
 });
 
+/** Sets fields by a forced server-side apply. The UID keeps it from recreating a deleted object. */
+export const apply = (object: Observed, fields: JsonObject): Write => ({
+  verb: 'apply',
+  object,
+  fields,
+});
+
 /** Deletes the object with this UID. It is not an error if the object is already gone. */
 export const remove = (
   object: Observed,
@@ -142,6 +150,10 @@ export async function sendWrite(
     case 'patch': {
       const body = { ...write.patch, metadata: { ...getObject(write.patch, 'metadata'), uid } };
       return client.patch(object, body, { type: 'strategic', subresource, signal });
+    }
+    case 'apply': {
+      const body = { ...write.fields, apiVersion, kind, metadata: { namespace, name, uid } };
+      return client.apply(body, { force: true, signal });
     }
     case 'delete':
       await client.delete(object, { ...write.options, preconditions: { uid }, signal });
