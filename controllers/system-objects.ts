@@ -10,11 +10,12 @@ const namespacesIntervalMs = 60_000;
 /** A failure means that the store is unavailable, which is logged elsewhere. */
 const retryAtNextInterval = (): void => undefined;
 
-/** Resolves when the address is published. */
+/** Resolves when the addresses are published. */
 export async function startKubernetesService(context: ControllerContext): Promise<void> {
-  const { api, address } = context;
+  const { api, address, liveServers } = context;
   if (address === undefined) return;
-  const publish = (): Promise<void> => api.storage.publishAddress(address);
+  const publish = async (): Promise<void> =>
+    api.storage.publishAddress(address, (await liveServers?.()) ?? [address]);
   await publish();
   runPeriodically(context, serviceIntervalMs, () => publish().catch(retryAtNextInterval));
 }

@@ -1,5 +1,5 @@
-// Maintains the `kubernetes` Service, through which in-cluster clients reach the API server. The
-// leader publishes its own address.
+// Maintains the `kubernetes` Service, through which in-cluster clients reach the API servers.
+// server-registration.ts knows which of them are live.
 import { ApiError } from '../apimachinery/api-error.js';
 import { equalJson } from '../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../apimachinery/kube-object.js';
@@ -7,26 +7,46 @@ import { formatTime } from '../apimachinery/time.js';
 import { getIpFamily } from '../kinds/core/service/type-predicates.js';
 import { serviceCidrFinalizer } from '../kinds/networking/service-cidr.js';
 import type { ApiDeps } from '../api-deps.js';
+import { decodeKey, encodeKey } from '../storage/keys.js';
+import { mapStoreErrors } from '../storage/store-errors.js';
 import { seedMissing } from './seed.js';
 
-export interface ServerAddress {
-  /** The first address of the service range, e.g. 10.0.0.1. */
-  readonly serviceIp: string;
-  /** The value of --service-cluster-ip-range. If undefined, no default ServiceCIDR is created. */
-  readonly serviceRanges?: readonly string[];
-  /** The address on which this server listens. */
+/** The address at which Pods reach one server. */
+export interface ServerEndpoint {
   readonly ip: string;
   readonly port: number;
 }
 
+/** This server's endpoint, and its settings for the Service. */
+export interface ServerAddress extends ServerEndpoint {
+  /** The first address of the service range, e.g. 10.0.0.1. */
+  readonly serviceIp: string;
+  /** The value of --service-cluster-ip-range. If undefined, no default ServiceCIDR is created. */
+  readonly serviceRanges?: readonly string[];
+}
+
 const serviceName = 'kubernetes';
 
-/**
- * Creates the Service if it is missing, and points its Endpoints and EndpointSlice at the current
- * address.
- */
-export async function publishAddress(deps: ApiDeps, address: ServerAddress): Promise<void> {
-  const endpoints = [buildEndpoints(address), buildEndpointSlice(address)];
+/** The servers that fit into one EndpointSlice, which has one address type and one list of ports. */
+interface EndpointGroup {
+  /** The name of the EndpointSlice. */
+  readonly name: string;
+  readonly family: string;
+  readonly port: number;
+  readonly ips: readonly string[];
+}
+
+/** Matches the names of all EndpointSlices but the first, such as kubernetes-ipv4-6444. */
+const extraSlicePattern = /\/kubernetes-ipv[46]-\d+$/;
+
+/** Creates the Service if it is missing, and lists `servers` in its Endpoints and EndpointSlices. */
+export async function publishAddress(
+  deps: ApiDeps,
+  address: ServerAddress,
+  servers: readonly ServerEndpoint[] = [address],
+): Promise<void> {
+  const groups = groupEndpoints(servers);
+  const endpoints = [buildEndpoints(groups), ...groups.map(buildEndpointSlice)];
   const ranges = address.serviceRanges;
   const now = formatTime(deps.clock.now());
   await seedMissing(deps, [
@@ -35,11 +55,41 @@ export async function publishAddress(deps: ApiDeps, address: ServerAddress): Pro
     ...endpoints,
   ]);
   for (const desired of endpoints) await updateEndpoints(deps, desired);
+  await deleteUnusedSlices(deps, groups);
+}
+
+/** The order is fixed, so that every server builds the same objects. */
+function groupEndpoints(servers: readonly ServerEndpoint[]): readonly EndpointGroup[] {
+  const groups = new Map<string, EndpointGroup>();
+  for (const { ip, port } of servers.toSorted(
+    (a, b) => a.port - b.port || (a.ip < b.ip ? -1 : 1),
+  )) {
+    const family = getIpFamily(ip);
+    const id = `${family.toLowerCase()}-${port}`;
+    const name = groups.size === 0 ? serviceName : `${serviceName}-${id}`;
+    const group = groups.get(id) ?? { name, family, port, ips: [] };
+    if (!group.ips.includes(ip)) groups.set(id, { ...group, ips: [...group.ips, ip] });
+  }
+  return [...groups.values()];
+}
+
+async function deleteUnusedSlices(deps: ApiDeps, groups: readonly EndpointGroup[]): Promise<void> {
+  const resource = deps.resources.findKind('discovery.k8s.io', 'v1', 'EndpointSlice');
+  if (resource === undefined) return;
+  const keyOf = (name: string): Uint8Array => encodeKey(deps.layout.key(resource, 'default', name));
+  const range = { key: keyOf(`${serviceName}-ipv4`), end: keyOf(`${serviceName}-ipv7`) };
+  const { kvs } = await mapStoreErrors(deps.store.range({ ...range, keysOnly: true }));
+  const used = groups.map(({ name }) => decodeKey(keyOf(name)));
+  const success = kvs
+    .filter(({ key }) => extraSlicePattern.test(decodeKey(key)) && !used.includes(decodeKey(key)))
+    .map(({ key }) => ({ type: 'delete', key }) as const);
+  if (success.length > 0)
+    await mapStoreErrors(deps.store.txn({ compare: [], success, failure: [] }));
 }
 
 /**
- * Updates an endpoints object, because the address can change between starts. Writes to storage
- * directly, because API validation rejects loopback endpoints.
+ * Updates an Endpoints object or an EndpointSlice. Writes to storage directly, because API
+ * validation rejects loopback endpoints.
  */
 async function updateEndpoints(deps: ApiDeps, desired: KubeObject): Promise<void> {
   const group = desired.kind === 'Endpoints' ? '' : 'discovery.k8s.io';
@@ -96,9 +146,9 @@ const serviceCidr = (ranges: readonly string[], now: string): KubeObject => ({
   },
 });
 
-const portOf = ({ port }: ServerAddress): JsonObject => ({ name: 'https', port, protocol: 'TCP' });
+const portOf = ({ port }: EndpointGroup): JsonObject => ({ name: 'https', port, protocol: 'TCP' });
 
-const buildEndpoints = (address: ServerAddress): KubeObject => ({
+const buildEndpoints = (groups: readonly EndpointGroup[]): KubeObject => ({
   kind: 'Endpoints',
   apiVersion: 'v1',
   metadata: {
@@ -106,18 +156,21 @@ const buildEndpoints = (address: ServerAddress): KubeObject => ({
     namespace: 'default',
     labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' },
   },
-  subsets: [{ addresses: [{ ip: address.ip }], ports: [portOf(address)] }],
+  subsets: groups.map((group) => ({
+    addresses: group.ips.map((ip) => ({ ip })),
+    ports: [portOf(group)],
+  })),
 });
 
-const buildEndpointSlice = (address: ServerAddress): KubeObject => ({
+const buildEndpointSlice = (group: EndpointGroup): KubeObject => ({
   kind: 'EndpointSlice',
   apiVersion: 'discovery.k8s.io/v1',
   metadata: {
-    name: serviceName,
+    name: group.name,
     namespace: 'default',
     labels: { 'kubernetes.io/service-name': serviceName },
   },
-  addressType: getIpFamily(address.ip),
-  endpoints: [{ addresses: [address.ip], conditions: { ready: true } }],
-  ports: [portOf(address)],
+  addressType: group.family,
+  endpoints: group.ips.map((ip) => ({ addresses: [ip], conditions: { ready: true } })),
+  ports: [portOf(group)],
 });

@@ -43,7 +43,7 @@ export const flags = {
   'advertise-address': {
     value: 'IP',
     default: undefined,
-    help: 'IP address at which Pods reach this server. It becomes the endpoint of the kubernetes Service and a name in the generated certificate. Default: --bind-address, or 127.0.0.1 if that is 0.0.0.0.',
+    help: 'IP address at which Pods reach this server. It becomes an endpoint of the kubernetes Service and a name in the generated certificate. Default: --bind-address, or 127.0.0.1 if that is 0.0.0.0.',
     parse: ipAddress,
   },
   'shutdown-delay-duration': {

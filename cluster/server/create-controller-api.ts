@@ -152,7 +152,7 @@ function createDirectStorage(deps: ApiDeps): DirectStorage {
     layout: deps.layout,
     serviceAllocationRepair: (services) => createServiceAllocationRepair(deps, services),
     seedMissing: (objects) => seedMissing(deps, objects),
-    publishAddress: (address) => publishAddress(deps, address),
+    publishAddress: (address, servers) => publishAddress(deps, address, servers),
     isDecodable: (resource, { value, modRevision }) => {
       try {
         deps.caches.for(resource).kind.codec.decode(value, modRevision);

@@ -4,6 +4,7 @@ import type { RecorderSource } from '../../console/recorder.js';
 import type { Trace } from '../../store/index.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
+import type { ServerRegistration } from '../../apiserver/bootstrap/server-registration.js';
 import type { Config } from '../flags/config.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import { localClient } from '../../apiserver/rest/local-client.js';
@@ -69,8 +70,10 @@ export interface RunningServer extends TestSupport, ConsoleHost {
    * flight finish. Without that flag it does nothing.
    */
   drain(): Promise<void>;
-  /** Drains, and then closes the port, the watches and the store within a second. */
+  /** Drains, and then closes the server. */
   stop(): Promise<void>;
+  /** Closes the port, the watches and the store within a second, without the shutdown delay. */
+  close(): Promise<void>;
 }
 
 /** The results of the steps of startup. */
@@ -78,14 +81,16 @@ interface RunningServerDeps extends Pick<RunningServer, 'kubeconfigPath' | 'kube
   readonly deps: ApiDeps;
   readonly access: AccessControl;
   readonly served: ServedApi;
+  readonly registration: ServerRegistration | undefined;
   readonly testSupport: TestSupport;
 }
 
 export function createRunningServer(
   config: Config,
   context: ServerContext,
-  { deps, access, served, testSupport, kubeconfigPath, kubeconfigs }: RunningServerDeps,
+  started: RunningServerDeps,
 ): RunningServer {
+  const { deps, access, served, testSupport, kubeconfigPath, kubeconfigs } = started;
   const { simulation } = context;
   const recorderSource = createRecorderSource(config, context);
   const link = createMemberLink(recorderSource, context, deps, testSupport);
@@ -95,7 +100,12 @@ export function createRunningServer(
     served.testHooks,
   );
   let draining: Promise<void> | undefined;
-  const drain = () => (draining ??= drainServer(config, context, served));
+  const drain = () => (draining ??= drainServer(config, context, started));
+  const close = async (): Promise<void> => {
+    served.state.isStopping = true;
+    testSupport.testControls?.stop();
+    await context.lifetime.end();
+  };
   return {
     ...testSupport,
     ...consoleHost,
@@ -118,22 +128,21 @@ export function createRunningServer(
     requestsSince: (sinceMs) => served.metrics.recent.namesSince(sinceMs),
     drain,
     stop: async () => {
-      served.state.isStopping = true;
       if (config.shutdownDelayMs > 0) await drain();
-      testSupport.testControls?.stop();
-      await context.lifetime.end();
+      await close();
     },
+    close,
   };
 }
 
 async function drainServer(
   { shutdownDelayMs }: Config,
   { log, resign }: ServerContext,
-  { state, listener }: ServedApi,
+  { served: { state, listener }, registration }: RunningServerDeps,
 ): Promise<void> {
   if (shutdownDelayMs === 0) return;
   log('shutdown delay started', { delayMs: String(shutdownDelayMs) });
   state.isStopping = true;
-  // The next leader points the `kubernetes` Service at itself while this server still responds.
-  await Promise.all([resign?.(), listener.drain(shutdownDelayMs)]);
+  // The server leaves the `kubernetes` Service and hands over the controllers while it still responds.
+  await Promise.all([registration?.withdraw(), resign?.(), listener.drain(shutdownDelayMs)]);
 }

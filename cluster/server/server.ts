@@ -5,9 +5,14 @@ import { systemClock } from '../../runtime/clock.js';
 import { isListenError, withListenFlags } from '../../runtime/net/listen-error.js';
 import { Trace } from '../../store/index.js';
 import { bootstrap } from '../../apiserver/bootstrap/bootstrap.js';
-import type { ServerAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
+import { publishAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
+import { ServerRegistration } from '../../apiserver/bootstrap/server-registration.js';
 import type { Controller, ControllerSettings } from '../../controllers/framework/types.js';
-import { coreControllers, startControllers } from '../../controllers/registry.js';
+import {
+  coreControllers,
+  startControllers,
+  type ControllersOptions,
+} from '../../controllers/registry.js';
 import { serveCrds } from '../../apiserver/crd/crd-serving.js';
 import type { Config } from '../flags/config.js';
 import { createCsrSigner, type Pki } from '../../apiserver/pki/pki.js';
@@ -141,15 +146,16 @@ async function serve(
     leadership,
     report: logControllerFailure(context),
   };
-  const settings: ControllerSettings = {
+  const { settings, registration } = await joinKubernetesService(config, context, deps, served);
+  const options: ControllersOptions = {
+    ...controllerDeps,
+    ...settings,
     compactEveryMs: config.compactEveryMs,
     eventTtlMs: config.eventTtlMs,
     csrSigner: createCsrSigner(pki),
-    address: kubernetesServiceAddress(config, served),
     rootCa: caBundle,
     aggregatedApis: aggregator,
   };
-  const options = { ...controllerDeps, ...settings };
   await startControllers(options, coreControllers);
   await serveEtcdClients(config, context, pki, caBundle);
   warnOfUnservedVersions(config, deps.resources, context.log);
@@ -164,6 +170,7 @@ async function serve(
     deps,
     access,
     served,
+    registration,
     testSupport,
     kubeconfigPath,
     kubeconfigs,
@@ -214,13 +221,32 @@ async function openAggregation(
   });
 }
 
-/** The `kubernetes` Service points to the leader, which is known to be up. */
-function kubernetesServiceAddress(
+/** Returns the settings of the Service's controller. A server that can have peers also registers. */
+async function joinKubernetesService(
   { serviceIpRanges: serviceRanges }: Config,
+  context: ServerContext,
+  deps: ApiDeps,
   { ip, port }: ServedApi,
-): ServerAddress | undefined {
+): Promise<{ readonly settings: ControllerSettings; readonly registration?: ServerRegistration }> {
+  const { store, clock, isShared, lifetime } = context;
   const serviceIp = firstAddress(serviceRanges[0] ?? '');
-  return serviceIp === undefined ? undefined : { serviceIp, serviceRanges, ip, port };
+  if (serviceIp === undefined) return { settings: {} };
+  const address = { serviceIp, serviceRanges, ip, port };
+  if (isShared === undefined) return { settings: { address } };
+  const registration = new ServerRegistration({
+    store,
+    clock,
+    keyRoot: deps.layout.root,
+    self: address,
+    isShared,
+    publish: (servers) => publishAddress(deps, address, servers),
+    onError: (error) => {
+      logControllerFailure(context)('kubernetes-service', error);
+    },
+  });
+  lifetime.defer(() => registration.withdraw());
+  await registration.start();
+  return { settings: { address, liveServers: () => registration.liveServers() }, registration };
 }
 
 /** Transient store errors are not logged, because the loss of quorum is already reported once. */

@@ -6,7 +6,10 @@ import type { LocalClient } from '../../apiserver/apimachinery/local-client-type
 import type { UserInfo } from '../../apiserver/apimachinery/user-info.js';
 import type { ServiceAccountTokens } from '../../apiserver/auth/authentication/service-account/token-authenticator.js';
 import type { Authorizer } from '../../apiserver/auth/authorization/authorizer.js';
-import type { ServerAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
+import type {
+  ServerAddress,
+  ServerEndpoint,
+} from '../../apiserver/bootstrap/kubernetes-service.js';
 import type { ServiceAllocationRepair } from '../../apiserver/bootstrap/service-allocation-repair.js';
 import type { ResourceRegistry } from '../../apiserver/kinds/resource-registry.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
@@ -89,8 +92,8 @@ export interface DirectStorage {
   serviceAllocationRepair(services: Resource): ServiceAllocationRepair;
   /** Creates those of the objects that do not exist. They must include all defaults. */
   seedMissing(objects: readonly KubeObject[]): Promise<void>;
-  /** Points the `kubernetes` Service at an address. */
-  publishAddress(address: ServerAddress): Promise<void>;
+  /** Points the `kubernetes` Service at `servers`. */
+  publishAddress(address: ServerAddress, servers: readonly ServerEndpoint[]): Promise<void>;
   isDecodable(resource: Resource, stored: KeyValue): boolean;
   /** Runs `work` while this server's writes that count against the namespace's quotas wait. */
   withQuotaLock<T>(quotas: Resource, namespace: string, work: () => Promise<T>): Promise<T>;

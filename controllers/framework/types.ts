@@ -1,5 +1,8 @@
 // The interface that a controller implements, and the context that it receives.
-import type { ServerAddress } from '../../apiserver/bootstrap/kubernetes-service.js';
+import type {
+  ServerAddress,
+  ServerEndpoint,
+} from '../../apiserver/bootstrap/kubernetes-service.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { CsrSigner } from '../../apiserver/pki/pki.js';
 import type { Clock } from '../../runtime/clock.js';
@@ -40,8 +43,10 @@ export interface ControllerSettings {
   readonly eventTtlMs?: number | undefined;
   /** Issues certificates for the built-in CSR signers. */
   readonly csrSigner?: CsrSigner | undefined;
-  /** The endpoint of the `kubernetes` Service. */
+  /** This server's endpoint of the `kubernetes` Service. */
   readonly address?: ServerAddress | undefined;
+  /** Lists the endpoints of all live servers. Undefined if no other server can share the store. */
+  readonly liveServers?: (() => Promise<readonly ServerEndpoint[]>) | undefined;
   /** The CA that verifies the server's certificate. If undefined, it is not published. */
   readonly rootCa?: RootCa | undefined;
   /** Undefined if aggregation is off. */

@@ -49,11 +49,11 @@ export async function startSimulatedMembers(commands = [undefined, undefined, un
   return { servers, close };
 }
 
-/** The `kubernetes` Service points to the server that runs the controllers. */
+/** The Raft leader runs the controllers. */
 export const findLeader = (servers) =>
   poll(async () => {
-    const { json } = await servers[0].api.get('/api/v1/namespaces/default/endpoints/kubernetes');
-    return servers.find(({ api }) => Number(api.url.port) === json.subsets[0].ports[0].port);
+    const metrics = await Promise.all(servers.map(({ api }) => api.get('/metrics')));
+    return servers[metrics.findIndex(({ text }) => /^etcd_server_is_leader 1$/m.test(text))];
   });
 
 /** Pauses the leader once `pauseAfter` Pods exist, and returns how many the Job ends with. */

@@ -46,4 +46,25 @@ describe('bootstrap', () => {
     await publishAddress(fixture.deps, { serviceIp: '10.0.0.1', ip: '127.0.0.1', port: 6443 });
     expect(JSON.stringify(await fixture.get(endpoints))).toContain('"127.0.0.1"');
   });
+
+  it('lists several servers once each, with an EndpointSlice for each port', async () => {
+    const address = { serviceIp: '10.0.0.1', ip: '192.0.2.1', port: 6443 };
+    const slices = async () =>
+      (await fixture.list({ group: 'discovery.k8s.io', resource: 'endpointslices' })).items.map(
+        (slice) => [
+          slice.metadata.name,
+          slice['ports'][0].port,
+          ...slice['endpoints'].flatMap(({ addresses }) => addresses),
+        ],
+      );
+    const second = { ip: '192.0.2.2', port: 6443 };
+    const third = { ip: '192.0.2.1', port: 6444 };
+    await publishAddress(fixture.deps, address, [third, second, address, second]);
+    expect(await slices()).toEqual([
+      ['kubernetes', 6443, '192.0.2.1', '192.0.2.2'],
+      ['kubernetes-ipv4-6444', 6444, '192.0.2.1'],
+    ]);
+    await publishAddress(fixture.deps, address, [third]);
+    expect(await slices()).toEqual([['kubernetes', 6444, '192.0.2.1']]);
+  });
 });

@@ -1,7 +1,7 @@
 // Tests three processes that are each a Raft member and an API server. All must serve the same
 // data, including after the leader is killed.
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -111,12 +111,16 @@ async function leaderAmong(candidates: readonly Name[]): Promise<Name> {
   return leader!;
 }
 
-/** Returns the port in the Endpoints of the `kubernetes` Service. */
-async function announcedPort(through: Name): Promise<string> {
-  const { json } = await at(through).get('/api/v1/namespaces/default/endpoints/kubernetes');
-  // Safe because the response is an Endpoints object.
-  const { subsets } = json as { subsets: { ports: { port: number }[] }[] };
-  return String(subsets[0]?.ports[0]?.port);
+/** Resolves when the removed member has exited by itself. */
+async function removeMember(out: Name, through: Name): Promise<void> {
+  const { etcdUrl } = member(through);
+  const list = (await etcdctl(['member', 'list'], [etcdUrl])).stdout.split('\n');
+  const [id = ''] = list.find((line) => line.includes(` ${out},`))?.split(',') ?? [];
+  const ended = once(member(out).server.child, 'exit');
+  // The health check rejects a removal for five seconds after a member rejoins.
+  await until(async () => (await etcdctl(['member', 'remove', id], [etcdUrl])).code === 0);
+  expect(await ended).toEqual([0, null]);
+  at(out).close();
 }
 
 describeWithEtcd('three API servers with one store', () => {
@@ -195,15 +199,13 @@ describeWithEtcd('three API servers with one store', () => {
   it('fail over the leader and the controllers, and let the old leader rejoin', async () => {
     const leader = await leaderAmong(names);
     expect(await Promise.all(names.map(isLeader))).toEqual(names.map((name) => name === leader));
-    expect(await announcedPort(leader)).toBe(at(leader).url.port);
     const others = names.filter((name) => name !== leader);
     const [one, other] = others as [Name, Name];
     await at(one).post('/api/v1/namespaces', { metadata: { name: 'work' } });
     await member(leader).server.kill();
     await until(async () => (await create(one, 'without-leader')).code === 201);
     expect(await listNames(other)).toContain('without-leader');
-    const next = await leaderAmong(others);
-    await until(async () => (await announcedPort(other)) === at(next).url.port);
+    await leaderAmong(others);
     // Namespace deletion shows that the controllers are running.
     await at(other).delete('/api/v1/namespaces/work');
     await until(async () => (await at(one).get('/api/v1/namespaces/work')).code === 404);
@@ -215,18 +217,30 @@ describeWithEtcd('three API servers with one store', () => {
     expect(await listNames(leader)).toEqual(await listNames(one));
   });
 
+  it("accept an old kubeconfig on a replaced member that got another member's CA", async () => {
+    const leader = await leaderAmong(names);
+    const out = names.find((name) => name !== leader)!;
+    const oldKubeconfig = await readFile(member(out).server.kubeconfigPath, 'utf8');
+    const { flags, dataDir } = member(out);
+    await removeMember(out, leader);
+    await rm(dataDir, { recursive: true });
+    for (const file of ['pki/ca.crt', 'pki/ca.key'])
+      await cp(join(member(leader).dataDir, file), join(dataDir, file));
+    const peerUrls = flags.find((flag) => flag.includes('peer-urls'))!.replace('listen-', '');
+    const add = ['member', 'add', out, peerUrls];
+    await until(async () => (await etcdctl(add, [member(leader).etcdUrl])).code === 0);
+    const server = await ServerProcess.start(
+      [...flags, '--initial-cluster-state=existing'],
+      dataDir,
+    );
+    Object.assign(member(out), { server, client: new ApiClient(server.url, oldKubeconfig) });
+    expect(await listNames(out)).toEqual(await listNames(leader));
+  });
+
   it('exit when removed from the cluster', async () => {
     const leader = await leaderAmong(names);
     const out = names.find((name) => name !== leader)!;
-    const { etcdUrl } = member(leader);
-    const list = (await etcdctl(['member', 'list'], [etcdUrl])).stdout.split('\n');
-    const [id = ''] = list.find((line) => line.includes(` ${out},`))?.split(',') ?? [];
-    const { child } = member(out).server;
-    const ended = once(child, 'exit');
-    // The health check rejects a removal for five seconds after a member rejoins.
-    await until(async () => (await etcdctl(['member', 'remove', id], [etcdUrl])).code === 0);
-    expect(await ended).toEqual([0, null]);
-    members.get(out)!.client.close();
+    await removeMember(out, leader);
     members.delete(out);
   });
 

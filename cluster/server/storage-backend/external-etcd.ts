@@ -71,6 +71,7 @@ export async function openEtcdStore(
     node: undefined,
     inMemory: undefined,
     leadership,
+    isShared: () => Promise.resolve(true),
     resign,
     // An etcd outage is not fatal. The server waits for it to recover.
     failed: new Promise<never>(() => undefined),

@@ -48,6 +48,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     node: member,
     inMemory: config.inMemory ? member : undefined,
     leadership: raftLeadership(member, clock),
+    isShared: transport && (async () => (await member.cluster.members(false)).length > 1),
     failed,
     removed: member.removed,
   };

@@ -22,6 +22,8 @@ export interface OpenStore {
   readonly inMemory: Member | undefined;
   /** This server's leadership among the servers that share the store. */
   readonly leadership: Leadership;
+  /** Whether other servers may be using the store now. Undefined if none ever can. */
+  readonly isShared?: (() => Promise<boolean>) | undefined;
   /** Hands the controllers to another server for good. Only an external etcd needs this step. */
   readonly resign?: () => Promise<void>;
   /** Rejects when the store has failed and the process must exit. */

@@ -1,0 +1,59 @@
+// The endpoints of the `kubernetes` Service, while real server processes freeze, resume and stop.
+import { expect, it } from '@jest/globals';
+import { findLeader, startSimulatedMembers } from '../chaos/paused-controllers.js';
+import { onTestFinished } from '../support/cleanup.js';
+import { describeWithEtcd } from '../support/describe-with-etcd.js';
+import { EtcdProcess } from '../support/etcd-process.js';
+import { ServerProcess } from '../support/server-process.js';
+import { until } from '../support/until.js';
+
+const slicesPath =
+  '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name=kubernetes';
+
+/** Returns the ports in the Endpoints and those in the EndpointSlices. */
+async function listedPorts({ api }) {
+  const { subsets = [] } = (await api.get('/api/v1/namespaces/default/endpoints/kubernetes')).json;
+  const { items = [] } = (await api.get(slicesPath)).json;
+  return [subsets, items].map((groups) => groups.map(({ ports }) => ports[0].port).sort());
+}
+
+function portsOf(servers) {
+  const ports = servers.map(({ url }) => Number(new URL(url).port)).sort();
+  return [ports, ports];
+}
+
+const untilListed = (servers, timeoutMs) =>
+  until(async () => String(await listedPorts(servers[0])) === String(portsOf(servers)), timeoutMs);
+
+/** The leader is the hardest to drop, because it is the one that repairs the Service. */
+async function expectOnlyLiveServers(servers, leader) {
+  const [first, second] = servers.filter((server) => server !== leader);
+  await untilListed(servers);
+  leader.child.kill('SIGSTOP');
+  await untilListed([first, second], 15_000);
+  leader.child.kill('SIGCONT');
+  await untilListed([first, second, leader]);
+  await second.stop();
+  // A lease would take eight seconds to expire.
+  await untilListed([first, leader], 4_000);
+}
+
+it('three members are listed, apart from a frozen or stopped one', async () => {
+  const { servers, close } = await startSimulatedMembers();
+  onTestFinished(close);
+  await expectOnlyLiveServers(servers, await findLeader(servers));
+}, 90_000);
+
+describeWithEtcd('three API servers on etcd', () => {
+  it('are listed, apart from a frozen or stopped one', async () => {
+    const etcd = await EtcdProcess.start();
+    onTestFinished(() => etcd.stop());
+    const servers = [];
+    onTestFinished(() => Promise.all(servers.map((server) => server.kill())));
+    while (servers.length < 3) {
+      servers.push(await ServerProcess.start([`--etcd-servers=${etcd.endpoint}`]));
+      expect(await listedPorts(servers.at(-1))).toEqual(portsOf(servers));
+    }
+    await expectOnlyLiveServers(servers, servers[0]);
+  }, 90_000);
+});
