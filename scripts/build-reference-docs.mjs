@@ -238,7 +238,7 @@ async function scrapeServer() {
     }
     throw new Error('the server did not start');
   } finally {
-    server.stdin.end();
+    server.kill();
     await exited;
     await rm(directory, { recursive: true });
   }

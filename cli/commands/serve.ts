@@ -39,7 +39,9 @@ export async function run(
   const tracing =
     tracingConfigFile === undefined ? undefined : await readTracingConfig(tracingConfigFile);
   const shutdown = new AbortController();
-  const shutdownRequested = waitForShutdownSignal(config.exitWith).then(() => {
+  const shutdownRequested = waitForShutdownSignal(config.exitWith).then((cause) => {
+    if (cause === 'parent exited') logLine('stopping because the parent process has exited');
+    if (cause === 'stdin closed') logLine('stopping because standard input was closed');
     shutdown.abort();
   });
   // Fault injection is available to a parent with an IPC channel and to a console with control.
@@ -65,8 +67,7 @@ export async function run(
   // A running server would keep the process alive after the error is printed.
   const stopAndRethrow = async (error: unknown): Promise<never> => {
     shutdown.abort();
-    await server.drain();
-    await stopWithTimeout(() => server.stop());
+    await stopWithTimeout(() => server.close());
     throw error;
   };
   const consoleServer =

@@ -11,13 +11,14 @@ const parentCheckMs = 500;
 /** A graceful shutdown that takes longer ends in a forced exit. */
 const shutdownTimeoutMs = 5000;
 
+type ShutdownCause = NodeJS.Signals | 'parent exited' | 'stdin closed';
+
 export type RuntimeWarning = Error & { readonly code?: string };
 
 /**
- * Resolves to the signal name on SIGINT or SIGTERM, and to SIGTERM when a monitored parent exits or
- * stdin closes. A second signal exits immediately.
+ * Resolves on SIGINT or SIGTERM, and when a monitored parent exits or stdin closes. A second signal exits immediately.
  */
-export function waitForShutdownSignal({ parent, stdin }: ExitWith): Promise<NodeJS.Signals> {
+export function waitForShutdownSignal({ parent, stdin }: ExitWith): Promise<ShutdownCause> {
   const pipe = stdin ? openStdinPipe() : undefined;
   return new Promise((resolve) => {
     let firstSignalAtMs: number | undefined;
@@ -32,11 +33,13 @@ export function waitForShutdownSignal({ parent, stdin }: ExitWith): Promise<Node
     };
     process.on('SIGINT', stop);
     process.on('SIGTERM', stop);
-    const onParentExit = (): void => {
-      resolve('SIGTERM');
-    };
-    if (parent) onceOrphaned(onParentExit);
-    pipe?.once('close', onParentExit);
+    if (parent)
+      onceOrphaned(() => {
+        resolve('parent exited');
+      });
+    pipe?.once('close', () => {
+      resolve('stdin closed');
+    });
   });
 }
 

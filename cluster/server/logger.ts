@@ -30,6 +30,8 @@ export const logMessages = {
   'controller leader changed': 'info',
   'controller leadership ended': 'info',
   'failed to renew the identity Lease': 'warn',
+  'stopping because the parent process has exited': 'info',
+  'stopping because standard input was closed': 'info',
   'shutdown delay started': 'info',
   'failed to reopen etcd listener': 'error',
   'issuer cannot be reached': 'warn',

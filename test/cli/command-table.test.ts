@@ -257,6 +257,7 @@ describe('serve', () => {
     const shell = await runOrphan(path);
     expect(shell).toBeGreaterThan(0);
     await until(() => !isRunning(shell));
+    expect(await readFile(`${path}.log`, 'utf8')).toContain('the parent process has exited');
   });
 
   it('exits after its grandparent even if the intermediate shell is still running', async () => {
@@ -299,7 +300,7 @@ const waitForWatch = ({ api }: ServerProcess): Promise<void> =>
  */
 async function runOrphan(path: string, viaShell = false): Promise<number> {
   const { execFile } = await import('node:child_process');
-  const serve = `"$0" "$1" serve --in-memory --secure-port=0 --data-dir="$2" --exit-with-parent >/dev/null 2>&1 & echo $!`;
+  const serve = `"$0" "$1" serve --in-memory --secure-port=0 --data-dir="$2" --exit-with-parent >/dev/null 2>"$2.log" & echo $!`;
   const start = viaShell ? `sh -c '${serve}; exec >/dev/null; wait' "$0" "$1" "$2" &` : `${serve};`;
   const script = `${start} while [ ! -e "$2/kubeconfig" ]; do sleep 0.05; done`;
   return new Promise((resolve, reject) => {

@@ -96,6 +96,7 @@ describe('a supervised process', () => {
   it('the server prints its address as one JSON line and exits when stdin closes', async () => {
     const server = spawn(process.execPath, [program, ...serve, `--data-dir=${dir}`]);
     const ended = once(server, 'close');
+    const log = text(server.stderr);
     const lines: string[] = [];
     for await (const line of createInterface({ input: server.stdout })) {
       lines.push(line);
@@ -111,6 +112,7 @@ describe('a supervised process', () => {
     });
     expect(await readFile(ready.kubeconfig, 'utf8')).toContain(`server: ${ready.url}\n`);
     expect(await ended).toEqual([0, null]);
+    expect(await log).toContain('stopping because standard input was closed');
   });
 
   it("a server started through a shell exits when the shell's parent is killed", async () => {

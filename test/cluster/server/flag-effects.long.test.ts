@@ -207,6 +207,17 @@ it('--shutdown-delay-duration keeps serving while /readyz fails, and lets reques
   await stopped;
 });
 
+it('--shutdown-delay-duration does not delay a failure at the end of startup', async () => {
+  const taken = await FaultyPort.open(0);
+  onTestFinished(() => taken.close());
+  const { code, stderr } = await runCommand([
+    ...['serve', '--in-memory', '--secure-port=0', `--data-dir=${dir}`],
+    ...['--shutdown-delay-duration=1m', '--console', `--console-port=${new URL(taken.url).port}`],
+  ]);
+  expect([code, stderr]).toEqual([1, expect.stringContaining('is in use by another program')]);
+  expect(stderr).not.toContain('shutdown delay');
+});
+
 it('--oidc-username-prefix and --oidc-signing-algs apply to OIDC tokens', async () => {
   const keys = [await issuerKey('ec', 'ES256'), await issuerKey('rsa')];
   const issuer = await TestIssuer.start(keys);
