@@ -1,7 +1,8 @@
 // The load that runs beside the commands of docs/guides/run-on-etcd.md, in the guide's directory. It
 // writes, reads and watches through the load balancer. While the guide restarts each API server, no
-// request may fail. It then freezes each etcd member, and checks that no acknowledged write and no
-// watch event was lost. The argument lists the client URLs of the members.
+// request may fail. It then freezes an API server and each etcd member, and checks that no
+// acknowledged write and no watch event was lost.
+// The argument lists the client URLs of the members.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -14,6 +15,8 @@ const configmaps = '/api/v1/namespaces/default/configmaps';
 const requestIntervalMs = 100;
 /** Less than gRPC's keepalive needs to close a connection, and enough for a busy machine. */
 const maxRecoveryMs = 25_000;
+/** HAProxy needs two checks of three seconds. client-go would give up after 45. */
+const maxDisconnectMs = 15_000;
 
 function connect(kubeconfigPath: string): ApiClient {
   const kubeconfig = readFileSync(kubeconfigPath, 'utf8');
@@ -92,6 +95,28 @@ async function freezeMember(url: string): Promise<void> {
   await until(async () => (await etcdctl(['endpoint', 'health'], [url], tls)).code === 0);
 }
 
+/** The load balancer must close the connections to a frozen server, because that never will. */
+async function freezeServer(url: string): Promise<void> {
+  const ip = ipOf(url);
+  const pid = Number(readFileSync(`apiserver-${ip}.pid`, 'utf8'));
+  // Each new connection goes to the server that has the fewest, so every server gets some.
+  const path = '/api/v1/namespaces/default/secrets?watch=1';
+  const idle = await Promise.all(Array.from({ length: 12 }, () => balancer.watch(path)));
+  let isClosed = false;
+  const onEnd = () => (isClosed = true);
+  for (const stream of idle) stream.next().then(onEnd, onEnd);
+  const startMs = performance.now();
+  process.kill(pid, 'SIGSTOP');
+  await until(() => isClosed, maxDisconnectMs);
+  await until(() => writeAndRead(balancer), maxRecoveryMs);
+  const last = acknowledged.at(-1)!;
+  await until(() => watched.includes(last), maxRecoveryMs);
+  const recoveryMs = Math.round(performance.now() - startMs);
+  process.kill(pid, 'SIGCONT');
+  console.log(`clients recovered ${recoveryMs} ms after the API server ${ip} was frozen`);
+  for (const stream of idle) stream.close();
+}
+
 void watch((await balancer.get(configmaps)).json['metadata'].resourceVersion);
 const writers = [write(), write(), write()];
 await until(() => acknowledged.length >= writers.length);
@@ -101,6 +126,7 @@ await until(() => existsSync('restarts.done'), 150_000);
 assert.deepEqual(failures, [], 'requests failed during the rolling restart');
 console.log(`${acknowledged.length} writes and reads succeeded during the rolling restart`);
 
+await freezeServer(members[0]!);
 for (const url of members) await freezeMember(url);
 isWriting = false;
 await Promise.all(writers);
