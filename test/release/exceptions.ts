@@ -45,6 +45,14 @@ const comparesWholeFinding = (file: string): Exception => ({
   reason: 'a finding in the JSON report has the additional field `source`',
 });
 
+const expectsCachedCleanRuns = (file: string): Exception => ({
+  file,
+  title: /replays from cached clean runs/,
+  // The exit code is still 0.
+  message: /Array \[\n +0,\n- +true,\n +false,\n\+ +true,/,
+  reason: 'a replay has the same result, but always performs the clean runs',
+});
+
 /** These apply to each release before 0.3.0. */
 const olderLinesAndFlags: Exception[] = [
   {
@@ -86,6 +94,7 @@ const olderHelpAndHints: Exception[] = [
 /** Each release has an entry, because `--all-releases` tests those that are listed here. */
 export const exceptions: Record<string, Exception[]> = {
   e6d70b6f: [
+    expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
     {
       file: 'test/cli/client/kubectl-advice.test.ts',
       title: /(?:describe|logs|--all|create secret).* points to kubectl|export line/,
@@ -101,6 +110,7 @@ export const exceptions: Record<string, Exception[]> = {
     spiesOnDelete,
   ],
   '6a4228fd': [
+    expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
     ...olderLinesAndFlags,
     spiesOnApply,
     spiesOnDelete,
