@@ -56,18 +56,18 @@ stage_data-safety() {
 
 # Real clients and processes: all short tests, and a long one of each kind.
 stage_end-to-end() {
-  need_packages etcd etcdctl bwrap openssl
+  need_packages etcd etcdctl bwrap openssl docker-registry
   npm run --silent test:e2e -- --testPathIgnorePatterns=/dist/test/store/upgrade/
   run_tests \
     test/e2e/{real-etcd-apiserver,etcdctl/etcdctl,kubectl-nodes}. \
     test/store/etcd-server/differential. \
     test/differential/{validation,responses}. \
-    test/checkers/try/charts. \
+    test/checkers/try/{charts,downloads/chart-store}. \
     test/checkers/test-controller/verdicts.
 }
 
 stage_all-tests() {
-  need_packages etcd etcdctl haproxy bwrap openssl
+  need_packages etcd etcdctl haproxy bwrap openssl docker-registry
   need_kubernetes
   export PROPERTY_SEED=${PROPERTY_SEED:-$RANDOM}
   echo "PROPERTY_SEED=$PROPERTY_SEED"
@@ -104,7 +104,7 @@ stage_node-versions() {
 
 # Programs that were written against a release must keep working.
 stage_release() {
-  need_packages etcd etcdctl haproxy bwrap openssl
+  need_packages etcd etcdctl haproxy bwrap openssl docker-registry
   npm run --silent test:release -- --all-releases
 }
 

@@ -56,6 +56,12 @@ export interface TryOptions extends FailOptions {
   readonly apiVersions?: string | readonly string[] | undefined;
   /** A file of rules that choose the behavior of simulated Pods. */
   readonly podBehaviorFile?: string | undefined;
+  /** Whether to pull the remote charts and dependencies that the cache lacks. Default: false. */
+  readonly download?: boolean | undefined;
+  /** Like `download`, but only for the URLs with one of these prefixes. */
+  readonly downloadFrom?: string | readonly string[] | undefined;
+  /** The directory of pulled charts. Default: `frontdesk/charts` in the user's cache directory. */
+  readonly chartCache?: string | undefined;
   /** Receives each line of progress, and of the command's output. Default: they are dropped. */
   readonly onProgress?: ((line: string) => void) | undefined;
   /** Ends the run and its command. The call then rejects with the signal's reason. */

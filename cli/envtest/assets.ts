@@ -16,7 +16,7 @@ import type { Command } from '../command.js';
 import { describeCommand } from '../commands/describe-command.js';
 import { packageVersion } from '../commands/version.js';
 import { frontdeskCommand } from '../process/own-command.js';
-import { userCacheDir } from '../process/user-cache-dir.js';
+import { userCacheDir } from '../../runtime/user-cache-dir.js';
 import { findKubectl } from './kubectl.js';
 import { startNodeScript } from './start-node.js';
 

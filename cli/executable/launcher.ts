@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getAsset } from 'node:sea';
 import { errorMessage } from '../../runtime/error-message.js';
-import { userCacheDir } from '../process/user-cache-dir.js';
+import { userCacheDir } from '../../runtime/user-cache-dir.js';
 import { ensureUnpacked } from './unpack.js';
 
 function unpack(): string {

@@ -19,7 +19,9 @@ const escapeProperty = (text: string): string =>
   escapeMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 function formatAnnotation({ rule, severity, message, source }: Diagnostic): string {
-  const properties = Object.entries({ ...source, title: `frontdesk try: ${rule}` })
+  const title = `frontdesk try: ${rule}`;
+  const properties = Object.entries({ file: source?.file, line: source?.line, title })
+    .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${escapeProperty(String(value))}`)
     .join(',');
   return `::${commands[severity]} ${properties}::${escapeMessage(defuseCommands(message))}\n`;

@@ -36,6 +36,7 @@ The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
       ],
     },
     { title: 'Repository', names: ['config', 'each-values', 'changed-since', 'parallel'] },
+    { title: 'Remote charts', names: ['download', 'download-from', 'chart-cache'] },
     { title: 'Phases', names: ['phases', 'upgrade-from*', 'upgrade-*', 'before'] },
     { title: 'Verdict', names: ['output', 'report', 'fail-on-*', 'ignore'] },
     {

@@ -215,7 +215,9 @@ export function describeNotRendered(reports: readonly TryReport[]): string {
   const omitted = labels.splice(maxNamedSources).length;
   const more = omitted > 0 ? ` and ${omitted} more` : '';
   const isStale = sources.some(({ keepsOldVersion }) => keepsOldVersion);
-  const effect = isStale ? ', so the result includes objects of the old version' : '';
+  const hasWorkloads = reports.some(({ workloads }) => workloads.length > 0);
+  let effect = hasWorkloads ? '' : ', so no workload was checked';
+  if (isStale) effect = ', so the result includes objects of the old version';
   return printable(` ${labels.join(', ')}${more} ${verb} not rendered${effect}.`);
 }
 

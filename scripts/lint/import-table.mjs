@@ -2,6 +2,7 @@
 // docs/internals/architecture.md shows, and these tables restrict the imports within that order.
 import { readdirSync } from 'node:fs';
 import { fromRoot, layers } from '../project.mjs';
+/* eslint-disable max-lines -- This is one table, with a row for each directory and package. */
 
 const storeBase = ['runtime', 'store/kv', 'store/errors', 'store/trace', 'store/fault-injection'];
 const apiBase = ['apiserver/apimachinery', 'apiserver/paths', 'apiserver/releases', 'runtime'];
@@ -24,6 +25,7 @@ const tryStages = [
   'rules',
   'versions',
   'input',
+  'downloads',
   'trial',
   'prerequisites',
   'installers',
@@ -424,6 +426,8 @@ export const packageImporters = {
   protobufjs: ['scripts/kubernetes-release'],
   bcryptjs: ['store/auth/'],
   '@noble/ciphers/salsa.js': ['apiserver/encryption/ciphers'],
+  'semver/functions/compare-loose.js': ['checkers/try/downloads/'],
+  'semver/functions/satisfies.js': ['checkers/try/downloads/'],
   jose: ['runtime/jose', 'apiserver/auth/authentication/oidc/jwks-cache'],
   preact: ['console/ui/', 'playground/page/'],
   '@preact/signals': ['console/ui/', 'playground/page/'],

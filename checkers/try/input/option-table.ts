@@ -21,6 +21,7 @@ import {
 import { aDuration, separateValues, type OptionTable } from '../../option-table.js';
 import type { TryRepositoryOptions } from '../repository/types.js';
 import type { TryOptions, TryPhase } from '../types.js';
+import { parseUrlPrefix } from './url-prefix.js';
 
 export const allPhases: readonly TryPhase[] = [
   'install',
@@ -122,7 +123,7 @@ export const tryOptionTable = {
     flag: {
       value: 'DURATION',
       default: '1m',
-      help: 'Maximum time for the cluster to settle after the command has exited.',
+      help: 'Maximum time for the cluster to settle after the command has exited, and for each download.',
       parse: parseTimeout,
     },
     parse: parseTimeout,
@@ -160,6 +161,25 @@ export const tryOptionTable = {
   },
   simulationStrict: { type: aBoolean, flag: serverFlags['simulation-strict'] },
   podBehaviorFile: { type: aString, flag: serverFlags['pod-behavior-file'] },
+  download: onOrOff('Pull the remote charts and dependencies that the cache lacks, with helm.'),
+  downloadFrom: {
+    type: stringOrStrings,
+    flag: {
+      ...textFlag(
+        'PREFIX',
+        'Like --download, only for URLs with this prefix, such as oci://ghcr.io/acme. Plain HTTP needs an http:// prefix. Repeatable.',
+      ),
+      ...separateValues,
+    },
+    parseEach: parseUrlPrefix,
+  },
+  chartCache: {
+    ...text(
+      'DIR',
+      "Directory of pulled charts. Defaults to frontdesk/charts in the user's cache directory.",
+    ),
+    parse: nonEmpty,
+  },
   onProgress: { type: aFunction },
   signal: { type: aSignal },
 } satisfies OptionTable<TryOptions>;

@@ -2,6 +2,7 @@
 // them into `TrySettings`. For example, `timeout: '1m'` becomes `timeoutMs: 60000`, and `values` is
 // rejected unless `path` is a chart.
 import { existsSync } from 'node:fs';
+import { systemClock } from '../../../runtime/clock.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { formatOptionValue } from '../../../runtime/option-validation.js';
 import { parseOptions, parseOptionValue, type OptionNamer } from '../../option-table.js';
@@ -12,6 +13,7 @@ import { parseApi, type Api } from './api-versions.js';
 import { allPhases, tryOptionTable } from './option-table.js';
 import { formatOf, requireLocalProject } from './sources.js';
 import { chooseSwitches, type Switches } from './switches.js';
+import type { UrlPrefix } from './url-prefix.js';
 import { isStandardInput, isUrl, listOf, valuesFilesOf } from './values-files.js';
 
 /** The options of a run, validated and with their defaults. */
@@ -37,6 +39,10 @@ export interface TrySettings extends TryOptions {
   readonly patterns: readonly IgnorePattern[];
   /** The parsed values of `apiVersions`. */
   readonly apis: readonly Api[];
+  /** The parsed values of `downloadFrom`. */
+  readonly downloadPrefixes: readonly UrlPrefix[];
+  /** When the run began, in Unix time. A range that another case has resolved since then is reused. */
+  readonly startedAtMs: number;
   readonly timeoutMs: number;
   readonly simulatedNodes: number;
   /** Receives each line of progress. */
@@ -69,6 +75,8 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
     apis: listOf(options.apiVersions)
       .flatMap((list) => list.split(','))
       .map((text) => parseOptionValue('apiVersions', text, parseApi, nameOf)),
+    downloadPrefixes: parsed.downloadFrom,
+    startedAtMs: systemClock.now(),
     timeoutMs: parsed.timeout,
     simulatedNodes: parsed.simulatedNodes,
     kubernetesVersion: parsed.kubernetesVersion,

@@ -4,15 +4,10 @@
 // has changed, and what to copy from git for its old version.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import {
-  getObjects,
-  getString,
-  getStrings,
-} from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
 import { fallBackOnError } from '../../command.js';
 import { findKustomization, findKustomizationFile } from '../../kustomize.js';
+import { dependenciesOf, readYamlOrEmpty } from './chart-dependencies.js';
 import { isInside } from './repository-root.js';
 import { chartPathOf, formatOf } from './sources.js';
 
@@ -22,33 +17,6 @@ export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isI
 /** A chart or a kustomization may be named by its main file, but consists of its directory. */
 export const locationOf = (project: string): string =>
   findKustomization(project) ?? chartPathOf(project);
-
-/** A missing or invalid file counts as empty, because the run of the project reports it later. */
-export function readYamlOrEmpty(file: string): JsonObject {
-  const value = fallBackOnError(undefined, () => readDocuments(readFileSync(file))[0]?.value);
-  return isJsonObject(value) ? value : {};
-}
-
-export interface ChartDependency {
-  readonly name: string;
-  readonly alias: string;
-  /** The absolute path of a dependency whose repository is `file://PATH`. */
-  readonly directory: string | undefined;
-}
-
-/** A chart with apiVersion v1 lists its dependencies in requirements.yaml. */
-export const dependenciesOf = (chart: string): ChartDependency[] =>
-  ['Chart.yaml', 'requirements.yaml']
-    .flatMap((file) => getObjects(readYamlOrEmpty(join(chart, file)), 'dependencies'))
-    .map((dependency) => {
-      const path = /^file:\/\/(.*)/.exec(getString(dependency, 'repository'))?.[1];
-      const directory = path === undefined ? undefined : resolve(chart, path);
-      return {
-        name: getString(dependency, 'name'),
-        alias: getString(dependency, 'alias'),
-        directory,
-      };
-    });
 
 /**
  * The fields of a kustomization that can name another directory, such as `../../base`. Kustomize

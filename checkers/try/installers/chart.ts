@@ -3,6 +3,8 @@
 // 1.2.4 for 1.2.3. Nothing is written to the chart's own directory.
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { addDependencies, MissingDependency } from '../downloads/dependencies.js';
 import { findAskedApis } from '../input/asked-apis.js';
 import {
   hasSubcharts,
@@ -15,6 +17,7 @@ import type { TrySettings } from '../input/options.js';
 import { chartPathOf, isArchive } from '../input/sources.js';
 import { listOf, valuesFilesOf } from '../input/values-files.js';
 import { isRead, isUserRequest } from '../snapshot/snapshot.js';
+import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
 import { HelmRelease, type ChartValues, type Workspace } from './helm.js';
 import type { Project, ProjectStep, StepResult } from './step.js';
@@ -28,14 +31,22 @@ export async function loadChart(
   workspace: Workspace,
 ): Promise<Project> {
   const source = chartPathOf(path);
-  const chart = isArchive(source)
+  const directory = isArchive(source)
     ? await unpackChart(source, workspace.directory)
     : resolve(source);
-  const { name } = await readChartMetadata(chart);
+  const { name } = await readChartMetadata(directory);
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
+  const complete = await addDependencies(directory, workspace).catch((error: unknown) => {
+    if (error instanceof MissingDependency) return error;
+    throw error;
+  });
+  if (complete instanceof MissingDependency) return incompleteChart(source, releaseName, complete);
+  const chart = complete.path;
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = await findAskedApis(chart, workspace.directory);
-  const release = new HelmRelease(releaseName, source, workspace, askedApis);
+  const releaseWith = (helmName: string): HelmRelease =>
+    new HelmRelease(helmName, source, workspace, askedApis, { downloads: complete });
+  const release = releaseWith(releaseName);
   const { installValues, upgradeValues } = valuesOf(settings);
 
   // `upgradeToCopy` points this at its copy, so that a repeated `upgrade` uses the same one.
@@ -63,7 +74,7 @@ export async function loadChart(
     upgradeSelf: async (trial) =>
       upgradeWithFallbacks(trial, await listVersionChanges(chart), upgradeToCopy),
     installAs: (otherName) => (trial) =>
-      new HelmRelease(otherName, source, workspace, askedApis).deploy(trial, {
+      releaseWith(otherName).deploy(trial, {
         verb: 'install',
         chart,
         // With --upgrade-from, the main run gives this chart only `upgradeValues`, so this does
@@ -75,6 +86,15 @@ export async function loadChart(
     listAbsentApis: () => release.absentApis,
     uninstall: (trial) => release.run(trial, ['uninstall', releaseName]),
   };
+}
+
+/** Returns a project whose steps fail, so that the report has the error with its line and phase. */
+function incompleteChart(source: string, releaseName: string, missing: MissingDependency): Project {
+  const advice = `to add dependencies yourself, run: helm dependency build ${quoteArgument(source)}`;
+  const message = `${source} was not rendered, because ${missing.message}\n${advice}`;
+  const error = { type: 'unspecific', message, source: toSource(missing.position) } as const;
+  const fail: ProjectStep = () => Promise.resolve({ ok: false, errors: [error] });
+  return { releaseName, isRepeatable: true, install: fail, upgrade: fail };
 }
 
 /** An upgrade gets the values of the installation, followed by its own. */

@@ -8,25 +8,31 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import {
   ManifestError,
   readManifests,
+  type FilePosition,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { openClient } from '../../../cluster/client/http-transport.js';
 import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
 import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import type { ChartStore, PulledChart } from '../downloads/chart-store.js';
+import type { CompleteChart } from '../downloads/dependencies.js';
 import { capabilitiesOf, isCustomApi } from '../input/api-versions.js';
 import type { AskedApis } from '../input/asked-apis.js';
 import type { TrySettings } from '../input/options.js';
 import { portablePath } from '../input/repository-root.js';
-import { isArchive } from '../input/sources.js';
 import { capabilitiesOfCrd, servedCapabilities } from '../prerequisites/capabilities.js';
 import { provideDeclaredApis, provideStandIns } from '../prerequisites/stand-ins.js';
+import {
+  chartNotRefreshedRule,
+  sourceNotRenderedRule,
+} from '../rules/installation/source-not-rendered.js';
 import type { ToolError } from '../rules/moments.js';
 import { shorten } from '../rules/shared/shorten.js';
 import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
 import { commandEnvironment, drive } from './drive.js';
 import type { StepError, StepResult } from './step.js';
-import { TemplateFiles } from './template-files.js';
+import { isTemplateFile, TemplateFiles } from './template-files.js';
 
 const maxErrorLength = 1500;
 
@@ -35,6 +41,14 @@ export interface Workspace {
   readonly directory: string;
   /** The copy of each local values file, by the name that the user has given. */
   readonly valuesCopies: ReadonlyMap<string, string>;
+  readonly charts: ChartStore;
+}
+
+/** The parts of a release that come from a repository or a registry. */
+export interface Downloads extends Omit<CompleteChart, 'path'> {
+  /** The chart itself, with the position of the HelmRelease or the Application that names it. */
+  readonly chart?: PulledChart | undefined;
+  readonly declaration?: FilePosition | undefined;
 }
 
 /** The values of an installation or an upgrade, as the user has given them. */
@@ -115,6 +129,7 @@ export class HelmRelease {
   /** The APIs that the templates look up in `.Capabilities.APIVersions`. */
   readonly #askedApis: AskedApis;
   readonly #namespace: string | undefined;
+  readonly #downloads: Downloads;
 
   /** `namespace` defaults to the namespace of the run. */
   constructor(
@@ -122,13 +137,14 @@ export class HelmRelease {
     userChartPath: string,
     workspace: Workspace,
     askedApis: AskedApis,
-    namespace?: string,
+    { namespace, downloads }: { readonly namespace?: string; readonly downloads: Downloads },
   ) {
+    this.#downloads = downloads;
     this.#namespace = namespace;
     this.#name = name;
     this.#userChartPath = userChartPath;
     this.#workspace = workspace;
-    this.#templates = new TemplateFiles(userChartPath);
+    this.#templates = new TemplateFiles(userChartPath, downloads.declaration);
     this.#askedApis = askedApis;
   }
 
@@ -250,8 +266,28 @@ export class HelmRelease {
     trial.addSecrets(manifests.map(({ object }) => object));
   }
 
+  /** Lets the report name the version of each dependency, and each chart that may be outdated. */
+  #recordDownloads(trial: Trial): void {
+    const { chart = [], declaration, dependencies, outdated } = this.#downloads;
+    for (const { message: reason, position } of outdated) {
+      const message = `${this.#userChartPath} was rendered with an outdated archive in charts/, because ${reason}`;
+      trial.report(sourceNotRenderedRule, {
+        message,
+        source: toSource(position),
+        needsDownload: true,
+      });
+    }
+    for (const { description } of dependencies) trial.pulledDependencies.add(description);
+    for (const { description, refreshFailure } of dependencies.concat(chart)) {
+      if (refreshFailure === undefined) continue;
+      const message = `the chart is ${description}, because its repository failed: ${refreshFailure}`;
+      trial.report(chartNotRefreshedRule, { message, source: toSource(declaration) });
+    }
+  }
+
   /** Runs `helm template`. The result has no manifests if the chart cannot be rendered. */
   async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
+    this.#recordDownloads(trial);
     const { stdout, stderr, exitCode } = await this.#spawnHelm(trial, [
       'template',
       ...this.#argumentsOf(operation),
@@ -271,8 +307,7 @@ export class HelmRelease {
     for (const fileOutput of stdout.split(startOfFile)) {
       const template = /^# Source: (.*)/.exec(fileOutput)?.[1] ?? this.#userChartPath;
       const position = this.#templates.locate(template);
-      const hasOwnFile = position !== undefined && !isArchive(position.file);
-      const source = hasOwnFile ? portablePath('.', position.file) : template;
+      const source = isTemplateFile(position) ? portablePath('.', position.file) : template;
       try {
         const read = readManifests(Buffer.from(fileOutput), `the output of ${source}`);
         const found = read.map(({ object }) => object);

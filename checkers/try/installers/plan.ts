@@ -5,6 +5,7 @@
 import { localInputs } from '../../../cluster/client/local-manifests.js';
 import { readManifestSet, type ManifestSet } from '../../../cluster/client/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { ChartStore } from '../downloads/chart-store.js';
 import type { TrySettings } from '../input/options.js';
 import { formatOf, rejectProjectRoot, rejectRawSources } from '../input/sources.js';
 import { copyValuesFiles } from '../input/values-files.js';
@@ -30,7 +31,8 @@ export interface Plan {
 export async function loadPlan(settings: TrySettings, directory: string): Promise<Plan> {
   const { kustomize, path = kustomize, command } = settings;
   const filesProject = await loadFilenameOption(settings, path);
-  const workspace = { directory, valuesCopies: await copyValuesFiles(settings, directory) };
+  const valuesCopies = await copyValuesFiles(settings, directory);
+  const workspace = { directory, valuesCopies, charts: new ChartStore(settings, directory) };
   // The manifests of -f are the project under test only if there is neither a path nor a command.
   let project = filesProject;
   if (path !== undefined) project = await loadProject(path, settings, workspace);
@@ -77,15 +79,15 @@ async function loadProject(
 ): Promise<Project> {
   const currentVersionPath = settings.path ?? settings.kustomize;
   const repository = new SourceResolver(path, currentVersionPath);
-  const { directory } = workspace;
-  const context = { repository, directory, signal: settings.signal };
+  const { directory, charts } = workspace;
+  const context = { repository, directory, charts, signal: settings.signal };
   const isPlainManifests = path !== settings.kustomize && formatOf(path) === 'manifests';
   // A directory that `flux bootstrap` has set up is read as Flux reads it. Others give undefined.
   const fluxManifests = isPlainManifests ? await readClusterDirectory(path, context) : undefined;
   const project = fluxManifests
     ? manifestProject(fluxManifests)
     : await loadByFormat(path, settings, workspace);
-  return followGitOps(project, repository, directory);
+  return followGitOps(project, { repository, directory, charts });
 }
 
 async function loadByFormat(

@@ -1,6 +1,6 @@
 // Puts the results and the verdict of a run into the public form of its report.
 import { append } from '../../append.js';
-import { describeObject } from '../../report.js';
+import { describeObject, type Source } from '../../report.js';
 import { allPhases } from '../input/option-table.js';
 import type { Plan } from '../installers/plan.js';
 import { judgePhases } from '../phases/run-phases.js';
@@ -38,19 +38,26 @@ export function buildReport(
     upgrade: results.changes,
     ...(leftovers && { uninstall: { remaining: leftovers } }),
     command: results.command,
-    errors: errors.map(({ message }) => message),
+    errors: errors.map((error) => namingTemplate(error).message),
     ...(errors.length > 0 && { errorSources: errors.map((error) => error.source ?? null) }),
     ...(source && { source }),
     objects: installed?.snapshot.installed.map(nameOf) ?? [],
     workloads: installed ? listWorkloads(installed, findings) : [],
-    findings,
-    notes,
+    findings: findings.map(namingTemplate),
+    notes: notes.map(namingTemplate),
     ...(notRendered.length > 0 && { notRendered }),
     coverage: describeCoverage(trial, plan, results),
     lowestRelease:
       settings.kubernetesVersion === undefined ? trial.versions.lowestRelease : undefined,
   };
   return redactReport(report, [trial, ...sideTrials]);
+}
+
+/** The source of a problem in a pulled chart is only its declaration, so the message must say more. */
+function namingTemplate<T extends { message: string; source?: Source | undefined }>(item: T): T {
+  const template = item.source?.template;
+  if (template === undefined || item.message.includes(template)) return item;
+  return { ...item, message: `${item.message} (in ${template})` };
 }
 
 /** Returns each installed workload with its readiness and the messages of its warnings. */

@@ -14,6 +14,7 @@ export function describeCoverage(trial: Trial, plan: Plan, results: ComparedResu
   const snapshot = results.installed?.snapshot;
   const { kubernetesVersion } = trial.settings;
   const checked = [...results.checked, ...trial.gitOps.coverage.checked];
+  for (const description of trial.pulledDependencies) checked.push(`the dependency ${description}`);
   if (kubernetesVersion !== undefined)
     checked.push(
       `the kinds, fields, values and CEL that Kubernetes ${kubernetesVersion} rejects or drops, in the objects that were sent`,

@@ -1,9 +1,10 @@
 // Decides which projects `--changed-since` skips. For example, a change in `base/` selects every
 // overlay that is built from it. In doubt, a project counts as changed.
 import { realpathSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
+import { dependenciesOf, listSubcharts } from '../input/chart-dependencies.js';
 import { listInputs, locationOf, overlaps } from '../input/project-inputs.js';
-import { expandFilename } from '../input/sources.js';
+import { expandFilename, isArchive } from '../input/sources.js';
 import { valuesFilesOf } from '../input/values-files.js';
 import type { Config } from './config-file.js';
 import type { GitRepository } from './git.js';
@@ -37,6 +38,15 @@ function configuredPathsOf(config: Config | undefined, project: string): string[
   return [config.file, ...globs.map(searchedPathOf)];
 }
 
+/** Whether `helm dependency build` writes this file: a lock, or the archive of a dependency. */
+function isBuiltDependency(path: string): boolean {
+  if (['Chart.lock', 'requirements.lock'].includes(basename(path))) return true;
+  if (!isArchive(path)) return false;
+  const chart = dirname(dirname(path));
+  const subchart = listSubcharts(chart).find((it) => it.path === path);
+  return dependenciesOf(chart).some(({ name }) => name === subchart?.name);
+}
+
 /** Resolves to the projects whose inputs are all unchanged since the merge base with `ref`. */
 export async function findUnchanged(
   git: GitRepository,
@@ -44,7 +54,9 @@ export async function findUnchanged(
   { cases, config }: Selection,
 ): Promise<string[]> {
   const base = await git.findMergeBase(await git.resolveCommit(ref));
-  const changes = await git.listChanges(base);
+  const changes = (await git.listChanges(base))
+    .filter(({ path, isUntracked }) => !(isUntracked && isBuiltDependency(path)))
+    .map(({ path }) => path);
   const tracked = await git.listTree(base);
   const unchanged: string[] = [];
   for (const project of new Set(cases.flatMap(({ path }) => path ?? []))) {

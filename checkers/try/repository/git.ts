@@ -17,6 +17,12 @@ export interface TreeEntry {
   readonly path: string;
 }
 
+export interface Change {
+  /** An absolute path. */
+  readonly path: string;
+  readonly isUntracked: boolean;
+}
+
 const typesByMode: Readonly<Record<string, TreeEntry['type']>> = {
   '120000': 'symlink',
   '160000': 'submodule',
@@ -149,8 +155,8 @@ export class GitRepository {
     return contents;
   }
 
-  /** Resolves to the absolute paths that differ from a commit, including uncommitted changes. */
-  async listChanges(commit: string): Promise<string[]> {
+  /** Resolves to the paths that differ from a commit, including uncommitted changes. */
+  async listChanges(commit: string): Promise<Change[]> {
     const format = ['-z', '--no-renames'];
     const diff = ['diff-tree', '-r', '--name-only', ...format, commit, 'HEAD', '--'];
     const committed = splitAtNul(await runGit(this.root, diff));
@@ -161,8 +167,14 @@ export class GitRepository {
       config: await this.#configWithoutFilters(),
     });
     // A record is two status letters, a space, and the path.
-    const uncommitted = splitAtNul(status).map((record) => record.slice('XY '.length));
-    return [...committed, ...uncommitted].map((path) => resolve(this.root, path));
+    const uncommitted = splitAtNul(status).map((record) => ({
+      path: resolve(this.root, record.slice('XY '.length)),
+      isUntracked: record.startsWith('??'),
+    }));
+    return [
+      ...committed.map((path) => ({ path: resolve(this.root, path), isUntracked: false })),
+      ...uncommitted,
+    ];
   }
 
   /** git has no switch for all filters, so each one that is configured gets empty commands. */

@@ -1,14 +1,16 @@
 // Copies the old version of each project from a git commit into a temporary directory, for
 // `--upgrade-from-ref`. The directory has the layout of the repository, so that a base such as
 // `../base` is found there too.
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isWindows } from '../../../runtime/programs.js';
 import { fallBackOnError } from '../../command.js';
-import { dependenciesOf, listInputs, locationOf, overlaps } from '../input/project-inputs.js';
+import { provides } from '../downloads/dependencies.js';
+import { dependenciesOf, listSubcharts } from '../input/chart-dependencies.js';
+import { listInputs, locationOf, overlaps } from '../input/project-inputs.js';
 import { isInside } from '../input/repository-root.js';
-import { formatOf, isArchive } from '../input/sources.js';
+import { formatOf } from '../input/sources.js';
 import { isUrl, valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
 import type { GitRepository, TreeEntry } from './git.js';
@@ -34,25 +36,6 @@ export type OldVersion = { readonly ref: string } & (
 
 /** The commit lacks a part of a project. The message completes "not checked, because". */
 class IncompleteVersion extends Error {}
-
-function readLock(chart: string): string | undefined {
-  const file = ['Chart.lock', 'requirements.lock']
-    .map((name) => join(chart, name))
-    .find((path) => existsSync(path));
-  // A checkout on Windows may have converted the line breaks.
-  return file && readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
-}
-
-/** A dependency's name becomes a directory in `charts/`, so it must not be a path such as `../x`. */
-const safeDirectoryName = /^\w[\w.-]*$/;
-/** Matches `-1.2.3.tgz` in `redis-1.2.3.tgz`. */
-const archiveVersionSuffix = /-v?\d+\.\d+.*/;
-
-/** Returns the entries of `charts/` that hold a dependency: its directory, or archives of it. */
-const findSubcharts = (chart: string, name: string): string[] =>
-  fallBackOnError([], () => readdirSync(join(chart, 'charts'))).filter(
-    (file) => file === name || (isArchive(file) && file.replace(archiveVersionSuffix, '') === name),
-  );
 
 /** A partial copy of one commit, whose files are extracted when a project needs them. */
 export class OldTree {
@@ -103,7 +86,7 @@ export class OldTree {
         if (isNew) return { ref, type: 'new', missing: file };
         oldValues.push(copy ?? file);
       }
-      await this.#addDependencies(path);
+      await this.#reuseSubcharts(path);
       return { ref, type: 'found', root: this.#root, path, values: oldValues };
     } catch (error) {
       if (!(error instanceof IncompleteVersion)) throw error;
@@ -171,38 +154,28 @@ export class OldTree {
   }
 
   /**
-   * Does the work of `helm dependency build` without a download. `parents` are the charts that
-   * depend on this one, for detecting cycles.
+   * Copies each subchart that `helm dependency build` has left in the work tree, if the old version
+   * asks for the same one. The run takes the others from the cache, or pulls them.
    */
-  async #addDependencies(chart: string, parents: readonly string[] = []): Promise<void> {
-    if (parents.includes(chart)) throw new IncompleteVersion('its dependencies form a cycle');
-    for (const { name, directory } of dependenciesOf(chart)) {
-      if (findSubcharts(chart, name).length > 0) continue;
-      if (!safeDirectoryName.test(name))
-        throw new IncompleteVersion(`it has a dependency with the name ${JSON.stringify(name)}`);
-      // A local dependency can change without a new version, so the work tree's archive will not do.
-      // The exception is a directory that contains the chart, which cannot be copied into itself.
-      if (directory !== undefined && existsSync(directory) && !isInside(directory, chart)) {
-        await this.#addDependencies(directory, [...parents, chart]);
-        await cp(directory, join(chart, 'charts', name), { recursive: true });
-      } else {
-        await this.#copyDownloadedDependency(chart, name);
-      }
-    }
-  }
-
-  /** Takes a dependency from the work tree's `charts/`, if both versions have the same lock file. */
-  async #copyDownloadedDependency(chart: string, name: string): Promise<void> {
+  async #reuseSubcharts(chart: string, visited = new Set<string>()): Promise<void> {
+    if (visited.has(chart)) return;
+    visited.add(chart);
     const current = this.#pathInWorkTree(chart);
-    const missing = `its dependency ${name} is not in git`;
-    const lock = readLock(chart);
-    if (lock === undefined) throw new IncompleteVersion(`${missing}, and neither is Chart.lock`);
-    if (lock !== readLock(current))
-      throw new IncompleteVersion(`${missing}, and Chart.lock has changed`);
-    const subcharts = findSubcharts(current, name);
-    if (subcharts.length === 0) throw new IncompleteVersion(`${missing} or in the work tree`);
-    for (const file of subcharts)
-      await cp(join(current, 'charts', file), join(chart, 'charts', file), { recursive: true });
+    for (const dependency of dependenciesOf(chart)) {
+      const { name, repository, directory } = dependency;
+      // A local dependency can change without a new version, so the work tree's archive will not do.
+      if (directory !== undefined && existsSync(directory)) {
+        await this.#reuseSubcharts(directory, visited);
+        continue;
+      }
+      const isInGit = listSubcharts(chart).some((it) => provides(it, dependency));
+      const hasSameSource = dependenciesOf(current).some(
+        (it) => it.name === name && it.repository === repository,
+      );
+      const path = listSubcharts(current).find((it) => provides(it, dependency))?.path;
+      if (!isInGit && hasSameSource && path !== undefined)
+        await cp(path, join(chart, 'charts', basename(path)), { recursive: true });
+    }
   }
 }
 

@@ -6,7 +6,7 @@ import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import type { OptionNamer } from '../../option-table.js';
 import { chartOptions, resolveOptions } from '../input/options.js';
-import { readYamlOrEmpty } from '../input/project-inputs.js';
+import { readYamlOrEmpty } from '../input/chart-dependencies.js';
 import { chartPathOf, formatOf, isArchive } from '../input/sources.js';
 import { listOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';

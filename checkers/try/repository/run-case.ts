@@ -6,6 +6,7 @@ import { isRecord, isString } from '../../../runtime/fields.js';
 import type { TrySettings } from '../input/options.js';
 import { isInside } from '../input/repository-root.js';
 import { noOldVersionRule } from '../rules/later-phases/no-old-version.js';
+import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
 import { runTry, type TryHooks } from '../run.js';
 import { mainFileOf } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
@@ -33,6 +34,8 @@ export async function runCase(
 function reportMissingVersion(trial: Trial, old: Exclude<OldVersion, FoundVersion>): void {
   if (old.type === 'unavailable') {
     trial.stepLog.notChecked.push(`the upgrade from ${old.ref}, because ${old.reason}`);
+    const message = `the upgrade from ${old.ref} did not run, because ${old.reason}`;
+    trial.report(upgradeNotCheckedRule, { message });
     return;
   }
   const reason = `${old.ref} has no ${old.missing}`;

@@ -6,6 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { asClusterError } from '../../../cluster/cluster-error.js';
+import { systemClock } from '../../../runtime/clock.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { findInvalidOption, formatOptionValue } from '../../../runtime/option-validation.js';
@@ -129,11 +130,12 @@ export async function runCases(
   const results: TryCase[] = [];
   const usedIgnorePatterns = new Set<string>();
   let doneCount = 0;
+  const startedAtMs = systemClock.now();
   const pool = new WorkerPool(log);
   const runOne = async ([index, planned]: [number, ScheduledCase]): Promise<void> => {
     const { name, path, valuesFile } = planned;
     signal?.throwIfAborted();
-    const { report, matchedPatterns } = await pool.run(planned);
+    const { report, matchedPatterns } = await pool.run({ ...planned, startedAtMs });
     signal?.throwIfAborted();
     results[index] = { name, path, valuesFile, report };
     for (const pattern of matchedPatterns) usedIgnorePatterns.add(pattern);

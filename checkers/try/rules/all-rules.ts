@@ -44,6 +44,10 @@ import {
   secondInstallationFailsRule,
 } from './installation/side-installation-fails.js';
 import {
+  chartNotRefreshedRule,
+  sourceNotRenderedRule,
+} from './installation/source-not-rendered.js';
+import {
   crdNotEstablishedRule,
   deletedWorkloadFailedRule,
   workloadNotReadyRule,
@@ -71,6 +75,7 @@ import {
 import { reuseValuesFailsRule } from './later-phases/reuse-values-fails.js';
 import { rolloutStuckRule } from './later-phases/rollout-stuck.js';
 import { serviceOutageRule } from './later-phases/service-outage.js';
+import { upgradeNotCheckedRule } from './later-phases/upgrade-not-checked.js';
 import type { IgnorableNames } from './moments.js';
 import type { AnyRule, RuleAssumption, RuleProblem } from './rule.js';
 
@@ -89,6 +94,8 @@ export const installationRules: readonly AnyRule[] = [
   tooLargeForApplyRule,
   skippedDirectoryRule,
   missingPathRule,
+  sourceNotRenderedRule,
+  chartNotRefreshedRule,
   missingRoleRule,
   missingSecretRule,
   missingConfigMapRule,
@@ -131,6 +138,7 @@ export const laterPhaseRules: readonly AnyRule[] = [
   rolloutStuckRule,
   serviceOutageRule,
   noOldVersionRule,
+  upgradeNotCheckedRule,
   dataLostRule,
   reuseValuesFailsRule,
   objectDeletedRule,

@@ -9,6 +9,7 @@ import type { ClusterState } from '../snapshot/readiness.js';
 import type { RejectedWrite } from '../snapshot/rejected-writes.js';
 import type { Entry, Snapshot } from '../snapshot/snapshot.js';
 import type { Subject } from '../snapshot/subject.js';
+import type { Omission } from './rule.js';
 
 /** The moments, in the order in which a run reaches them. */
 export interface Moments {
@@ -66,6 +67,8 @@ export interface RunContext {
   readonly behaviors: BehaviorSources;
   /** The names that --ignore and its annotation accept. */
   readonly ignorableNames: IgnorableNames;
+  /** The sources of Flux and Argo CD objects that the last step could not render. */
+  readonly notRendered: readonly Omission[];
   /** At the moment `object`, the result of a dry run that creates each CronJob's Pod, by its UID. */
   readonly cronJobPods?: ReadonlyMap<string, Pod | ApiError>;
 }

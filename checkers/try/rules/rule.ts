@@ -100,6 +100,8 @@ export interface AssumptionContext {
 export interface Omission extends UnrenderedSource {
   /** The namespace of the objects that the source would deliver, or `''` if they may be in any. */
   readonly targetNamespace: string;
+  /** Whether a chart from a repository or a registry is what it lacks. */
+  readonly needsDownload?: boolean;
 }
 
 /** Gives a line such as `the subPathExpr mounts of Deployment web`. */

@@ -21,12 +21,19 @@ import { readIgnoreAnnotation } from '../rules/shared/ignore-annotation.js';
 import type { IgnorePattern } from '../rules/shared/ignore-pattern.js';
 import { findRoot, nameOf, toEntry, type Entry } from '../snapshot/snapshot.js';
 
+/** `template` is set if the position only declares the pulled chart that has this template. */
+export type Position = FilePosition & Pick<Source, 'template'>;
+
 /** Returns nothing for an input that the user cannot open later: standard input, a pipe or a URL. */
-export function toSource(position: FilePosition | undefined): Source | undefined {
+export function toSource(position: Position | undefined): Source | undefined {
   if (position === undefined) return undefined;
-  const { file, line } = position;
+  const { file, line, template } = position;
   if (!fallBackOnError(false, () => statSync(file).isFile())) return undefined;
-  return { file: portablePath('.', file), ...(line !== undefined && { line }) };
+  return {
+    file: portablePath('.', file),
+    ...(line !== undefined && { line }),
+    ...(template !== undefined && { template }),
+  };
 }
 
 /** Returns a project's Chart.yaml or kustomization.yaml, or else the project, if it is one file. */
@@ -40,7 +47,7 @@ export function mainFileOf(path: string | undefined): Source | undefined {
 interface Origin {
   /** Its namespace is always filled in, even if its kind is cluster-scoped. */
   readonly manifest: KubeObject;
-  readonly position: FilePosition | undefined;
+  readonly position: Position | undefined;
 }
 
 export class Origins {
@@ -55,11 +62,7 @@ export class Origins {
   }
 
   /** A later manifest of an object takes the place of an earlier one, as it does in the cluster. */
-  add(
-    manifest: KubeObject,
-    position: FilePosition | undefined,
-    defaultNamespace = 'default',
-  ): void {
+  add(manifest: KubeObject, position: Position | undefined, defaultNamespace = 'default'): void {
     const { name = '', namespace } = manifest.metadata;
     const metadata = { ...manifest.metadata, namespace: namespace || defaultNamespace };
     const origin = { manifest: { ...manifest, metadata }, position };

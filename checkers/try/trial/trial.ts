@@ -73,6 +73,8 @@ export class Trial {
   readonly settledTimesMs: number[] = [];
   /** The kinds for which the run has generated a stand-in CRD, because the project has none. */
   readonly standIns: UnknownKind[] = [];
+  /** The description of each dependency that was added to a chart from the cache or a server. */
+  readonly pulledDependencies = new Set<string>();
   /** The manifests of the project's Secrets, which the server may never have stored. */
   readonly sentSecrets: KubeObject[] = [];
 
@@ -144,6 +146,7 @@ export class Trial {
       skipsWebhooks: this.settings.switches.skipsWebhooks,
       behaviors: this.cluster.simulation?.settings.behaviors ?? { rules: [] },
       ignorableNames,
+      notRendered: this.gitOps.notRendered,
     };
   }
 

@@ -136,7 +136,7 @@ describe('try with Flux', () => {
       /warning in install: OCIRepository "shpo" not found .*did you mean "shop"/,
     );
     expect(stdout).toMatch(
-      /no workloads\. HelmRelease default\/shop was not rendered\. No container.*\n$/,
+      /no workloads\. HelmRelease default\/shop was not rendered, so no workload was checked\. No container.*\n$/,
     );
   });
 
@@ -276,7 +276,7 @@ describe('try with Flux', () => {
       'remote-bsae': 'the repository has no remote-bsae',
       variables: 'it needs Secret "vars", which is not in the project; pass it with -f',
       'linked-template': 'chart/templates/a.yaml leads out of the repository',
-      dependency: 'its chart needs db; run: helm dependency build umbrella',
+      dependency: 'its dependency db is missing: it has no repository, and is not in charts/',
     });
     expect(namesOf(report, 'ConfigMap')).toEqual([]);
     expect(report.lines).toEqual([
@@ -522,7 +522,7 @@ describe('try with Argo CD', () => {
         '-n',
         'default',
       );
-      expect(report).toMatchObject({ code: 0, errors: [], findings: [] });
+      expect(report).toMatchObject({ errors: [], findings: [{ rule: 'source-not-rendered' }] });
       expect(namesOf(report, 'ConfigMap')).toEqual([
         'helm/helm-abc',
         'overlay/p-a',
@@ -531,7 +531,9 @@ describe('try with Argo CD', () => {
         'several/r-ayx',
       ]);
       expect(reasonsOf(report)).toEqual({
-        several: 'its source https://charts.example.com is remote',
+        several: expect.stringContaining(
+          'db * from https://charts.example.com is not in the cache',
+        ),
         far: 'it is meant for another cluster, prod',
         jsonnet: 'it uses Jsonnet',
       });

@@ -23,12 +23,17 @@ export default class PlainSummary {
       uncompared === 0
         ? ''
         : `${uncompared} tests compare with kube-controller-manager and kube-scheduler and were not run: put both on PATH, or set KUBE_BIN_DIR\n`;
+    const unpulled = notRunFor('NOT RUN, needs docker-registry');
+    const registry =
+      unpulled === 0
+        ? ''
+        : `${unpulled} tests pull charts and were not run: install docker-registry\n`;
     const tail = skipped > 0 ? `, ${skipped} skipped` : '';
     // Jest prints its summary after this hook, so writing on exit keeps this line last.
     process.once('exit', () => {
       writeSync(
         2,
-        `\n${advice}${browser}${controllers}${results.numPassedTests} passed, ${failed} failed${tail}\n`,
+        `\n${advice}${browser}${controllers}${registry}${results.numPassedTests} passed, ${failed} failed${tail}\n`,
       );
     });
   }

@@ -1,6 +1,6 @@
 // Renders the manifests that Argo CD would apply for an Application, which are its `Delivery`. For
 // example, a source with `path: charts/shop` in the user's own repository is rendered with
-// `helm template`. A source that cannot be reproduced here, such as a remote chart or a plugin,
+// `helm template`. A source that cannot be reproduced here, such as one with a plugin,
 // throws `NotRendered`, and the report lists it as not checked.
 // https://argo-cd.readthedocs.io/en/stable/user-guide/application-specification/
 import { existsSync, readdirSync, statSync } from 'node:fs';
@@ -32,6 +32,7 @@ import {
 } from './delivery.js';
 import { listEntries, readFiles, renderOverlay } from './directories.js';
 import { NotRendered } from './not-rendered.js';
+import { findArgoChart, locateRemoteChart } from './remote-charts.js';
 import { withoutCredentials, type GitSource, type Location } from './source-resolver.js';
 
 const group = 'argoproj.io';
@@ -110,7 +111,7 @@ const helmOptions = [
  */
 function resolveValuesFile(
   file: string,
-  { chart, isOptional }: { readonly chart: string; readonly isOptional: boolean },
+  { chart, root, isOptional }: { chart: string; root: string; isOptional: boolean },
   application: KubeObject,
   { repository }: GitOpsContext,
 ): string {
@@ -118,7 +119,7 @@ function resolveValuesFile(
   if (file.includes('*')) throw new NotRendered(`the pattern ${file} is not evaluated`);
   const [, ref, path = ''] = /^\$([^/]+)\/(.*)/.exec(file) ?? [];
   const source = sourcesOf(application).find((it) => ref !== undefined && it['ref'] === ref);
-  if (source === undefined) return join(file.startsWith('/') ? repository.root : chart, file);
+  if (source === undefined) return join(file.startsWith('/') ? root : chart, file);
   const git = gitSourceOf(source);
   // `locate` rejects a missing path, so for an absent optional file it checks only the source.
   if (isOptional && !existsSync(join(repository.root, path)))
@@ -129,7 +130,7 @@ function resolveValuesFile(
 /** Argo CD runs `helm template`, and applies the objects itself. */
 async function renderChart(
   source: JsonObject,
-  path: string,
+  { path, pulled }: Location,
   application: KubeObject,
   context: GitOpsContext,
 ): Promise<Rendering> {
@@ -149,12 +150,16 @@ async function renderChart(
     getBool(helm, 'skipSchemaValidation') && '--skip-schema-validation',
   ];
   const skipsMissingFiles = getBool(helm, 'ignoreMissingValueFiles');
+  const chart = pulled?.directory ?? path;
+  const root = pulled?.directory ?? context.repository.root;
   const request = {
     name: getString(helm, 'releaseName') || getString(application, 'metadata', 'name'),
     namespace: targetNamespaceOf(application) || 'default',
     path,
+    pulled,
+    owner: application,
     files: getStrings(helm, 'valueFiles').map((it) =>
-      resolveValuesFile(it, { chart: path, isOptional: skipsMissingFiles }, application, context),
+      resolveValuesFile(it, { chart, root, isOptional: skipsMissingFiles }, application, context),
     ),
     skipsMissingFiles,
     texts: inlineValues === '' ? [] : [inlineValues],
@@ -256,11 +261,11 @@ async function renderSource(
   application: KubeObject,
   context: GitOpsContext,
 ): Promise<Rendering & { location: Location }> {
-  // `chart` names a chart in a Helm repository. A chart in Git has a `path` instead.
-  if (isSet(source, 'chart'))
-    throw new NotRendered(
-      `its source ${withoutCredentials(getString(source, 'repoURL'))} is remote`,
-    );
+  const remote = findArgoChart(source);
+  if (remote !== undefined) {
+    const location = await locateRemoteChart(remote, context);
+    return { location, ...(await renderChart(source, location, application, context)) };
+  }
   const location = context.repository.locate(gitSourceOf(source), getString(source, 'path'));
   const { path } = location;
   if (isSet(source, 'plugin')) throw new NotRendered('it needs a plugin');
@@ -269,7 +274,7 @@ async function renderSource(
   if (overrides !== undefined) throw new NotRendered(`${overrides} is not evaluated`);
   switch (chooseTool(source, path)) {
     case 'helm':
-      return { location, ...(await renderChart(source, path, application, context)) };
+      return { location, ...(await renderChart(source, location, application, context)) };
     case 'kustomize':
       return { location, ...(await renderKustomization(source, path, context)) };
     case 'directory':
@@ -302,7 +307,7 @@ async function load(application: KubeObject, context: GitOpsContext): Promise<De
   // One source that cannot be rendered does not keep the others from being checked.
   const omissions: NotRendered[] = [];
   const onlyProvidesValuesFiles = (source: JsonObject): boolean =>
-    isSet(source, 'ref') && !isSet(source, 'path');
+    isSet(source, 'ref') && !isSet(source, 'path') && !isSet(source, 'chart');
   const sources = sourcesOf(application).filter((source) => !onlyProvidesValuesFiles(source));
   for (const source of sources) {
     try {

@@ -1,19 +1,21 @@
 // Prepares the Helm release for a Flux HelmRelease or an Argo CD Application whose chart is in the
-// user's repository. For example, the object's inline values are written to a temporary file, which
-// Helm gets after the values files. If the chart cannot be used here, `NotRendered` says why.
-import { existsSync, statSync } from 'node:fs';
+// user's repository, or has been pulled. For example, the object's inline values are written to a
+// temporary file, which Helm gets after the values files. If the chart cannot be used here, `NotRendered` says why.
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { copyFile, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { quoteArgument } from '../../../../cluster/terminal-shell.js';
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { findProgram } from '../../../../runtime/programs.js';
+import type { PulledChart } from '../../downloads/chart-store.js';
+import { addDependencies, unchanged, type CompleteChart } from '../../downloads/dependencies.js';
 import { findAskedApis } from '../../input/asked-apis.js';
 import { unpackChart } from '../../input/chart-files.js';
-import { portablePath } from '../../input/repository-root.js';
+import { isInside, portablePath } from '../../input/repository-root.js';
 import { isArchive } from '../../input/sources.js';
 import { HelmRelease } from '../helm.js';
-import { findMissingDependency } from '../template-files.js';
 import type { GitOpsContext, Release } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
+import { rethrowAsNotRendered } from './remote-charts.js';
 
 export interface ChartRequest {
   /** The name of the release. */
@@ -21,7 +23,11 @@ export interface ChartRequest {
   readonly namespace: string;
   /** The chart's directory or archive. */
   readonly path: string;
-  /** Values files of the repository. */
+  /** Set if `path` is the archive of a remote chart. */
+  readonly pulled: PulledChart | undefined;
+  /** The HelmRelease or the Application. */
+  readonly owner: KubeObject;
+  /** Values files of the repository, or of the pulled chart. */
   readonly files: readonly string[];
   readonly skipsMissingFiles: boolean;
   /** Inline values as YAML, which take precedence over the files. */
@@ -47,34 +53,44 @@ export async function prepareRelease(
   request: ChartRequest,
   context: GitOpsContext,
 ): Promise<Release> {
-  const { name, namespace, path, set, setString, flags } = request;
-  const { repository } = context;
+  const { name, namespace, path, pulled, owner, set, setString, flags } = request;
+  const { trial, charts } = context;
   if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
   // Helm would read a name with a leading dash as a flag.
   if (!/^[a-z\d]/i.test(name)) throw new NotRendered(`"${name}" is no name for a release`);
-  // This throws if the chart, or a symbolic link in it, leads out of the repository.
-  repository.confineTree(path);
-  const displayPath = portablePath('.', path) || '.';
-  const missing = statSync(path).isDirectory() ? findMissingDependency(path) : undefined;
-  if (missing !== undefined)
-    throw new NotRendered(
-      `its chart needs ${missing}; run: helm dependency build ${quoteArgument(displayPath)}`,
-    );
+  const complete = pulled === undefined ? await completeLocalChart(path, context) : unchanged(path);
+  const chart = complete.path;
+  const displayPath = pulled === undefined ? portablePath('.', path) || '.' : path;
+  const declaration = pulled && trial.origins.sourceOf({ object: trial.nameOfManifest(owner) });
 
   const directory = await mkdtemp(join(context.directory, 'values-'));
   const valuesCopies = await writeValuesFiles(request, directory, context);
-  const unpacked = isArchive(path) ? await unpackChart(path, directory) : path;
+  const unpacked =
+    pulled?.directory ?? (isArchive(chart) ? await unpackChart(chart, directory) : chart);
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = await findAskedApis(unpacked, directory);
-  const helm = new HelmRelease(
-    name,
-    displayPath,
-    { directory, valuesCopies },
-    askedApis,
+  const helm = new HelmRelease(name, displayPath, { directory, valuesCopies, charts }, askedApis, {
     namespace,
-  );
+    downloads: { ...complete, chart: pulled, declaration },
+  });
   const values = { files: [...valuesCopies.keys()], set, setString };
-  return { name, namespace, helm, chart: path, values, flags };
+  return { name, namespace, helm, chart, values, flags };
+}
+
+/** Adds the dependencies that a chart of the repository lacks. @throws NotRendered */
+async function completeLocalChart(path: string, context: GitOpsContext): Promise<CompleteChart> {
+  // This throws if a chart, or a symbolic link in it, leads out of the repository.
+  const confine = (chart: string): void => {
+    context.repository.confineTree(chart);
+  };
+  confine(path);
+  if (!statSync(path).isDirectory()) return unchanged(path);
+  return addDependencies(path, { ...context, confine }).catch(rethrowAsNotRendered);
+}
+
+function isPackedIn({ directory }: PulledChart, file: string): boolean {
+  if (!existsSync(file)) return isInside(directory, file);
+  return isInside(realpathSync.native(directory), realpathSync.native(file));
 }
 
 /**
@@ -87,14 +103,17 @@ async function writeValuesFiles(
   { repository }: GitOpsContext,
 ): Promise<Map<string, string>> {
   const copies = new Map<string, string>();
-  // `confine` returns the real path, and throws if that is outside the repository.
-  const files = request.files.map((file) => repository.confine(file));
-  for (const [index, file] of files.entries()) {
+  const { pulled } = request;
+  for (const [index, path] of request.files.entries()) {
+    const isPacked = pulled !== undefined && isPackedIn(pulled, path);
+    // `confine` returns the real path, and throws if that is outside the repository.
+    const file = isPacked ? path : repository.confine(path);
+    const shownName = portablePath(isPacked ? pulled.directory : '.', file);
     const copy = join(directory, `${index}.yaml`);
     const exists = existsSync(file) && statSync(file).isFile();
     if (exists) await copyFile(file, copy);
     // A required file is listed even if it is missing, so that Helm reports it.
-    if (exists || !request.skipsMissingFiles) copies.set(portablePath('.', file), copy);
+    if (exists || !request.skipsMissingFiles) copies.set(shownName, copy);
   }
   for (const [index, text] of request.texts.entries()) {
     const file = `INLINE-VALUES-${index + 1}.yaml`;

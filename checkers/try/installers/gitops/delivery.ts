@@ -4,6 +4,7 @@
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
 import { systemNamespaces } from '../../../../apiserver/bootstrap/bootstrap.js';
+import type { ChartStore } from '../../downloads/chart-store.js';
 import type { RuleProblem } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
 import type { HelmOperation, HelmRelease } from '../helm.js';
@@ -18,6 +19,7 @@ export interface GitOpsContext {
   readonly repository: SourceResolver;
   /** A directory for temporary files. */
   readonly directory: string;
+  readonly charts: ChartStore;
 }
 
 /** The result of turning a source, such as a kustomization or a chart, into manifests. */

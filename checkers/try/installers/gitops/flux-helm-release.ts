@@ -1,7 +1,7 @@
 // Works out the Helm release that Flux would install for a HelmRelease: its name, chart and values.
 // For example, `chart: ./charts/shop` with the user's own GitRepository as its source gives a
-// release of that directory. A release that cannot be reproduced here, such as one of a remote
-// chart, throws `NotRendered`, and the report lists it as not checked.
+// release of that directory. A release that cannot be reproduced here, such as a suspended
+// one, throws `NotRendered`, and the report lists it as not checked.
 // https://fluxcd.io/flux/components/helm/helmreleases/
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
@@ -27,6 +27,8 @@ import {
 import { requireActive } from './flux-kustomization.js';
 import { locateInSource, readData, requirePlainText, targetOf } from './flux-sources.js';
 import { NotRendered } from './not-rendered.js';
+import { findFluxChart, locateRemoteChart } from './remote-charts.js';
+import type { Location } from './source-resolver.js';
 
 const maxReleaseNameLength = 53;
 const hashLength = 12;
@@ -65,6 +67,22 @@ function findChart(
     spec: getObject(helmChart, 'spec') ?? { sourceRef: chartRef },
     owner: helmChart ?? object,
   };
+}
+
+/** `valuesRoot` is the directory to which the chart's `valuesFiles` are relative. */
+async function locateChart(
+  spec: JsonObject,
+  owner: KubeObject,
+  context: GitOpsContext,
+): Promise<{ location: Location; valuesRoot: string }> {
+  const remote = findFluxChart(spec, owner, context);
+  if (remote !== undefined) {
+    const location = await locateRemoteChart(remote, context);
+    return { location, valuesRoot: location.pulled.directory };
+  }
+  const reference = getObject(spec, 'sourceRef');
+  const location = locateInSource(reference, getString(spec, 'chart'), owner, context);
+  return { location, valuesRoot: join(context.repository.root, location.prefix) };
 }
 
 interface Values {
@@ -109,12 +127,7 @@ function installFlags(install: JsonObject | undefined): string[] {
 async function load(object: KubeObject, context: GitOpsContext): Promise<Delivery> {
   requireActive(object);
   const { spec, owner } = findChart(object, context);
-  const location = locateInSource(
-    getObject(spec, 'sourceRef'),
-    getString(spec, 'chart'),
-    owner,
-    context,
-  );
+  const { location, valuesRoot } = await locateChart(spec, owner, context);
   // Post-renderers are not run here, and the unpatched chart could give false findings.
   if (isSet(object, 'spec', 'postRenderers')) throw new NotRendered('it has postRenderers');
   const install = getObject(object, 'spec', 'install');
@@ -124,9 +137,9 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     name: releaseNameOf(object),
     namespace,
     path: location.path,
-    files: getStrings(spec, 'valuesFiles').map((file) =>
-      join(context.repository.root, location.prefix, file),
-    ),
+    pulled: location.pulled,
+    owner: object,
+    files: getStrings(spec, 'valuesFiles').map((file) => join(valuesRoot, file)),
     skipsMissingFiles: getBool(spec, 'ignoreMissingValuesFiles'),
     texts,
     // The assignments may come from a Secret, so they go into `flags` and not into `set`. After an

@@ -1,6 +1,6 @@
 // Does the work of Flux and Argo CD after each step of a project, for the sources that are in the
 // user's repository. For example, after a HelmRelease with `chart: ./charts/shop` has been applied,
-// it installs that chart with the release's values. Nothing is downloaded. collect.ts finds and
+// it installs that chart with the release's values. collect.ts finds and
 // renders the sources, and this file applies them.
 //
 // An object "delivers" the manifests or the Helm release that its controller would apply. A
@@ -22,12 +22,7 @@ import type { GitOpsContext, Release } from './delivery.js';
 import type { SourceResolver } from './source-resolver.js';
 
 /** Returns the project with steps that also do the work of Flux and Argo CD. */
-export function followGitOps(
-  project: Project,
-  repository: SourceResolver,
-  directory: string,
-): Project {
-  const context = { repository, directory };
+export function followGitOps(project: Project, context: Omit<GitOpsContext, 'trial'>): Project {
   const { install, upgrade, upgradeSelf = upgrade, installAs, uninstall } = project;
   return {
     ...project,
@@ -42,7 +37,7 @@ export function followGitOps(
 /** Wraps a step, so that it also applies what the GitOps objects among its manifests deliver. */
 function wrapStep(
   step: ProjectStep,
-  { repository, directory }: Omit<GitOpsContext, 'trial'>,
+  context: Omit<GitOpsContext, 'trial'>,
   { isUpgradeToSameVersion = false } = {},
 ): ProjectStep {
   return async (trial) => {
@@ -59,7 +54,7 @@ function wrapStep(
         trial.stepLog.notChecked.push('an upgrade of what Flux or Argo CD delivers');
       return result;
     }
-    const delivered = await deliverAndReport({ trial, repository, directory }, firstIndexOfStep);
+    const delivered = await deliverAndReport({ ...context, trial }, firstIndexOfStep);
     return { ...delivered, input: { ...result.input, ...delivered.input } };
   };
 }
@@ -213,10 +208,10 @@ function describeSources(
   { object, locations }: FollowedObject,
   repository: SourceResolver,
 ): string[] {
-  return locations.map(({ path, assumedUrl }) => {
+  return locations.map(({ path, assumedUrl, pulled }) => {
     const assumption =
       assumedUrl === undefined ? '' : `, assuming that ${assumedUrl} is this repository`;
-    return `${describeObject(object)}, with ${repository.describe(path)}${assumption}`;
+    return `${describeObject(object)}, with ${pulled?.description ?? repository.describe(path)}${assumption}`;
   });
 }
 
@@ -228,9 +223,10 @@ function listUnrenderedSources(
   // objects of the others stay in the cluster in their old version.
   const installedSourceCount = gitOps.installedSourceCounts.get(describeObject(object)) ?? 0;
   const keepsOldVersion = locations.length < installedSourceCount;
-  return omissions.map(({ message }) => ({
+  return omissions.map(({ message, needsDownload }) => ({
     object,
     reason: message,
+    needsDownload,
     ...(keepsOldVersion && { keepsOldVersion }),
     targetNamespace,
   }));

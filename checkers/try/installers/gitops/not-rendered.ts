@@ -1,14 +1,20 @@
-// The error for a Flux or Argo CD source that `try` cannot render, such as a chart in a remote
-// registry. By itself it does not fail the run: the report lists the source under "Not checked".
+// The error for a Flux or Argo CD source that `try` cannot render, such as a suspended one.
+// It does not stop the run: the rule `source-not-rendered` reports it.
 import type { RuleProblem } from '../../rules/rule.js';
 
 /** The message completes "not rendered, because". */
 export class NotRendered extends Error {
   /** Is reported as well, if the reason is a likely mistake, such as a misspelled path. */
   readonly problem: RuleProblem | undefined;
+  readonly needsDownload: boolean = false;
 
   constructor(reason: string, problem?: RuleProblem) {
     super(reason);
     this.problem = problem;
   }
+}
+
+/** The source needs a chart that is not in the cache, and that was not or could not be pulled. */
+export class NotDownloaded extends NotRendered {
+  override readonly needsDownload = true;
 }

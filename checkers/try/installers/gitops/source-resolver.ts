@@ -1,10 +1,11 @@
 // Decides whether the source of a Flux or Argo CD object is the user's own Git repository, and
 // resolves its paths without leaving that repository. For example, `https://github.com/acme/infra`
 // matches a checkout with the remote `git@github.com:acme/infra.git`. Any other source throws
-// `NotRendered`, because nothing is downloaded.
+// `NotRendered`, because no Git repository is cloned.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fallBackOnError } from '../../../command.js';
+import type { PulledChart } from '../../downloads/chart-store.js';
 import { findRepositoryRoot, isInside, portablePath } from '../../input/repository-root.js';
 import { missingPathRule } from '../../rules/installation/inputs.js';
 import { problemOf } from '../../rules/rule.js';
@@ -26,6 +27,8 @@ export interface Location {
   readonly path: string;
   /** The source's URL, if it is assumed to be this repository although no remote matches it. */
   readonly assumedUrl: string | undefined;
+  /** Set if `path` is the archive of a remote chart, which is outside the repository. */
+  readonly pulled?: PulledChart;
 }
 
 export const withoutCredentials = (url: string): string => url.replace(/\/\/[^/]*@/, '//');

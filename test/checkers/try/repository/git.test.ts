@@ -9,9 +9,10 @@ import {
   symlinkSync,
   utimesSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
+import { listSubcharts } from '../../../../checkers/try/input/chart-dependencies.js';
 import { withSchedule } from '../../../../checkers/try/repository/run-repository.js';
 import { selectCases } from '../../../../checkers/try/repository/select-cases.js';
 import { chart, commit, configMap, enterRepository, git, writeFiles } from './test-repository.js';
@@ -147,27 +148,30 @@ describe('upgradeFromRef', () => {
     ]);
   });
 
-  it('builds a local dependency from its old files', async () => {
+  it('copies the old files of a local dependency', async () => {
     enterRepository(files);
     commit({ 'common/values.yaml': 'new' });
-    const read = (old) => readFileSync(join(old.path, 'charts/common/values.yaml'), 'utf8');
+    const read = (old) => readFileSync(join(old.path, '../../common/values.yaml'), 'utf8');
     expect(await oldOf({ paths: 'charts/web' }, read)).toEqual(['{"name":"default"}']);
   });
 
-  it("reuses the work tree's archives only if Chart.lock is the same", async () => {
+  it.each([
+    ['the same lock', '1.x', '1.0.0', ['redis-1.0.0.tgz']],
+    ['an exact version and no lock', '1.0.0', undefined, ['redis-1.0.0.tgz']],
+    ['a range and no lock', '1.x', undefined, ['redis-1.0.0.tgz']],
+    ['another version in its lock', '1.x', '1.1.0', []],
+    ['another exact version', '0.9.0', undefined, []],
+  ])("reuses the work tree's archive if it fits: %s", async (_, version, locked, expected) => {
+    const redis = { name: 'redis', repository: 'oci://example.com', version };
     enterRepository({
-      ...chart('web', { dependencies: [{ name: 'redis', repository: 'oci://example.com' }] }),
-      'web/Chart.lock': 'digest: a',
+      ...chart('web', { dependencies: [redis] }),
+      ...(locked && { 'web/Chart.lock': { dependencies: [{ ...redis, version: locked }] } }),
       'web/charts/redis-1.0.0.tgz': '',
       'web/charts/redis-exporter-1.0.0.tgz': '',
       '.gitignore': '*.tgz',
     });
-    const read = (old) => old.reason ?? readdirSync(join(old.path, 'charts'));
-    expect(await oldOf({ paths: 'web' }, read)).toEqual([['redis-1.0.0.tgz']]);
-    writeFiles({ 'web/Chart.lock': 'digest: b' });
-    expect(await oldOf({ paths: 'web' }, read)).toEqual([
-      'its dependency redis is not in git, and Chart.lock has changed',
-    ]);
+    const read = ({ path }) => listSubcharts(path).map((it) => basename(it.path));
+    expect(await oldOf({ paths: 'web' }, read)).toEqual([expected]);
   });
 
   it('does not follow an old link out of the repository', async () => {

@@ -45,7 +45,7 @@ describe('frontdesk try with several cases', () => {
   skip  apps/same      Skipped: unchanged since main.
   FAIL  apps/changed   Failed in upgrade: 1 error.
   ok    apps/new       Passed, with no workloads. 1 note.
-  ok    apps/repaired  Passed, with no workloads.
+  warn  apps/repaired  Passed, with no workloads. 1 warning.
 
 Failed: 1 of 3 cases. Skipped 1 project. No container ran: the Pods were simulated.
 `);

@@ -23,6 +23,7 @@ import {
   secret,
   usesSecret,
 } from '../objects.js';
+import { refusingRepository, remoteChart } from '../downloads/cached-chart.js';
 import * as repository from '../repository/test-repository.js';
 import { fixture, write, writeFiles } from '../run-try.js';
 
@@ -147,6 +148,11 @@ export const examples: Record<string, (isWrong: boolean) => string[]> = {
     writeFiles({ 'a.yaml': [configMap('a')], 'more/b.yaml': [configMap('b')] }),
     '--phases=install',
     `--recursive=${!isWrong}`,
+  ],
+  'source-not-rendered': (isWrong) => remoteChart({ isCached: !isWrong }),
+  'chart-not-refreshed': (isWrong) => [
+    ...remoteChart({ isCached: true }),
+    ...(isWrong ? [`--download-from=${refusingRepository}`] : []),
   ],
   'missing-path': (isWrong) => {
     const source = {
@@ -303,6 +309,12 @@ export const examples: Record<string, (isWrong: boolean) => string[]> = {
   ],
   'no-old-version': (isWrong) => {
     repository.enterRepository(repository.chart(isWrong ? 'other' : 'shop'));
+    repository.commit(repository.chart('shop'));
+    return fromMain;
+  },
+  'upgrade-not-checked': (isWrong) => {
+    const broken = { 'shop/templates/all.yaml': '{{ fail "broken" }}' };
+    repository.enterRepository({ ...repository.chart('shop'), ...(isWrong && broken) });
     repository.commit(repository.chart('shop'));
     return fromMain;
   },

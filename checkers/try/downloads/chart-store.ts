@@ -1,0 +1,114 @@
+// Resolves a remote chart to a local archive: from the cache, or with `helm pull` if a flag allows
+// it. The old and the new version of a project share one store, so a range gives both the same chart.
+import { readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { errorMessage } from '../../../runtime/error-message.js';
+import { isRecord } from '../../../runtime/fields.js';
+import { userCacheDir } from '../../../runtime/user-cache-dir.js';
+import { readChartMetadata, unpackChart } from '../input/chart-files.js';
+import type { TrySettings } from '../input/options.js';
+import { ChartCache } from './chart-cache.js';
+import { HelmPuller, PullFailure } from './helm-puller.js';
+import { findPermission } from './permission.js';
+import { ChartUnavailable, chartUrlOf, describeChart, type RemoteChart } from './remote-chart.js';
+
+export interface PulledChart {
+  /** The archive in the cache. */
+  readonly archive: string;
+  /** A temporary directory with the archive's files. */
+  readonly directory: string;
+  /** For "Checked", such as `web 1.4.0 from https://charts.example.com`. */
+  readonly description: string;
+  /** Set if the repository could not be asked whether a range or a tag has moved. It says why. */
+  readonly refreshFailure?: string;
+}
+
+export class ChartStore {
+  readonly #settings: TrySettings;
+  readonly #directory: string;
+  readonly #cacheRoot: string;
+  readonly #helm: HelmPuller;
+  /** Failures stay too, so that a server gets one request for each source and version. */
+  readonly #results = new Map<string, Promise<PulledChart>>();
+
+  /** `directory` is for temporary files. */
+  constructor(settings: TrySettings, directory: string) {
+    this.#settings = settings;
+    this.#directory = directory;
+    this.#cacheRoot = resolve(settings.chartCache ?? join(userCacheDir(), 'frontdesk', 'charts'));
+    this.#helm = new HelmPuller(settings, directory);
+  }
+
+  /** It may be called repeatedly and concurrently for one chart. @throws ChartUnavailable */
+  resolve(chart: RemoteChart): Promise<PulledChart> {
+    const key = JSON.stringify([chartUrlOf(chart), chart.version, chart.isInsecure === true]);
+    const result = this.#results.get(key) ?? this.#findOrPull(chart);
+    this.#results.set(key, result);
+    return result;
+  }
+
+  /** Resolves to the URL that `helm repo add` has given this alias. */
+  async findRepositoryUrl(alias: string): Promise<string | undefined> {
+    return (await this.#helm.listUserRepositories()).find((it) => it.alias === alias)?.url;
+  }
+
+  async #findOrPull(chart: RemoteChart): Promise<PulledChart> {
+    const permission = findPermission(chart, this.#settings);
+    const cache = new ChartCache(this.#cacheRoot, chart);
+    const current = await cache.findCurrent(this.#settings.startedAtMs);
+    if (current !== undefined) return this.#open(chart, current);
+    let failure: string | undefined;
+    let reason: string;
+    if (permission.type === 'denied') {
+      reason = `is not in the cache; ${permission.advice}`;
+    } else {
+      try {
+        return await this.#open(chart, await this.#pull(chart, cache, permission));
+      } catch (error) {
+        failure = this.#describeFailure(error);
+        reason = `could not be pulled: ${failure}`;
+      }
+    }
+    const best = await cache.findBest();
+    if (best === undefined)
+      throw new ChartUnavailable(`the chart ${describeChart(chart)} ${reason}`);
+    const opened = await this.#open(chart, best);
+    return {
+      ...opened,
+      description: `${opened.description}, as the cache resolves ${chart.version.text}`,
+      ...(failure !== undefined && { refreshFailure: failure }),
+    };
+  }
+
+  /** Resolves to the archive in the cache. */
+  #pull(chart: RemoteChart, cache: ChartCache, how: { usesPlainHttp: boolean }): Promise<string> {
+    const { startedAtMs, timeoutMs, signal, log } = this.#settings;
+    const pull = async (): Promise<string> => {
+      // Another process may have pulled it while this one waited for the lock.
+      const current = await cache.findCurrent(startedAtMs);
+      if (current !== undefined) return current;
+      log(`frontdesk: pulling ${describeChart(chart)}`);
+      const archive = await this.#helm.pull(chart, how);
+      const { version } = await unpackChart(archive, this.#directory)
+        .then(readChartMetadata)
+        .catch((cause: unknown) => {
+          throw new PullFailure('the download is not a complete chart archive', { cause });
+        });
+      return cache.add(await readFile(archive), version);
+    };
+    return cache.withLock(pull, { maxWaitMs: timeoutMs, signal });
+  }
+
+  /** Rethrows an error that is neither Helm's nor the file system's. */
+  #describeFailure(error: unknown): string {
+    if (error instanceof PullFailure) return error.message;
+    if (!isRecord(error) || error['syscall'] === undefined) throw error;
+    return `${errorMessage(error)}; choose another directory with --chart-cache`;
+  }
+
+  async #open(chart: RemoteChart, archive: string): Promise<PulledChart> {
+    const directory = await unpackChart(archive, this.#directory);
+    const { version } = await readChartMetadata(directory);
+    return { archive, directory, description: describeChart(chart, version) };
+  }
+}

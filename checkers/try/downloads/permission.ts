@@ -1,0 +1,40 @@
+// Decides whether --download or --download-from allows a chart to be pulled.
+import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { fallBackOnError } from '../../command.js';
+import type { TrySettings } from '../input/options.js';
+import { covers, parseUrlPrefix, type UrlPrefix } from '../input/url-prefix.js';
+import { ChartUnavailable, chartUrlOf, repositoryUrlOf, type RemoteChart } from './remote-chart.js';
+
+export type Permission =
+  | { readonly type: 'allowed'; readonly usesPlainHttp: boolean }
+  /** `advice` names the flag that would allow it. */
+  | { readonly type: 'denied'; readonly advice: string };
+
+/** Helm or the server would resolve these parts of a URL, which could then leave the prefix. */
+const ambiguousPart = /[\s\\?#]|\/\.\.?(\/|$)|%2[ef]|%5c/i;
+
+/** @throws ChartUnavailable if the chart has no valid URL. */
+export function findPermission(
+  chart: RemoteChart,
+  { download, downloadPrefixes }: Pick<TrySettings, 'download' | 'downloadPrefixes'>,
+): Permission {
+  const text = chartUrlOf(chart);
+  const url = fallBackOnError(undefined, () => parseUrlPrefix(text));
+  if (url === undefined || chart.name === '' || ambiguousPart.test(text))
+    throw new ChartUnavailable(`${text} is not the oci://, https:// or http:// URL of a chart`);
+  const isListed = (scheme: UrlPrefix['scheme']): boolean =>
+    downloadPrefixes.some((prefix) => covers(prefix, { ...url, scheme }));
+
+  // An oci:// URL does not say whether its registry has TLS, so an http:// prefix covers it too.
+  const allowsPlainHttp = url.scheme !== 'https' && isListed('http');
+  const needsPlainHttp = url.scheme === 'http' || (url.scheme === 'oci' && chart.isInsecure);
+  if (!needsPlainHttp && (download === true || isListed(url.scheme)))
+    return { type: 'allowed', usesPlainHttp: false };
+  if (allowsPlainHttp) return { type: 'allowed', usesPlainHttp: true };
+
+  const repository = repositoryUrlOf(chart);
+  const advice = needsPlainHttp
+    ? `to allow plain HTTP, pass --download-from ${quoteArgument(repository.replace(/^oci:/i, 'http:'))}`
+    : `pass --download, or --download-from ${quoteArgument(repository)}`;
+  return { type: 'denied', advice };
+}

@@ -1,0 +1,51 @@
+// A Flux or Argo CD object delivers something that `try` could not render, and so did not check.
+import { workloadKinds } from '../../snapshot/pods.js';
+import type { Entry } from '../../snapshot/snapshot.js';
+import type { Rule } from '../rule.js';
+
+/** Every repository that `flux bootstrap` has set up has the Deployments of Flux itself. */
+const isPartOfFlux = ({ object }: Entry): boolean =>
+  object.metadata.labels?.['app.kubernetes.io/part-of'] === 'flux';
+
+export const sourceNotRenderedRule: Rule<{ readonly needsDownload: boolean }> = {
+  name: 'source-not-rendered',
+  severity: 'warning',
+  summary: 'What a Flux or Argo CD object delivers was not checked.',
+  example: 'A HelmRelease has a remote chart. It is an error if no workload is left to check.',
+  fix: 'Pass `--download` or `--download-from`.',
+  checks: {
+    *end(snapshot, { notRendered, projectStartMs }) {
+      const hasWorkloads = snapshot.entries
+        .filter(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs >= projectStartMs)
+        .some((entry) => workloadKinds.includes(entry.type) && !isPartOfFlux(entry));
+      for (const { object, reason, needsDownload = false } of notRendered) {
+        const message = `it was not rendered, because ${reason}`;
+        const severity = needsDownload && !hasWorkloads ? 'error' : 'warning';
+        yield { object, message, severity, needsDownload, group: message };
+      }
+    },
+  },
+  assumptions: [
+    {
+      name: 'unrendered-source-works',
+      summary: 'A source that no download would render, such as a suspended one, is correct.',
+      explain: ({ needsDownload }) => !needsDownload && 'what it delivers is correct',
+    },
+  ],
+};
+
+/** installers/helm.ts reports it. */
+export const chartNotRefreshedRule: Rule = {
+  name: 'chart-not-refreshed',
+  severity: 'warning',
+  summary: 'A range of versions was resolved from the cache. It is always a note.',
+  example: 'The version is `1.x`, and the repository does not answer.',
+  fix: 'Run it again, or name an exact version.',
+  assumptions: [
+    {
+      name: 'cached-chart-is-newest',
+      summary: 'A repository that could not be reached has no newer chart in the range.',
+      explain: () => 'it has no newer version',
+    },
+  ],
+};

@@ -1,0 +1,54 @@
+import { describe, expect, it } from '@jest/globals';
+import { findPermission } from '../../../../checkers/try/downloads/permission.js';
+import { isInRange, parseVersion } from '../../../../checkers/try/downloads/remote-chart.js';
+import { resolveOptions } from '../../../../checkers/try/input/options.js';
+
+function decide(downloadFrom: string, repository: string, fields = {}) {
+  const chart = { repository, name: 'web', version: parseVersion(''), ...fields };
+  const permission = findPermission(chart, resolveOptions({ filename: 'a', downloadFrom }, String));
+  if (permission.type === 'denied') return 'denied';
+  return permission.usesPlainHttp ? 'plain' : 'tls';
+}
+
+describe('findPermission', () => {
+  it.each([
+    ['oci://example.com', 'oci://example.com/charts', 'tls'],
+    ['oci://Example.com:443/charts/', 'oci://example.com/charts', 'tls'],
+    ['oci://example.com/charts/web', 'oci://example.com/charts', 'tls'],
+    ['oci://example.com/chart', 'oci://example.com/charts', 'denied'],
+    ['oci://example.com', 'oci://example.com.test/charts', 'denied'],
+    ['oci://example.com', 'oci://example.com:5000', 'denied'],
+    ['https://example.com', 'https://example.com@other.test', 'denied'],
+    ['https://example.com', 'http://example.com', 'denied'],
+    ['https://example.com', 'oci://example.com', 'denied'],
+    ['http://example.com', 'http://example.com', 'plain'],
+    ['http://example.com:5000', 'oci://example.com:5000/charts', 'plain'],
+  ])('with the prefix %s, decides on %s: %s', (prefix, repository, expected) => {
+    expect(decide(prefix, repository)).toBe(expected);
+  });
+
+  it('does not let a source choose plain HTTP, or a name leave the prefix', () => {
+    const url = 'oci://example.com/charts';
+    expect(decide(url, url, { isInsecure: true })).toBe('denied');
+    expect(() => decide(url, url, { name: '../other/web' })).toThrow('is not the oci://');
+  });
+
+  it.each(['example.com', 'oci://', 's3://bucket', 'oci://example.com/*', ''])(
+    'rejects the prefix %j',
+    (prefix) => {
+      expect(() => decide(prefix, '')).toThrow(/invalid value .* for downloadFrom: expected/);
+    },
+  );
+});
+
+it.each([
+  ['1.4.0', '>= 1.2, < 2', true],
+  ['v1.4.0', '1.x.x', true],
+  ['1.4.0', '1.x, != 1.4.0', false],
+  ['2.0.0', '~1.4 || ^2', true],
+  ['2.0.0-rc.1', '*', false],
+  ['2.0.0-rc.1', '>=1.0.0-0', true],
+  ['1.0.0', '', true],
+])('isInRange(%j, %j) is %j', (version, range, expected) => {
+  expect(isInRange(version, range)).toBe(expected);
+});
