@@ -1,18 +1,21 @@
 // Writes the progress and the one report of `frontdesk try`, in the formats that the flags ask for.
+import { appendFile } from 'node:fs/promises';
 import type { CheckedCluster } from '../../checkers/checked-cluster.js';
 import type { FailOptions } from '../../checkers/report.js';
 import { listOf } from '../../checkers/try/input/values-files.js';
 import { reportOfRefusal } from '../../checkers/try/report/build-report.js';
 import type { SkippedProject, TryRepositoryReport } from '../../checkers/try/repository/types.js';
 import type { TryReport } from '../../checkers/try/types.js';
+import { errorMessage } from '../../runtime/error-message.js';
 import { printable } from '../../runtime/sanitize.js';
 import { formatJson } from '../output/checker-report.js';
 import type { CommandLine } from './command-line.js';
 import { defuseCommands, formatGithub } from './github.js';
 import { OutputTail, writeSummaryReport, writeTryReport } from './html-report.js';
+import { formatJobSummary, type JobResult } from './job-summary.js';
 import { formatters as plainFormatters } from './report.js';
 import { formatSarif } from './sarif.js';
-import { describeNothingChecked, summaryFormatters } from './summary.js';
+import { describeNothingChecked, namedReportsOf, summaryFormatters } from './summary.js';
 
 const formatters = {
   ...plainFormatters,
@@ -53,6 +56,10 @@ export class ReportPrinter {
     const { flags, argv } = this.#commandLine;
     this.#write(formatters[this.output](report, options), cluster === undefined);
     const text = formatters.text(report, options);
+    await this.#writeJobSummary(
+      { ok: report.ok, cases: [{ name: '', report }], skipped: [] },
+      text,
+    );
     if (flags.report !== undefined)
       await writeTryReport(flags.report, { report, argv, text, output: this.tail, cluster });
     return text;
@@ -60,6 +67,8 @@ export class ReportPrinter {
 
   async printSummary(summary: TryRepositoryReport, options: FailOptions): Promise<void> {
     this.#write(summaryFormatters[this.output](summary, options), summary.errors.length > 0);
+    const result = { ...summary, cases: namedReportsOf(summary) };
+    await this.#writeJobSummary(result, summaryFormatters.text(summary, options));
     await this.#writeSummaryHtml(summary, options);
   }
 
@@ -85,6 +94,16 @@ export class ReportPrinter {
   #write(report: string, isRefusal: boolean): void {
     this.hasPrinted = true;
     if (!isRefusal || this.output !== 'text') process.stdout.write(report);
+  }
+
+  /** GitHub Actions names the file. A failure to write it does not change the verdict. */
+  async #writeJobSummary(result: Omit<JobResult, 'verdict'>, text: string): Promise<void> {
+    const file = process.env['GITHUB_STEP_SUMMARY'] ?? '';
+    if (this.output !== 'github' || file === '') return;
+    const verdict = text.trimEnd().split('\n').at(-1) ?? '';
+    await appendFile(file, formatJobSummary({ ...result, verdict })).catch((error: unknown) => {
+      this.onProgress(`frontdesk: cannot write the job summary: ${errorMessage(error)}`);
+    });
   }
 
   async #writeSummaryHtml(summary: TryRepositoryReport, options: FailOptions): Promise<void> {

@@ -43,10 +43,13 @@ function describeRule(id: string): object {
   };
 }
 
-/** Code scanning rejects a result without a location, so the last resort is the repository itself. */
+/**
+ * Code scanning requires a file and a line. A result without a line gets the first one, and the last
+ * resort for a file is the repository itself.
+ */
 function toLocation({ source }: Diagnostic): object {
   const uri = (source?.file ?? '.').split('/').map(encodeURIComponent).join('/');
-  const region = source?.line === undefined ? undefined : { startLine: source.line };
+  const region = { startLine: source?.line ?? 1 };
   return { physicalLocation: { artifactLocation: { uri, uriBaseId: '%SRCROOT%' }, region } };
 }
 

@@ -1,13 +1,14 @@
-// Tests the output of `frontdesk try` for GitHub: SARIF and annotations.
+// Tests the output of `frontdesk try` for GitHub: SARIF, annotations and the job summary.
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Ajv } from 'ajv';
 import { reportOfRefusal } from '../../../checkers/try/report/build-report.js';
 import { defuseCommands, formatGithub } from '../../../cli/try/github.js';
+import { formatJobSummary } from '../../../cli/try/job-summary.js';
 import { formatSarif } from '../../../cli/try/sarif.js';
 import { object } from '../../checkers/try/objects.js';
 import { enterRepository } from '../../checkers/try/repository-files.js';
-import { service } from '../../support/workloads.js';
+import { deployment, service } from '../../support/workloads.js';
 import { input, runCli } from '../in-process.js';
 
 /** Validates a log against the schema of OASIS, which NOTICE credits, and returns its results. */
@@ -43,6 +44,10 @@ const args = [
   '--ignore=selector-matches-nothing:svc/accepted',
 ];
 
+beforeEach(() => {
+  delete process.env['GITHUB_STEP_SUMMARY'];
+});
+
 describe('frontdesk try -o sarif', () => {
   it('gives paths from the root of the repository, and leaves out what is ignored', async () => {
     enterRepository(files, 'k8s');
@@ -64,9 +69,7 @@ describe('frontdesk try -o sarif', () => {
     enterRepository(files);
     const { code, stdout } = await runCli(['try', 'absent', '-o', 'sarif']);
     expect(code).toBe(2);
-    expect(readSarif(stdout)).toEqual([
-      ['run-failed', 'error', '.', undefined, 'absent does not exist'],
-    ]);
+    expect(readSarif(stdout)).toEqual([['run-failed', 'error', '.', 1, 'absent does not exist']]);
   });
 
   it("lists an error of several cases once, at the project's file if its own is elsewhere", () => {
@@ -76,7 +79,7 @@ describe('frontdesk try -o sarif', () => {
       errorSources: [{ file: '../old.yaml' }],
     };
     expect(readSarif(formatSarif(['a', 'b'].map((name) => ({ name, report }))))).toEqual([
-      ['run-failed', 'error', 'shop/Chart.yaml', undefined, 'no {{0}}\nIn a, b'],
+      ['run-failed', 'error', 'shop/Chart.yaml', 1, 'no {{0}}\nIn a, b'],
     ]);
   });
 });
@@ -132,4 +135,52 @@ describe('frontdesk try -o github', () => {
       expect(commandsIn(defuseCommands(text))).toEqual([]);
     },
   );
+});
+
+describe('the job summary of -o github', () => {
+  it('is appended, with the findings, the restarts and what was not checked', async () => {
+    const web = deployment('web');
+    const changed = structuredClone(web);
+    changed.spec.template.spec.containers[0].image = 'other';
+    enterRepository({
+      'old.yaml': web,
+      'new.yaml': [lonely('a'), changed],
+      'summary.md': 'Before\n',
+    });
+    process.env['GITHUB_STEP_SUMMARY'] = 'summary.md';
+    await runCli([
+      'try',
+      'new.yaml',
+      '--upgrade-from=old.yaml',
+      '--phases=upgrade',
+      '-o',
+      'github',
+    ]);
+    expect(readFileSync('summary.md', 'utf8').split('\n\n').slice(0, 7)).toEqual([
+      'Before\n### frontdesk try passed',
+      '` Passed: 1 workload ready. No container ran: the Pods were simulated. `',
+      '#### Warnings (1)',
+      expect.stringContaining(
+        '- **selector-matches-nothing** at ` new.yaml:1 `: ` Service default/a:',
+      ),
+      '#### Restarted by the upgrade (1)',
+      '- ` Deployment default/web `',
+      expect.stringContaining('<details><summary>Not checked'),
+    ]);
+  });
+
+  it('keeps text as text, names the case of a deletion, and limits its lists', () => {
+    const deleted = Array.from({ length: 100 }, (_, index) => ({ kind: 'Pod', name: `p${index}` }));
+    const report = reportOfRefusal('a `` <img src=x>\n\n# @team [b](c)');
+    const cases = [
+      { name: '`one`', report: { ...report, upgrade: { deleted, restarted: [] } } },
+      { name: 'two', report },
+    ];
+    const text = formatJobSummary({ ok: false, verdict: 'Failed.', cases, skipped: [] });
+    expect(text).toContain(
+      '- **run-failed**: ``` a `` <img src=x> # @team [b](c) In `one`, two ```\n',
+    );
+    expect(text).toContain('#### Deleted by the upgrade (100)\n\n- ` Pod p0 ` in `` `one` ``\n');
+    expect(text).toContain('- ` Pod p59 ` in `` `one` ``\n- and 40 more\n');
+  });
 });
