@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { append } from '../../append.js';
 import { isCustomApi, matchApi } from './api-versions.js';
 import { unpackChart } from './chart-files.js';
 import { isArchive } from './sources.js';
@@ -14,8 +15,8 @@ const listPaths = async (directory: string, { recursive = false } = {}): Promise
   (await readdir(directory, { recursive }).catch(() => [])).map((name) => join(directory, name));
 
 interface ChartText {
-  /** The content of each `{{ … }}`, without comments. */
-  readonly actions: readonly string[];
+  /** For each file, the content of each `{{ … }}`, without comments. */
+  readonly files: readonly (readonly string[])[];
   /** The text of values.yaml, without comment lines. */
   readonly values: string;
 }
@@ -36,7 +37,7 @@ async function readChartTexts(chart: string, unpackDirectory: string): Promise<C
   for (const name of ['templates', 'files'])
     for (const file of await listPaths(join(chart, name), { recursive: true }))
       fileContents.push(await readText(file));
-  const texts: ChartText[] = [{ actions: fileContents.flatMap(findActions), values }];
+  const texts: ChartText[] = [{ files: fileContents.map(findActions), values }];
   for (const path of await listPaths(join(chart, 'charts'))) {
     const subchart = isArchive(path)
       ? await unpackChart(path, unpackDirectory).catch(() => path)
@@ -47,16 +48,54 @@ async function readChartTexts(chart: string, unpackDirectory: string): Promise<C
   return texts;
 }
 
+const definition = /^\{\{-?\s*define\s+"([^"]+)"/;
+const blockStart = /^\{\{-?\s*(if|range|with|block|define)\b/;
+const blockEnd = /^\{\{-?\s*end\b/;
+/** Matches `include $name` and `include (printf …)`, which could name any helper. */
+const computedInclude = /\binclude\s+[$.]|\binclude\s+\((?!print[^)]*\.Template\.BasePath)/;
+
+/**
+ * Leaves out the helpers that nothing includes. A library chart has many, and some of them name APIs
+ * that the chart never asks for.
+ */
+function listUsedActions(files: readonly (readonly string[])[]): string[] {
+  const used: string[] = [];
+  const helpers = new Map<string, string[]>();
+  for (const actions of files) {
+    let helper: string | undefined;
+    let depth = 0;
+    for (const action of actions) {
+      if (depth === 0) helper = definition.exec(action)?.[1];
+      if (helper === undefined) used.push(action);
+      else append(helpers, helper, action);
+      if (blockStart.test(action)) depth += 1;
+      else if (blockEnd.test(action)) depth = Math.max(0, depth - 1);
+    }
+  }
+  // The loop also visits the actions that it adds.
+  for (const action of used) {
+    const quoted = action.split(/["`]/);
+    for (const name of computedInclude.test(action) ? [...helpers.keys()] : quoted) {
+      used.push(...(helpers.get(name) ?? []));
+      helpers.delete(name);
+    }
+  }
+  return used;
+}
+
 /** Matches `.Capabilities.APIVersions`, `$apis.Has`, and a helper such as `common.apiVersions.has`. */
 const capabilityCheck = /\.apiVersions\b|\.Has\b/i;
 /** Matches `.Has $api`, `.Has .Values.api` and `.Has (printf …)`. */
 const computedCheck = /\.Has\s+[$.(]/;
 
+/** These groups are the formats of configuration files, and no cluster serves them. */
+const configurationGroup = /\.config\.k8s\.io\//;
+
 /** Returns the APIs in a text that a CRD can provide, because --api-versions can add only those. */
 const findApis = (text: string): string[] =>
   text.split(/[\s"'`,[\]{}()]+/).filter((word) => {
     const api = word.includes('/v') ? matchApi(word) : undefined;
-    return api !== undefined && isCustomApi(api);
+    return api !== undefined && isCustomApi(api) && !configurationGroup.test(word);
   });
 
 export interface AskedApis {
@@ -68,7 +107,8 @@ export interface AskedApis {
 
 export async function findAskedApis(chart: string, unpackDirectory: string): Promise<AskedApis> {
   const texts = await readChartTexts(chart, unpackDirectory);
-  const actions = texts.flatMap((text) => text.actions);
+  const files = texts.flatMap((text) => text.files);
+  const actions = listUsedActions(files);
   const checks = actions.filter((action) => capabilityCheck.test(action));
   // A computed name may come from any action, or from a default value.
   const hasComputedName = checks.some((action) => computedCheck.test(action));
@@ -76,7 +116,8 @@ export async function findAskedApis(chart: string, unpackDirectory: string): Pro
     ? [...actions, ...texts.map(({ values }) => values)]
     : checks;
   return {
-    readsCapabilities: checks.length > 0,
+    // The user's values can include any helper, through `tpl`.
+    readsCapabilities: files.flat().some((action) => capabilityCheck.test(action)),
     names: [...new Set(textsToSearch.flatMap(findApis))].sort(),
   };
 }

@@ -32,6 +32,21 @@ describe('findAskedApis', () => {
     expect(await apisOf({ 'templates/a.yaml': text, 'values.yaml': `api: ${api}` })).toEqual([api]);
   });
 
+  it('reads only the helpers that a template includes, directly or not', async () => {
+    const helper = (name: string, body: string) => `{{- define "${name}" -}}${body}{{- end -}}`;
+    const library = [
+      helper('has', '{{ if .Capabilities.APIVersions.Has .api }}true{{ end }}'),
+      helper('scales', `{{ include "has" (dict "api" "${api}") }}`),
+      helper('unused', '{{ if .a }}{{ end }}{{ print "example.com/v1" }}'),
+      helper('format', '{{ print "apiserver.config.k8s.io/v1" }}'),
+    ];
+    const files = { 'charts/lib/Chart.yaml': '', 'charts/lib/templates/_a.tpl': library.join('') };
+    const using = (text: string) => apisOf({ ...files, 'templates/a.yaml': text });
+    expect(await using('')).toEqual([]);
+    expect(await using('{{ include "scales" . }}{{ template "format" }}')).toEqual([api]);
+    expect(await using('{{ include $name . }}')).toEqual(['example.com/v1', api]);
+  });
+
   it('leaves out comments, built-in groups, and APIs that are only used', async () => {
     const text = `{{/* .Capabilities.APIVersions.Has "${api}" */}}
       {{ if .Capabilities.APIVersions.Has "networking.k8s.io/v1beta1" }}{{ end }}
