@@ -35,7 +35,7 @@ export function describeCoverage(trial: Trial, plan: Plan, results: ComparedResu
 function describeOtherScenarios(
   { settings: { upgradeFrom } }: Trial,
   { project, installOld }: Plan,
-  { phases, hasFreshInstallation }: ComparedResults,
+  { phases, hasFreshInstallation, freshFailure }: ComparedResults,
 ): string[] {
   const phasesThatRan = phases.filter(({ end }) => end !== 'skipped').map(({ name }) => name);
   const omittedPhases = allPhases.filter((name) => !phasesThatRan.includes(name));
@@ -43,7 +43,8 @@ function describeOtherScenarios(
   const lines: string[] = [];
   if (omittedPhases.length > 0) lines.push(omittedPhases.join(', '));
   const hasOldVersion = installOld !== undefined;
-  if (hasOldVersion && !hasFreshInstallation) lines.push('a fresh installation of the new version');
+  if (hasOldVersion && !hasFreshInstallation)
+    lines.push(`a fresh installation of the new version${freshFailure ? `: ${freshFailure}` : ''}`);
   if (!hasOldVersion && phasesThatRan.includes('upgrade'))
     lines.push('an upgrade from an earlier release');
   // These are the APIs that a chart's templates ask about, and that the cluster does not serve.

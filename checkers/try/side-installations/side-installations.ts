@@ -16,6 +16,8 @@ export interface ComparedResults extends RunResults {
   readonly sideTrials: readonly Trial[];
   /** Whether the new version was also installed from scratch, with the main run's release name. */
   readonly hasFreshInstallation: boolean;
+  /** Why that installation was started, and gave no result. */
+  readonly freshFailure?: string;
 }
 
 export async function withSideInstallations(
@@ -38,6 +40,8 @@ export async function withSideInstallations(
     const freshResult = await fresh?.result;
     settings.signal?.throwIfAborted();
     // A fresh installation that could not be completed does not count against the project.
+    if (freshResult?.type === 'inconclusive')
+      results = { ...results, freshFailure: freshResult.reason };
     if (freshResult?.type === 'installed') {
       const added = compareWithFresh(results, freshResult);
       results = {
