@@ -3,7 +3,7 @@
 // inputs of `overlays/prod` include `base` if it lists `../../base`. They decide whether a project
 // has changed, and what to copy from git for its old version.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
 import { fallBackOnError } from '../../command.js';
 import { findKustomization, findKustomizationFile } from '../../kustomize.js';
@@ -45,12 +45,12 @@ export const hasFileUrlBase = (directory: string): boolean =>
 /** Returns the files and the symbolic links below a directory. */
 function listFiles(
   directory: string,
-  skipped: readonly string[],
+  isSkipped: (directory: string) => boolean,
 ): { path: string; isLink: boolean }[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
     if (!entry.isDirectory()) return { path, isLink: entry.isSymbolicLink() };
-    return skipped.includes(entry.name) ? [] : listFiles(path, skipped);
+    return isSkipped(path) ? [] : listFiles(path, isSkipped);
   });
 }
 
@@ -78,15 +78,21 @@ const referencedPathsOf = (path: string): string[] => [
   ...basesOf(path).map((base) => resolve(path, base)),
 ];
 
+interface ListOptions {
+  /** Lets the caller create each path first, as by extracting it from git. */
+  readonly beforeRead?: (path: string) => Promise<void>;
+  /** The absolute paths of subdirectories that are not searched. */
+  readonly ignored?: ReadonlySet<string>;
+}
+
 /**
  * Lists `paths` and all that they refer to, directly or indirectly, as absolute paths.
  * @param root The root of the repository. A path outside it is listed, but not searched.
- * @param beforeRead Lets the caller create each path first, as by extracting it from git.
  */
 export async function listInputs(
   paths: readonly string[],
   root: string,
-  beforeRead?: (path: string) => Promise<void>,
+  { beforeRead, ignored }: ListOptions = {},
 ): Promise<string[]> {
   // The loop also visits the paths that it adds.
   const inputs = new Set(paths.map((path) => resolve(path)));
@@ -98,8 +104,11 @@ export async function listInputs(
     inputs.add(realPath);
     // A link is searched when the loop reaches its real path.
     if (realPath !== path || !isInside(root, path)) continue;
+    const skippedNames = skippedDirectoriesOf(path);
+    const isSkipped = (directory: string): boolean =>
+      skippedNames.includes(basename(directory)) || ignored?.has(directory) === true;
     const files = statSync(path).isDirectory()
-      ? listFiles(path, skippedDirectoriesOf(path))
+      ? listFiles(path, isSkipped)
       : [{ path, isLink: false }];
     for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
     for (const referenced of referencedPathsOf(path)) inputs.add(referenced);

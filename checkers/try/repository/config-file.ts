@@ -27,6 +27,7 @@ import { findRepositoryRoot, isInside } from '../input/repository-root.js';
 import { isStandardInput, isUrl, listOf } from '../input/values-files.js';
 import { ignorableNames } from '../rules/all-rules.js';
 import { parseIgnorePattern } from '../rules/shared/ignore-pattern.js';
+import { listIgnoredPaths } from './git.js';
 import {
   findValuesFiles,
   isGlob,
@@ -66,6 +67,7 @@ interface ConfigContent extends Pick<
 
 interface ProjectContent extends Omit<ProjectOptions, 'ignore'> {
   readonly path: string;
+  readonly exclude?: Strings;
   readonly ignore?: Strings;
 }
 
@@ -78,6 +80,7 @@ class ConfigReader {
   readonly #document: SourceDocument;
   /** The file's text from the first line of the document on, in which errors are located. */
   readonly #text: string;
+  #ignoredPaths: Promise<ReadonlySet<string>> | undefined;
 
   constructor(file: string) {
     if (!existsSync(file)) throw new UsageError(`${file} does not exist`);
@@ -157,8 +160,8 @@ class ConfigReader {
   }
 
   async #readProject(project: ProjectContent, field: FieldPath): Promise<ProjectEntry> {
-    const { path, values, ignore, ...options } = project;
-    const paths = await this.#expandAll([...field, 'path'], path);
+    const { path, exclude, values, ignore, ...options } = project;
+    const paths = await this.#findProjects({ path, exclude }, field);
     await this.#validateEach([...field, 'ignore'], ignore, parseIgnore);
     await this.#validateEach([...field, 'eachValues'], project.eachValues, async (pattern) => {
       for (const chart of paths)
@@ -175,6 +178,22 @@ class ConfigReader {
     });
     const valuesGlobs = listOf(values).map((pattern) => this.#relativeToCwd(pattern));
     return { paths, options: given, valuesGlobs: valuesGlobs.filter(isGlob) };
+  }
+
+  /** An excluded path is not validated, because it is not read. */
+  async #findProjects(
+    { path, exclude }: { path: string; exclude: Strings | undefined },
+    field: FieldPath,
+  ): Promise<string[]> {
+    const excluded = await this.#parseEach([...field, 'exclude'], exclude, (it) => this.#match(it));
+    const isKept = (match: string): boolean => !excluded.flat().some((it) => isInside(it, match));
+    const matches = await this.#parseEach([...field, 'path'], path, async (pattern) => {
+      const kept = (await this.#match(pattern)).filter(isKept);
+      if (kept.length === 0) throw new Error('exclude leaves out all that it matches');
+      await this.#requireInsideRepository(kept);
+      return kept;
+    });
+    return matches.flat();
   }
 
   /** Throws an error with the line of the first string for which `validate` throws. */
@@ -208,8 +227,14 @@ class ConfigReader {
     return (await this.#parseEach(field, patterns, (pattern) => this.#expand(pattern))).flat();
   }
 
-  /** Resolves to the paths that a path or a glob matches. It rejects if there are none. */
   async #expand(pattern: string): Promise<string[]> {
+    const paths = await this.#match(pattern);
+    await this.#requireInsideRepository(paths);
+    return paths;
+  }
+
+  /** Resolves to the paths that a path or a glob matches. It rejects if there are none. */
+  async #match(pattern: string): Promise<string[]> {
     if (isUrl(pattern)) throw new Error('expected a path in the repository, not a URL');
     if (isStandardInput(pattern))
       throw new Error('expected a path in the repository, not standard input');
@@ -217,7 +242,6 @@ class ConfigReader {
       throw new Error('it leaves the repository');
     const paths = await expandGlob(this.#relativeToCwd(pattern));
     if (paths.length === 0) throw new Error('no such file or directory');
-    await this.#requireInsideRepository(paths);
     return paths.map(escapeLeadingDash);
   }
 
@@ -231,10 +255,13 @@ class ConfigReader {
    * base of a kustomization or a dependency of a chart.
    */
   async #requireInsideRepository(paths: readonly string[]): Promise<void> {
+    // A pull request cannot add what git ignores and does not track, such as the links in a .venv.
+    this.#ignoredPaths ??= listIgnoredPaths(this.#repositoryRoot);
+    const ignored = await this.#ignoredPaths;
     for (const path of paths) {
       // Helm and -f split their arguments at commas, and the parts could lead anywhere.
       if (path.includes(',')) throw new Error(`the path ${path} must not contain a comma`);
-      const inputs = await listInputs([path, locationOf(path)], this.#repositoryRoot);
+      const inputs = await listInputs([path, locationOf(path)], this.#repositoryRoot, { ignored });
       const outside = inputs
         .filter((input) => existsSync(input))
         .find((input) => !isInside(this.#repositoryRoot, realpathSync.native(input)));

@@ -77,6 +77,16 @@ const runGit = (cwd: string, args: readonly string[], options: GitOptions = {}):
 
 const splitAtNul = (output: Buffer): string[] => output.toString().split('\0').filter(Boolean);
 
+/**
+ * Resolves to the absolute paths of the untracked files and directories that git ignores. There are
+ * none without git or a repository.
+ */
+export async function listIgnoredPaths(root: string): Promise<Set<string>> {
+  const args = ['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--directory'];
+  const paths = await runGit(root, args).then(splitAtNul, () => []);
+  return new Set(paths.map((path) => resolve(root, path)));
+}
+
 export class GitRepository {
   /** The real path of the work tree. */
   readonly root: string;

@@ -110,8 +110,8 @@ export class OldTree {
   async #extractWithInputs(path: string): Promise<string | undefined> {
     if (!this.#isInRepository(path)) return undefined;
     const copy = this.#pathInCopy(realPathOf(path));
-    const extractBeforeRead = (input: string): Promise<void> => this.#extract(input);
-    await listInputs([copy], this.#root, extractBeforeRead);
+    const beforeRead = (input: string): Promise<void> => this.#extract(input);
+    await listInputs([copy], this.#root, { beforeRead });
     return existsSync(copy) ? copy : undefined;
   }
 

@@ -5,6 +5,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } f
 import { delimiter, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
+import { fallBackOnError } from '../../../../checkers/command.js';
 import { tryRepository } from '../../../../checkers/index.js';
 import { runCli } from '../../../cli/in-process.js';
 import { until } from '../../../support/until.js';
@@ -157,7 +158,8 @@ describe('an interruption of several cases', () => {
     // The second installation of the first case may have started its own Helm by then.
     for (const { pid, chartPath } of readHelmCalls()) {
       expect(chartPath).toBe(resolve('a'));
-      expect(() => process.kill(pid, 0)).toThrow('ESRCH');
+      // A killed process keeps its ID until its parent, or init, has collected its exit status.
+      await until(() => !fallBackOnError(false, () => process.kill(pid, 0)));
     }
   });
 });

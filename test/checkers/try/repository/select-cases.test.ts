@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { selectCases } from '../../../../checkers/try/repository/select-cases.js';
 import { UsageError } from '../../../../runtime/flag-parser.js';
 import { blocksOf } from '../../../docs/pages.js';
-import { chart, configMap, enterRepository, writeFiles } from './test-repository.js';
+import { chart, configMap, enterRepository, git, writeFiles } from './test-repository.js';
 
 const files = {
   ...chart('charts/web'),
@@ -105,6 +105,29 @@ changedSince: main
       isSingle: true,
       cases: [{ options: { command: ['true'], filename: ['cluster'] } }],
     });
+  });
+
+  it('leaves out what exclude names, so that another entry can give it other settings', async () => {
+    const projects = [
+      { path: '{charts,overlays}/*', exclude: ['charts/{db,web}', 'overlays'] },
+      { path: 'charts/web', set: 'a=b' },
+    ];
+    enterRepository({ ...files, ...chart('charts/shop'), '.frontdesk.yaml': { projects } });
+    expect(await namesOf()).toEqual(['charts/shop', 'charts/web']);
+    writeFiles({ '.frontdesk.yaml': { projects: [{ path: 'charts/*', exclude: 'charts/wbe' }] } });
+    expect(await errorOf()).toContain('invalid exclude "charts/wbe": no such file');
+    writeFiles({ '.frontdesk.yaml': { projects: [{ path: 'charts/*', exclude: 'charts' }] } });
+    expect(await errorOf()).toContain('exclude leaves out all that it matches');
+  });
+
+  it('accepts a link out of the repository in an ignored directory, unless git tracks it', async () => {
+    const config = { projects: [{ path: '.' }] };
+    enterRepository({ 'a.yaml': configMap('a'), '.gitignore': '.venv', '.frontdesk.yaml': config });
+    mkdirSync('.venv/bin', { recursive: true });
+    symlinkSync(process.execPath, '.venv/bin/python');
+    expect(await namesOf()).toEqual(['.']);
+    git('add', '--force', '.venv');
+    expect(await errorOf()).toContain('.venv/bin/python leads out of the repository');
   });
 
   it('has paths relative to itself, and can list a project twice', async () => {
