@@ -34,6 +34,10 @@ async function runUntilCaught(mutant: Mutant, maxRuns: number): Promise<Detectio
 async function main(): Promise<void> {
   const survivors: string[] = [];
   for (const mutant of mutants.filter(({ name }) => name.includes(values.only))) {
+    if (mutant.isRare && values.only === '') {
+      console.log(`${mutant.name} | NOT RUN: select it with --only, and raise --runs`);
+      continue;
+    }
     const caught = await runUntilCaught(mutant, Number(values.runs));
     if (!caught) survivors.push(mutant.name);
     const outcome = caught

@@ -77,6 +77,7 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'commits old terms by counting',
     how: 'entries of earlier terms count as committed once a majority has them (Raft §5.4.2, fig. 8)',
+    isRare: true,
     focus: {
       initialMembers: 3,
       kinds: ['cut off new leaders', 'kill'],

@@ -82,6 +82,7 @@ export const serviceMutants: readonly Mutant[] = [
   {
     name: 'responses report the current revision',
     how: 'lease grants and revocations report the revision at response time, not at apply time',
+    isRare: true,
     focus: { initialMembers: 3, kinds: ['slow disk'], everyMs: 100 },
     install: () =>
       patch(
