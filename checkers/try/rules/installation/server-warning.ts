@@ -1,6 +1,7 @@
 // The server has accepted a write, but with a Warning header, as for a duplicate environment
 // variable.
 // https://kubernetes.io/blog/2020/09/03/warnings/
+import { append } from '../../../append.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { RunContext } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';
@@ -29,6 +30,9 @@ export const serverWarningRule: Rule<Facts> = {
 /** A Warning header has only text, and Kubernetes words its deprecations in these ways. */
 const deprecationText = /deprecated|non-functional|no longer supported/i;
 
+/** Captures the list item with which a warning starts, such as `spec.containers[1].ports[0]`. */
+const leadingItem = /^(\S+\[\d+\]): /;
+
 /** Reports the warnings of the subject's writes since `sinceMs`. */
 function* checkServerWarnings(
   { entry }: Subject,
@@ -37,10 +41,15 @@ function* checkServerWarnings(
   const warnings = entry.writes
     .filter(({ request }) => request.startedAtMs > sinceMs)
     .flatMap(({ request }) => request.warnings);
-  for (const text of new Set(warnings))
+  // The server repeats one warning for each field, as for a port name that five containers have.
+  const byComplaint = new Map<string, string[]>();
+  for (const text of new Set(warnings)) append(byComplaint, text.replace(leadingItem, ''), text);
+  for (const [text = '', ...repeats] of byComplaint.values()) {
+    const fields = repeats.map((it) => leadingItem.exec(it)?.[1]).join(', ');
     yield {
-      message: `the server warned: ${text}`,
+      message: `the server warned: ${text}${fields === '' ? '' : `; also for ${fields}`}`,
       evidence: text,
       isDeprecation: deprecationText.test(text),
     };
+  }
 }

@@ -130,9 +130,11 @@ function* checkEvents(snapshot: Snapshot): Iterable<Problem<Facts>> {
       const isAboutMetrics =
         entry.type === 'HorizontalPodAutoscaler' && reason.startsWith('FailedGet');
       const isUnmeasurable = reason.endsWith('ResourceMetric') && measuresWithoutRequests(subject);
+      // An autoscaler names any one of its Pods, so each rollout would give another finding.
+      const text = getString(event, 'message').replace(/(in container \S+) of Pod \S+/, '$1');
       yield {
         object: nameOf(reported),
-        message: `${prefix}${reason}: ${getString(event, 'message')}`,
+        message: `${prefix}${reason}: ${text}`,
         evidence: getString(event, 'message'),
         mayHaveMetrics: isAboutMetrics && !isUnmeasurable,
       };

@@ -1,0 +1,27 @@
+// One mistake gives one finding, however often the server or a controller reports it.
+import { expect, it } from '@jest/globals';
+import { autoscaler } from '../../../support/workloads.js';
+import { app } from '../objects.js';
+import { runTry, write } from '../run-try.js';
+
+it('a port name that three containers share is one warning', async () => {
+  const containers = ['a', 'b', 'c'].map((name, index) => ({
+    name,
+    image: 'nginx',
+    ports: [{ name: 'http', containerPort: 80 + index }],
+  }));
+  expect((await runTry(write(app('web', {}, { containers })), '--phases=install')).lines).toEqual([
+    expect.stringMatching(/containers\[1\].*duplicate port name.*; also for .*containers\[2\]/),
+  ]);
+});
+
+it('an autoscaler without requests is the same warning after its Pods were replaced', async () => {
+  const version = (image: string) => write(app('web', { image }), autoscaler('web'));
+  const { findings } = await runTry(
+    version('b'),
+    '--upgrade-from',
+    version('a'),
+    '--phases=upgrade',
+  );
+  expect(findings).toMatchObject([{ rule: 'warning-event', phase: 'install' }]);
+});
