@@ -149,7 +149,9 @@ function rejectInvalidCombinations(
   }
   const { upgradeFrom } = options;
   const path = options.path ?? options.kustomize;
-  if (path === undefined) rejectIfGiven(['upgradeFrom'], `needs ${nameOf('path')}`);
+  const downloadOptions: OptionName[] = options.download ? ['download'] : ['downloadFrom'];
+  if (path === undefined)
+    rejectIfGiven(['upgradeFrom', ...downloadOptions], `needs ${nameOf('path')}`);
   if (!phases.includes('upgrade')) rejectIfGiven(upgradeOptions, 'needs the phase upgrade');
   for (const project of [path, upgradeFrom])
     if (project !== undefined) requireLocalProject(project);

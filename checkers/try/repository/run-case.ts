@@ -1,14 +1,15 @@
 // Runs one case. With `--upgrade-from-ref main`, it upgrades from the copy that old-version.ts has
 // made, or else adds to the report why it could not.
-import { sep } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { isRecord, isString } from '../../../runtime/fields.js';
 import type { TrySettings } from '../input/options.js';
+import { locationOf } from '../input/project-inputs.js';
 import { isInside } from '../input/repository-root.js';
 import { noOldVersionRule } from '../rules/later-phases/no-old-version.js';
 import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
 import { runTry, type TryHooks } from '../run.js';
-import { mainFileOf } from '../trial/origins.js';
+import { mainFileOf, toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
 import type { TryReport } from '../types.js';
 import type { OldVersion } from './old-version.js';
@@ -119,14 +120,15 @@ const toGitPaths = (text: string, { root, ref }: FoundVersion): string =>
 function withGitPaths(report: TryReport, old: FoundVersion, settings: TrySettings): TryReport {
   // This is Chart.yaml or kustomization.yaml. It is undefined for a directory of manifests, where
   // any one file would mislead.
-  const mainFile = mainFileOf(settings.path ?? settings.kustomize);
+  const project = settings.path ?? settings.kustomize ?? '.';
+  const mainFile = mainFileOf(project);
   const convert = (_: string, value: unknown): unknown => {
     if (isString(value)) return toGitPaths(value, old);
-    const isOldSource =
-      isRecord(value) && isString(value['file']) && isInside(old.root, value['file']);
-    // A finding's `source` cannot point to a temporary file, so it points to the project as a
-    // whole.
-    return isOldSource ? mainFile : value;
+    const file = isRecord(value) ? value['file'] : undefined;
+    if (!isString(file) || !isInside(old.root, file)) return value;
+    // A finding's `source` cannot point to a temporary file, so it points to that file in the work
+    // tree, where the line may differ, or else to the project as a whole.
+    return toSource({ file: join(locationOf(project), relative(old.path, file)) }) ?? mainFile;
   };
   // Safe because each value is replaced with one of its own type.
   return JSON.parse(JSON.stringify(report, convert)) as TryReport;

@@ -284,6 +284,8 @@ const finalizing =
 /** The tests of whole runs cover these, or they apply to every problem of their rule. */
 const testedElsewhere = [
   'unrendered-source-provides',
+  'unrendered-source-works',
+  'cached-chart-is-newest',
   'webhook-admits',
   'new-project',
   'crd-is-installed',

@@ -36,7 +36,7 @@ function versionOfOciRepository(ref: JsonObject | undefined): ChartVersion {
 
 function requirePullable(version: ChartVersion): ChartVersion {
   if (version.type !== 'tag' || /^v?\d[\d.]*(-|$)/.test(version.text)) return version;
-  throw new NotDownloaded(`Helm cannot pull the tag ${version.text}; name a version or a digest`);
+  throw new NotRendered(`Helm cannot pull the tag ${version.text}; name a version or a digest`);
 }
 
 /**

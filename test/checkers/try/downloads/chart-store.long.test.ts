@@ -24,7 +24,7 @@ beforeEach(() => {
 
 /** Each store stands for one run. */
 const newStore = (options = {}) =>
-  new ChartStore(resolveOptions({ filename: 'a', chartCache, ...options }, String), writeFiles({}));
+  new ChartStore(resolveOptions({ path: '.', chartCache, ...options }, String), writeFiles({}));
 const allowed = (options = {}) => newStore({ downloadFrom: server.plainUrl, ...options });
 const web = (version: string, repository = server.plainUrl) => ({
   repository,

@@ -5,7 +5,7 @@ import { resolveOptions } from '../../../../checkers/try/input/options.js';
 
 function decide(downloadFrom: string, repository: string, fields = {}) {
   const chart = { repository, name: 'web', version: parseVersion(''), ...fields };
-  const permission = findPermission(chart, resolveOptions({ filename: 'a', downloadFrom }, String));
+  const permission = findPermission(chart, resolveOptions({ path: '.', downloadFrom }, String));
   if (permission.type === 'denied') return 'denied';
   return permission.usesPlainHttp ? 'plain' : 'tls';
 }
@@ -31,6 +31,12 @@ describe('findPermission', () => {
     const url = 'oci://example.com/charts';
     expect(decide(url, url, { isInsecure: true })).toBe('denied');
     expect(() => decide(url, url, { name: '../other/web' })).toThrow('is not the oci://');
+  });
+
+  it('rejects a flag without a project, for which it would have no effect', () => {
+    expect(() => resolveOptions({ filename: 'a', download: true }, String)).toThrow(
+      'download needs path',
+    );
   });
 
   it.each(['example.com', 'oci://', 's3://bucket', 'oci://example.com/*', ''])(

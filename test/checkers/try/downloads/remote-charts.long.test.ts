@@ -79,6 +79,21 @@ describe('a HelmRelease with a remote chart', () => {
     expect(server.requests).toEqual(['/index.yaml', '/web-1.1.0.tgz']);
   });
 
+  it('gets a note if a range comes from the cache because its server fails', async () => {
+    enterRepository(fluxFiles({ version: '1.x' }));
+    await runTry('apps', allow(), ...install);
+    server.intercept = (_, response) => response.writeHead(503).end();
+    const { findings, notes } = await runTry('apps', allow(), ...install);
+    expect(findings).toEqual([]);
+    expect(notes).toContainEqual(
+      expect.objectContaining({
+        assumption: 'cached-chart-is-newest',
+        message: expect.stringMatching(/web 1\.1\.0 .*503 Service Unavailable/),
+        source: { file: 'apps/b.yaml', line: 1 },
+      }),
+    );
+  });
+
   it('warns if the old version cannot be pulled', async () => {
     enterRepository(fluxFiles({ version: '0.9.0' }));
     commit(fluxFiles({ version: '1.0.0' }));
@@ -154,6 +169,14 @@ describe("a chart's dependency", () => {
     expect((await runTry('shop', '--changed-since=HEAD')).note).toContain('unchanged since HEAD');
     expect(server.requests).toEqual([]);
   });
+});
+
+it("Helm fetches a schema's $ref even without a flag, as the manual says", async () => {
+  const schema = { properties: { name: { $ref: `${server.plainUrl}/schema.json` } } };
+  enterRepository({ ...chart('shop'), 'shop/values.schema.json': schema });
+  server.intercept = (_, response) => response.end('{ "type": "string" }');
+  expect((await runTry('shop', ...install, '--release-name=a')).ok).toBe(true);
+  expect(server.requests).toContain('/schema.json');
 });
 
 describeWithRegistry('a chart in an OCI registry', () => {

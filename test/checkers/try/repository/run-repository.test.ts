@@ -88,6 +88,14 @@ Failed: 1 of 3 cases. Skipped 1 project. No container ran: the Pods were simulat
     expect(coverage.checked).toContain('install: that main:web installs and becomes ready');
   });
 
+  it("names the work tree's template for an object that only the old version renders", async () => {
+    enterRepository({ ...chart('web'), 'web/templates/claim.yaml': claim('data') });
+    writeFiles({ 'web/templates/claim.yaml': '' });
+    const args = ['web', '--upgrade-from-ref=main', '--phases=upgrade', '-o', 'json'];
+    const { findings } = JSON.parse((await runCli(['try', ...args])).stdout);
+    expect(findings).toMatchObject([{ source: { file: 'web/templates/claim.yaml' } }]);
+  });
+
   it('names no unrelated manifest as the source of an object that only the old version has', async () => {
     const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'a' } };
     enterRepository({ 'app/a.yaml': configMap('a'), 'app/widget.yaml': widget });
