@@ -3,7 +3,7 @@
 import type { CheckerReport, FailOptions, Note, ObjectName, Source } from '../report.js';
 import type { RuleName } from './rule-names.js';
 
-export type TryPhase = 'install' | 'upgrade' | 'restart' | 'drain' | 'uninstall';
+export type TryPhase = 'install' | 'upgrade' | 'restart' | 'drain' | 'rollback' | 'uninstall';
 
 /** The options of {@link tryInstall}. Each has the meaning of the flag of `frontdesk try`. */
 export interface TryOptions extends FailOptions {
@@ -30,8 +30,8 @@ export interface TryOptions extends FailOptions {
   /** A shell command that installs the old version. */
   readonly before?: string | undefined;
   /**
-   * The phases to run. `install` always runs. Default: all phases if `path`, `kustomize` or
-   * `before` is set, and otherwise only `install`.
+   * The phases to run. `install` always runs, and `rollback` implies `upgrade`. Default: all but
+   * `rollback` if `path`, `kustomize` or `before` is set, and otherwise only `install`.
    */
   readonly phases?: readonly TryPhase[] | undefined;
   /** Manifests to apply first, as with `-f`: files, directories, globs or URLs. */

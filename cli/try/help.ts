@@ -11,7 +11,7 @@ and each file of --each-values is a case, with a cluster of its own.
 
 The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
   examples: [
-    ['Run all five phases on manifests.', 'frontdesk try manifests/examples/web.yaml'],
+    ['Run the five default phases on manifests.', 'frontdesk try manifests/examples/web.yaml'],
     [
       'Install a chart with a value, and check only its rollouts and evictions.',
       'frontdesk try manifests/charts/wiki --set replicas=2 --phases restart,drain',

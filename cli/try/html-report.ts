@@ -1,9 +1,9 @@
 // The HTML form of the report of `frontdesk try`: its phases, its findings and its requests.
 import type { CheckedCluster } from '../../checkers/checked-cluster.js';
 import { describeObject } from '../../checkers/report.js';
-import { allPhases } from '../../checkers/try/input/option-table.js';
+import { allPhases, defaultPhases } from '../../checkers/try/input/option-table.js';
 import type { TryRepositoryReport } from '../../checkers/try/repository/types.js';
-import type { TryFinding, TryReport } from '../../checkers/try/types.js';
+import type { TryFinding, TryPhase, TryReport } from '../../checkers/try/types.js';
 import type { ReportFinding, ReportSummary } from '../../console/report/report-types.js';
 import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';
 import type { NamedReport } from './diagnostics.js';
@@ -97,9 +97,9 @@ export const writeTryReport = (path: string, result: TryResult) =>
   });
 
 /** Returns the entries of one case, and its row of the grid. `offset` entries come before them. */
-function describeCase({ name, report }: NamedReport, offset: number) {
+function describeCase({ name, report }: NamedReport, columns: readonly TryPhase[], offset: number) {
   const { findings, rows } = describeRun(report, new OutputTail());
-  const cells = allPhases.map((phase) => {
+  const cells = columns.map((phase) => {
     const results = rows.find(({ title }) => title === phase)?.cells[0] ?? [];
     return results.map(({ finding, ...cell }) => {
       // The errors of a failed step come first, and belong to no finding.
@@ -119,16 +119,20 @@ interface SummaryResult extends Pick<TryResult, 'argv' | 'text'> {
 /** The requests of many clusters would not fit in one page, so this report has none. */
 export const writeSummaryReport = (path: string, { summary, argv, text }: SummaryResult) =>
   writeHtmlReport(path, () => {
+    const hasRollback = summary.cases.some(({ report }) =>
+      report.phases.some(({ name }) => name === 'rollback'),
+    );
+    const columns = hasRollback ? allPhases : defaultPhases;
     const findings: ReportFinding[] = [];
     const rows = namedReportsOf(summary).map((each) => {
-      const { entries, row } = describeCase(each, findings.length);
+      const { entries, row } = describeCase(each, columns, findings.length);
       findings.push(...entries);
       return row;
     });
     const page = {
       title: formatCommand('try', argv),
       verdict: verdictOf(summary),
-      grid: { title: 'Case', columns: allPhases, rows },
+      grid: { title: 'Case', columns, rows },
       findings,
       sections: [{ title: 'The whole output', text }],
     };

@@ -135,11 +135,20 @@ function formatIgnored({ findings, notes }: TryReport): string[] {
   return lines.length === 0 ? [] : ['Ignored by an annotation:', ...lines];
 }
 
+export const formatDeletions = ({ upgrade }: TryReport): string[] =>
+  upgrade === undefined || upgrade.deleted.length === 0
+    ? []
+    : [describeUpgrade('deleted', upgrade.deleted)];
+
+const describeUpgrade = (verb: string, objects: readonly ObjectName[]): string =>
+  printable(`The upgrade ${verb} ${objects.map(describeObject).join(', ') || 'nothing'}.`);
+
 function formatUpgrade({ upgrade }: TryReport): string[] {
   if (upgrade === undefined) return [];
-  const line = (verb: string, objects: readonly ObjectName[]): string =>
-    printable(`The upgrade ${verb} ${objects.map(describeObject).join(', ') || 'nothing'}.`);
-  return [line('restarted', upgrade.restarted), line('deleted', upgrade.deleted)];
+  return [
+    describeUpgrade('restarted', upgrade.restarted),
+    describeUpgrade('deleted', upgrade.deleted),
+  ];
 }
 
 function formatUninstallation({ uninstall }: TryReport): string[] {

@@ -1,5 +1,5 @@
 // The one report of several cases, in each output format. The text has a line for each case, and
-// details only for those with findings.
+// details only for those with findings or deletions.
 import { append } from '../../checkers/append.js';
 import { formatJUnit, type JUnitSuite } from '../../checkers/junit.js';
 import { pluralize, type FailOptions } from '../../checkers/report.js';
@@ -16,6 +16,7 @@ import {
   describeFailedRun,
   describeNotRendered,
   describePass,
+  formatDeletions,
   formatProblems,
   toJUnitSuites,
 } from './report.js';
@@ -30,7 +31,7 @@ export const namedReportsOf = ({ cases, errors }: TryRepositoryReport): NamedRep
   ...cases,
 ];
 
-const hasDetails = (report: TryReport): boolean =>
+const hasProblems = (report: TryReport): boolean =>
   !report.ok ||
   countWarnings(report) > 0 ||
   report.findings.some(({ ignoredByAnnotation }) => ignoredByAnnotation);
@@ -38,8 +39,14 @@ const hasDetails = (report: TryReport): boolean =>
 /** The values files of one chart often have the same findings, which then share one section. */
 function formatDetails(cases: readonly NamedReport[]): string[][] {
   const namesByDetails = new Map<string, string[]>();
-  for (const { name, report } of cases.filter((each) => hasDetails(each.report)))
-    append(namesByDetails, formatProblems(report).flat().join('\n'), printable(name));
+  for (const { name, report } of cases) {
+    const lines = [
+      ...formatDeletions(report),
+      ...(hasProblems(report) ? formatProblems(report).flat() : []),
+    ];
+    if (lines.length > 0 || hasProblems(report))
+      append(namesByDetails, lines.join('\n'), printable(name));
+  }
   return [...namesByDetails].map(([details, names]) => [
     `${names.join(',\n')}:`,
     ...details.split('\n').map((line) => `  ${line}`),

@@ -53,6 +53,20 @@ const expectsCachedCleanRuns = (file: string): Exception => ({
   reason: 'a replay has the same result, but always performs the clean runs',
 });
 
+const hasUnmountedClaim = (file: string): Exception => ({
+  file,
+  title: /find the wrong references of Pod templates|provides the classes and Nodes/,
+  message: /\+ +"claim-not-mounted /,
+  reason: 'its workloads have claims that no container mounts, which is now a warning',
+});
+
+const hasHookOrFixedName = (file: string): Exception => ({
+  file,
+  title: /object-becomes-hook|hook-runs-twice|finds addresses, selectors and classes/,
+  message: /\+ .*(uses-hook-config|one-release-per-cluster)/,
+  reason: "its chart uses a hook's ConfigMap, or cannot be installed twice, which is now reported",
+});
+
 /** These apply to each release before 0.3.0. */
 const olderLinesAndFlags: Exception[] = [
   {
@@ -95,6 +109,10 @@ const olderHelpAndHints: Exception[] = [
 export const exceptions: Record<string, Exception[]> = {
   e6d70b6f: [
     expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
+    hasUnmountedClaim('test/checkers/try/checks.test.ts'),
+    hasUnmountedClaim('test/checkers/try/stand-ins.test.ts'),
+    hasHookOrFixedName('test/checkers/try/phases.long.test.ts'),
+    hasHookOrFixedName('test/checkers/try/charts.long.test.ts'),
     {
       file: 'test/cli/client/kubectl-advice.test.ts',
       title: /(?:describe|logs|--all|create secret).* points to kubectl|export line/,
@@ -111,6 +129,8 @@ export const exceptions: Record<string, Exception[]> = {
   ],
   '6a4228fd': [
     expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
+    hasUnmountedClaim('test/checkers/try/checks.long.test.ts'),
+    hasHookOrFixedName('test/checkers/try/phases.long.test.ts'),
     ...olderLinesAndFlags,
     spiesOnApply,
     spiesOnDelete,
@@ -138,6 +158,7 @@ export const exceptions: Record<string, Exception[]> = {
     },
   ],
   c5eb6fc0: [
+    hasUnmountedClaim('test/cli/try/checks.long.test.ts'),
     ...olderHelpAndHints,
     ...olderLinesAndFlags,
     spiesOnApply,

@@ -28,8 +28,10 @@ export const allPhases: readonly TryPhase[] = [
   'upgrade',
   'restart',
   'drain',
+  'rollback',
   'uninstall',
 ];
+export const defaultPhases = allPhases.filter((name) => name !== 'rollback');
 
 const aBoolean = oneOfTypes('true or false', 'boolean');
 const parsePhase = oneOf(...allPhases);
@@ -92,7 +94,7 @@ export const tryOptionTable = {
     type: strings,
     flag: listFlag(
       (list) => splitAtCommas(list).map(parsePhase),
-      'Phases to run after install: upgrade, restart, drain and uninstall. Defaults to all with PATH, -k or --before. Repeatable.',
+      'Phases to run after install: upgrade, restart, drain, rollback and uninstall. Defaults to all but rollback with PATH, -k or --before. Repeatable.',
     ),
     parseEach: parsePhase,
   },

@@ -10,7 +10,7 @@ import { ignorableNames } from '../rules/all-rules.js';
 import { parseIgnorePattern, type IgnorePattern } from '../rules/shared/ignore-pattern.js';
 import type { TryOptions, TryPhase } from '../types.js';
 import { parseApi, type Api } from './api-versions.js';
-import { allPhases, tryOptionTable } from './option-table.js';
+import { allPhases, defaultPhases, tryOptionTable } from './option-table.js';
 import { formatOf, requireLocalProject } from './sources.js';
 import { chooseSwitches, type Switches } from './switches.js';
 import type { UrlPrefix } from './url-prefix.js';
@@ -62,7 +62,7 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
     );
   const hasPhases = hasPath || (options.before ?? options.phases) !== undefined;
   const wantsDefaultPhases = hasPhases && options.phases === undefined;
-  const phases = choosePhases(options, wantsDefaultPhases ? 'all' : parsed.phases, nameOf);
+  const phases = choosePhases(options, wantsDefaultPhases ? 'default' : parsed.phases, nameOf);
   rejectInvalidCombinations(options, phases, nameOf);
   const parseIgnore = (text: string): IgnorePattern => parseIgnorePattern(text, ignorableNames);
   return {
@@ -89,10 +89,10 @@ function rejectNonObject(options: unknown): void {
     throw new UsageError(`tryInstall expects an options object, not ${formatOptionValue(options)}`);
 }
 
-/** Returns `install` and the wanted phases, in their order. `all` means all that can run. */
+/** Returns `install` and the wanted phases, in their order. `default` leaves out those that cannot run. */
 function choosePhases(
   { command = [], before }: TryOptions,
-  wanted: readonly TryPhase[] | 'all',
+  wanted: readonly TryPhase[] | 'default',
   nameOf: OptionNamer,
 ): TryPhase[] {
   // Only the user knows how to upgrade or remove what a command has installed. With `before`, which
@@ -100,14 +100,18 @@ function choosePhases(
   const impossible: TryPhase[] = [];
   if (command.length > 0) impossible.push('uninstall');
   if (command.length > 0 && before === undefined) impossible.push('upgrade');
-  if (wanted === 'all') return allPhases.filter((name) => !impossible.includes(name));
+  if (wanted === 'default') return defaultPhases.filter((name) => !impossible.includes(name));
   const refused = wanted.find((name) => impossible.includes(name));
   if (refused !== undefined) {
     const reason = refused === 'upgrade' ? `needs ${nameOf('before')}` : 'cannot run';
     throw new UsageError(`the phase ${refused} ${reason} with ${nameOf('command')}`, 'phases');
   }
-  return allPhases.filter((name) => name === 'install' || wanted.includes(name));
+  const implied: TryPhase[] = needsUpgrade(wanted) ? ['install', 'upgrade'] : ['install'];
+  return allPhases.filter((name) => implied.includes(name) || wanted.includes(name));
 }
+
+export const needsUpgrade = (phases: readonly TryPhase[]): boolean =>
+  phases.includes('upgrade') || phases.includes('rollback');
 
 type OptionName = keyof TryOptions;
 
@@ -158,6 +162,8 @@ function rejectInvalidCombinations(
 
   const isChart = options.path !== undefined && formatOf(options.path) === 'chart';
   if (!isChart) rejectIfGiven(chartOptions, `needs a chart as ${nameOf('path')}`);
+  if (!isChart && phases.includes('rollback'))
+    throw new UsageError(`the phase rollback needs a chart as ${nameOf('path')}`, 'phases');
   const isOldVersionChart = upgradeFrom !== undefined && formatOf(upgradeFrom) === 'chart';
   if (isChart !== isOldVersionChart)
     rejectIfGiven(['upgradeFrom'], `must be a chart if ${nameOf('path')} is one, and only then`);

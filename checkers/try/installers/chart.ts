@@ -21,6 +21,7 @@ import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
 import { HelmRelease, type ChartValues, type Workspace } from './helm.js';
 import type { Project, ProjectStep, StepResult } from './step.js';
+import { findUnappliedCrds } from './unapplied-crds.js';
 
 /** Helm limits the name of a release to 53 characters. */
 const validReleaseName = /^[a-z][a-z\d-]{0,51}[a-z\d]$/;
@@ -70,7 +71,15 @@ export async function loadChart(
     releaseName,
     isRepeatable: true,
     install: (trial) => release.deploy(trial, { verb: 'install', chart, values: installValues }),
-    upgrade,
+    upgrade: async (trial) => {
+      const result = await upgrade(trial);
+      return {
+        ...result,
+        input: { unappliedCrds: await findUnappliedCrds(trial, release.directoryCrds) },
+      };
+    },
+    rollBackTo: (revision) => (trial) =>
+      release.run(trial, ['rollback', releaseName, String(revision)]),
     upgradeSelf: async (trial) =>
       upgradeWithFallbacks(trial, await listVersionChanges(chart), upgradeToCopy),
     installAs: (otherName) => (trial) =>

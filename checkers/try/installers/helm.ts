@@ -75,7 +75,7 @@ interface TemplateOutput {
    * The CRDs in `crds/`, which Helm installs before it renders the templates, and never upgrades:
    * https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
    */
-  readonly earlyCrds: KubeObject[];
+  readonly directoryCrds: KubeObject[];
   /** An error for each template whose output cannot be read as manifests. */
   readonly readErrors: StepError[];
 }
@@ -120,6 +120,8 @@ const errorOf = (stderr: string): string =>
 export class HelmRelease {
   /** The APIs that the templates ask for, and that the cluster lacked at the last deployment. */
   absentApis: readonly string[] = [];
+  /** The CRDs that the chart had in `crds/` at the last deployment. */
+  directoryCrds: readonly KubeObject[] = [];
   readonly #name: string;
   /** The chart as the user has named it, for messages. An operation's `chart` may be a copy of it. */
   readonly #userChartPath: string;
@@ -248,7 +250,9 @@ export class HelmRelease {
     do {
       capabilityCountBefore = capabilities.size;
       // Errors of rendering are ignored here, because Helm reports them when it deploys the chart.
-      const { manifests, earlyCrds } = await this.#render(trial, operation, capabilities);
+      const { manifests, directoryCrds } = await this.#render(trial, operation, capabilities);
+      this.directoryCrds = directoryCrds;
+      const earlyCrds = operation.verb === 'install' ? directoryCrds : [];
       this.#recordManifests(trial, manifests);
       const objects = manifests.map(({ object }) => object);
       await provideStandIns(trial, objects);
@@ -297,12 +301,12 @@ export class HelmRelease {
       `--is-upgrade=${operation.verb === 'upgrade'}`,
       `--api-versions=${[...capabilities].join(',')}`,
     ]);
-    return { ...this.#parseTemplateOutput(stdout, operation), stderr, exitCode };
+    return { ...this.#parseTemplateOutput(stdout), stderr, exitCode };
   }
 
-  #parseTemplateOutput(stdout: string, operation: HelmOperation): TemplateOutput {
+  #parseTemplateOutput(stdout: string): TemplateOutput {
     const manifests: SourceManifest[] = [];
-    const earlyCrds: KubeObject[] = [];
+    const directoryCrds: KubeObject[] = [];
     const readErrors: StepError[] = [];
     for (const fileOutput of stdout.split(startOfFile)) {
       const template = /^# Source: (.*)/.exec(fileOutput)?.[1] ?? this.#userChartPath;
@@ -312,14 +316,13 @@ export class HelmRelease {
         const read = readManifests(Buffer.from(fileOutput), `the output of ${source}`);
         const found = read.map(({ object }) => object);
         manifests.push(...found.map((object) => ({ object, source, position })));
-        if (operation.verb === 'install' && sourceInCrdsDirectory.test(fileOutput))
-          earlyCrds.push(...found.filter(isCrd));
+        if (sourceInCrdsDirectory.test(fileOutput)) directoryCrds.push(...found.filter(isCrd));
       } catch (error) {
         if (!(error instanceof ManifestError)) throw error;
         readErrors.push({ type: 'unspecific', message: error.message, source: toSource(position) });
       }
     }
-    return { manifests, earlyCrds, readErrors };
+    return { manifests, directoryCrds, readErrors };
   }
 
   /** `isStuck` in the result means that Helm was ended, because it would have waited forever. */

@@ -22,16 +22,20 @@ import { labelOf, nameOf } from '../snapshot/snapshot.js';
 import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
 import { localEndpoint } from './local-endpoint.js';
-import type { Project, StepError, StepResult } from './step.js';
+import type { Project, StepError, StepInput, StepResult } from './step.js';
 
 export const resultOf = (errors: readonly StepError[]): StepResult =>
   errors.length === 0 ? { ok: true } : { ok: false, errors };
 
 /**
  * @param files The manifests, and the errors of the files that could not be read.
+ * `kustomization` is set if they were rendered from one.
  * @param filename The path that they were read from. Undefined if a program has rendered them.
  */
-export function manifestProject(files: ManifestSet, filename?: string): Project {
+export function manifestProject(
+  files: ManifestSet & Pick<StepInput, 'kustomization'>,
+  filename?: string,
+): Project {
   const apply = async (trial: Trial): Promise<StepResult> => {
     const { settings } = trial;
     for (const error of files.errors)
@@ -44,6 +48,7 @@ export function manifestProject(files: ManifestSet, filename?: string): Project 
     const skipped = skipsSubdirectories ? await readSkippedManifests(filename) : [];
     const input = {
       manifests: { accepted, skipped, defaultNamespace: settings.namespace ?? 'default' },
+      kustomization: files.kustomization,
     };
     return files.errors.length > 0 ? { ok: false, errors, input } : { ...resultOf(errors), input };
   };

@@ -6,6 +6,7 @@ import { localInputs } from '../../../cluster/client/local-manifests.js';
 import { readManifestSet, type ManifestSet } from '../../../cluster/client/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { ChartStore } from '../downloads/chart-store.js';
+import { readKustomizationFiles } from '../input/kustomization-files.js';
 import type { TrySettings } from '../input/options.js';
 import { formatOf, rejectProjectRoot, rejectRawSources } from '../input/sources.js';
 import { copyValuesFiles } from '../input/values-files.js';
@@ -100,7 +101,11 @@ async function loadByFormat(
       return loadChart(path, settings, workspace);
     case 'kustomization': {
       const manifests = await renderWithPositions(path, workspace.directory, settings.signal);
-      return manifestProject({ manifests, errors: [] });
+      const kustomization = {
+        files: readKustomizationFiles(path),
+        rendered: manifests.map(({ object }) => object),
+      };
+      return manifestProject({ manifests, errors: [], kustomization });
     }
     case 'manifests':
       // This throws for a directory that only contains other projects, such as `charts/`.

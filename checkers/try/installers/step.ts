@@ -1,7 +1,13 @@
 // The interface between the phases of `frontdesk try` and the tools that install a project.
 // chart.ts, manifests.ts and command.ts each build a `Project` from steps.
 import type { Source } from '../../report.js';
-import type { AppliedManifests, FinishedCommand, ToolError } from '../rules/moments.js';
+import type {
+  AppliedManifests,
+  FinishedCommand,
+  RenderedKustomization,
+  ToolError,
+  UnappliedCrd,
+} from '../rules/moments.js';
 import type { RuleProblem, Target } from '../rules/rule.js';
 import type { Trial } from '../trial/trial.js';
 
@@ -17,7 +23,10 @@ export type StepError =
 /** What a step was given. The rules check it once the cluster has settled. */
 export interface StepInput {
   readonly manifests?: AppliedManifests;
+  readonly kustomization?: RenderedKustomization | undefined;
   readonly command?: FinishedCommand;
+  /** The CRDs in a chart's `crds/` that its upgrade has left as they were. */
+  readonly unappliedCrds?: readonly UnappliedCrd[];
   /** The likely mistakes that the step has found in its files. */
   readonly problems?: readonly RuleProblem[];
 }
@@ -35,6 +44,8 @@ export interface Project {
   readonly upgrade: ProjectStep;
   /** Used if there is no older version: upgrades the installed version to a copy of itself. */
   readonly upgradeSelf?: ProjectStep;
+  /** Rolls a chart's release back to a revision. */
+  readonly rollBackTo?: (revision: number) => ProjectStep;
   readonly uninstall?: ProjectStep;
   /** Whether running the upgrade twice is known to be harmless. */
   readonly isRepeatable: boolean;

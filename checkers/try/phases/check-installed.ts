@@ -28,8 +28,9 @@ export async function checkInstalled(
   const { snapshot } = state;
   const run = await objectRunContext(trial, snapshot, sinceMs);
   return [
-    ...inputs.flatMap(({ manifests, command, problems = [] }) => [
+    ...inputs.flatMap(({ manifests, kustomization, command, problems = [] }) => [
       ...(manifests ? applyRules('manifests', { ...manifests, snapshot }, run) : []),
+      ...(kustomization ? applyRules('kustomization', { ...kustomization, snapshot }, run) : []),
       ...(command ? applyRules('command', { ...command, snapshot }, run) : []),
       ...problems,
     ]),

@@ -24,6 +24,8 @@ export interface Results {
   readonly currentVersion?: Snapshot;
   /** Set if `install` has installed an old version. */
   readonly oldVersion?: OldInstallation;
+  /** The cluster just before a successful upgrade, to which a rollback must return. */
+  readonly beforeUpgrade?: Snapshot;
   /** The workloads that the upgrade has restarted, and the objects that it has deleted. */
   readonly changes?: TryChanges;
   /** The objects that still exist after the uninstallation. */

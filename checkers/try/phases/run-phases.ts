@@ -8,10 +8,11 @@ import { drain } from './drain.js';
 import { install } from './install.js';
 import { addResults, type PhaseResult, type Results } from './phase.js';
 import { restart } from './restart.js';
+import { rollback } from './rollback.js';
 import { uninstall } from './uninstall.js';
 import { upgrade } from './upgrade.js';
 
-const laterPhases = { upgrade, restart, drain, uninstall };
+const laterPhases = { upgrade, restart, drain, rollback, uninstall };
 
 export interface RunResults extends Results {
   /** A phase is `stopped` if it has failed so that no later one can run. */

@@ -122,10 +122,11 @@ export async function runStep(
     : [];
   // In an installation, the tool's error names the file, and says as much as a finding would.
   const rejections = phase === 'upgrade' ? findRejectedWrites(snapshot, sinceMs) : [];
+  const { unappliedCrds = [] } = input;
   const prefix = isOldVersion ? oldVersionPrefix : '';
   const problems = [
     ...failedHooks,
-    ...rejections.flatMap((write) => applyRules('rejectedWrite', write, run)),
+    ...rejections.flatMap((write) => applyRules('rejectedWrite', { ...write, unappliedCrds }, run)),
   ].map((problem) => ({ ...problem, message: prefix + problem.message }));
   stepLog.problems.push(...problems, ...checkAnnotations(trial, problems));
   // A hook's own mistakes, such as a missing ServiceAccount, say why it has failed.

@@ -11,8 +11,8 @@ import {
 } from '../rules/later-phases/config-changes.js';
 import { isBlockedByOldPods } from '../rules/later-phases/rollout-stuck.js';
 import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
-import type { RunContext } from '../rules/moments.js';
-import type { Omission, RuleProblem } from '../rules/rule.js';
+import type { Omission, RunContext } from '../rules/moments.js';
+import type { RuleProblem } from '../rules/rule.js';
 import { describeChanges, findRolledOut } from '../snapshot/changes.js';
 import { findUnready, hasSucceeded, type ClusterState } from '../snapshot/readiness.js';
 import type { Snapshot } from '../snapshot/snapshot.js';
@@ -36,9 +36,17 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
   const step = installOld ? project.upgrade : (project.upgradeSelf ?? project.upgrade);
   const description = describeUpgrade(context);
   const omittedBefore = trial.gitOps.notRendered;
+  const earlierManifestCount = trial.origins.count;
   const { hasFailed, input } = await runStep(trial, step, { phase: 'upgrade' });
   reportUnrenderedOldSources(trial, omittedBefore);
-  if (hasFailed) return stoppedAtFailure(description);
+  const { unappliedCrds = [] } = input;
+  const declared = trial.origins
+    .listManifests(earlierManifestCount)
+    .map((it) => trial.nameOfManifest(it));
+  const checkCrds = (snapshot: Snapshot): RuleProblem[] =>
+    applyRules('chartCrds', { snapshot, unappliedCrds, declared }, trial.runContext(sinceMs));
+  if (hasFailed)
+    return { ...stoppedAtFailure(description), problems: checkCrds(await trial.observe()) };
 
   const after = await trial.waitForWorkloads();
   const run = trial.runContext(sinceMs);
@@ -48,22 +56,28 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
   );
   const inputs = [earlier.oldVersion?.preparation ?? {}, input];
   const changesOnlyVersions = installOld === undefined && !hasNewValues(trial.settings);
+  const upgraded = {
+    before,
+    after: after.snapshot,
+    declared,
+    unappliedCrds,
+    changesOnlyVersions,
+    reuseError,
+  };
   const problems = [
     ...attributeToOldVersion(
       await checkInstalled(trial, after, { inputs, sinceMs, stuck }),
       earlier,
     ),
     ...applyRules('rollout', { during: 'upgrade', before, after, rolledOut, stuck }, run),
-    ...applyRules(
-      'upgrade',
-      { before, after: after.snapshot, changesOnlyVersions, reuseError },
-      run,
-    ),
+    ...applyRules('upgrade', upgraded, run),
+    ...checkCrds(after.snapshot),
   ];
   const repetition = await repeatAndCheck(context, before, after, run);
   return {
     ...repetition,
     installed: after,
+    beforeUpgrade: before,
     currentVersion: earlier.currentVersion ?? after.snapshot,
     changes: describeChanges(before, after.snapshot),
     problems: [...problems, ...(repetition.problems ?? [])],

@@ -1,7 +1,7 @@
 // Puts the results and the verdict of a run into the public form of its report.
 import { append } from '../../append.js';
 import { describeObject, type Source } from '../../report.js';
-import { allPhases } from '../input/option-table.js';
+import { defaultPhases } from '../input/option-table.js';
 import type { Plan } from '../installers/plan.js';
 import { judgePhases } from '../phases/run-phases.js';
 import type { ComparedResults } from '../side-installations/side-installations.js';
@@ -93,6 +93,6 @@ export function reportOfRefusal(error: string, path?: string): TryReport {
     workloads: [],
     findings: [],
     notes: [],
-    coverage: { checked: [], notChecked: [...allPhases] },
+    coverage: { checked: [], notChecked: [...defaultPhases] },
   };
 }

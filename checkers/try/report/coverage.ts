@@ -2,7 +2,7 @@
 // passing run does not prove. For example, a project with a Role gets a line that RBAC verbs were
 // not checked.
 import type { Coverage } from '../../report.js';
-import { allPhases } from '../input/option-table.js';
+import { defaultPhases } from '../input/option-table.js';
 import type { Plan } from '../installers/plan.js';
 import { isWebhookConfiguration } from '../rules/installation/webhooks.js';
 import type { ComparedResults } from '../side-installations/side-installations.js';
@@ -38,7 +38,7 @@ function describeOtherScenarios(
   { phases, hasFreshInstallation, freshFailure }: ComparedResults,
 ): string[] {
   const phasesThatRan = phases.filter(({ end }) => end !== 'skipped').map(({ name }) => name);
-  const omittedPhases = allPhases.filter((name) => !phasesThatRan.includes(name));
+  const omittedPhases = defaultPhases.filter((name) => !phasesThatRan.includes(name));
   const isChart = project.releaseName !== undefined;
   const lines: string[] = [];
   if (omittedPhases.length > 0) lines.push(omittedPhases.join(', '));
@@ -53,7 +53,8 @@ function describeOtherScenarios(
     lines.push(
       `what the templates do in a cluster with further APIs; pass --api-versions ${absentApis.join()}`,
     );
-  if (isChart) lines.push('other values, helm test and helm rollback');
+  if (phasesThatRan.includes('rollback')) lines.push('other values and helm test');
+  else if (isChart) lines.push('other values, helm test and helm rollback');
   else if (upgradeFrom !== undefined)
     lines.push('pruning of the objects that the new version lacks');
   if (phasesThatRan.includes('drain'))

@@ -76,6 +76,8 @@ export async function rejectUnusedChartOptions(
   const chartOption = chartOptions.find((option) => option in onlyGiven(options));
   if (chartOption !== undefined && !paths.some(isChart))
     throw new UsageError(`${nameOf(chartOption)} needs a chart as ${nameOf('path')}`, chartOption);
+  if (options.phases?.includes('rollback') === true && !paths.some(isChart))
+    throw new UsageError(`the phase rollback needs a chart as ${nameOf('path')}`, 'phases');
   for (const pattern of listOf(options.eachValues)) {
     const files = await Promise.all(paths.map((path) => findValuesFiles(path, pattern)));
     if (files.flat().length === 0)
@@ -88,7 +90,14 @@ export async function rejectUnusedChartOptions(
 
 function withoutChartOptions(options: TryOptions): TryOptions {
   const isChartOption = (name: string): boolean => chartOptions.some((option) => option === name);
-  return Object.fromEntries(Object.entries(options).filter(([name]) => !isChartOption(name)));
+  const others = Object.fromEntries(
+    Object.entries(options).filter(([name]) => !isChartOption(name)),
+  );
+  // Of the phase `rollback`, only the upgrade that it implies applies to another project.
+  return {
+    ...others,
+    phases: options.phases?.map((name) => (name === 'rollback' ? 'upgrade' : name)),
+  };
 }
 
 /**

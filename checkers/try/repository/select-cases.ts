@@ -12,7 +12,7 @@ import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import type { OptionNamer } from '../../option-table.js';
 import { repositoryOptionTable } from '../input/option-table.js';
-import { resolveOptions } from '../input/options.js';
+import { needsUpgrade, resolveOptions } from '../input/options.js';
 import { findRepositoryRoot } from '../input/repository-root.js';
 import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
@@ -253,7 +253,7 @@ function rejectOldVersionConflicts(
 }
 
 export const hasUpgrade = ({ options }: PlannedCase): boolean =>
-  options.phases?.includes('upgrade') ?? true;
+  options.phases === undefined || needsUpgrade(options.phases);
 
 /** A file can list a project twice, with different settings. */
 function withUniqueNames(cases: readonly PlannedCase[]): PlannedCase[] {

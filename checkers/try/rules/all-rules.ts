@@ -1,5 +1,6 @@
 // The list of all rules. At each moment, their checks run in this order, and the reference has it
 // too.
+import { claimNotMountedRule } from './installation/claim-not-mounted.js';
 import { kubernetesVersionRule, unknownKindRule } from './installation/cluster-apis.js';
 import { containerAlwaysFailsRule } from './installation/container-always-fails.js';
 import {
@@ -9,6 +10,7 @@ import {
 } from './installation/containers.js';
 import { customReferenceRule } from './installation/custom-reference.js';
 import { hookFailedRule } from './installation/hook-failed.js';
+import { imageNotMatchedRule } from './installation/image-not-matched.js';
 import {
   duplicateObjectRule,
   missingPathRule,
@@ -17,6 +19,7 @@ import {
   tooLargeForApplyRule,
 } from './installation/inputs.js';
 import { invalidIgnoreRule } from './installation/invalid-ignore.js';
+import { labelInPeerSelectorRule } from './installation/label-in-peer-selector.js';
 import { missingKeyRule } from './installation/missing-key.js';
 import {
   missingClaimRule,
@@ -32,10 +35,13 @@ import {
 } from './installation/missing-objects.js';
 import { missingPortRule } from './installation/missing-port.js';
 import { missingScaleTargetRule } from './installation/missing-scale-target.js';
+import { needsPostInstallHookRule } from './installation/needs-post-install-hook.js';
 import { noMatchingNodeRule } from './installation/no-matching-node.js';
 import { podRejectedRule } from './installation/pod-rejected.js';
 import { policyBlocksServiceRule } from './installation/policy-blocks-service.js';
+import { releaseOwnsNamespaceRule } from './installation/release-owns-namespace.js';
 import { ruleGrantsNothingRule } from './installation/rule-grants-nothing.js';
+import { secondReleaseConflictsRule } from './installation/second-release-conflicts.js';
 import { selectorMatchesNothingRule } from './installation/selector-matches-nothing.js';
 import { serverWarningRule } from './installation/server-warning.js';
 import { serviceSelectsTooMuchRule, undeclaredPortRule } from './installation/service-ports.js';
@@ -62,9 +68,11 @@ import {
   webhookNotReadyRule,
 } from './installation/webhooks.js';
 import { secretReplacedRule, staleConfigRule } from './later-phases/config-changes.js';
+import { crdNotUpgradedRule } from './later-phases/crd-not-upgraded.js';
 import { dataLostRule } from './later-phases/data-lost.js';
 import { deletionHangsRule } from './later-phases/deletion-hangs.js';
 import { drainBlockedRule } from './later-phases/drain-blocked.js';
+import { namespaceDeletedRule } from './later-phases/namespace-deleted.js';
 import { noOldVersionRule } from './later-phases/no-old-version.js';
 import { objectDeletedRule } from './later-phases/object-deleted.js';
 import {
@@ -73,6 +81,7 @@ import {
   objectRejectedRule,
 } from './later-phases/rejections.js';
 import { reuseValuesFailsRule } from './later-phases/reuse-values-fails.js';
+import { notRolledBackRule, usesHookConfigRule } from './later-phases/rollbacks.js';
 import { rolloutStuckRule } from './later-phases/rollout-stuck.js';
 import { serviceOutageRule } from './later-phases/service-outage.js';
 import { upgradeNotCheckedRule } from './later-phases/upgrade-not-checked.js';
@@ -96,6 +105,8 @@ export const installationRules: readonly AnyRule[] = [
   missingPathRule,
   sourceNotRenderedRule,
   chartNotRefreshedRule,
+  imageNotMatchedRule,
+  labelInPeerSelectorRule,
   missingRoleRule,
   missingSecretRule,
   missingConfigMapRule,
@@ -114,6 +125,10 @@ export const installationRules: readonly AnyRule[] = [
   containerCannotStartRule,
   invalidCommandRule,
   volumeMultiAttachRule,
+  claimNotMountedRule,
+  needsPostInstallHookRule,
+  releaseOwnsNamespaceRule,
+  secondReleaseConflictsRule,
   serviceSelectsTooMuchRule,
   undeclaredPortRule,
   policyBlocksServiceRule,
@@ -139,12 +154,16 @@ export const laterPhaseRules: readonly AnyRule[] = [
   serviceOutageRule,
   noOldVersionRule,
   upgradeNotCheckedRule,
+  namespaceDeletedRule,
+  crdNotUpgradedRule,
   dataLostRule,
   reuseValuesFailsRule,
   objectDeletedRule,
   secretReplacedRule,
   staleConfigRule,
   drainBlockedRule,
+  usesHookConfigRule,
+  notRolledBackRule,
   deletionHangsRule,
 ];
 

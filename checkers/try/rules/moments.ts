@@ -1,20 +1,25 @@
 // The moments of a run at which rules look at the cluster, and what their checks get at each.
 import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import type { BehaviorSources } from '../../../simulation/behaviors/plan.js';
-import type { Source } from '../../report.js';
+import type { GroupKind } from '../../recorder.js';
+import type { ObjectName, Source } from '../../report.js';
 import type { ClusterState } from '../snapshot/readiness.js';
 import type { RejectedWrite } from '../snapshot/rejected-writes.js';
 import type { Entry, Snapshot } from '../snapshot/snapshot.js';
 import type { Subject } from '../snapshot/subject.js';
-import type { Omission } from './rule.js';
+import type { UnrenderedSource } from '../types.js';
+import type { Renaming } from './shared/renaming.js';
 
 /** The moments, in the order in which a run reaches them. */
 export interface Moments {
   /** A step has applied manifests, and the cluster has settled. */
   readonly manifests: AppliedManifests & { readonly snapshot: Snapshot };
+  /** The manifests of a kustomization have been applied, and the cluster has settled. */
+  readonly kustomization: RenderedKustomization & { readonly snapshot: Snapshot };
   /** The user's command has succeeded, and the cluster has settled. */
   readonly command: FinishedCommand & { readonly snapshot: Snapshot };
   /** After the installation, and again after the upgrade. */
@@ -29,7 +34,14 @@ export interface Moments {
   /** A step has failed, in any phase. */
   readonly failedStep: Snapshot;
   /** Once for each write that the server has rejected in a failed upgrade. */
-  readonly rejectedWrite: RejectedWrite;
+  readonly rejectedWrite: RejectedWrite & { readonly unappliedCrds: readonly UnappliedCrd[] };
+  /** After the upgrade of a chart, even if it has failed. */
+  readonly chartCrds: {
+    readonly snapshot: Snapshot;
+    readonly unappliedCrds: readonly UnappliedCrd[];
+    /** The objects of the new version. */
+    readonly declared: readonly ObjectName[];
+  };
   /** An upgrade or a restart has replaced Pods. */
   readonly rollout: Rollout;
   readonly upgrade: Upgrade;
@@ -42,10 +54,18 @@ export interface Moments {
   };
   /** The server has refused to evict a Pod in a dry run. */
   readonly refusedEviction: RefusedEviction;
+  /** `helm rollback` has led from the upgraded release back to the revision of `old`. */
+  readonly rollback: { readonly old: Snapshot; readonly after: Snapshot };
   /** The project has been removed. */
   readonly uninstall: Snapshot;
   /** After the last phase. */
   readonly end: Snapshot;
+  /** A chart has also been installed in another cluster, under another name or namespace. */
+  readonly secondInstallation: {
+    readonly first: Snapshot;
+    readonly second: Snapshot;
+    readonly renaming: Renaming;
+  };
 }
 
 export type Moment = keyof Moments;
@@ -86,6 +106,26 @@ export interface AppliedManifests {
   readonly skipped: readonly { readonly directory: string; readonly kind: string }[];
 }
 
+export interface RenderedKustomization {
+  /** The project's own kustomization comes first, and then its local bases and components. */
+  readonly files: readonly KustomizationFile[];
+  readonly rendered: readonly KubeObject[];
+}
+
+export interface KustomizationFile {
+  readonly source: Source;
+  readonly content: JsonObject;
+  /** The documents of the files in its `resources`, as they are before any change. */
+  readonly resources: readonly JsonObject[];
+}
+
+/** A CRD in the `crds/` of a chart that is not in the cluster as the chart has it. */
+export interface UnappliedCrd extends GroupKind {
+  readonly object: ObjectName;
+  /** Whether the cluster has another version of it, as opposed to none. */
+  readonly isOutdated: boolean;
+}
+
 export interface FinishedCommand {
   readonly args: readonly string[];
   readonly startMs: number;
@@ -107,6 +147,9 @@ export interface Rollout {
 export interface Upgrade {
   readonly before: Snapshot;
   readonly after: Snapshot;
+  /** The objects of the new version. It is empty if a command has upgraded the project. */
+  readonly declared: readonly ObjectName[];
+  readonly unappliedCrds: readonly UnappliedCrd[];
   /** Whether the project was upgraded to a copy of itself, with the same values. */
   readonly changesOnlyVersions: boolean;
   /** The error that the same upgrade would have with `helm upgrade --reuse-values`. */
@@ -123,4 +166,12 @@ export interface RefusedEviction {
   readonly workload: Entry;
   readonly pod: Pod;
   readonly error: ApiError;
+}
+
+/** A source of a Flux or Argo CD object that was not rendered. */
+export interface Omission extends UnrenderedSource {
+  /** The namespace of the objects that the source would deliver, or `''` if they may be in any. */
+  readonly targetNamespace: string;
+  /** Whether a chart from a repository or a registry is what it lacks. */
+  readonly needsDownload?: boolean;
 }

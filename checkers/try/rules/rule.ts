@@ -2,8 +2,8 @@
 import type { Assumption } from '../../assumptions.js';
 import type { ObjectName, Source } from '../../report.js';
 import type { Subject } from '../snapshot/subject.js';
-import type { TryFinding, TryPhase, UnrenderedSource } from '../types.js';
-import type { Moment, Moments, RunContext } from './moments.js';
+import type { TryFinding, TryPhase } from '../types.js';
+import type { Moment, Moments, Omission, RunContext } from './moments.js';
 
 export interface Rule<Facts = object> {
   /** A public name, as in `--ignore missing-secret`. */
@@ -94,14 +94,6 @@ export interface AssumptionContext {
   /** All problems that are being judged. */
   readonly problems: readonly RuleProblem[];
   readonly notRendered: readonly Omission[];
-}
-
-/** A source of a Flux or Argo CD object that was not rendered. */
-export interface Omission extends UnrenderedSource {
-  /** The namespace of the objects that the source would deliver, or `''` if they may be in any. */
-  readonly targetNamespace: string;
-  /** Whether a chart from a repository or a registry is what it lacks. */
-  readonly needsDownload?: boolean;
 }
 
 /** Gives a line such as `the subPathExpr mounts of Deployment web`. */

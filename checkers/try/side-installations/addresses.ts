@@ -18,7 +18,7 @@ import {
   type Entry,
   type Snapshot,
 } from '../snapshot/snapshot.js';
-import type { Renaming } from './renaming.js';
+import type { Renaming } from '../rules/shared/renaming.js';
 
 /**
  * Returns each string in a value as `path=string`. For example, `{ db: { host: 'a' } }` gives

@@ -8,7 +8,7 @@ import { inPhase } from '../phases/run-phases.js';
 import { freshInstallationFailsRule } from '../rules/installation/side-installation-fails.js';
 import { problemOf } from '../rules/rule.js';
 import { findNewProblems } from './new-problems.js';
-import { Renaming } from './renaming.js';
+import { Renaming } from '../rules/shared/renaming.js';
 import { SideInstallation, type Installed } from './side-installation.js';
 
 /** Starts the installation beside the main run, if the options call for one. */

@@ -4,7 +4,7 @@
 import type { RuleProblem } from '../rules/rule.js';
 import { clusterProvides } from '../rules/shared/absence-assumptions.js';
 import { distinct, separateExcused } from '../trial/verdict.js';
-import type { Renaming } from './renaming.js';
+import type { Renaming } from '../rules/shared/renaming.js';
 
 export interface NewProblems {
   /** The findings, including those that were only notes in the first installation. */

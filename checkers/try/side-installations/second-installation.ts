@@ -10,13 +10,14 @@ import type { TrySettings } from '../input/options.js';
 import type { Plan } from '../installers/plan.js';
 import type { Results } from '../phases/phase.js';
 import { inPhase } from '../phases/run-phases.js';
+import { applyRules } from '../rules/apply-rules.js';
 import { secondInstallationFailsRule } from '../rules/installation/side-installation-fails.js';
 import { problemOf, type RuleProblem } from '../rules/rule.js';
+import { Renaming } from '../rules/shared/renaming.js';
 import type { Snapshot } from '../snapshot/snapshot.js';
 import { checkAddresses } from './addresses.js';
 import { excuses } from './excuses.js';
 import { findNewProblems } from './new-problems.js';
-import { Renaming } from './renaming.js';
 import { SideInstallation, type Installed } from './side-installation.js';
 import { UserInput } from './user-input.js';
 
@@ -79,9 +80,13 @@ export function compareWithSecond(
     group: problem.group && `${problem.group} ${where}`,
     source: problem.source ?? second.trial.origins.sourceOf(problem),
   }));
+  const both = { first: main.currentVersion, second: second.snapshot, renaming };
   const reasons = new Set(excused.map(({ reason }) => reason));
   return {
-    problems: inPhase('install', warnings),
+    problems: inPhase('install', [
+      ...warnings,
+      ...applyRules('secondInstallation', both, second.trial.runContext()),
+    ]),
     // If Helm has failed, no object was checked. Its error is among the warnings or the excuses.
     checked: second.stepErrors.length === 0 ? [`install: a second installation, ${where}`] : [],
     notChecked: [...reasons].map((reason) => `what breaks ${where} because ${reason}`),

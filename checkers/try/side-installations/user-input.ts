@@ -12,7 +12,7 @@ import type { RuleProblem, Target } from '../rules/rule.js';
 import { podOf } from '../snapshot/pods.js';
 import { isReleaseRecord, nameOf, type Entry, type Snapshot } from '../snapshot/snapshot.js';
 import { findHosts, listSettings } from './addresses.js';
-import type { Renaming } from './renaming.js';
+import type { Renaming } from '../rules/shared/renaming.js';
 
 /** Helm stores the user's values, merged from all files and flags, with each revision of a release. */
 function readUserValues(snapshot: Snapshot, releaseName: string): JsonObject | undefined {

@@ -11,10 +11,27 @@ export const listDeleted = (before: Snapshot, after: Snapshot): Entry[] =>
     return !isHook && current?.deletedAtMs !== undefined;
   });
 
+export const listDeletedNamespaces = (before: Snapshot, after: Snapshot): Entry[] =>
+  before
+    .list('Namespace')
+    .filter((entry) => isLive(entry) && !isLive(after.get(entry.object.metadata.uid)));
+
+/** Returns the user's objects that Kubernetes has deleted together with their Namespace. */
+function listDeletedWithNamespace(before: Snapshot, after: Snapshot): Entry[] {
+  const namespaces = listDeletedNamespaces(before, after).map(({ object }) => object.metadata.name);
+  return before.installed.filter(
+    ({ isHook, object }) => !isHook && namespaces.includes(object.metadata.namespace ?? ''),
+  );
+}
+
 export function describeChanges(before: Snapshot, after: Snapshot): TryChanges {
   const replacedPods = runningPods(before).filter((pod) => !isLive(after.get(pod.metadata.uid)));
   const restarted = new Set(replacedPods.map((pod) => after.ownerOf(pod)).filter(isLive));
-  return { restarted: [...restarted].map(nameOf), deleted: listDeleted(before, after).map(nameOf) };
+  const deleted = new Set([
+    ...listDeleted(before, after),
+    ...listDeletedWithNamespace(before, after),
+  ]);
+  return { restarted: [...restarted].map(nameOf), deleted: [...deleted].map(nameOf) };
 }
 
 const templateOf = ({ object }: Entry) => getObject(object, 'spec', 'template');

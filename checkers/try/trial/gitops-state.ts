@@ -1,7 +1,7 @@
 // Records which sources of Flux and Argo CD objects a run has rendered, and which it could not, for
 // the report's "Checked" and "Not checked" sections.
 import { describeObject, type Coverage } from '../../report.js';
-import type { Omission } from '../rules/rule.js';
+import type { Omission } from '../rules/moments.js';
 
 export class GitOpsState {
   /** A line of "Checked" for each source that was rendered. */

@@ -6,7 +6,8 @@ import { causesFailure, type FailOptions, type Source } from '../../report.js';
 import type { Switches } from '../input/switches.js';
 import type { RuleName } from '../rule-names.js';
 import { ruleNeedsPhases } from '../rules/all-rules.js';
-import type { Omission, RuleProblem } from '../rules/rule.js';
+import type { Omission } from '../rules/moments.js';
+import type { RuleProblem } from '../rules/rule.js';
 import type { Candidate, IgnorePattern } from '../rules/shared/ignore-pattern.js';
 import type { TryFinding, TryNote } from '../types.js';
 

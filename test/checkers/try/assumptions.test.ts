@@ -119,7 +119,9 @@ const run = {
   ignorableNames,
 };
 const checkRejections = (snapshot) =>
-  findRejectedWrites(snapshot, 0).flatMap((write) => applyRules('rejectedWrite', write, run));
+  findRejectedWrites(snapshot, 0).flatMap((write) =>
+    applyRules('rejectedWrite', { ...write, unappliedCrds: [] }, run),
+  );
 const checkDeletions = (snapshot) =>
   applyRules('uninstall', snapshot, { ...run, sinceMs: Infinity });
 
@@ -257,7 +259,7 @@ const releasing = (replicas) => () => {
   const before = snapshotOf(statefulSet('db', { replicas: 2 }), claim('data'), member);
   const stopping = { ...member, metadata: { ...member.metadata, deletionTimestamp: '' } };
   const after = snapshotOf(statefulSet('db', { replicas }), claim('data'), stopping);
-  return applyRules('upgrade', { before, after }, run);
+  return applyRules('upgrade', { before, after, declared: [], unappliedCrds: [] }, run);
 };
 const rejecting = (annotations) => () => {
   const details = { causes: [{ field: 'spec.template', message: 'field is immutable' }] };
@@ -293,9 +295,35 @@ const testedElsewhere = [
   'operator-adds-no-finalizer',
   'same-without-field',
   'rule-needs-phases',
+  'namespace-is-exclusive',
+  'one-release-per-cluster',
+  'crds-applied-separately',
+  'other-overlay-uses-image',
 ];
 
+const unmounted = (annotations) => {
+  const workload = app('web', {}, withClaim);
+  workload.spec.template.metadata.annotations = annotations;
+  return [claim('data'), workload];
+};
+const upgradeHook = (kind) => ({
+  ...object('v1', kind)('db', {}, { annotations: { 'helm.sh/hook': 'pre-upgrade' } }),
+  by: { userAgent: 'Helm' },
+});
+
 const cases = [
+  [
+    'tool-uses-volume',
+    'claim-not-mounted',
+    unmounted({ 'backup.velero.io/backup-volumes': 'data' }),
+    unmounted({ 'backup.velero.io/backup-volumes': 'data-2' }),
+  ],
+  [
+    'new-secret-still-fits',
+    'uses-hook-config',
+    [upgradeHook('Secret'), app('web', usesSecret('db'))],
+    [upgradeHook('ConfigMap'), app('web', { envFrom: [{ configMapRef: { name: 'db' } }] })],
+  ],
   [
     'system-object',
     'missing-role',

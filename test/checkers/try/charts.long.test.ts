@@ -117,7 +117,10 @@ describe('the second installation of a chart', () => {
       ['missing-service-account', 'account', true],
       ['selector-matches-nothing', 'selector', true],
     ]);
-    expect({ code, notes }).toEqual({ code: 0, notes: [] });
+    expect({ code, notes }).toMatchObject({
+      code: 0,
+      notes: [{ assumption: 'one-release-per-cluster' }],
+    });
   });
 
   it("does not blame the chart for the names in the user's values and manifests", async () => {

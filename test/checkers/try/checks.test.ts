@@ -108,6 +108,7 @@ describe('the checks of frontdesk try', () => {
       'missing-secret ServiceAccount/puller: secret "registry" not found (imagePullSecrets)',
       expect.stringMatching(/^missing-class StatefulSet\/set: .*did you mean "standard"\?$/),
       'missing-service StatefulSet/set: service "headless" not found (serviceName)',
+      expect.stringContaining('claim-not-mounted StatefulSet/set: '),
     ]);
   });
 

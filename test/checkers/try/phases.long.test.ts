@@ -101,7 +101,10 @@ describe('try PATH after installation', () => {
     [
       'object-becomes-hook/v2',
       from('object-becomes-hook'),
-      ['warning upgrade missing-configmap Deployment/web'],
+      [
+        'warning upgrade missing-configmap Deployment/web',
+        'warning install uses-hook-config Deployment/web',
+      ],
     ],
     ['random-password/chart', upgrade, ['warning upgrade secret-replaced Secret/db']],
     [
@@ -145,7 +148,7 @@ describe('try PATH after installation', () => {
     ['upgrade-service-selects-version', toV2, ['warning upgrade service-outage Service/app']],
     ['upgrade-hook-account/v2', upgrade, []],
     ['commit-as-version', upgrade, ['error upgrade immutable-field Deployment/app']],
-    ['hook-runs-twice', { phases: [] }, ['cluster-provides']],
+    ['hook-runs-twice', { phases: [] }, ['cluster-provides', 'one-release-per-cluster']],
     ['hook-creates-secret', { phases: [] }, ['container-creates-object', 'pods-need-no-dns']],
     ['budget-blocks-drain/bad.yaml', {}, ['warning drain drain-blocked PodDisruptionBudget/web']],
     ['budget-blocks-drain/fixed.yaml', {}, []],

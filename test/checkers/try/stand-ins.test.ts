@@ -59,10 +59,12 @@ describe('try PATH', () => {
       { key: 'gpu', operator: 'Exists' },
     ];
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'local' } }];
+    const mounts = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
     const file = write(
       claim('claim', { storageClassName: 'gp3' }),
       statefulSet('db', {
         serviceName: '',
+        template: template('db', mounts),
         volumeClaimTemplates: [claimTemplate('data', { storageClassName: 'standard-rwo' })],
       }),
       app('priority', {}, { priorityClassName: 'high' }),
@@ -77,7 +79,7 @@ describe('try PATH', () => {
         nodeAffinity: { required: nodeAffinity([onHost])[required] },
       }),
       claim('local', { storageClassName: 'manual' }),
-      app('reader', {}, { volumes }),
+      app('reader', mounts, { volumes }),
     );
     const report = await runTry(file, install);
     expect(report).toMatchObject({ code: 0, lines: [] });

@@ -5,7 +5,8 @@ import { getInt } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { controllerOf, keyFor, type Pod } from '../../../../apiserver/kinds/objects.js';
 import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
 import { livePods, podOf, runningPods } from '../../snapshot/pods.js';
-import { isLive, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
+import { isLive, labelOf, nameOf, type Entry } from '../../snapshot/snapshot.js';
+import type { Upgrade } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';
 
 interface Facts {
@@ -20,7 +21,7 @@ export const dataLostRule: Rule<Facts> = {
   example: 'A claim is renamed or loses its last user, or a CRD is removed.',
   fix: 'Keep the name, or set `helm.sh/resource-policy: keep`.',
   checks: {
-    upgrade: ({ before, after }) => [...checkCrds(before, after), ...checkClaims(before, after)],
+    upgrade: (upgrade) => [...checkCrds(upgrade), ...checkClaims(upgrade)],
   },
   assumptions: [
     {
@@ -31,13 +32,16 @@ export const dataLostRule: Rule<Facts> = {
   ],
 };
 
+const moveAdvice =
+  '; it has moved from templates/ to crds/, which is not part of a release: first release a version that annotates the template with helm.sh/resource-policy: keep';
 const keepAdvice = '; keep its name, or annotate it with helm.sh/resource-policy: keep';
 
-function* checkCrds(before: Snapshot, after: Snapshot): Iterable<Problem<Facts>> {
+function* checkCrds({ before, after, unappliedCrds }: Upgrade): Iterable<Problem<Facts>> {
   for (const crd of before.list('CustomResourceDefinition').filter(isLive)) {
     if (isLive(after.get(crd.object.metadata.uid))) continue;
     const message = 'the upgrade deletes this CRD, and with it every object of its kind';
-    yield { object: nameOf(crd), message, advice: keepAdvice };
+    const hasMoved = unappliedCrds.some(({ object }) => object.name === crd.object.metadata.name);
+    yield { object: nameOf(crd), message, advice: hasMoved ? moveAdvice : keepAdvice };
   }
 }
 
@@ -52,7 +56,7 @@ function podsByClaim(pods: readonly Pod[]): Map<string, Pod> {
 const replicasOf = (workload: Entry | undefined): number =>
   getInt(workload?.object, 'spec', 'replicas');
 
-function* checkClaims(before: Snapshot, after: Snapshot): Iterable<Problem<Facts>> {
+function* checkClaims({ before, after }: Upgrade): Iterable<Problem<Facts>> {
   // A workload that has no Pods at present, such as a CronJob, still uses the claims of its
   // template.
   const templates = after.installed.flatMap((entry) => podOf(entry) ?? []);

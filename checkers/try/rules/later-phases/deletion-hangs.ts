@@ -6,6 +6,7 @@ import type { PolicyRule } from '../../../../apiserver/auth/authorization/author
 import { ruleAllows } from '../../../../apiserver/auth/authorization/rbac/policy-rule.js';
 import { isTerminating, type Pod } from '../../../../apiserver/kinds/objects.js';
 import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
+import { hookEventsOf } from '../../snapshot/helm.js';
 import { livePods, podOf } from '../../snapshot/pods.js';
 import { isLive, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
 import type { Problem, Rule } from '../rule.js';
@@ -176,11 +177,6 @@ function findOperatorOf(
   });
 }
 
-function isPreDeleteHook({ isHook, object }: Entry): boolean {
-  const hookEvents = object.metadata.annotations?.['helm.sh/hook'] ?? '';
-  return isHook && hookEvents.includes('pre-delete');
-}
-
 /**
  * Finds the custom resources that are deleted together with their operator. Their deletion succeeds
  * here, where no operator runs, but would hang if the real operator added a finalizer.
@@ -191,7 +187,7 @@ function* checkOperatorsResources(
   uninstallStartMs: number,
 ): Iterable<Problem<Facts>> {
   const preDeleteHooks = snapshot.entries
-    .filter(isPreDeleteHook)
+    .filter((entry) => hookEventsOf(entry).includes('pre-delete'))
     .flatMap((entry) => podOf(entry) ?? []);
   const removedPods = removedLongRunningPods(snapshot);
   for (const entry of snapshot.customResources) {

@@ -4,8 +4,10 @@
 import type { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { knownProjects } from '../../../known-projects.js';
+import { isKind } from '../../../recorder.js';
 import type { RejectedWrite } from '../../snapshot/rejected-writes.js';
 import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
+import type { Moments } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';
 import { findChangedFields } from '../shared/changed-fields.js';
 import { shorten } from '../shared/shorten.js';
@@ -118,7 +120,7 @@ function adviseOnImmutableField({ type, object, resource }: Entry): string {
   return mayHoldData ? advice : `${advice}, or give the object a new name`;
 }
 
-function* checkOtherRejection(write: RejectedWrite): Iterable<Problem> {
+function* checkOtherRejection(write: Moments['rejectedWrite']): Iterable<Problem> {
   const {
     object,
     error,
@@ -128,5 +130,12 @@ function* checkOtherRejection(write: RejectedWrite): Iterable<Problem> {
   // The message of an invalid patch quotes the patch, and with it the values of a Secret.
   const detail =
     resource.kind === 'Secret' ? `status ${error.code} ${formatFields(error)}` : error.message;
-  yield { object, message: `it was rejected: ${shorten(detail, maxDetailLength)}` };
+  const crd = write.unappliedCrds.find((it) => isKind(it, resource));
+  yield {
+    object,
+    message: `it was rejected: ${shorten(detail, maxDetailLength)}`,
+    advice: crd
+      ? `; the cluster still has the old CRD ${crd.object.name}, because Helm does not upgrade crds/`
+      : '',
+  };
 }

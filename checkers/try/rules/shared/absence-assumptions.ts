@@ -3,7 +3,8 @@
 // the Certificate's controller creates it.
 import { describeObject } from '../../../report.js';
 import { labelOf } from '../../snapshot/snapshot.js';
-import type { Omission, RuleAssumption } from '../rule.js';
+import type { Omission } from '../moments.js';
+import type { RuleAssumption } from '../rule.js';
 import type { AbsenceFacts, MissingObject } from './absence.js';
 import { findCreatingWorkloads, predictObjects } from './creators.js';
 import { candidateNames } from './explain-absence.js';

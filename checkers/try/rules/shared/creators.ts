@@ -18,6 +18,7 @@ import { allowsVerb, rulesOf } from './permissions.js';
 
 /** One of the user's workloads that may create a Secret or ConfigMap. */
 interface CreatingWorkload {
+  readonly entry: Entry;
   /** For example, `Job create-certs`. */
   readonly label: string;
   /** The names that it may create: words in its containers' settings, and names in its RBAC rules. */
@@ -58,7 +59,7 @@ function asCreatingWorkload(
   const resourceNames = rules
     .filter(({ resources }) => resources.includes(plural))
     .flatMap((rule) => rule.resourceNames);
-  return { label: labelOf(workload.object), names: [...words, ...resourceNames] };
+  return { entry: workload, label: labelOf(workload.object), names: [...words, ...resourceNames] };
 }
 
 /**

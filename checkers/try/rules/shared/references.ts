@@ -7,6 +7,7 @@ import {
   getString,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { keyFor } from '../../../../apiserver/kinds/objects.js';
+import { isDeletedByHookPolicy } from '../../snapshot/helm.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Target } from '../rule.js';
@@ -72,7 +73,13 @@ export function* checkTarget(reference: ResolvedReference): Iterable<Problem<Abs
     yield {
       target,
       message: `${labelOf(target)} not found${mentionOtherNamespace(subject, target)} (${from})`,
-      advice: explainAbsence(subject, target),
+      ...(isLostToHookPolicy(reference)
+        ? {
+            severity: 'error',
+            advice:
+              '; it is a hook, which its helm.sh/hook-delete-policy has deleted, so no Pod can start',
+          }
+        : { advice: explainAbsence(subject, target) }),
       absence: { type: 'missing-object', subject, target },
       group: `${fullNameOf(target)} is missing`,
     };
@@ -80,6 +87,19 @@ export function* checkTarget(reference: ResolvedReference): Iterable<Problem<Abs
   if (type === undefined || pullSecretTypes.includes(type)) return;
   const message = `${labelOf(target)} has type ${type} (${from}), so the kubelet ignores it; use type kubernetes.io/dockerconfigjson`;
   yield { target, message };
+}
+
+/** Whether a Pod cannot start without the target. It can without a pull Secret, if its image is public. */
+export const isNeededByPod = ({ subject, kind, isPullSecret }: ResolvedReference): boolean =>
+  subject.pod !== undefined &&
+  isPullSecret !== true &&
+  ['ConfigMap', 'PersistentVolumeClaim', 'Secret', 'ServiceAccount'].includes(kind);
+
+/** Whether the chart itself deletes what its workload needs, so that no cluster can have it. */
+function isLostToHookPolicy(reference: ResolvedReference): boolean {
+  const { subject, target } = reference;
+  const latest = subject.snapshot.latest(target.kind, target.namespace, target.name);
+  return isNeededByPod(reference) && !subject.entry.isHook && isDeletedByHookPolicy(latest);
 }
 
 /** The type of a missing Secret is known only if cert-manager would create it. */

@@ -58,6 +58,15 @@ const fixableChart =
     ...flags,
   ];
 
+/** For a directory of inputs with the projects bad/ and good/. */
+const twoProjects =
+  (name: string, ...flags: string[]) =>
+  (isWrong: boolean) => [
+    input(`${name}/${isWrong ? 'bad' : 'good'}`),
+    '--phases=install',
+    ...flags,
+  ];
+
 const usesClaim = (claimName: string) => ({
   volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }],
 });
@@ -170,6 +179,8 @@ export const examples: Record<string, (isWrong: boolean) => string[]> = {
     repository.git('remote', 'add', 'origin', source.repoURL);
     return ['root.yaml', '--phases=install'];
   },
+  'image-not-matched': twoProjects('image-not-matched'),
+  'label-in-peer-selector': twoProjects('labels-in-peer'),
   'missing-role': (isWrong) => installs(binding('a', isWrong ? 'Role' : 'ClusterRole', 'view')),
   'missing-secret': (isWrong) =>
     installs(secret('shop-db'), app('web', usesSecret(isWrong ? 'db' : 'shop-db'))),
@@ -246,6 +257,10 @@ export const examples: Record<string, (isWrong: boolean) => string[]> = {
       claim('data', { accessModes: [isWrong ? 'ReadWriteOnce' : 'ReadWriteMany'] }),
       withReplicas(3, app('web', mountsData, usesClaim('data'))),
     ),
+  'claim-not-mounted': twoProjects('claim-not-mounted', ...oneCluster),
+  'needs-post-install-hook': twoProjects('post-install-wait', ...oneCluster),
+  'release-owns-namespace': twoProjects('owned-namespace', ...oneCluster),
+  'second-release-conflicts': twoProjects('two-releases'),
   'service-selects-too-much': twoFiles('service-selects-too-much'),
   'undeclared-port': twoFiles('numeric-target-port'),
   'policy-blocks-service': twoFiles('policy-service-port'),
@@ -318,6 +333,18 @@ export const examples: Record<string, (isWrong: boolean) => string[]> = {
     repository.commit(repository.chart('shop'));
     return fromMain;
   },
+  'namespace-deleted': (isWrong) => [
+    input('owned-namespace/next-drops-it'),
+    `--upgrade-from=${input(`owned-namespace/${isWrong ? 'bad' : 'good'}`)}`,
+    '--phases=upgrade',
+    ...oneCluster,
+  ],
+  'crd-not-upgraded': (isWrong) => [
+    input('crd-new-field/bad'),
+    `--upgrade-from=${input(`crd-new-field/${isWrong ? 'old' : 'good'}`)}`,
+    '--phases=upgrade',
+    ...oneCluster,
+  ],
   'data-lost': (isWrong) => {
     const version = (name: string) => [claim(name), nightly('a', mountsData, usesClaim(name))];
     return [
@@ -349,6 +376,8 @@ export const examples: Record<string, (isWrong: boolean) => string[]> = {
     '--upgrade-set=level=debug',
   ),
   'drain-blocked': twoFiles('budget-blocks-drain', 'drain'),
+  'uses-hook-config': twoProjects('rollback-hook-config', ...oneCluster),
+  'not-rolled-back': twoProjects('rollback-hook-config', '--phases=rollback', ...oneCluster),
   'deletion-hangs': (isWrong) => [
     write(configMap('a', {}, { finalizers: [isWrong ? 'example.com/cleanup' : 'orphan'] })),
     '--phases=uninstall',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { missingServiceAccountRule } from '../../../../checkers/try/rules/installation/missing-objects.js';
 import { findNewProblems } from '../../../../checkers/try/side-installations/new-problems.js';
-import { Renaming } from '../../../../checkers/try/side-installations/renaming.js';
+import { Renaming } from '../../../../checkers/try/rules/shared/renaming.js';
 
 const missingAccount = (binding: string, namespace: string, account: string) => ({
   rule: missingServiceAccountRule,

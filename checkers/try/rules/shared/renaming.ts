@@ -1,7 +1,7 @@
 // Chooses the release name and namespace for the second installation of a chart, and compares texts
 // across the two installations. For example, a chart that is first installed as `shop` in `default`
 // is installed again as `alt` in `elsewhere`.
-import type { TrySettings } from '../input/options.js';
+import type { TryOptions } from '../../types.js';
 
 export interface ReleaseLocation {
   readonly name: string;
@@ -46,7 +46,7 @@ export class Renaming {
   readonly #changedWordsPattern: RegExp;
 
   /** A release name or namespace that the user has `given` is the same in both installations. */
-  constructor(firstReleaseName: string, given: Pick<TrySettings, 'releaseName' | 'namespace'>) {
+  constructor(firstReleaseName: string, given: Pick<TryOptions, 'releaseName' | 'namespace'>) {
     this.changesName = given.releaseName === undefined;
     this.changesNamespace = given.namespace === undefined;
     this.first = { name: firstReleaseName, namespace: given.namespace ?? 'default' };
@@ -70,6 +70,11 @@ export class Renaming {
       .replace(this.#changedWordsPattern, '')
       .replace(/[^\w]+/g, ' ')
       .trim();
+  }
+
+  /** Whether the text has the second installation's namespace, which differs from the first one. */
+  containsSecondNamespace(text: string): boolean {
+    return this.changesNamespace && text.search(wordPattern([this.second.namespace])) >= 0;
   }
 
   /** Whether the text has the first installation's release name, which the second one changes. */

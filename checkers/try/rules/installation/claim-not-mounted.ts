@@ -1,0 +1,73 @@
+// A Pod has a persistent volume that none of its containers mounts. The claim binds and the Pod
+// starts, but the data goes to the container's own file system, and is lost with it.
+// https://kubernetes.io/docs/concepts/storage/persistent-volumes/#claims-as-volumes
+import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
+import type { Pod } from '../../../../apiserver/kinds/objects.js';
+import { allContainersOf } from '../../snapshot/pods.js';
+import type { Subject } from '../../snapshot/subject.js';
+import type { Problem, Rule } from '../rule.js';
+
+interface Facts {
+  /** An annotation of the Pod that names the volume, such as `sidecar.istio.io/userVolumeMount`. */
+  readonly annotation: string | undefined;
+}
+
+export const claimNotMountedRule: Rule<Facts> = {
+  name: 'claim-not-mounted',
+  severity: 'warning',
+  summary: "No container mounts a Pod's PersistentVolumeClaim.",
+  example: 'A StatefulSet has the claim template `data`, and no `volumeMounts`.',
+  fix: 'Mount it, or remove it.',
+  checks: { object: checkClaims },
+  assumptions: [
+    {
+      name: 'tool-uses-volume',
+      summary:
+        'An injected container or a backup tool uses a volume that an annotation of the Pod names.',
+      explain: ({ annotation }) => annotation && `the tool that reads ${annotation} uses it`,
+    },
+  ],
+};
+
+/** Returns the names of the volumes that some container has as a directory or as a block device. */
+const mountedNamesOf = (pod: Pod): string[] =>
+  allContainersOf(pod)
+    .flatMap(({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices])
+    .map(({ name }) => name);
+
+const mountsClaim = (pod: Pod, claimName: string): boolean =>
+  (pod.spec.volumes ?? []).some(
+    ({ name, persistentVolumeClaim }) =>
+      persistentVolumeClaim?.claimName === claimName && mountedNamesOf(pod).includes(name),
+  );
+
+function* checkClaims(subject: Subject): Iterable<Problem<Facts>> {
+  const { pod, object, namespace } = subject;
+  if (pod === undefined) return;
+  const templateNames = getObjects(object, 'spec', 'volumeClaimTemplates').map((it) =>
+    getString(it, 'metadata', 'name'),
+  );
+  const mountedNames = mountedNamesOf(pod);
+  for (const name of templateNames.filter((it) => !mountedNames.includes(it)))
+    yield describeUnmounted(pod, name, `the claim template ${name}`);
+  for (const { name, persistentVolumeClaim } of pod.spec.volumes ?? []) {
+    // A claim template replaces the volume of the same name.
+    if (persistentVolumeClaim === undefined || templateNames.includes(name)) continue;
+    const { claimName } = persistentVolumeClaim;
+    // Workloads often share one list of volumes, and each mounts only what it needs.
+    if ([pod, ...subject.pods(namespace)].some((it) => mountsClaim(it, claimName))) continue;
+    yield describeUnmounted(pod, name, `the claim ${claimName} (volume ${name})`);
+  }
+}
+
+function describeUnmounted({ metadata }: Pod, volumeName: string, claim: string): Problem<Facts> {
+  const [annotation] =
+    Object.entries(metadata.annotations ?? {}).find(
+      ([key, value]) => /volume|mount/i.test(key) && value.split(/[^\w-]+/).includes(volumeName),
+    ) ?? [];
+  return {
+    message: `no container mounts ${claim}, so nothing is stored in it`,
+    advice: `; add ${volumeName} to the volumeMounts of a container`,
+    annotation,
+  };
+}
