@@ -8,6 +8,7 @@ import { shorten } from '../../checkers/try/rules/shared/shorten.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';
 import { listDiagnostics, type Diagnostic, type NamedReport } from './diagnostics.js';
+import { hasCheckedNothing } from './report.js';
 
 /** With these limits, the summary stays below the 1 MiB above which GitHub drops it. */
 const maxItems = 60;
@@ -70,7 +71,9 @@ export function formatJobSummary({ ok, verdict, cases, skipped }: JobResult): st
     diagnostics.filter((it) => it.severity === severity).map(formatDiagnostic);
   const changes = (type: 'deleted' | 'restarted'): string[] =>
     listAcross(cases, ({ upgrade }) => upgrade?.[type].map(describeObject) ?? []);
-  const outcome = cases.length === 0 ? 'checked nothing' : 'passed';
+  const outcome = cases.every(({ report }) => hasCheckedNothing(report))
+    ? 'checked nothing'
+    : 'passed';
   const blocks = [
     `### frontdesk try ${ok ? outcome : 'failed'}`,
     quote(verdict),

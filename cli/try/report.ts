@@ -224,11 +224,15 @@ export function describeNotRendered(reports: readonly TryReport[]): string {
   const omitted = labels.splice(maxNamedSources).length;
   const more = omitted > 0 ? ` and ${omitted} more` : '';
   const isStale = sources.some(({ keepsOldVersion }) => keepsOldVersion);
-  const hasWorkloads = reports.some(({ workloads }) => workloads.length > 0);
-  let effect = hasWorkloads ? '' : ', so no workload was checked';
-  if (isStale) effect = ', so the result includes objects of the old version';
+  const effect = isStale ? ', so the result includes objects of the old version' : '';
   return printable(` ${labels.join(', ')}${more} ${verb} not rendered${effect}.`);
 }
+
+/** Whether a run has passed only because its workloads are in sources that were not rendered. */
+export const hasCheckedNothing = ({ ok, workloads, notRendered = [] }: TryReport): boolean =>
+  ok && workloads.length === 0 && notRendered.length > 0;
+
+export const nothingCheckedNotice = 'Nothing was checked: no source with a workload was rendered.';
 
 function formatVerdict(report: TryReport, options: FailOptions): string[] {
   const lines = [];
@@ -239,6 +243,7 @@ function formatVerdict(report: TryReport, options: FailOptions): string[] {
     lines.push(
       `Found ${pluralize(warnings, 'warning')}. With --fail-on-warning, this run would fail.`,
     );
+  if (hasCheckedNothing(report)) lines.push(nothingCheckedNotice);
   const verdict = report.ok ? describePass(report) : describeFailedRun(report, options);
   return [...lines, `${verdict}${describeNotRendered([report])} ${report.note}`];
 }

@@ -18,6 +18,8 @@ import {
   describePass,
   formatDeletions,
   formatProblems,
+  hasCheckedNothing,
+  nothingCheckedNotice,
   toJUnitSuites,
 } from './report.js';
 import { formatSarif } from './sarif.js';
@@ -63,7 +65,8 @@ function describeResult(report: TryReport, options: FailOptions): string {
   const remarks = Object.entries(counts)
     .filter(([, count]) => count > 0)
     .map(([noun, count]) => pluralize(count, noun));
-  return describePass(report) + (remarks.length > 0 ? ` ${remarks.join(', ')}.` : '');
+  const notice = hasCheckedNothing(report) ? ` ${nothingCheckedNotice}` : '';
+  return describePass(report) + (remarks.length > 0 ? ` ${remarks.join(', ')}.` : '') + notice;
 }
 
 function formatMark(report: TryReport): string {

@@ -108,6 +108,30 @@ const olderHelpAndHints: Exception[] = [
 /** Each release has an entry, because `--all-releases` tests those that are listed here. */
 export const exceptions: Record<string, Exception[]> = {
   e6d70b6f: [
+    {
+      file: 'test/cli/try/diagnostics.test.ts',
+      title: /reports a usage error, and keeps its exit code/,
+      message: /- +undefined,\s+\+ +1,/,
+      reason: 'each SARIF result has a line, which code scanning requires',
+    },
+    {
+      file: 'test/checkers/try/repository/run-repository.test.ts',
+      title: /checks each changed project from its old version/,
+      message: /\+ +warn {2}apps\/repaired/,
+      reason: 'an upgrade that was requested and could not run is a warning',
+    },
+    {
+      file: 'test/checkers/try/gitops.long.test.ts',
+      title: /follows a chart of Applications/,
+      message: /"rule": "source-not-rendered"/,
+      reason: 'a remote chart that leaves no workload to check is an error',
+    },
+    {
+      file: 'test/checkers/try/gitops.long.test.ts',
+      title: /renders nothing that is remote or outside the repository/,
+      message: /\+ +"dependency": "its dependency db is missing/,
+      reason: 'the reason says why the dependency could not be added',
+    },
     expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
     hasUnmountedClaim('test/checkers/try/checks.test.ts'),
     hasUnmountedClaim('test/checkers/try/stand-ins.test.ts'),

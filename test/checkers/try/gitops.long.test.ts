@@ -136,7 +136,7 @@ describe('try with Flux', () => {
       /warning in install: OCIRepository "shpo" not found .*did you mean "shop"/,
     );
     expect(stdout).toMatch(
-      /no workloads\. HelmRelease default\/shop was not rendered, so no workload was checked\. No container.*\n$/,
+      /no workloads\. HelmRelease default\/shop was not rendered\. No container.*\n$/,
     );
   });
 

@@ -46,13 +46,11 @@ describe('a HelmRelease with a remote chart', () => {
     expect(server.requests).toEqual([]);
   });
 
-  it('is a note if it is suspended, and the run says that no workload was checked', async () => {
+  it('is a note if it is suspended, and the run says that nothing was checked', async () => {
     enterRepository(fluxFiles({}, { suspend: true }));
     const { stdout, code } = await runCli(['try', 'apps', allow(), ...install]);
     expect(stdout).toContain('[unrendered-source-works]');
-    expect(stdout).toContain(
-      'HelmRelease default/web was not rendered, so no workload was checked.',
-    );
+    expect(stdout).toContain('Nothing was checked: no source with a workload was rendered.');
     expect([code, server.requests]).toEqual([0, []]);
   });
 
