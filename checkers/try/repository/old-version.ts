@@ -110,7 +110,9 @@ export class OldTree {
   async #extractWithInputs(path: string): Promise<string | undefined> {
     if (!this.#isInRepository(path)) return undefined;
     const copy = this.#pathInCopy(realPathOf(path));
-    const beforeRead = (input: string): Promise<void> => this.#extract(input);
+    const beforeRead = (input: string): Promise<void> =>
+      // Flux and Argo CD objects need the whole repository, and never follow a link out of it.
+      this.#extract(input, { skipsOutsideLinks: input === this.#root && input !== copy });
     await listInputs([copy], this.#root, { beforeRead });
     return existsSync(copy) ? copy : undefined;
   }
@@ -119,7 +121,7 @@ export class OldTree {
    * Writes the commit's file or directory at a path of the copy. It also writes a parent of the path
    * that is a link, and the target of each link.
    */
-  async #extract(copy: string): Promise<void> {
+  async #extract(copy: string, { skipsOutsideLinks = false } = {}): Promise<void> {
     if (!isInside(this.#root, copy))
       throw new IncompleteVersion('that version needs files outside the repository');
     const wanted = this.#pathInWorkTree(copy);
@@ -131,6 +133,12 @@ export class OldTree {
     const linkTargets: string[] = [];
     for (const [entry, content] of await this.#git.readContents(entries)) {
       const file = this.#pathInCopy(entry.path);
+      const leadsOutside =
+        entry.type === 'symlink' &&
+        !isInside(this.#root, resolve(dirname(file), content.toString()));
+      if (leadsOutside && skipsOutsideLinks) continue;
+      if (leadsOutside)
+        throw new IncompleteVersion(`the link ${relative('.', entry.path)} leaves the repository`);
       await mkdir(dirname(file), { recursive: true });
       if (entry.type === 'file') await writeFile(file, content);
       else linkTargets.push(await this.#writeLink(entry, content.toString()));
@@ -144,8 +152,6 @@ export class OldTree {
     const link = this.#pathInCopy(path);
     // The link gets an absolute target without `..`, so no chain of links can leave the copy.
     const target = resolve(dirname(link), storedTarget);
-    if (!isInside(this.#root, target))
-      throw new IncompleteVersion(`the link ${relative('.', path)} leaves the repository`);
     await symlink(target, link).catch((error: unknown) => {
       if (!isWindows) throw error;
       throw new IncompleteVersion('it has a link, which Windows lets only administrators create');

@@ -174,6 +174,17 @@ describe('upgradeFromRef', () => {
     expect(await oldOf({ paths: 'web' }, read)).toEqual([expected]);
   });
 
+  it('has an old version of a Flux project if an unrelated link leaves the repository', async () => {
+    const flux = { apiVersion: 'kustomize.toolkit.fluxcd.io/v1', kind: 'Kustomization' };
+    enterRepository({ 'flux/apps.yaml': flux, 'apps/a.yaml': {} });
+    symlinkSync('../outside', 'linked');
+    commit();
+    const list = (old) => readdirSync(old.root);
+    expect(await oldOf({ paths: 'flux', upgradeFromRef: 'HEAD' }, list)).toEqual([
+      ['.git', 'apps', 'flux'],
+    ]);
+  });
+
   it('does not follow an old link out of the repository', async () => {
     enterRepository(chart('web'));
     symlinkSync('../../outside', 'web/linked');
