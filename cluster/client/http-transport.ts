@@ -1,4 +1,5 @@
 // Connects the API client to the server of a kubeconfig's current context, with its credentials.
+import { validateHeaderValue } from 'node:http';
 import { checkServerIdentity, TLSSocket, type ConnectionOptions } from 'node:tls';
 import {
   basicAuthorization,
@@ -67,12 +68,12 @@ export class HttpTransport implements ClientTransport {
     const session = this.#session;
     const request: ConnectionRequest = {
       method,
-      path: `${this.#server.url.pathname.replace(/\/$/, '')}${path}`,
-      headers: {
+      path: checkPath(`${this.#server.url.pathname.replace(/\/$/, '')}${path}`),
+      headers: normalizeHeaders({
         ...headers,
         ...session.headers,
         ...(body !== undefined && { 'Content-Length': String(body.length) }),
-      },
+      }),
       body,
       signal,
     };
@@ -113,6 +114,29 @@ export class HttpTransport implements ClientTransport {
       this.#renewal = undefined;
     }
   }
+}
+
+/** An HTTP/2 server would reset the stream, which looks like a lost connection. */
+function checkPath(path: string): string {
+  if (/[^\x21-\xff]/.test(path))
+    throw new Error(`the request path ${JSON.stringify(path)} contains unescaped characters`);
+  return path;
+}
+
+/**
+ * Trims the values, and throws if one has a control character. Over HTTP/2, a Node.js server ignores
+ * such a header, and would serve a request without its impersonation with the user's own rights.
+ */
+function normalizeHeaders(headers: RequestHeaders): RequestHeaders {
+  const entries = Object.entries(headers).map(([name, values]) => {
+    const normalize = (value: string): string => {
+      validateHeaderValue(name, value);
+      // String.trim() would also remove 0xA0, which is the last byte of some UTF-8 characters.
+      return value.replace(/^[ \t]+|[ \t]+$/g, '');
+    };
+    return [name, Array.isArray(values) ? values.map(normalize) : normalize(values)] as const;
+  });
+  return Object.fromEntries(entries);
 }
 
 async function openSession(config: ClientConfig, server: ServerEndpoint): Promise<Session> {

@@ -12,17 +12,23 @@ import { FaultyPort } from '../../support/faulty-port.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
 import { until } from '../../support/until.js';
 
-/** /watch sends one line and stays open, /slow sends nothing, and any other path is answered. */
+/**
+ * /watch sends one line and stays open, /slow sends nothing, /as names the impersonated user, and
+ * any other path names the version of HTTP.
+ */
 function respond(request, response) {
   response.setHeader('Warning', ['299 - "a, b"', '299 - "c"']);
   if (request.url === '/watch') response.write('first\n');
+  else if (request.url === '/as') response.end(request.headers['impersonate-user'] ?? '', 'latin1');
   else if (request.url !== '/slow') response.end(request.httpVersion);
 }
 
-async function connect(scheme, requestTimeoutMs = 0) {
+async function connect(scheme, { requestTimeoutMs = 0, user = {} } = {}) {
   const { chain: cert, key } = serverOf(team, ['kubernetes']);
   const server =
-    scheme === 'https' ? createSecureServer({ cert, key }, respond) : createHttpServer(respond);
+    scheme === 'https'
+      ? createSecureServer({ cert, key, allowHTTP1: true }, respond)
+      : createHttpServer(respond);
   const sessions = [];
   let pings = 0;
   server.on('session', (session) => sessions.push(session.on('ping', () => pings++)));
@@ -34,7 +40,7 @@ async function connect(scheme, requestTimeoutMs = 0) {
     'tls-server-name': 'kubernetes',
   };
   const clock = new SteppedClock();
-  const transport = await HttpTransport.open({ cluster, user: {} }, clock);
+  const transport = await HttpTransport.open({ cluster, user }, clock);
   const client = new ApiClient(transport, { namespace: 'default', requestTimeoutMs });
   onTestFinished(() => {
     client.close();
@@ -114,8 +120,23 @@ it.each(['https', 'http'])('says that an %s connection was cut', async (scheme) 
 });
 
 it.each(['https', 'http'])('ends an %s request after the request timeout', async (scheme) => {
-  const { client } = await connect(scheme, 100);
+  const { client } = await connect(scheme, { requestTimeoutMs: 100 });
   await expect(client.send({ path: '/slow' })).rejects.toThrow(
     'the request did not finish within 0.1s (--request-timeout)',
   );
+});
+
+it.each([' bob ', 'bob\t', 'voilà'])('impersonates %j over HTTP/2', async (as) => {
+  const { client } = await connect('https', { user: { as } });
+  expect((await client.send({ path: '/as' })).body).toBe(as.trim());
+});
+
+// A connection that was opened for a request that is never sent would keep the process alive.
+it.each([
+  [{ as: 'bob\r' }, '/as', 'Invalid character in header content ["Impersonate-User"]'],
+  [{}, '/a b', 'the request path "/a b" contains unescaped characters'],
+])('rejects the user %j with the path %s before it connects', async (user, path, message) => {
+  const { client, port } = await connect('https', { user });
+  await expect(client.send({ path })).rejects.toThrow(message);
+  expect(port.accepted).toBe(0);
 });
