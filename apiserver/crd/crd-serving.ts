@@ -100,7 +100,10 @@ class CrdServer {
     const { key, revision } = entry;
     const object = entry.read();
     const isTerminating = object.metadata.deletionTimestamp !== undefined;
-    const wasTerminating = this.#states.get(name)?.isTerminating ?? false;
+    const previous = this.#states.get(name);
+    const wasTerminating = previous?.isTerminating ?? false;
+    // After etcd was restored, the schemas' revision may lie in the future, and expire every watch.
+    if (previous !== undefined && revision < previous.revision) this.#unregister(name);
     this.#states.set(name, { key, revision, isTerminating });
     this.#serve(name, object, revision);
     // Discovery reflects the terminating state.

@@ -2,6 +2,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { serveCrds } from '../../../apiserver/crd/crd-serving.js';
+import { range } from '../../contracts/operations.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { openInMemoryStore } from '../../support/in-memory-store.js';
 import type { TestRequest } from '../../support/rest-fixture.js';
 import { crd, CrdFixture, specOf, type CrdVersionOptions } from '../../controllers/crd-fixture.js';
 
@@ -335,6 +338,29 @@ describe('a watch that resumes after a CRD was changed', () => {
     resources.remove('example.com', 'widgets');
     await serveCrds(fixture.deps, fixture.signal);
     expect(await resume(listedAt)).toEqual(['ERROR', 410]);
+  });
+
+  it('continues from a new list after the store was restored to a lower revision', async () => {
+    await fixture.close();
+    let store;
+    const forward = (_, method) => store[method]?.bind(store);
+    fixture = new CrdFixture(undefined, (first) => {
+      store = first;
+      onTestFinished(() => first.close());
+      return new Proxy(first, { get: forward });
+    });
+    await fixture.open();
+    await fixture.createCrd(crd([{ schema: specOf({ label }) }]));
+    await change(withDefault);
+    const { kvs } = await store.range(range('/registry'));
+    const restored = openInMemoryStore(fixture.clock);
+    const success = kvs.map(({ key, value }) => ({ type: 'put', key, value }));
+    await restored.txn({ compare: [], success, failure: [] });
+    store = restored;
+    await fixture.deps.caches.storeRevision();
+    await fixture.clock.settle(1_000);
+    const { page } = await fixture.list(widgets);
+    expect(await resume(page.revision)).toEqual(['ADDED', undefined]);
   });
 
   it('continues if no schema has changed', async () => {
