@@ -132,9 +132,11 @@ export class ServerRegistration {
     // "0" is the character after the prefix's final slash.
     const end = encodeUtf8(`${this.#prefix.slice(0, -1)}0`);
     const { kvs } = await this.#deps.store.range({ key, end, linearizable });
+    // A tool that copies a store's keys drops their leases, so those keys would never expire.
+    const leased = kvs.filter(({ lease }) => lease !== 0n);
     return new Map(
       // Safe because only #register writes these keys.
-      kvs.map((kv) => [decodeUtf8(kv.key), JSON.parse(decodeUtf8(kv.value)) as ServerEndpoint]),
+      leased.map((kv) => [decodeUtf8(kv.key), JSON.parse(decodeUtf8(kv.value)) as ServerEndpoint]),
     );
   }
 

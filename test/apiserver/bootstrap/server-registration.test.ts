@@ -1,6 +1,7 @@
 // test/e2e/kubernetes-service.long.test.ts covers leases that expire, with real processes.
 import { expect, it } from '@jest/globals';
 import { ServerRegistration } from '../../../apiserver/bootstrap/server-registration.js';
+import { put } from '../../contracts/operations.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { openInMemoryStore } from '../../support/in-memory-store.js';
 import { SteppedClock } from '../../support/stepped-clock.js';
@@ -54,4 +55,11 @@ it('a server that stops publishes the others, unless it is the last', async () =
   await first.withdraw();
   await second.withdraw();
   expect(cluster.published).toEqual([[1], [1, 2], [2]]);
+});
+
+it('a registration without a lease, as etcdctl make-mirror copies it, is ignored', async () => {
+  const cluster = createCluster();
+  await put(cluster.store, '/registry/.apiservers/abc', '{"ip":"192.0.2.9","port":9}');
+  await cluster.start(1);
+  expect(cluster.published).toEqual([[1]]);
 });
