@@ -61,13 +61,19 @@ export async function openPki(options: PkiOptions): Promise<Pki> {
   if (ca && serving && admin && coversHosts(serving, hosts)) {
     return toPki({ authority: ca, serving, admin });
   }
+  const { directory } = options;
+  // The two files may have been copied from different servers. No client would accept what they sign.
+  if (ca && directory !== undefined && !hasMatchingKey(ca))
+    throw new Error(
+      `${join(directory, 'ca.key')} is not the key of ${join(directory, 'ca.crt')}; ` +
+        'copy both from the same server, or remove them to generate a new CA',
+    );
   const pairs = await generateMissing(
     ca,
     serving && coversHosts(serving, hosts) ? serving : undefined,
     admin,
     options,
   );
-  const { directory } = options;
   if (directory !== undefined && options.persists) {
     ensureDirectory(directory);
     await Promise.all([
@@ -167,6 +173,9 @@ export function isFresh(pair: Pick<KeyPair, 'certificate'>, nowMs: number): bool
   const { validFrom, validTo } = new X509Certificate(pair.certificate);
   return Date.parse(validFrom) <= nowMs && Date.parse(validTo) - renewBeforeMs > nowMs;
 }
+
+const hasMatchingKey = ({ certificate, key }: KeyPair): boolean =>
+  new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key));
 
 function isIssuedBy(pair: KeyPair, ca: KeyPair): boolean {
   const { publicKey } = new X509Certificate(ca.certificate);

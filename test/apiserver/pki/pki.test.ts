@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -20,6 +20,18 @@ describe('the certificates of a data dir', () => {
     const first = await openPki({ directory, persists: true, hosts, nowMs });
     const second = await openPki({ directory, persists: true, hosts, nowMs: nowMs + dayMs });
     expect(second).toEqual(first);
+  });
+
+  it('are not issued by a CA whose certificate and key come from different servers', async () => {
+    const options = { directory: undefined, persists: false, hosts, nowMs };
+    const [first, second] = await Promise.all([openPki(options), openPki(options)]);
+    await mkdir(directory);
+    await writeFile(join(directory, 'ca.crt'), first.authority);
+    await writeFile(join(directory, 'ca.key'), second.authorityKey);
+    await expect(openPki({ directory, persists: true, hosts, nowMs })).rejects.toThrow(
+      /ca\.key is not the key of .*ca\.crt; copy both from the same server/,
+    );
+    expect(await readdir(directory)).toEqual(['ca.crt', 'ca.key']);
   });
 
   it('are readable by their owner only', async () => {
