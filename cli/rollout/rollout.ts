@@ -70,7 +70,7 @@ export function rollout(fullArgv: readonly string[], host: ClientHost): Promise<
     // Safe because every subcommand has these flags.
     const args = { flags: flags as FlagValues<typeof workloadFlags>, positionals };
     const writer = new Writer('rollout', args.flags, host);
-    const plan = await createReadPlanner('use', args, argv, host);
+    const plan = await createReadPlanner('act on', args, argv, host);
     return writer.forEachTarget(plan, async (target, client) => {
       const kind = workloadKindOf(target);
       const workload = await readObject(client, target.path);

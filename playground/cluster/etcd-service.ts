@@ -7,6 +7,7 @@ import { enums } from '../../store/etcd-server/messages.js';
 import { toWireMember } from '../../store/etcd-server/services/cluster-service.js';
 import { responseHeader } from '../../store/etcd-server/services/headers.js';
 import {
+  hasWrites,
   toDeleteResponse,
   toPutResponse,
   toRangeResponse,
@@ -183,13 +184,17 @@ export async function serveEtcdCall<Method extends EtcdMethod>(
 ): Promise<void> {
   const { path, describe, serve }: Handler<Method> = handlers[method];
   const id = randomUUID();
-  const runTxn = (txn: Txn): Promise<TxnResult> => {
-    if (!isReadOnly(txn)) trace.mark?.('txnSubmitted', { id, txn });
-    return member.storeFor().txn({ ...txn, [requestIdKey]: id });
-  };
   const etcdCall = describe?.(request);
+  const key = etcdCall?.key ?? '';
+  const runTxn = async (txn: Txn): Promise<TxnResult> => {
+    if (!isReadOnly(txn)) trace.mark?.('txnSubmitted', { id, txn });
+    const result = await member.storeFor().txn({ ...txn, [requestIdKey]: id });
+    if (hasWrites(result))
+      trace.mark?.('written', { revision: result.revision, key, user: 'etcdctl', request: id });
+    return result;
+  };
   const onDelivered = (revision: number): void => {
-    trace.mark?.('delivered', { revision, key: etcdCall?.key ?? '', watchers: 1, ids: [id] });
+    trace.mark?.('delivered', { revision, key, watchers: 1, ids: [id] });
   };
   const head = { method: 'gRPC', path: `/etcdserverpb.${path}`, search: '', userAgent: 'etcdctl' };
   trace.mark?.('received', { id, ...head, etcdCall });

@@ -120,7 +120,8 @@ describeWithBrowser('tutorials in the playground', (executablePath) => {
   it("draws etcdctl's calls, and a member that is cut off serves a stale read", async () => {
     await ui.open();
     await ui.button('Show one').click();
-    const caption = (text: string | RegExp) => ui.page.locator('#console').getByText(text).first();
+    const caption = (text: string | RegExp) =>
+      ui.page.locator('#console').getByText(text).filter({ visible: true }).first();
     await follow([['etcdctl put color red', /^OK/]]);
     await caption('etcdctl writes color.').waitFor();
     await ui.console.row('color').waitFor();
@@ -132,7 +133,7 @@ describeWithBrowser('tutorials in the playground', (executablePath) => {
     await ui.console.setSpeed('Real time');
     await ui.type('etcdctl watch color & sleep 1; etcdctl put color red');
     await ui.expectOutput(/PUTcolorred/);
-    await ui.page.getByText('Timeline', { exact: true }).click();
+    await ui.page.locator('button.live').click();
     await caption(/watches k/).waitFor();
     await ui.page.getByRole('textbox', { name: 'Terminal 1' }).press('Control+c');
     await follow([
@@ -142,6 +143,7 @@ describeWithBrowser('tutorials in the playground', (executablePath) => {
         /^Error: (?:context deadline exceeded|etcdserver: no leader)/,
       ],
     ]);
+    await ui.page.locator('button.live').click();
     await ui.console.setSpeed('Narrated');
     await follow([[`sleep 1; ${get} --consistency=s`, /^red/]]);
     await ui.console.expectHeadline('etcdctl reads color.');

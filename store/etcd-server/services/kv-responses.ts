@@ -79,7 +79,7 @@ function toResponseOp(result: OpResult, progress: Progress): PartialMessage<wire
   }
 }
 
-function hasWrites({ responses }: TxnResult): boolean {
+export function hasWrites({ responses }: TxnResult): boolean {
   return responses.some((each) => (each.type === 'txn' ? hasWrites(each) : isWrite(each)));
 }
 

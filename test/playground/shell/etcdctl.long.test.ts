@@ -1,6 +1,6 @@
 // Runs each command line in bash with the real etcdctl, and in the playground's shell with the page's
 // own. Each has a store of its own. The differences are listed in docs/guides/use-the-playground.md.
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -154,14 +154,18 @@ describeWithEtcd("the page's etcdctl", () => {
     ]);
   }, 60_000);
 
-  it('prints the status of an endpoint as etcdctl 3.4 does', async () => {
-    // Later versions have more columns.
-    if (!(await runReal('etcdctl version')).stdout.includes('version: 3.4.')) return;
-    await compare([
-      ...inFormats('etcdctl endpoint status'),
-      'etcdctl endpoint status --cluster -w table',
-    ]);
-  }, 60_000);
+  // Later versions have more columns.
+  const isVersion34 = String(spawnSync('etcdctl', ['version']).stdout).includes('version: 3.4.');
+  (isVersion34 ? it : it.skip)(
+    'prints the status of an endpoint as etcdctl 3.4 does',
+    async () => {
+      await compare([
+        ...inFormats('etcdctl endpoint status'),
+        'etcdctl endpoint status --cluster -w table',
+      ]);
+    },
+    60_000,
+  );
 
   it('rejects mistakes with the messages and exit codes of the real one', async () => {
     const mistakes = `get; get ""; get a b --prefix; get a --prefix --from-key; get a --rev=999
