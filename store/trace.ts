@@ -30,7 +30,7 @@ export interface WatchCause {
   readonly isDeletion: boolean;
 }
 
-/** What a call to the etcd API asks for, in the terms of a request to the API server. */
+/** Describes a call to the etcd API in the terms of a request to the API server. */
 export interface EtcdCallDetails {
   readonly verb: 'get' | 'watch' | 'update' | 'delete';
   /** The key, or the start of the range. */

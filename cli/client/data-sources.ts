@@ -1,6 +1,6 @@
 // Builds the data of a ConfigMap or a Secret from --from-literal, --from-file and --from-env-file.
 import { basename, join } from 'node:path';
-import { decodeText } from '../../apiserver/apimachinery/manifest-reader.js';
+import { decodeText, findEncodingError } from '../../apiserver/apimachinery/text-encoding.js';
 import { UsageError, type FlagValues } from '../../runtime/flag-parser.js';
 import type { ClientHost } from './host.js';
 import type { dataFlags } from './write-flags.js';
@@ -36,7 +36,7 @@ async function readEntries(flags: Flags, host: ClientHost): Promise<readonly Ent
   const entries = (flags['from-literal'] ?? []).map(parseLiteral);
   for (const source of flags['from-file'] ?? []) entries.push(...(await readSource(source, host)));
   for (const path of flags['from-env-file'] ?? [])
-    entries.push(...parseEnvFile(decodeText(await host.readFile(path)), path));
+    entries.push(...parseEnvFile(await host.readFile(path), path));
   const keys = new Set<string>();
   for (const [key] of entries) {
     if (keys.has(key))
@@ -47,8 +47,12 @@ async function readEntries(flags: Flags, host: ClientHost): Promise<readonly Ent
 }
 
 /** As in kubectl, quotes are part of the value. An error omits the line, which may be secret. */
-function parseEnvFile(text: string, path: string): Entry[] {
-  return text.split(/\r?\n/).flatMap((line, index): Entry[] => {
+function parseEnvFile(bytes: Uint8Array, path: string): Entry[] {
+  const text = decodeText(bytes);
+  const invalid = findEncodingError(bytes, text);
+  if (invalid !== undefined)
+    throw new UsageError(`${path}, line ${invalid.line}: ${invalid.reason}`);
+  return text.split(/\r{0,2}\n|\r/).flatMap((line, index): Entry[] => {
     if (/^\s*(?:#|$)/.test(line)) return [];
     const [, key, value = ''] = /^\s*([-.\w]+)=(.*)$/s.exec(line) ?? [];
     if (key === undefined) throw new UsageError(`${path}, line ${index + 1}: expected KEY=VALUE`);

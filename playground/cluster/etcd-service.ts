@@ -40,7 +40,7 @@ interface CallContext<Response> extends Sink<Response> {
 interface Handler<Method extends EtcdMethod> {
   /** The service and method in etcd's API. */
   readonly path: string;
-  /** What the console shows. A call that concerns no key has only a row in its list of requests. */
+  /** Describes the call for the console, which does not draw a call that concerns no key. */
   readonly describe?: (request: EtcdRequest<Method>) => EtcdCallDetails;
   readonly serve: (
     request: EtcdRequest<Method>,

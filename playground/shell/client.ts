@@ -183,7 +183,7 @@ function findCommand(name: string): (typeof clientCommands)[string] {
   throw new UsageError(`${problem}${hint} It has: ${clientCommandNames.join(', ')}`);
 }
 
-/** What tutorials type that the client lacks, and what to do instead. The first match counts. */
+/** The advice for a command line that the client cannot run. The first match counts. */
 const alternatives: readonly (readonly [pattern: RegExp, advice: string])[] = [
   [
     /^(?:attach|cp|debug|exec|port-forward|proxy|top)\b/,

@@ -106,7 +106,7 @@ export class Shell {
   }
 }
 
-/** What to do in place of the other programs that tutorials use. */
+/** The advice for each program that tutorials use and the page lacks. */
 const alternatives = new Map([
   ['curl', 'needs a network and real containers. To read the API, type: kubectl get --raw /api'],
   [

@@ -139,3 +139,16 @@ it('create with a file name but no -f points to -f', async () => {
     stderr: expect.stringContaining('create -f FILE'),
   });
 });
+
+it.each([
+  ['UTF-16', Buffer.from('\ufeffA=ü\r\nB=2\r\n', 'utf16le'), '{"A":"ü","B":"2"}'],
+  ['CR line ends', Buffer.from('A=ü\rB=2\r'), '{"A":"ü","B":"2"}'],
+  ['Latin-1', Buffer.from('B=2\nA=ü\n', 'latin1'), 'a.env, line 2: '],
+  ['shell syntax', Buffer.from('export A=1'), 'a.env, line 1: expected KEY=VALUE'],
+])('--from-env-file reads or rejects a file with %s', async (_name, bytes, expected) => {
+  const path = await cli.write('a.env');
+  await writeFile(path, bytes);
+  const flags = [`--from-env-file=${path}`, '-o=jsonpath={.data}'];
+  const { stdout, stderr } = await cli.run('create', 'cm', 'a', ...flags);
+  expect(stdout + stderr).toContain(expected);
+});

@@ -1,4 +1,4 @@
-// What a comparison with kubectl does not reach: changes during a wait, and missing controllers.
+// Tests changes during a wait, and missing controllers. The comparison with kubectl has neither.
 import { expect, it } from '@jest/globals';
 import { until } from '../../support/until.js';
 import { createLocalHost } from '../../../cli/client/local-host.js';

@@ -65,7 +65,7 @@ describeWithEtcd("the page's etcdctl", () => {
     return { code, stdout: await read('out'), stderr: await read('err') };
   }
 
-  /** Of stderr, only the error is compared. The page's may go on with advice after a semicolon. */
+  /** Keeps only the error from stderr, without the advice that can follow a semicolon. */
   const comparable = ({ code, stdout, stderr }) => ({
     code,
     // The real etcdctl prints its usage after an invalid flag.
