@@ -31,6 +31,12 @@ export interface Http2Limits {
   readonly idleTimeoutMs: number;
 }
 
+/**
+ * By default, Node.js ignores a header with whitespace around its value, which for Impersonate-User
+ * would leave the caller its own permissions. Node.js 20 lacks this option, and so do its types.
+ */
+const keepsPaddedHeaders = { strictFieldWhitespaceValidation: false };
+
 type RequestListener = (request: HttpRequest, response: HttpResponse) => void;
 
 /** The flow-control windows for request bodies, per stream and per connection. */
@@ -98,6 +104,7 @@ export class Http2Connections {
   #accept(socket: TLSSocket): void {
     const { maxStreamsPerConnection: maxConcurrentStreams, maxHeaderBytes } = this.#limits;
     const session = performServerHandshake(bridgeSocket(socket), {
+      ...keepsPaddedHeaders,
       maxSessionMemory: maxSessionMemoryMb,
       maxHeaderListPairs: maxHeaderCount,
       settings: {
