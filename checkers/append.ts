@@ -7,3 +7,10 @@ export function append<K, T>(lists: Map<K, T[]>, key: K | undefined, item: T): v
   list.push(item);
   lists.set(key, list);
 }
+
+/** Returns the items of each key, in the order of their first appearance. */
+export function groupBy<K, T>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
+  const lists = new Map<K, T[]>();
+  for (const item of items) append(lists, keyOf(item), item);
+  return lists;
+}

@@ -49,7 +49,8 @@ async function performStages(sweep: SweepContext): Promise<TestControllerReport>
   const error = await sweep.performWithinBudget(async () => {
     done.baseline = await sweep.cleanRuns.createBaseline();
     done.cleanRunsDurationMs = sweep.elapsedMs;
-    done.plan = selectRuns(planRuns(done.baseline, steps, selection.available), selection);
+    const allRuns = planRuns(done.baseline, steps, selection.available, sweep.cleanRuns.stuckSteps);
+    done.plan = selectRuns(allRuns, selection);
     if (selection.replay !== cleanRunId) await performFaultRuns(sweep, done.baseline, done.plan);
   });
   return redactReport(createReport(sweep, done, error), sweep.secrets);
@@ -68,6 +69,7 @@ function createReport(
   const knowsAllUses = error === undefined && selection.replay === undefined;
   const report = assembleReport(sweep.results, {
     baseline,
+    stuckSteps: sweep.cleanRuns.stuckSteps,
     plan,
     selection,
     scenario,

@@ -115,7 +115,7 @@ export async function describeWorkloadsWithoutNodes(client: LocalClient): Promis
   return limited(lines);
 }
 
-function whyNotReady({ spec, status }: Pod, isSimulated: boolean): string | undefined {
+export function whyNotReady({ spec, status }: Pod, isSimulated: boolean): string | undefined {
   const { phase = '', conditions = [], initContainerStatuses = [] } = status;
   const conditionOf = (type: string) => conditions.find((condition) => condition.type === type);
   const explain = (cause: { reason?: string | undefined; message?: string | undefined } = {}) =>

@@ -16,10 +16,15 @@ import { seconds } from '../run/stopwatch.js';
 import { findShortSteps } from './clean-remarks.js';
 import {
   describeUnfinishedStep,
+  findCause,
   performCleanStep,
   throwIfNothingToTest,
+  waitForCause,
   waitForLateWrites,
 } from './clean-step.js';
+import { summarizeRun } from './run-summary.js';
+import { hasNewRunningPods, type Sign } from './signs.js';
+import { describeSign, findStuckSteps, type StuckStep } from './stuck-steps.js';
 
 export interface CleanRunsDeps {
   readonly settings: Settings;
@@ -41,6 +46,8 @@ interface LongRun {
   /** The longest idle time that was followed by a change. */
   readonly longestPauseMs: number;
   readonly evidence: Evidence;
+  /** What the controller lacks at the end of the wait, if anything. More time would not help it. */
+  readonly cause: Sign | undefined;
 }
 
 /** The lines, requests and log that a report prints below an error's message. */
@@ -49,8 +56,12 @@ type Explanation = Omit<SweepDiagnosis, 'message'>;
 const initialRunCount = 3;
 /** The last initial run starts later, so that a value based on the current second is seen to vary. */
 const lateStartMs = 1100;
+/** Clients commonly give up a connection after 30 s, and only then log an error. */
+const maxConnectionWaitMs = 40_000;
 
 export class CleanRuns {
+  /** The steps that look stuck in all initial runs. It is empty until those have finished. */
+  stuckSteps: readonly StuckStep[] = [];
   readonly #deps: CleanRunsDeps;
   /** The long runs that have been started, by the index of their last step. */
   readonly #longRuns = new Map<number, Promise<LongRun>>();
@@ -70,18 +81,23 @@ export class CleanRuns {
    */
   async createBaseline(): Promise<Baseline> {
     const { settings, isParallel, onProgress } = this.#deps;
+    const { steps } = settings.scenario;
     onProgress(`Running the scenario ${initialRunCount} times without faults`);
     const runs: Checkpoint[][] = [];
+    let lateCause: Promise<StuckStep | undefined> | undefined;
     const performInitialRun = async (position: number): Promise<void> => {
       if (isParallel && position === initialRunCount - 1)
         await sleep(settings.clock, lateStartMs, settings.signal);
-      await this.#performSteps(settings.scenario.steps, async (run, checkpoints) => {
-        throwIfNothingToTest(run);
+      const finished = await this.#performSteps(steps, async (run, checkpoints) => {
+        throwIfNothingToTest(run, checkpoints);
         await this.#deps.onInitialRunEnd(run);
-        runs.push(checkpoints);
-        this.#finishedCount = runs.length;
-        onProgress(`[${runs.length}/${initialRunCount}] clean run finished`);
+        return checkpoints;
       });
+      // The run has ended, so its Secrets are known, and progress may quote it.
+      runs.push(finished);
+      this.#finishedCount = runs.length;
+      onProgress(`[${runs.length}/${initialRunCount}] clean run finished`);
+      if (runs.length === 1) lateCause = this.#reportFirstRun(finished);
     };
     await Promise.all(
       Array.from({ length: initialRunCount }, (_, position) => performInitialRun(position)),
@@ -89,7 +105,39 @@ export class CleanRuns {
     // A controller that polls less often than --quiet-period may have missed a whole step.
     const diagnosis = findShortSteps(runs, settings);
     if (diagnosis !== undefined) throw new DiagnosisError(diagnosis);
+    const explained = await lateCause;
+    this.stuckSteps = findStuckSteps(runs, settings.scenario).map((stuck) =>
+      stuck.step === explained?.step ? explained : stuck,
+    );
     return new Baseline(runs, settings.scenario);
+  }
+
+  /**
+   * Prints what the controller did. If a step looks stuck without a cause although its Pods run, the
+   * controller may be waiting for an answer from them. One more run then waits for its error.
+   * @returns The step with the cause that this run has found. It never rejects.
+   */
+  async #reportFirstRun(checkpoints: readonly Checkpoint[]): Promise<StuckStep | undefined> {
+    const { settings, onProgress } = this.#deps;
+    const { steps } = settings.scenario;
+    const stuckSteps = findStuckSteps([checkpoints], settings.scenario);
+    for (const line of summarizeRun(checkpoints, steps, stuckSteps)) onProgress(line);
+
+    const [first] = stuckSteps;
+    if (first?.sign.type !== 'symptom' || first.step.conditions.length > 0) return undefined;
+    const { step } = first;
+    const index = steps.indexOf(step);
+    const snapshot = checkpoints[index]?.snapshot;
+    if (index === 0 || snapshot === undefined || !hasNewRunningPods(snapshot)) return undefined;
+    const timeoutMs = Math.min(settings.timeoutMs, maxConnectionWaitMs);
+    onProgress(`Waiting up to ${seconds(timeoutMs)} for the cause in ${describeStep(step)}`);
+    // This run only adds an explanation, so its failure must not end the sweep.
+    const sign = await this.#performSteps(steps.slice(0, index + 1), (run) =>
+      waitForCause(run, step, timeoutMs),
+    ).catch(() => undefined);
+    if (sign === undefined) return undefined;
+    for (const line of describeSign(sign)) onProgress(`  ${line}`);
+    return { step, sign };
   }
 
   /** Says why the initial runs have used up the time budget, and what to do about it. */
@@ -128,7 +176,7 @@ export class CleanRuns {
     const longRun = await this.startLongRun(baseline, stepIndex);
     if (this.#addedLongRuns.has(longRun)) return;
     this.#addedLongRuns.add(longRun);
-    const { step, checkpoints, state, longestPauseMs, evidence } = longRun;
+    const { step, checkpoints, state, longestPauseMs, evidence, cause } = longRun;
     const lateChanges = baseline.addLongRun(checkpoints, state);
     if (lateChanges.length === 0) return;
     // A new Job of a CronJob, for example, is due to the time and is not late work of the step.
@@ -140,7 +188,10 @@ export class CleanRuns {
     throw new DiagnosisError({
       message: `without any fault: the controller went on with ${describeStep(step)} after a pause of more than ${seconds(this.#deps.settings.quietMs)}`,
       details: [
-        `It paused for ${seconds(longestPauseMs)}. Raise --quiet-period above that, add a wait step for the final state, or ignore these fields:`,
+        ...(cause ? describeSign(cause) : []),
+        cause
+          ? `It paused for ${seconds(longestPauseMs)}. To test the work up to that point, ignore these fields:`
+          : `It paused for ${seconds(longestPauseMs)}. Raise --quiet-period above that, add a wait step for the final state, or ignore these fields:`,
         ...lateChanges.map((change) => `${change.message} (${ignoreFlagFor(change)})`),
       ],
       ...evidence,
@@ -154,14 +205,21 @@ export class CleanRuns {
     return this.#performSteps(scenario.steps.slice(0, stepIndex + 1), async (run, checkpoints) => {
       const { snapshot, longestPauseMs } = await waitForLateWrites(run, timeoutMs);
       const state = baseline.normalize(snapshot);
-      return { step, checkpoints, state, longestPauseMs, evidence: collectEvidence(run) };
+      const sign = await findCause(run, step);
+      const cause = sign?.type === 'blocked' ? sign : undefined;
+      return { step, checkpoints, state, longestPauseMs, evidence: collectEvidence(run), cause };
     });
   }
 
   async #recordInterruptedStep(run: Run, step: Step): Promise<void> {
     if (this.#interruptedStep !== undefined) return;
     const stillAwaited = await describeUnfinishedStep(run, step);
-    const details = [`One of them was still in ${describeStep(step)}.`, ...stillAwaited];
+    const cause = await findCause(run, step);
+    const details = [
+      `One of them was still in ${describeStep(step)}.`,
+      ...(cause ? describeSign(cause) : []),
+      ...stillAwaited,
+    ];
     this.#interruptedStep = { details, ...collectEvidence(run, run.stepStartId) };
   }
 
@@ -188,7 +246,9 @@ export class CleanRuns {
         pool.keepFailed(run, cleanRunId);
         const place = failedStep === undefined ? '' : `, in ${describeStep(failedStep)}`;
         const message = `without any fault${place}: ${error.message}`;
-        throw new DiagnosisError({ message, details: error.details, ...collectEvidence(run) });
+        const cause = failedStep && (await findCause(run, failedStep));
+        const details = [...(cause ? describeSign(cause) : []), ...error.details];
+        throw new DiagnosisError({ message, details, ...collectEvidence(run) });
       }
     });
   }

@@ -15,6 +15,8 @@ import { summarizeNotableRequests } from '../run/evidence.js';
 import type { Run } from '../run/run.js';
 import { findSetupHints } from '../run/setup-hints.js';
 import { seconds, Stopwatch } from '../run/stopwatch.js';
+import { findSigns, type Sign } from './signs.js';
+import { describeSign, findStuckSteps } from './stuck-steps.js';
 
 const maxConnectMs = 15_000;
 /** A controller that exceeds this many writes and is still active at the timeout is in a loop. */
@@ -168,10 +170,14 @@ export async function describeUnfinishedStep(run: Run, step: Step): Promise<stri
 }
 
 /** @throws InconclusiveError if the run gives nothing to test. */
-export function throwIfNothingToTest(run: Run): void {
+export function throwIfNothingToTest(run: Run, checkpoints: readonly Checkpoint[]): void {
   if (run.controllerChangeCount > 0) return;
+  const message = 'the controller changed nothing, so there is nothing to test';
   const attemptedWrites = summarizeNotableRequests(run);
-  throw new InconclusiveError('the controller changed nothing, so there is nothing to test', [
+  const [stuck] = findStuckSteps([checkpoints], run.settings.scenario);
+  if (stuck !== undefined)
+    throw new InconclusiveError(message, [...describeSign(stuck.sign), ...attemptedWrites]);
+  throw new InconclusiveError(message, [
     ...attemptedWrites,
     attemptedWrites.length > 0
       ? 'If it needs a namespace, a CRD or a role, add the manifest with -f.'
@@ -202,4 +208,37 @@ export async function waitForLateWrites(
     stopwatch.throwIfBusyTooLong(timeoutMs);
   }
   return { snapshot: await run.snapshot(), longestPauseMs };
+}
+
+/** Returns the first sign that names why the controller is stuck in the run's current step. */
+export async function findCause(run: Run, step: Step): Promise<Sign | undefined> {
+  const signs = findSigns({
+    step,
+    scenario: run.settings.scenario,
+    snapshot: await run.snapshot(),
+    requests: run.requests(run.stepStartId),
+    log: run.controller.log,
+    hasMetWait: false,
+    harmlessLog: [],
+  });
+  return signs.find(({ type }) => type !== 'symptom');
+}
+
+/** Keeps watching after a step, until the cause appears or the idle time has passed. */
+export async function waitForCause(
+  run: Run,
+  step: Step,
+  timeoutMs: number,
+): Promise<Sign | undefined> {
+  const stopwatch = new Stopwatch(run);
+  let checkedLineCount = run.controller.lineCount;
+  // A controller that is never idle must not delay the sweep.
+  while (stopwatch.idleMs < timeoutMs && stopwatch.wallMs < 2 * timeoutMs) {
+    await run.tick();
+    if (run.controller.lineCount === checkedLineCount) continue;
+    checkedLineCount = run.controller.lineCount;
+    const cause = await findCause(run, step);
+    if (cause !== undefined) return cause;
+  }
+  return undefined;
 }

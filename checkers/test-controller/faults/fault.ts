@@ -68,6 +68,8 @@ export interface PlanContext {
   readonly index: number;
   /** The controller's writes during this step of the clean runs. */
   readonly writes: StepWrites;
+  /** Whether the controller lacks something in this step, and so never finishes its work. */
+  readonly isBlocked: boolean;
 }
 
 /** The write at which a run's fault strikes. */

@@ -1,4 +1,5 @@
 // Asks each fault for its runs at each step, and decides in which order they start.
+import type { StuckStep } from '../clean-runs/stuck-steps.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { Step } from '../model/scenario.js';
 import type { Fault, PlanContext, PlannedRun } from './fault.js';
@@ -9,9 +10,12 @@ export function planRuns(
   baseline: Baseline,
   steps: readonly Step[],
   faults: readonly Fault[],
+  stuckSteps: readonly StuckStep[] = [],
 ): PlannedRun[] {
   return steps.flatMap((step, index) => {
-    const context = { baseline, steps, step, index, writes: findWrites(baseline, index) };
+    const writes = findWrites(baseline, index);
+    const isBlocked = stuckSteps.some((it) => it.step === step && it.sign.type === 'blocked');
+    const context = { baseline, steps, step, index, writes, isBlocked };
     const runs = faults
       .filter((fault) => isPlannedAt(fault, context))
       .flatMap((fault) => planFault(fault, context));

@@ -2,7 +2,7 @@
 // decides whether the sweep has passed, has failed, or is inconclusive.
 import { pluralize, type Coverage } from '../../report.js';
 import { findLeftovers, findUnwrittenKinds } from '../clean-runs/clean-remarks.js';
-import { findStuckSteps } from '../clean-runs/stuck-steps.js';
+import { toStuckNote, withDistinctCauses, type StuckStep } from '../clean-runs/stuck-steps.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { PlannedRun } from '../faults/fault.js';
 import type { SweepDiagnosis, SweepRun, TestControllerReport } from '../model/types.js';
@@ -14,6 +14,7 @@ interface ReportInput extends Pick<CoverageInput, 'scenario' | 'selection'> {
   readonly plan: readonly PlannedRun[];
   /** The results of the clean runs. Undefined if the sweep ended before they were finished. */
   readonly baseline: Baseline | undefined;
+  readonly stuckSteps: readonly StuckStep[];
   /**
    * Whether the clean runs have proved unfit as the expected result, as when a step ended before the
    * controller was done. Then no run has shown anything, so findings and coverage are left out.
@@ -43,8 +44,8 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
   const runsByPlan = new Map(plan.map((planned) => [planned, results.describeRun(planned)]));
   const runs = [...runsByPlan.values()];
 
-  const stuckSteps = baseline ? findStuckSteps(baseline, scenario.steps) : [];
-  for (const { note } of stuckSteps) results.addNote(note);
+  const stuckSteps = withDistinctCauses(input.stuckSteps);
+  for (const stuck of stuckSteps) results.addNote(toStuckNote(stuck));
   for (const note of setupNotes) results.addNote(note);
   if (baseline !== undefined) {
     for (const warning of findLeftovers(baseline, scenario.steps)) results.addWarning(warning);
@@ -57,7 +58,7 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
   return {
     result: decideResult({ findings, diagnosis, runs }, results),
     diagnosis,
-    stuckReason: stuckSteps.find(({ note }) => !results.isAcceptedNote(note))?.reason,
+    stuckReason: stuckSteps.find((it) => !results.isAcceptedNote(toStuckNote(it)))?.sign.reason,
     findings,
     warnings: results.warnings,
     notes: results.notes,

@@ -42,6 +42,18 @@ export type Denial =
   | { readonly type: 'finding'; readonly permission: string }
   | { readonly type: 'note'; readonly note: SweepNote };
 
+/** Whether the user expects RBAC to deny the request. */
+export function isOptionalRequest(
+  { deniedPermission, verb, group, resource, subresource, path }: RequestRecord,
+  optionalPermissions: readonly string[],
+): boolean {
+  // An apply of a missing Secret is a patch that needs `create secrets`. The user may list either
+  // that or `patch secrets` as optional.
+  const target = resource === '' ? path : { group, plural: resource, subresource };
+  const spellings = [deniedPermission, formatPermission(verb, target)];
+  return optionalPermissions.some((permission) => spellings.includes(permission));
+}
+
 /**
  * Decides whether a request shows that the controller lacks a permission.
  * @param recorder Has the requests of all users, and so shows who has deleted an object.
@@ -52,14 +64,9 @@ export function judgeDenial(
   recorder: ClusterRecorder,
   optionalPermissions: readonly string[],
 ): Denial {
-  const { deniedPermission: permission, verb, group, resource, subresource, path } = record;
-  if (permission === undefined) return { type: 'none' };
-  // An apply of a missing Secret is a patch that needs `create secrets`. The user may list either
-  // that or `patch secrets` as optional.
-  const target = resource === '' ? path : { group, plural: resource, subresource };
-  const spellings = [permission, formatPermission(verb, target)];
-  const isOptional = spellings.some((spelling) => optionalPermissions.includes(spelling));
-  if (isOptional) return { type: 'none' };
+  const { deniedPermission: permission, verb } = record;
+  if (permission === undefined || isOptionalRequest(record, optionalPermissions))
+    return { type: 'none' };
   if (!wouldRestoreDeletedObject(record, recorder)) return { type: 'finding', permission };
   const message = `RBAC denied "${permission}" to a ${verb} of ${record.kind} ${record.name} after its deletion; assuming that the controller must not create it again`;
   return { type: 'note', note: { assumption: 'object-stays-deleted', message } };

@@ -83,6 +83,8 @@ function planDriftOf(point: WritePoint, context: PlanContext): RunPlan<Change>[]
     idSuffix: point.path.replace(/^\w+/, verb),
     description: `another client ${verb}s ${key} when the step is finished`,
     params: { key, patch },
+    // A reconciler that keeps failing early never gets to the code that would restore the object.
+    notApplicable: context.isBlocked ? 'the clean runs look stuck in this step' : undefined,
     isSampledOut: writes.sampledOut.has(point),
   });
   // An edit would always pass if its field is not compared.

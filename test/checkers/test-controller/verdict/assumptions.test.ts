@@ -1,6 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { findUnwrittenKinds } from '../../../../checkers/test-controller/clean-runs/clean-remarks.js';
-import { findStuckSteps } from '../../../../checkers/test-controller/clean-runs/stuck-steps.js';
+import {
+  findStuckSteps,
+  toStuckNote,
+} from '../../../../checkers/test-controller/clean-runs/stuck-steps.js';
 import {
   compareWork,
   writesBetween,
@@ -196,7 +199,8 @@ it.each(cases)('%s covers its case, and not a nearby mistake (%#)', (name, accep
 });
 
 describe('the notes about the clean runs', () => {
-  const steps = [{ number: 0, title: 'start', action: { type: 'start' } }];
+  const steps = [{ number: 0, title: 'start', action: { type: 'start' }, conditions: [] }];
+  const scenario = { steps, optionalPermissions: [] };
   const request = (verb, kind, fields = {}) => ({
     verb,
     kind,
@@ -226,7 +230,7 @@ describe('the notes about the clean runs', () => {
     [ready('True'), { requests: [request('watch', 'Widget')] }, undefined],
   ])('names a sign that they tested little, and no other (%#)', (objects, checkpoint, message) => {
     const baseline = baselineOf(() => objects, checkpoint);
-    const stuck = findStuckSteps(baseline, steps).map(({ note }) => note);
+    const stuck = findStuckSteps(baseline.runs, scenario).map(toStuckNote);
     const notes = [...stuck, ...findUnwrittenKinds(baseline)];
     expect(notes.map((note) => note.message)).toEqual(
       message ? [expect.stringMatching(message)] : [],
@@ -246,11 +250,8 @@ describe('the notes about the clean runs', () => {
     [log('ERROR no master found', 3), 'keeps logging the same error'],
     [log('INFO assigned 10.0.0.1', 3), undefined],
   ])('gives the reason for the log %j in plain words', (lines, reason) => {
-    const stuck = findStuckSteps(
-      baselineOf(() => [], { log: lines }),
-      steps,
-    );
-    expect(stuck.map((it) => it.reason)).toEqual(reason ? [`the controller ${reason}`] : []);
+    const stuck = findStuckSteps(baselineOf(() => [], { log: lines }).runs, scenario);
+    expect(stuck.map((it) => it.sign.reason)).toEqual(reason ? [`the controller ${reason}`] : []);
   });
 
   it('samples numbered writes, but not the one that stands out', () => {

@@ -1,0 +1,99 @@
+import { expect, it } from '@jest/globals';
+import { findStuckSteps } from '../../../../checkers/test-controller/clean-runs/stuck-steps.js';
+import { Baseline } from '../../../../checkers/test-controller/compare/baseline.js';
+import { drift } from '../../../../checkers/test-controller/faults/catalog/drift.js';
+import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
+import { object, snapshotOf } from '../snapshots.js';
+
+const sample = object('Widget', { name: 'w' }, { spec: { secretName: 'license' } });
+const request = (fields) => ({
+  verb: 'get',
+  group: '',
+  kind: 'Secret',
+  resource: 'secrets',
+  subresource: '',
+  namespace: 'default',
+  ...fields,
+});
+const twice = (fields) => [request(fields), request(fields)];
+const errors = (text) => Array(3).fill(`ERROR ${text}`);
+const notReady = (message) =>
+  object(
+    'Widget',
+    { name: 'w' },
+    { status: { conditions: [{ type: 'Ready', status: 'False', message }] } },
+  );
+const pendingPod = (status, spec = {}) => ({
+  isNew: true,
+  latest: object('Pod', { name: 'p' }, { spec, status: { phase: 'Pending', ...status } }),
+});
+const unschedulable = pendingPod({
+  conditions: [{ type: 'PodScheduled', status: 'False', message: 'Insufficient cpu' }],
+});
+const withClaim = (storageClassName) => [
+  pendingPod({}, { volumes: [{ persistentVolumeClaim: { claimName: 'c' } }] }),
+  object(
+    'PersistentVolumeClaim',
+    { name: 'c' },
+    { spec: { storageClassName }, status: { phase: 'Pending' } },
+  ),
+];
+const denied = twice({ name: 'a', code: 403, deniedPermission: 'get secrets' });
+
+function setUp({ objects = [], requests = [], log = [], conditions = [], optional = [] }) {
+  const steps = [
+    { number: 0, action: { type: 'start' }, conditions: [] },
+    { number: 1, action: { type: 'apply', manifests: [{ object: sample }] }, conditions },
+  ];
+  const checkpoint = { snapshot: snapshotOf(objects), requests, log, changesByRequest: new Map() };
+  const run = [{ ...checkpoint, snapshot: snapshotOf([]), requests: [] }, checkpoint];
+  const stuckSteps = findStuckSteps([run], { steps, optionalPermissions: optional });
+  return { steps, run, stuckSteps };
+}
+
+it.each([
+  [{ requests: twice({ name: 'license', code: 404 }) }, 'asking for Secret default/license'],
+  [{ requests: twice({ name: 'ca', code: 404 }), log: errors('no ca') }, 'Secret default/ca'],
+  [{ log: errors('{"error":"Secret \\"ca\\" not found"}') }, 'it reports Secret "ca" not found'],
+  [{ objects: [notReady('secrets "ca" not found')] }, 'it reports secrets "ca" not found'],
+  [{ objects: [notReady('no leader')] }, 'has Ready=False: no leader'],
+  [{ requests: denied }, 'get Secret default/a keeps getting 403'],
+  [{ objects: [unschedulable] }, 'Pod default/p is Pending: Insufficient cpu'],
+  [{ objects: withClaim('fast') }, 'names the StorageClass fast, which does not exist'],
+  [{ objects: withClaim('') }, 'names no StorageClass'],
+  [{ log: ['db-0.db.default.svc:2379 code = DeadlineExceeded'] }, '(db-0.db.default.svc: code ='],
+])('findStuckSteps quotes the evidence for a cause (%#)', (input, evidence) => {
+  expect(setUp(input).stuckSteps.at(-1).sign.evidence).toContain(evidence);
+});
+
+it.each([
+  ['an optional object', { requests: twice({ name: 'overrides', code: 404 }) }],
+  ["a lookup of the sample's own name", { requests: twice({ name: 'w', code: 404 }) }],
+  [
+    'an object that was created later',
+    {
+      requests: twice({ name: 'license', code: 404 }),
+      objects: [object('Secret', { name: 'license' })],
+    },
+  ],
+  ['an optional permission', { requests: denied, optional: ['get secrets'] }],
+  ['an error before a wait that is met', { log: errors('no metrics'), conditions: [{}] }],
+  ['a Pending Pod that the scenario waits for', { objects: [unschedulable], conditions: [{}] }],
+])('findStuckSteps finds nothing in %s', (_, input) => {
+  expect(setUp(input).stuckSteps).toEqual([]);
+});
+
+it.each([
+  ['license', 'the clean runs look stuck in this step'],
+  ['overrides', undefined],
+])('drift is planned accordingly if the controller lacks the Secret %s', (name, reason) => {
+  const creation = request({ verb: 'create', name: 'child', changed: true, code: 201 });
+  const child = { latest: object('Secret', { name: 'child' }), isNew: true };
+  const { steps, run, stuckSteps } = setUp({
+    objects: [{ ...child, isCreatedByController: true }],
+    requests: [creation, ...twice({ name, code: 404 })],
+  });
+  const baseline = new Baseline([run], { ignore: [], steps });
+  const runs = planRuns(baseline, steps, [drift], stuckSteps);
+  expect(runs.map(({ notApplicable }) => notApplicable)).toEqual([reason]);
+});

@@ -1,0 +1,42 @@
+import { expect, it } from '@jest/globals';
+import { startSweep } from './sweep.js';
+
+const timeoutMs = 180_000;
+const args = ['-f', 'crd.yaml', '--sample=small.yaml', '--replay=clean', '--parallel=3'];
+const sweep = (mode) =>
+  startSweep([...args, '--quiet-period=1s', '--', process.execPath, 'stuck-controller.js', mode])
+    .result;
+
+it.each([
+  ['healthy', /created PersistentVolumeClaim, Pod\n.*\n {2}No step looks stuck\./, /Time: \S+ s\./],
+  [
+    'needs-class',
+    /Cause: Pod default\/demo is Pending: .* StorageClass fast, .*\n +Try: Add a StorageClass/,
+    /look stuck: a Pod stays Pending\./,
+  ],
+  [
+    'dials',
+    /Waiting up to 40 s[^]*Cause: the controller cannot connect to its Pods/,
+    /look stuck: the controller cannot connect to its Pods\./,
+  ],
+])(
+  'the progress and the report describe a controller in the mode %s',
+  async (mode, progress, report) => {
+    expect(await sweep(mode)).toEqual({
+      code: 0,
+      stderr: expect.stringMatching(progress),
+      stdout: expect.stringMatching(report),
+    });
+  },
+  timeoutMs,
+);
+
+it(
+  'a controller that changes nothing because it lacks a Secret is told which',
+  async () => {
+    const { code, stdout } = await sweep('needs-secret');
+    expect(stdout).toContain('Try: Add a manifest of Secret default/license with -f.');
+    expect(code).toBe(2);
+  },
+  timeoutMs,
+);
