@@ -71,7 +71,7 @@ function groupRepeats(lines: readonly string[]): string[] {
   return groups.map(({ line, count }) => (count === 1 ? line : `${line} (${count} times)`));
 }
 
-/** Findings that probably show the same bug. */
+/** Findings that show the same harm. */
 export interface FindingGroup {
   readonly first: Finding;
   readonly otherRuns: string[];

@@ -4,7 +4,12 @@
 //   which objects exist      Secret default/db: is missing
 //   how many were created    Job default/init-*: 2 created and 1 deleted, expected 1 and 0
 //   their fields             Deployment default/web: spec.replicas is 1, expected 3
-import { isEmptyAgainstUnset, type Difference, type Side } from '../model/difference.js';
+import {
+  harmRankOf,
+  isEmptyAgainstUnset,
+  type Difference,
+  type Side,
+} from '../model/difference.js';
 import {
   isInList,
   isInside,
@@ -51,10 +56,7 @@ export function compare(cleanStates: readonly State[], state: State): Difference
     return compareGroup({ object, clean, actual });
   });
   // A report shows only the first differences, and a missing object says more than a field.
-  return [
-    ...differences.filter(({ field }) => field === undefined),
-    ...differences.filter(({ field }) => field !== undefined),
-  ];
+  return differences.sort((a, b) => harmRankOf(a) - harmRankOf(b));
 }
 
 function compareGroup(comparison: Comparison): Difference[] {

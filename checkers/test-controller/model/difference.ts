@@ -1,5 +1,5 @@
 // The ways in which a run can differ from the clean runs after a step.
-import type { FieldPath } from './field-path.js';
+import { isMetadataPath, isStatusPath, type FieldPath } from './field-path.js';
 import type { ObjectKey } from './object-key.js';
 
 /** The object and the field that differ, without the values. */
@@ -64,6 +64,22 @@ const correctableTypes: Record<Correctable['type'], true> = {
 export const isCorrectable = ({ type }: Difference): boolean => type in correctableTypes;
 
 export const isIrreversible = (difference: Difference): boolean => !isCorrectable(difference);
+
+/**
+ * Orders differences by their likely harm, from 0 for the worst: an object that was deleted or is
+ * missing, another difference in a whole object, and then a field of the spec, metadata or status.
+ */
+export function harmRankOf(difference: Difference): number {
+  const { type, field } = difference;
+  const isLost =
+    (type === 'count' && difference.side === 'missing') ||
+    (type === 'surplus' && difference.deleted > 0) ||
+    (type === 'write' && difference.effect === 'deleted');
+  if (isLost) return 0;
+  if (field === undefined) return 1;
+  if (isStatusPath(field)) return 4;
+  return isMetadataPath(field) ? 3 : 2;
+}
 
 export const messagesOf = (differences: readonly Difference[]): string[] =>
   differences.map(({ message }) => message);

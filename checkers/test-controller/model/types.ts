@@ -101,7 +101,7 @@ export interface ControllerFinding extends Evidence {
   readonly differences: readonly string[];
   /** The shell command that repeats the run. */
   readonly replay: string;
-  /** Findings that probably show the same bug have the same number. */
+  /** Findings that show the same harm have the same number. The first of them shows all of it. */
   readonly group: number;
   /** A reason to doubt the finding, or the flag that accepts it. */
   readonly hint?: string;

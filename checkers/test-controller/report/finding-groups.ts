@@ -1,56 +1,60 @@
-// Decides which findings of test-controller probably show the same bug, so that a report prints it
-// once. For example, a controller that generates a password again after a crash does so after a
-// lost response too, and both findings name the same field of the same Secret.
-import type { FieldPath } from '../model/field-path.js';
+// Orders the findings of test-controller by their harm, and groups those that show the same harm,
+// so that a report prints it once. For example, a controller that generates a password again after
+// a crash does so after a lost response too, and both findings name the same field of the same Secret.
+//
+// A report prints only the first finding of a group, so that one must show all the harm of the others.
+import { harmRankOf, type Difference } from '../model/difference.js';
+import { isStatusPath } from '../model/field-path.js';
 import type { ControllerFindingType } from '../model/types.js';
 
-/** A `Subject`, or for a denied request, its permission in place of an object. */
-type Damage = Readonly<{ object: string; field?: FieldPath | undefined }>;
+/** A difference, or the permission that a denied request lacks. */
+type Harm = Difference | Readonly<{ type?: undefined; object: string }>;
 
 /** The parts of a finding that decide its group. */
 export interface Symptom {
   readonly type: ControllerFindingType;
-  /** The objects and fields that differ from the runs without a fault. */
-  readonly subjects: readonly Damage[];
-  readonly fault: string | undefined;
-  /** For a fault at a write, its label, such as `create Secret default/db`. */
-  readonly write: string | undefined;
+  /** What differs from the runs without a fault. */
+  readonly subjects: readonly Harm[];
 }
 
-/** Returns the number of each symptom's group. The numbers start at 1, in the order of appearance. */
-export function groupByBug(symptoms: readonly Symptom[]): number[] {
-  const groups: Symptom[][] = [];
-  return symptoms.map((symptom) => {
-    const group = groups.find((members) => members.some((member) => isSameBug(member, symptom)));
-    if (group === undefined) {
-      groups.push([symptom]);
-      return groups.length;
-    }
-    group.push(symptom);
-    return groups.indexOf(group) + 1;
-  });
+/** Returns the groups, the most harmful first. Findings with equal harm keep their order. */
+export function groupByHarm<T extends Symptom>(symptoms: readonly T[]): T[][] {
+  const groups: T[][] = [];
+  const sorted = symptoms.toSorted(
+    (a, b) => worstRankOf(a) - worstRankOf(b) || harmsOf(b).length - harmsOf(a).length,
+  );
+  for (const symptom of sorted) {
+    const group = groups.find(([first]) => first !== undefined && showsHarmOf(first, symptom));
+    if (group === undefined) groups.push([symptom]);
+    else group.push(symptom);
+  }
+  return groups;
 }
 
-function isSameBug(a: Symptom, b: Symptom): boolean {
+/** A denied request comes first, because it often causes the other findings. */
+const rankOf = (harm: Harm): number => (harm.type === undefined ? -1 : harmRankOf(harm));
+
+const worstRankOf = ({ subjects }: Symptom): number =>
+  Math.min(Number.MAX_SAFE_INTEGER, ...subjects.map(rankOf));
+
+/** A status usually follows from the other differences, so it counts only if there are none. */
+function harmsOf({ subjects }: Symptom): string[] {
+  const causes = subjects.filter((it) => it.type === undefined || !isStatusPath(it.field));
+  return (causes.length > 0 ? causes : subjects).map(identifyHarm);
+}
+
+/** Leaves out values and counts, which vary among the runs that show one bug. */
+function identifyHarm(harm: Harm): string {
+  if (harm.type === undefined) return harm.object;
+  const side = harm.type === 'count' ? harm.side : '';
+  return [harm.type, harm.object, harm.field, side].join(' ');
+}
+
+function showsHarmOf(first: Symptom, other: Symptom): boolean {
   // If a controller keeps writing, the fields that differ are arbitrary, so only the type counts.
-  if (a.type === 'never-at-rest' || b.type === 'never-at-rest') return a.type === b.type;
-  // Every field that differs in one finding also differs in the other.
-  if (includesAll(a.subjects, b.subjects) || includesAll(b.subjects, a.subjects)) return true;
-  const sharesObject = a.subjects.some(({ object }) =>
-    b.subjects.some((it) => it.object === object),
-  );
-  const isAtSameWrite = a.write !== undefined && a.write === b.write;
-  if (isAtSameWrite) return a.type === b.type || sharesObject;
-  // One bug can show at several writes of an object. For example, a controller that does not retry
-  // a failed creation does not retry a failed update either.
-  return sharesObject && a.type === b.type && a.fault === b.fault;
-}
-
-/** Whether `all` has each of `some`. */
-function includesAll(all: readonly Damage[], some: readonly Damage[]): boolean {
-  // A finding without subjects matches only others without any, or it would join every group.
-  if (some.length === 0) return all.length === 0;
-  return some.every(({ object, field }) =>
-    all.some((it) => it.object === object && it.field === field),
-  );
+  if (first.type === 'never-at-rest' || other.type === 'never-at-rest')
+    return first.type === other.type;
+  if (worstRankOf(first) !== worstRankOf(other)) return false;
+  const shown = new Set(harmsOf(first));
+  return harmsOf(other).every((harm) => shown.has(harm));
 }

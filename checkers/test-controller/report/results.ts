@@ -13,7 +13,7 @@ import { cleanRunId } from '../run/settings.js';
 import type { ExcusedDifference } from '../verdict/assumptions.js';
 import { resultIfOmitted, type RunResult } from '../verdict/confirmation.js';
 import { hasTimedOut } from '../verdict/deviation.js';
-import { groupByBug, type Symptom } from './finding-groups.js';
+import { groupByHarm, type Symptom } from './finding-groups.js';
 
 const describeFault = ({ description, step }: PlannedRun): string =>
   `${description}, in ${describeStep(step)}`;
@@ -153,23 +153,17 @@ export class Results {
     return isAccepted(this.#options.accept, type, message) ? { ignored: true } : {};
   }
 
-  /** Returns the findings in the order of the plan, with those of the clean runs first. */
+  /** Returns the findings by group, the most harmful first, and otherwise in the order of the plan. */
   findings(plan: readonly PlannedRun[]): ControllerFinding[] {
     // A clean run is not in the plan, so its rank is -1.
     const rankOf = (run: string): number => plan.findIndex(({ id }) => id === run);
     const sorted = this.#findings
       .toSorted((a, b) => rankOf(a.run) - rankOf(b.run))
-      .map(({ run, content }) => ({ planned: plan[rankOf(run)], content }));
-    // Findings that seem to come from the same bug get the same number.
-    const groupNumbers = groupByBug(
-      sorted.map(({ planned, content: { type, subjects } }) => ({
-        type,
-        subjects,
-        fault: planned?.fault.name,
-        write: planned?.write?.label,
-      })),
+      .map(({ run, content }) => ({ ...content, planned: plan[rankOf(run)] }));
+    const numbered = groupByHarm(sorted).flatMap((members, index) =>
+      members.map((member) => ({ ...member, group: index + 1 })),
     );
-    return sorted.map(({ planned, content }, index) => {
+    return numbered.map(({ planned, group, ...content }) => {
       const { type, summary, faultDetails = [], differences, requests, log, hint } = content;
       const run = planned?.id ?? cleanRunId;
       return {
@@ -183,7 +177,7 @@ export class Results {
         log,
         ...(hint !== undefined && { hint }),
         replay: this.#options.replayCommand(run),
-        group: groupNumbers[index] ?? 0,
+        group,
       };
     });
   }

@@ -6,6 +6,7 @@ import type { RequestRecord } from '../../../apiserver/apimachinery/test-control
 import { summarizeByCount } from '../../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
 import { matchesPattern } from '../../../runtime/wildcard.js';
+import { groupBy } from '../../append.js';
 import { formatKey, type ObjectKey } from '../model/object-key.js';
 import type { Evidence } from '../model/types.js';
 import type { Run } from './run.js';
@@ -14,9 +15,8 @@ const maxRequests = 8;
 const maxLogLines = 30;
 /** The number of errors that are shown although they precede the last requests or log lines. */
 const maxEarlierErrors = 3;
-const maxEarlierDeletions = 6;
-/** Limits the earlier writes to objects that end up different than in a run without a fault. */
-const maxEarlierWritesToDiffering = 6;
+/** Limits the earlier deletions, and the earlier writes to differing objects, for each verb and kind. */
+const maxEarlierWritesPerKind = 6;
 
 /** The last alternative is klog's prefix for errors, such as `E0102 `. */
 export const isErrorLine = (line: string): boolean =>
@@ -164,10 +164,17 @@ export function excerptRequests(
     index,
     line: `${describeRequest(record)}: ${describeOutcome(record, crashRuleId)}`,
   }));
+  type Entries = typeof entries;
+  const distinct = (some: Entries): Entries =>
+    [...groupBy(some, ({ line }) => line).values()].flatMap((same) => same.slice(0, 1));
+  // With one limit for all kinds, routine deletions of Pods could displace that of a claim.
+  const firstOfEachKind = (some: Entries): Entries =>
+    [
+      ...groupBy(distinct(some), ({ record: { verb, kind, subresource } }) =>
+        [verb, kind, subresource].join(' '),
+      ).values(),
+    ].flatMap((same) => same.slice(0, maxEarlierWritesPerKind));
   const rejections = entries.filter(({ record }) => isRejected(record) && !record.fault);
-  const distinctRejections = rejections.filter(
-    (entry) => rejections.find(({ line }) => line === entry.line) === entry,
-  );
   const changingWrites = entries.filter(({ record }) => record.changed === true);
   const deletions = changingWrites.filter(({ record }) => record.verb.startsWith('delete'));
   const writesToDiffering = changingWrites.filter(({ record }) =>
@@ -176,9 +183,9 @@ export function excerptRequests(
   const kept = [
     ...entries.slice(-maxRequests),
     ...entries.filter(({ record }) => record.fault !== undefined),
-    ...distinctRejections.slice(0, maxEarlierErrors),
-    ...deletions.slice(0, maxEarlierDeletions),
-    ...writesToDiffering.slice(0, maxEarlierWritesToDiffering),
+    ...distinct(rejections).slice(0, maxEarlierErrors),
+    ...firstOfEachKind(deletions),
+    ...firstOfEachKind(writesToDiffering),
   ];
   const keptIndexes = new Set(kept.map(({ index }) => index));
   return excerpt(

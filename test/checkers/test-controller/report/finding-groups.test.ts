@@ -1,18 +1,39 @@
 import { expect, it } from '@jest/globals';
-import { groupByBug } from '../../../../checkers/test-controller/report/finding-groups.js';
+import { groupByHarm } from '../../../../checkers/test-controller/report/finding-groups.js';
 
-const secret = { object: 'Secret default/a' };
-const key = { ...secret, field: 'data.key' };
-const status = { object: 'App default/a', field: 'status.phase' };
-const first = { type: 'no-recovery', fault: 'server-error', write: 'create', subjects: [secret] };
+const field = (object, path) => ({ type: 'field', object, field: path });
+const harms = {
+  missing: { type: 'count', object: 'Secret default/a', side: 'missing' },
+  extra: { type: 'count', object: 'Secret default/a', side: 'extra' },
+  claim: { type: 'surplus', object: 'PersistentVolumeClaim default/a', deleted: 1 },
+  taint: field('Node a', 'spec.taints[*].key'),
+  status: field('App default/a', 'status.phase'),
+  denied: { object: 'list nodes' },
+};
 
 it.each([
-  ['more damage', { fault: 'crash', write: 'other', subjects: [secret, status] }, 1],
-  ['other damage at the same write', { fault: 'crash', subjects: [status] }, 1],
-  ['the same failure at another write to the object', { write: 'update', subjects: [key] }, 1],
-  ['another field under another fault', { fault: 'restart', write: undefined, subjects: [key] }, 2],
-  ['another object at another write', { write: 'update', subjects: [status] }, 2],
-  ['a loop', { type: 'never-at-rest' }, 2],
-])('groupByBug places a finding with %s', (_, second, group) => {
-  expect(groupByBug([first, { ...first, ...second }])).toEqual([1, group]);
+  ['a deletion beside another difference', ['status', 'status claim'], [[1], [0]]],
+  ['a spec beside a status', ['status', 'status taint'], [[1], [0]]],
+  ['the same harm with and without a status', ['missing', 'missing status'], [[0, 1]]],
+  ['a part of the harm of another', ['missing', 'missing claim'], [[1, 0]]],
+  ['a lesser harm that a worse finding also has', ['claim taint', 'taint'], [[0], [1]]],
+  ['opposite harm to one object', ['extra', 'missing'], [[1], [0]]],
+  ['a denied request', ['missing', 'denied'], [[1], [0]]],
+  ['no differences', ['', 'status', ''], [[1], [0, 2]]],
+])('groupByHarm orders and groups findings with %s', (_, findings, expected) => {
+  const symptoms = findings.map((names, index) => ({
+    index,
+    type: 'no-recovery',
+    subjects: names.split(' ').flatMap((name) => harms[name] ?? []),
+  }));
+  expect(groupByHarm(symptoms).map((group) => group.map(({ index }) => index))).toEqual(expected);
+});
+
+it('groupByHarm puts all write loops in one group, and nothing else', () => {
+  const loops = [harms.missing, harms.taint].map((it) => ({
+    type: 'never-at-rest',
+    subjects: [it],
+  }));
+  const other = { type: 'no-recovery', subjects: [harms.missing] };
+  expect(groupByHarm([...loops, other])).toEqual([loops, [other]]);
 });

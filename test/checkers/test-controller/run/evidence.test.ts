@@ -93,3 +93,22 @@ it('excerptFaultLog leaves out dumped objects, and the start-up and errors of a 
   const log = ['starting 2', 'reconciling', 'error: conflict at 34', 'Error: reset {', ...dump];
   expect(excerptFaultLog(log, clean)).toEqual(['reconciling', 'Error: reset {']);
 });
+
+it('excerptRequests keeps the deletion of a claim among many other writes', () => {
+  const write = (verb, kind, name) => ({
+    verb,
+    kind,
+    name,
+    namespace: 'default',
+    subresource: '',
+    code: 200,
+    changed: true,
+  });
+  const pods = Array.from({ length: 10 }, (_, index) => write('delete', 'Pod', `db-${index}`));
+  const lines = excerptRequests([
+    ...pods,
+    write('delete', 'PersistentVolumeClaim', 'data'),
+    ...pods,
+  ]);
+  expect(lines).toContain('delete PersistentVolumeClaim default/data: 200');
+});
