@@ -8,7 +8,7 @@ import type { Run } from './run/run.js';
 import type { SweepContext } from './sweep-context.js';
 import { Attempt, type AttemptResult } from './verdict/attempt.js';
 import { Confirmation, resultIfOmitted, type RunResult } from './verdict/confirmation.js';
-import { recheck } from './verdict/deviation.js';
+import { recheck, type Suspicion } from './verdict/deviation.js';
 import type { AttemptRequest, PerformAttempt } from './verdict/repeats.js';
 
 const noFaultApplies = 'no selected fault applies to this controller';
@@ -20,7 +20,8 @@ export async function performFaultRuns(
   plan: readonly PlannedRun[],
 ): Promise<void> {
   const { options, settings, parallel, results, onProgress } = sweep;
-  const selected = interleave(plan.filter((planned) => resultIfOmitted(planned) === undefined));
+  const applicable = plan.filter((planned) => resultIfOmitted(planned) === undefined);
+  const selected = interleave(applicable, options.timeBudget !== undefined);
   if (selected.length === 0) throw new InconclusiveError(noFaultApplies);
   const omitted = plan.length - selected.length;
   const others = omitted === 0 ? '' : ` (and ${omitted} that are not applicable or sampled out)`;
@@ -84,8 +85,16 @@ async function performAttempt(
 ): Promise<AttemptResult> {
   const { id } = request.planned;
   const { checksSkippedWork } = options.selection;
-  const attempt = new Attempt(run, { ...request, checksSkippedWork, accept: options.accept });
+  const onSuspicion = (suspicion: Suspicion): void => {
+    results.addUnconfirmed(id, suspicion);
+    request.onSuspicion?.(suspicion);
+  };
+  const { accept } = options;
+  const attempt = new Attempt(run, { ...request, checksSkippedWork, accept, onSuspicion });
   const result = await attempt.perform().finally(() => results.differing.push(...attempt.subjects));
+  if (result.type === 'deviated') results.addUnconfirmed(id, result.deviation);
+  // A repeat that passes does not refute the first attempt.
+  if (result.type === 'passed' && request.confirmsIndex === undefined) results.dropUnconfirmed(id);
   if (result.type === 'passed' || result.type === 'deviated')
     results.addRemarks(id, attempt.remarks);
 

@@ -46,7 +46,7 @@ export interface Fault<Params = unknown> extends FaultChoice {
   readonly stopsAfterItsStep?: boolean;
   /** Whether a long run cannot explain a deviation under this fault, so that none is performed. */
   readonly skipsLongRun?: boolean;
-  /** Whether runs often wait for the whole timeout. They start early, so that others overlap them. */
+  /** Whether runs often wait for the whole timeout, and then only warn. See `interleave`. */
   readonly isSlow?: boolean;
   /** The time that the controller has to recover if --timeout is not set. Default: 70 s. */
   readonly defaultTimeoutMs?: number;

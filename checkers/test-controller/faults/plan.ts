@@ -1,6 +1,8 @@
 // Asks each fault for its runs at each step, and decides in which order they start.
+import { groupBy } from '../../append.js';
 import type { StuckStep } from '../clean-runs/stuck-steps.js';
 import type { Baseline } from '../compare/baseline.js';
+import { kindInKey } from '../model/object-key.js';
 import type { Step } from '../model/scenario.js';
 import type { Fault, PlanContext, PlannedRun } from './fault.js';
 import { findWrites } from './write-points.js';
@@ -45,16 +47,38 @@ export const targetsLaterWrite = ({ write }: PlannedRun): boolean =>
   (write?.target?.earlierWrites ?? 0) > 0;
 
 /**
- * Orders the runs in rounds, each with one run of every fault, so that a sweep whose time budget
- * ends early has still tried all faults. All runs of a slow fault start by the second round.
+ * Orders the runs in rounds, each with one run of every fault, so that a sweep that ends early has
+ * still tried all faults. Without a time budget, all runs of a slow fault start by the second round,
+ * so that the others overlap them. With one, they come last, because they can only warn.
  */
-export function interleave(runs: readonly PlannedRun[]): PlannedRun[] {
-  const counts = new Map<Fault, number>();
-  const scheduled = runs.map((planned) => {
-    const { fault } = planned;
-    const round = counts.get(fault) ?? 0;
-    counts.set(fault, round + 1);
-    return { planned, round: fault.isSlow === true ? Math.min(round, 1) : round };
-  });
-  return scheduled.sort((a, b) => a.round - b.round).map(({ planned }) => planned);
+export function interleave(runs: readonly PlannedRun[], hasTimeBudget: boolean): PlannedRun[] {
+  const roundOf = (planned: PlannedRun, position: number): number => {
+    if (position === 0) return 0;
+    if (planned.fault.isSlow === true) return hasTimeBudget ? 2 * runs.length + position : 1;
+    return isAtStart(planned) ? runs.length + position : position;
+  };
+  return [...groupBy(runs, ({ fault }) => fault).values()]
+    .flatMap((ofFault) =>
+      orderByValue(ofFault).map((planned, position) => ({
+        planned,
+        round: roundOf(planned, position),
+      })),
+    )
+    .sort((a, b) => a.round - b.round)
+    .map(({ planned }) => planned);
+}
+
+/** The writes of step 0, such as that of a webhook's certificate, are not the reconciler's. */
+const isAtStart = ({ index }: PlannedRun): boolean => index === 0;
+
+/** Puts the scenario's steps before the start, and one write of each kind before a second. */
+function orderByValue(runs: readonly PlannedRun[]): PlannedRun[] {
+  const kindOf = (planned: PlannedRun): string =>
+    `${isAtStart(planned)} ${planned.write ? kindInKey(planned.write.point.key) : ''}`;
+  const byKind = groupBy(runs, kindOf);
+  const positionOf = (planned: PlannedRun): number =>
+    byKind.get(kindOf(planned))?.indexOf(planned) ?? 0;
+  return runs.toSorted(
+    (a, b) => Number(isAtStart(a)) - Number(isAtStart(b)) || positionOf(a) - positionOf(b),
+  );
 }

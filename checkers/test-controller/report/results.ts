@@ -3,7 +3,7 @@
 import { causesFailure, type FailOptions, type Note } from '../../report.js';
 import type { PlannedRun } from '../faults/fault.js';
 import { isAccepted, type AcceptRule } from '../model/acceptance.js';
-import type { Subject } from '../model/difference.js';
+import { messagesOf, type Subject } from '../model/difference.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { describeStep } from '../model/scenario.js';
 import type { ControllerFinding, ControllerWarning, SweepRun } from '../model/types.js';
@@ -12,7 +12,7 @@ import { findLastError } from '../run/evidence.js';
 import { cleanRunId } from '../run/settings.js';
 import type { ExcusedDifference } from '../verdict/assumptions.js';
 import { resultIfOmitted, type RunResult } from '../verdict/confirmation.js';
-import { hasTimedOut } from '../verdict/deviation.js';
+import { hasTimedOut, type Suspicion } from '../verdict/deviation.js';
 import { groupByHarm, type Symptom } from './finding-groups.js';
 
 const describeFault = ({ description, step }: PlannedRun): string =>
@@ -37,6 +37,8 @@ export class Results {
   readonly #options: ResultOptions;
   readonly #findings: { run: string; content: FindingContent }[] = [];
   readonly #runs = new Map<string, Omit<RunResult, 'deviation'> & { durationMs: number }>();
+  /** The errors that an attempt has shown, by the ID of its run. They matter until it has a result. */
+  readonly #unconfirmed = new Map<string, readonly string[]>();
   /** Warnings and notes are keyed by their message, because many runs can have the same one. */
   readonly #warnings = new Map<string, ControllerWarning>();
   readonly #notes = new Map<string, Note>();
@@ -70,6 +72,14 @@ export class Results {
 
   addFinding(run: string, content: FindingContent): void {
     this.#findings.push({ run, content });
+  }
+
+  addUnconfirmed(id: string, { observation: { errors } }: Suspicion): void {
+    if (errors.length > 0) this.#unconfirmed.set(id, messagesOf(errors));
+  }
+
+  dropUnconfirmed(id: string): void {
+    this.#unconfirmed.delete(id);
   }
 
   /** @param durationMs The time from the run's first attempt until its result. */
@@ -182,10 +192,16 @@ export class Results {
     });
   }
 
-  describeRun(planned: PlannedRun): SweepRun {
+  /** @param showsUnconfirmed Whether an unfinished run that has differed counts as inconclusive. */
+  describeRun(planned: PlannedRun, showsUnconfirmed: boolean): SweepRun {
     const { id } = planned;
+    const details = showsUnconfirmed ? this.#unconfirmed.get(id) : undefined;
+    const reason = 'the sweep ended before this difference was confirmed or corrected';
+    const unfinished: RunResult = details
+      ? { result: 'inconclusive', reason, details }
+      : { result: 'not-run' };
     const result = this.#runs.get(id) ?? {
-      ...(resultIfOmitted(planned) ?? { result: 'not-run' }),
+      ...(resultIfOmitted(planned) ?? unfinished),
       durationMs: 0,
     };
     return {

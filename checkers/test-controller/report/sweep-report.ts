@@ -41,7 +41,9 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
     plan,
     setupNotes = [],
   } = input;
-  const runsByPlan = new Map(plan.map((planned) => [planned, results.describeRun(planned)]));
+  const runsByPlan = new Map(
+    plan.map((planned) => [planned, results.describeRun(planned, !areCleanRunsUnfit)]),
+  );
   const runs = [...runsByPlan.values()];
 
   const stuckSteps = withDistinctCauses(input.stuckSteps);

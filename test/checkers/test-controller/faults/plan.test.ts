@@ -5,7 +5,7 @@ import {
   staleList,
   staleView,
 } from '../../../../checkers/test-controller/faults/catalog/stale-data.js';
-import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
+import { interleave, planRuns } from '../../../../checkers/test-controller/faults/plan.js';
 import { object, snapshotOf } from '../snapshots.js';
 
 const widgets = { group: '', resource: 'widgets' };
@@ -65,3 +65,22 @@ it.each([
   const run = planRuns(baseline, steps, allFaults).find(({ id }) => id === '1/skipped-step');
   expect(run.faultDetails).toEqual(details);
 });
+
+it.each([
+  [true, ['Pod a', 'drift 1', 'Secret a', 'Pod b', 'Secret cert', 'drift 2', 'drift 3']],
+  [false, ['Pod a', 'drift 1', 'Secret a', 'drift 2', 'drift 3', 'Pod b', 'Secret cert']],
+])(
+  "interleave starts with the scenario's writes, one of each kind (budget: %s)",
+  (hasBudget, ids) => {
+    const [crash, drift] = ['crash', 'drift'].map((name) =>
+      allFaults.find((it) => it.name === name),
+    );
+    const crashAt = (key, index) => ({ id: key, fault: crash, index, write: { point: { key } } });
+    const runs = [
+      crashAt('Secret cert', 0),
+      ...['Pod a', 'Pod b', 'Secret a'].map((key) => crashAt(key, 1)),
+      ...[1, 2, 3].map((number) => ({ id: `drift ${number}`, fault: drift, index: 1 })),
+    ];
+    expect(interleave(runs, hasBudget).map(({ id }) => id)).toEqual(ids);
+  },
+);

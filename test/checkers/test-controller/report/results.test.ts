@@ -11,3 +11,17 @@ it('Results lists the note about a stuck step first, and keeps the order of the 
     'deleted-owner',
   ]);
 });
+
+it('Results reports an unfinished run as inconclusive while it has a difference', () => {
+  const results = new Results({ accept: [], replayCommand: (id) => id });
+  const planned = { id: '1/downtime', step: { number: 1 } };
+  const message = 'Secret default/a: is missing';
+  results.addUnconfirmed(planned.id, { observation: { errors: [{ message }] } });
+  expect(results.describeRun(planned, true)).toMatchObject({
+    result: 'inconclusive',
+    details: [message],
+  });
+  expect(results.describeRun(planned, false).result).toBe('not-run');
+  results.dropUnconfirmed(planned.id);
+  expect(results.describeRun(planned, true).result).toBe('not-run');
+});
