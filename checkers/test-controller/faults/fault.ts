@@ -136,6 +136,8 @@ export interface Circumstances<Params = unknown> {
   readonly baseline: Pick<Baseline, 'periodicWrites' | 'variesInSomeStep'>;
   /** The state in which the difference was found. */
   readonly state: State;
+  /** All differences of that state, including the one that is being rated. */
+  readonly differences: readonly Difference[];
   /** The state that the fault has recorded with `recordState`. */
   readonly before: State | undefined;
   readonly params: Params;

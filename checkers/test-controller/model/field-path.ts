@@ -58,3 +58,9 @@ export const isInside = (path: FieldPath, parent: FieldPath): boolean =>
 
 /** Returns `spec.ports.port` for `spec.ports[http].port`. */
 export const withoutItemNames = (path: FieldPath): string => path.replace(/\[.*?\]/g, '');
+
+/** Returns `status.conditions[Ready]` for a field of that condition, and otherwise undefined. */
+export function conditionOf(path: FieldPath | undefined): FieldPath | undefined {
+  const [condition] = /^status\.conditions\[[^\]]+\](?=\.)/.exec(path ?? '') ?? [];
+  return condition === undefined ? undefined : toFieldPath(condition);
+}

@@ -30,6 +30,8 @@ type Leaf = readonly [path: string, value: string];
 export interface FlattenOptions {
   /** Is applied to each path and value, for example to replace a timestamp with `<time>`. */
   readonly rewrite?: (text: string) => string;
+  /** Takes the place of `rewrite` for paths. */
+  readonly rewritePath?: (path: string) => string;
   /** Selects the paths to keep. Default: all. */
   readonly isCompared?: (path: FieldPath) => boolean;
 }
@@ -64,8 +66,9 @@ export function flatten(objects: readonly KubeObject[], options: FlattenOptions 
 /** Returns the paths and values of one object. */
 function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
   const { rewrite = (text: string) => text, isCompared = () => true } = options;
+  const { rewritePath = rewrite } = options;
   const leafIfCompared = (path: string, text: string): Leaf[] =>
-    isCompared(toFieldPath(rewrite(path))) ? [[rewrite(path), rewrite(text)]] : [];
+    isCompared(toFieldPath(rewritePath(path))) ? [[rewritePath(path), rewrite(text)]] : [];
 
   function visit(path: string, value: Json | undefined): Leaf[] {
     if (value === undefined || value === null || droppedPaths.has(path)) return [];
@@ -117,7 +120,7 @@ function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
 
   /** Joins `list[*].a: 1` and `list[*].b: 2` into the value `{a: 1, b: 2}`. See `wholeItemsSuffix`. */
   function wholeItem(listPath: string, itemLeaves: readonly Leaf[]): Leaf[] {
-    const prefixLength = rewrite(`${listPath}[*].`).length;
+    const prefixLength = rewritePath(`${listPath}[*].`).length;
     const members = itemLeaves.map(([path, value]) => `${path.slice(prefixLength)}: ${value}`);
     return leafIfCompared(listPath + wholeItemsSuffix, `{${members.sort().join(', ')}}`);
   }

@@ -88,6 +88,10 @@ function normalizeGroup(
     if (!hasOwnStatus && isStatusPath(path)) return false;
     return !isIgnored(ignore, { group: apiGroup, kind, name }, path);
   };
+  // `rewrite` keeps the UID of a deleted object. A value with it merely varies, but a path with it,
+  // such as an annotation's key, would have no counterpart in any other run.
+  const rewritePath = (path: string): string =>
+    rewrite(path).replace(uidPattern, (uid) => (context.constants.has(uid) ? uid : '<uid>'));
   const hasCurrentTimeInName = replaceCurrentTimes(name, '', context) !== name;
   return {
     histories,
@@ -97,9 +101,9 @@ function normalizeGroup(
     isScheduled: hasCurrentTimeInName,
     fields: lazy(() => {
       const digested = existing.map((object) => withSecretDigests(object, rewrite));
-      return flatten(digested, { rewrite, isCompared });
+      return flatten(digested, { rewrite, rewritePath, isCompared });
     }),
-    changes: lazy(() => sumChanges(histories, rewrite)),
+    changes: lazy(() => sumChanges(histories, rewritePath)),
   };
 }
 

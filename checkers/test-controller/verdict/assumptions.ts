@@ -4,7 +4,13 @@ import { findExcuse } from '../../assumptions.js';
 import { allFaults } from '../faults/catalog.js';
 import type { Circumstances, DifferenceAssumption, Fault } from '../faults/fault.js';
 import { isEmptyAgainstUnset, type Difference } from '../model/difference.js';
-import { isLabelOrAnnotation, isStatusPath, isUnnamedItem } from '../model/field-path.js';
+import {
+  conditionOf,
+  isLabelOrAnnotation,
+  isStatusPath,
+  isUnnamedItem,
+} from '../model/field-path.js';
+import { groupOf, pathsOf } from '../model/state.js';
 
 const generalAssumptions: readonly DifferenceAssumption[] = [
   {
@@ -49,9 +55,26 @@ const generalAssumptions: readonly DifferenceAssumption[] = [
   },
 ];
 
-/** Every assumption once, for --accept and the reference. */
+/** These apply only if none of the fault's own does, so that --accept of that one still covers all. */
+const fallbackAssumptions: readonly DifferenceAssumption[] = [
+  {
+    name: 'depends-on-history',
+    severity: 'warning',
+    summary:
+      'A condition is absent, where the clean runs have it as `False`, and the rest of the status agrees.',
+    explain: (difference, circumstances) =>
+      isInAbsentCondition(difference, circumstances) &&
+      `${difference.object}: ${conditionOf(difference.field) ?? ''} is absent, and False in the clean runs`,
+  },
+];
+
+/** Every assumption once, for --accept and the reference. Two may share a name. */
 export const allAssumptions: readonly DifferenceAssumption[] = [
-  ...new Set([...generalAssumptions, ...allFaults.flatMap(({ assumptions = [] }) => assumptions)]),
+  ...new Set([
+    ...generalAssumptions,
+    ...allFaults.flatMap(({ assumptions = [] }) => assumptions),
+    ...fallbackAssumptions,
+  ]),
 ];
 
 /** A difference that an assumption has made a warning or a note. */
@@ -73,7 +96,11 @@ export function rate(
   fault: Fault | undefined,
   circumstances: Circumstances,
 ): RatedDifference {
-  const assumptions = [...generalAssumptions, ...(fault?.assumptions ?? [])];
+  const assumptions = [
+    ...generalAssumptions,
+    ...(fault?.assumptions ?? []),
+    ...fallbackAssumptions,
+  ];
   for (const severity of ['note', 'warning'] as const) {
     const candidates = assumptions.filter((it) => it.severity === severity);
     const excuse = findExcuse(difference, candidates, circumstances);
@@ -127,4 +154,25 @@ function isMeaninglessEmptyValue(difference: Difference): boolean {
   if (!isEmptyAgainstUnset(difference) || isUnnamedItem(field)) return false;
   const isList = values.actual === '[]' || values.expected === '[]';
   return isList || isStatusPath(field) || isLabelOrAnnotation(field);
+}
+
+/**
+ * Many controllers add a condition such as `Progressing` only when it first becomes true. A run that
+ * never passes through that state lacks the condition, and the others end with it as `False`.
+ */
+function isInAbsentCondition(
+  { object, field }: Difference,
+  { differences, state }: Circumstances,
+): boolean {
+  if (conditionOf(field) === undefined) return false;
+  const inStatus = differences.filter((it) => it.object === object && isStatusPath(it.field));
+  const absent = inStatus
+    .filter(
+      (it) => it.type === 'field' && it.side === 'missing' && it.values.expected === '"False"',
+    )
+    .filter((it) => it.field === `${conditionOf(it.field) ?? ''}.status`)
+    .map((it) => conditionOf(it.field));
+  // A controller that has written no status at all has lost a write.
+  const hasStatus = pathsOf(groupOf(state, object)).some(isStatusPath);
+  return hasStatus && inStatus.every((it) => absent.includes(conditionOf(it.field)));
 }

@@ -24,8 +24,9 @@ export interface StepResult {
 
 export function compareStep(result: StepResult, baseline: Baseline): RatedDifference[] {
   const { state, planned, stateBeforeFault: before } = result;
-  const circumstances = { baseline, state, before, params: planned?.params };
-  return findDifferences(result, baseline).map((it) => rate(it, planned?.fault, circumstances));
+  const differences = findDifferences(result, baseline);
+  const circumstances = { baseline, state, differences, before, params: planned?.params };
+  return differences.map((it) => rate(it, planned?.fault, circumstances));
 }
 
 function findDifferences(result: StepResult, baseline: Baseline): Difference[] {

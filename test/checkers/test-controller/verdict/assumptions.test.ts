@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { findUnwrittenKinds } from '../../../../checkers/test-controller/clean-runs/clean-remarks.js';
 import {
@@ -61,8 +62,9 @@ function judge({
   const commands = compareWork(baseline.states(0), state).filter(({ object }) =>
     object.includes('exec'),
   );
-  return [...writes, ...compare(baseline.states(0), state), ...commands]
-    .map((difference) => rate(difference, applied, circumstances))
+  const differences = [...writes, ...compare(baseline.states(0), state), ...commands];
+  return differences
+    .map((difference) => rate(difference, applied, { ...circumstances, differences }))
     .map((rated) => rated.assumption ?? rated.severity);
 }
 
@@ -196,6 +198,30 @@ it('each assumption has a case and a nearby mistake', () => {
 it.each(cases)('%s covers its case, and not a nearby mistake (%#)', (name, accepted, mistake) => {
   expect(judge(accepted)).toEqual([name]);
   expect(judge({ ...accepted, ...mistake })).toEqual(['error']);
+});
+
+describe('a condition that only the clean runs have', () => {
+  const withStatus = (status, fields) => [
+    widget({ status: { ...fields, conditions: status && [{ type: 'Updating', status }] } }),
+  ];
+  const done = { phase: 'Done' };
+  it.each([
+    ['is False', withStatus('False', done), done, 'depends-on-history'],
+    ['is True', withStatus('True', done), done, 'error'],
+    ['comes with another difference', withStatus('False', done), { phase: 'New' }, 'error'],
+    ['is the whole status', withStatus('False'), undefined, 'error'],
+  ])('is rated by whether it %s', (_, clean, status, rating) => {
+    expect(new Set(judge({ clean, actual: [widget({ status })] }))).toEqual(new Set([rating]));
+  });
+});
+
+it("a deleted object's UID in an annotation's key is masked, and the value is compared", () => {
+  const annotated = (value) => [widget({}, { annotations: { [`a.io/${randomUUID()}`]: value } })];
+  const baseline = baselineOf(() => annotated('done'));
+  const compareWith = (value) =>
+    compare(baseline.states(0), baseline.normalize(snapshotOf(annotated(value))));
+  expect(compareWith('done')).toEqual([]);
+  expect(compareWith('new')).toMatchObject([{ field: 'metadata.annotations["a.io/<uid>"]' }]);
 });
 
 describe('the notes about the clean runs', () => {
