@@ -4,7 +4,6 @@ import { setMaxListeners } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import { systemClock } from '../../runtime/clock.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { KnownSecrets } from '../known-secrets.js';
@@ -19,7 +18,7 @@ import { formatReplayCommand, type Invocation } from './report/replay-command.js
 import { Results } from './report/results.js';
 import { RunPool, type KeptRun, type RunPoolOptions } from './run/run-pool.js';
 import type { Run } from './run/run.js';
-import { defaultTimeoutMs, type Inputs, type Settings } from './run/settings.js';
+import { defaultTimeoutMs, manifestsOf, type Inputs, type Settings } from './run/settings.js';
 import { seconds } from './run/stopwatch.js';
 
 export interface SweepHooks {
@@ -157,8 +156,3 @@ export class SweepContext {
     rmSync(this.settings.directory, { recursive: true, force: true, maxRetries: 3 });
   };
 }
-
-const manifestsOf = ({ setup, scenario }: Inputs): SourceManifest[] => [
-  ...setup,
-  ...scenario.steps.flatMap(({ action }) => ('manifests' in action ? action.manifests : [])),
-];

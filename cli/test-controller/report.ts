@@ -137,6 +137,13 @@ function warningLines({ warnings }: Report, limits: Limits): string[] {
   });
 }
 
+const notesWithRuns = ({ notes }: Report, limits: Limits): Report['notes'] =>
+  notes.map((note) => {
+    if (note.runs === undefined) return note;
+    const runs = truncateLines(note.runs, limits.maxOtherRuns).join(', ');
+    return { ...note, message: `${note.message} (${runs})` };
+  });
+
 function adviseAcceptance(type: string, message: string): string {
   // --accept matches the start of a message, such as `Secret default/a:`. The text after the name
   // keeps the pattern from matching longer names.
@@ -214,7 +221,7 @@ function formatText(report: Report): string {
       .map((run) => withHeading('update', inconclusiveLines(run))),
     diagnosis === undefined ? [] : withHeading('update', diagnosisLines(diagnosis)),
     withHeading('update', warningLines(report, limits)),
-    formatNotes(report.notes, hasFindings ? 1 : 3),
+    formatNotes(notesWithRuns(report, limits), hasFindings ? 1 : 3),
     ...(diagnosis === undefined ? scope : []),
     withHeading(resultColors[result], [summaryLine(report)]),
   ]);
@@ -236,7 +243,7 @@ function formatAsJUnit(report: Report): string {
     if (result !== 'inconclusive') return { type: 'skipped', message };
     return { type: 'error', message, details: toText(inconclusiveLines(run, unlimited)) };
   };
-  const notes = report.notes.filter(({ ignored }) => ignored !== true);
+  const notes = notesWithRuns(report, unlimited).filter(({ ignored }) => ignored !== true);
   const remarks = [
     ...warningLines(report, unlimited),
     ...notes.map(({ message }) => `Note: ${message}`),

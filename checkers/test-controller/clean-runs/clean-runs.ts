@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { sleep } from '../../../runtime/clock.js';
 import { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
-import { DiagnosisError, InconclusiveError } from '../model/errors.js';
+import { DiagnosisError, InconclusiveError, SetupError } from '../model/errors.js';
 import { ignoreFlagFor } from '../model/rule-flags.js';
 import { describeStep, type Step } from '../model/scenario.js';
 import { groupOf, type State } from '../model/state.js';
@@ -246,6 +246,10 @@ export class CleanRuns {
         pool.keepFailed(run, cleanRunId);
         const place = failedStep === undefined ? '' : `, in ${describeStep(failedStep)}`;
         const message = `without any fault${place}: ${error.message}`;
+        if (error instanceof SetupError && error.line !== undefined) {
+          const { details, line } = error;
+          throw new DiagnosisError({ message, details, ...collectEvidence(run), log: [line] });
+        }
         const cause = failedStep && (await findCause(run, failedStep));
         const details = [...(cause ? describeSign(cause) : []), ...error.details];
         throw new DiagnosisError({ message, details, ...collectEvidence(run) });

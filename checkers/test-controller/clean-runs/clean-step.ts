@@ -5,7 +5,7 @@ import { writeVerbs } from '../../../cluster/test-controls/match.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { describeWrite } from '../compare/describe-change.js';
 import type { Difference } from '../model/difference.js';
-import { InconclusiveError } from '../model/errors.js';
+import { InconclusiveError, SetupError } from '../model/errors.js';
 import { formatKey } from '../model/object-key.js';
 import { ignoreFlagFor } from '../model/rule-flags.js';
 import type { Step } from '../model/scenario.js';
@@ -13,7 +13,8 @@ import type { Snapshot } from '../model/snapshot.js';
 import { unmetConditions } from '../run/actions.js';
 import { summarizeNotableRequests } from '../run/evidence.js';
 import type { Run } from '../run/run.js';
-import { findSetupHints } from '../run/setup-hints.js';
+import { manifestsOf } from '../run/settings.js';
+import { findSetupProblem, type SetupProblem } from '../run/setup-hints.js';
 import { seconds, Stopwatch } from '../run/stopwatch.js';
 import { findSigns, type Sign } from './signs.js';
 import { describeSign, findStuckSteps } from './stuck-steps.js';
@@ -86,27 +87,33 @@ async function takeCheckpoint(run: Run, { idleMs, writeCount }: Stopwatch): Prom
 
 /** @throws InconclusiveError if the controller does not start, does not connect, or keeps exiting. */
 function throwIfControllerCannotRun(run: Run, stopwatch: Stopwatch): void {
-  const { exits, log } = run.controller;
+  const { exits } = run.controller;
   const exit = exits.at(-1);
   const hasConnected = run.tracker.hasEverConnected;
-  const hints = (): string[] => findSetupHints(log, { pod: run.settings.pod, hasConnected });
   // Once the controller has connected, an occasional exit is tolerated: it is restarted, as in a Pod.
   if (exit !== undefined && (!hasConnected || stopwatch.isCrashLooping)) {
     const message = `the controller ${exit.description}`;
     // The program could not be launched at all, for example because it was not found.
-    if (!exit.hadStarted) throw new InconclusiveError(message, hints());
+    if (!exit.hadStarted) throw new SetupError(message, diagnoseSetup(run));
     const when = hasConnected
       ? `, and has now exited ${exits.length} times`
       : ' before it connected';
-    throw new InconclusiveError(message + when, hints());
+    throw new SetupError(message + when, diagnoseSetup(run));
   }
   const connectTimeoutMs = Math.min(run.settings.timeoutMs, maxConnectMs);
   if (!hasConnected && stopwatch.idleMs >= connectTimeoutMs)
-    throw new InconclusiveError(
+    throw new SetupError(
       `the controller did not connect within ${seconds(connectTimeoutMs)}`,
-      hints(),
+      diagnoseSetup(run),
     );
 }
+
+const diagnoseSetup = ({ controller, settings, tracker }: Run): SetupProblem =>
+  findSetupProblem(controller.log, {
+    pod: settings.pod,
+    hasConnected: tracker.hasEverConnected,
+    files: [...new Set(manifestsOf(settings).flatMap(({ position }) => position?.file ?? []))],
+  });
 
 /** Names the fields that the controller keeps changing, with the flags that ignore them. */
 async function adviseOnPeriodicWrites(run: Run): Promise<string[]> {
@@ -156,11 +163,8 @@ async function diagnoseTimeout(run: Run, unmet: readonly Difference[]): Promise<
 
 /** Says what a step was still waiting for when the test was interrupted. */
 export async function describeUnfinishedStep(run: Run, step: Step): Promise<string[]> {
-  const { pod } = run.settings;
-  if (!run.tracker.hasEverConnected) {
-    const hints = findSetupHints(run.controller.log, { pod, hasConnected: false });
-    return ['The controller had not connected yet.', ...hints];
-  }
+  if (!run.tracker.hasEverConnected)
+    return ['The controller had not connected yet.', ...diagnoseSetup(run).hints];
   const unmet = await unmetConditions(run, step);
   return [
     ...unmet.map(({ message }) => `It was waiting for ${message}`),

@@ -97,10 +97,11 @@ const countDeleted = (group: ObjectGroup): number => countAll(group) - countExis
 function compareCreated({ object, clean, actual }: Comparison): Difference[] {
   // A controller with a stale cache may create an object for a deleted owner, and the garbage
   // collector removes it again. `countAll` includes such harmless objects, and `countCreated` does
-  // not. If they are the only additional ones, the total is higher but there is no `excess`, and
-  // the difference later becomes a note.
+  // not. If they are the only additional ones, there is no `excess`. Most controllers create each
+  // object once more in this way, so only a higher total is a difference, and later a remark.
   const cleanTotals = clean.map(countAll);
-  const hasHigherTotal = countAll(actual) > Math.max(...cleanTotals);
+  const usualTotal = Math.max(...cleanTotals);
+  const hasHigherTotal = countAll(actual) > 2 * usualTotal;
   const excess = countCreated(actual) - Math.max(...clean.map(countCreated));
   if (!hasHigherTotal && excess <= 0) return [];
   const created = countAll(actual);
@@ -108,7 +109,7 @@ function compareCreated({ object, clean, actual }: Comparison): Difference[] {
   const message =
     `${object}: ${created} created and ${deleted} deleted, ` +
     `expected ${formatRange(cleanTotals)} and ${formatRange(clean.map(countDeleted))}`;
-  return [{ type: 'surplus', object, message, created, deleted, excess }];
+  return [{ type: 'surplus', object, message, created, deleted, excess, usualTotal }];
 }
 
 export const variesIn = (clean: readonly ObjectGroup[], field: FieldPath): boolean =>

@@ -7,7 +7,7 @@ import { allAssumptions } from '../verdict/assumptions.js';
 /** The types of all warnings and notes. */
 const types: readonly string[] = [
   ...[warningTypes, limitNoteTypes, harmlessNoteTypes].flatMap((table) => Object.keys(table)),
-  ...allAssumptions.map(({ name }) => name),
+  ...new Set(allAssumptions.map(({ name }) => name)),
 ];
 
 /** Parses `TYPE` or `TYPE=PATTERN`. */

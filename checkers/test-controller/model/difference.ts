@@ -38,9 +38,16 @@ type Correctable =
 type Irreversible =
   /**
    * More objects have been created. `excess` is their number, without those that were created after
-   * the deletion of their owner, and were therefore garbage-collected.
+   * the deletion of their owner, and were therefore garbage-collected. `usualTotal` is the most
+   * that a clean run has created.
    */
-  | Readonly<{ type: 'surplus'; created: number; deleted: number; excess: number }>
+  | Readonly<{
+      type: 'surplus';
+      created: number;
+      deleted: number;
+      excess: number;
+      usualTotal: number;
+    }>
   /** A field with a random value, such as a password, has been generated more often. */
   | Readonly<{ type: 'changes'; field: FieldPath; count: number }>
   /** The controller wrote an object merely because it was restarted. */

@@ -41,3 +41,14 @@ export class OptionError extends UsageError {
     this.problem = problem;
   }
 }
+
+/** The controller cannot run, and `details` say how to fix that. */
+export class SetupError extends InconclusiveError {
+  /** The line of the log that shows the problem. Undefined if none was recognized. */
+  readonly line: string | undefined;
+
+  constructor(message: string, problem: { hints: readonly string[]; line?: string | undefined }) {
+    super(message, problem.hints);
+    this.line = problem.line;
+  }
+}

@@ -3,7 +3,7 @@
 // One call is a "sweep". It runs the controller through the steps of a scenario, such as applying
 // and deleting a sample: first without a fault (the clean runs), and then once for each fault. A
 // finding is a run whose result differs from that of the clean runs.
-import type { CheckerReport, FailOptions } from '../../report.js';
+import type { CheckerReport, FailOptions, Note } from '../../report.js';
 import type { FaultName } from './fault-name.js';
 
 /**
@@ -119,6 +119,11 @@ export interface ControllerWarning {
   readonly ignored?: boolean;
 }
 
+export interface ControllerNote extends Note {
+  /** If the note is about a difference, the IDs of the runs in which it occurred. */
+  readonly runs?: readonly string[];
+}
+
 /** Explains why the sweep ended early. */
 export interface SweepDiagnosis extends Evidence {
   readonly message: string;
@@ -148,6 +153,7 @@ export interface TestControllerReport extends CheckerReport {
   readonly stuckReason?: string | undefined;
   readonly findings: readonly ControllerFinding[];
   readonly warnings: readonly ControllerWarning[];
+  readonly notes: readonly ControllerNote[];
   /**
    * What RBAC grants, but no run has used. Defined only for a complete sweep with a ServiceAccount.
    */

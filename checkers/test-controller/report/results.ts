@@ -6,7 +6,12 @@ import { isAccepted, type AcceptRule } from '../model/acceptance.js';
 import { messagesOf, type Subject } from '../model/difference.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { describeStep } from '../model/scenario.js';
-import type { ControllerFinding, ControllerWarning, SweepRun } from '../model/types.js';
+import type {
+  ControllerFinding,
+  ControllerNote,
+  ControllerWarning,
+  SweepRun,
+} from '../model/types.js';
 import type { Exit } from '../run/controller-process.js';
 import { findLastError } from '../run/evidence.js';
 import { cleanRunId } from '../run/settings.js';
@@ -17,6 +22,10 @@ import { groupByHarm, type Symptom } from './finding-groups.js';
 
 const describeFault = ({ description, step }: PlannedRun): string =>
   `${description}, in ${describeStep(step)}`;
+
+const withRun = (earlier: Pick<ControllerNote, 'runs'> | undefined, id: string): string[] => [
+  ...new Set([...(earlier?.runs ?? []), id]),
+];
 
 /** A finding, before it is tied to its run. */
 interface FindingContent extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
@@ -41,7 +50,7 @@ export class Results {
   readonly #unconfirmed = new Map<string, readonly string[]>();
   /** Warnings and notes are keyed by their message, because many runs can have the same one. */
   readonly #warnings = new Map<string, ControllerWarning>();
-  readonly #notes = new Map<string, Note>();
+  readonly #notes = new Map<string, ControllerNote>();
 
   constructor(options: ResultOptions) {
     this.#options = options;
@@ -55,7 +64,7 @@ export class Results {
    * The note that the controller is stuck even without a fault comes first, because that limits
    * what every run has tested.
    */
-  get notes(): Note[] {
+  get notes(): ControllerNote[] {
     const rankOf = ({ assumption }: Note): number => (assumption === 'clean-runs-stuck' ? 0 : 1);
     return [...this.#notes.values()].sort((a, b) => rankOf(a) - rankOf(b));
   }
@@ -104,12 +113,12 @@ export class Results {
   addRemarks(id: string, differences: readonly ExcusedDifference[]): void {
     for (const { severity, assumption, remark: message } of differences) {
       if (severity === 'warning') this.addWarning({ type: assumption, message }, id);
-      else this.#addNote({ assumption, message });
+      else this.#addNote({ assumption, message, runs: withRun(this.#notes.get(message), id) });
     }
   }
 
   addWarning({ type, message, lastError }: Omit<ControllerWarning, 'runs'>, id = cleanRunId): void {
-    const runs = [...new Set([...(this.#warnings.get(message)?.runs ?? []), id])];
+    const runs = withRun(this.#warnings.get(message), id);
     this.#warnings.set(message, {
       type,
       message,
@@ -148,7 +157,7 @@ export class Results {
     this.#addNote(note);
   }
 
-  #addNote(note: Note): void {
+  #addNote(note: ControllerNote): void {
     this.#notes.set(note.message, {
       ...note,
       ...this.#ignoredIfAccepted(note.assumption, note.message),

@@ -49,3 +49,9 @@ export interface Settings extends Inputs {
 
 /** The run ID for whatever happens in the clean runs. */
 export const cleanRunId = 'clean';
+
+/** Returns the manifests of the set-up and of all steps. */
+export const manifestsOf = ({ setup, scenario }: Inputs): SourceManifest[] => [
+  ...setup,
+  ...scenario.steps.flatMap(({ action }) => ('manifests' in action ? action.manifests : [])),
+];

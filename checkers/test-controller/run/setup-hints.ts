@@ -2,7 +2,9 @@
 // names the fix. With --as-pod, `pod` is defined, and the controller runs in a sandbox that looks
 // like its Pod if the system allows that.
 import { existsSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import type { PodPlan } from '../pod/plan.js';
+import { condenseLine } from './evidence.js';
 
 /** The fixes for a command that runs without a sandbox. */
 const knownErrors = [
@@ -37,26 +39,61 @@ const offlineHint =
 const kubeconfigHint =
   'It must use the file that $KUBECONFIG names. {kubeconfig} in the command is the same path.';
 
+export interface SetupProblem {
+  readonly hints: readonly string[];
+  /** The line of the log that the hints answer. It makes the rest of the log unnecessary. */
+  readonly line?: string | undefined;
+}
+
+interface SetupContext {
+  readonly pod: PodPlan | undefined;
+  readonly hasConnected: boolean;
+  /** The files of the manifests and samples. */
+  readonly files: readonly string[];
+}
+
 /** Returns advice for a controller that has exited or has not connected. */
-export function findSetupHints(
+export function findSetupProblem(
   log: readonly string[],
-  { pod, hasConnected }: { readonly pod: PodPlan | undefined; readonly hasConnected: boolean },
-): string[] {
-  const logMatches = (pattern: RegExp): boolean => log.some((line) => pattern.test(line));
-  if (logMatches(missingKindPattern))
-    return ['The controller watches a kind that the cluster lacks. Add its CRD with -f.'];
+  { pod, hasConnected, files }: SetupContext,
+): SetupProblem {
+  const findLine = (pattern: RegExp): string | undefined =>
+    log.map(condenseLine).findLast((line) => pattern.test(line)) ??
+    log.findLast((line) => pattern.test(line));
+  const missingKind = findLine(missingKindPattern);
+  if (missingKind !== undefined) return { hints: [adviseOnMissingKind(files)], line: missingKind };
   // `pod.hints` name the volumes that stay empty because another container of the Pod does not run.
-  if (pod !== undefined && pod.hints.length > 0 && logMatches(missingFilePattern))
-    return [...pod.hints];
-  if (!hasConnected && logMatches(missingCodePattern))
-    return ['The program could not load its code. Check its path, and install its packages.'];
-  if (pod?.sandbox.isAvailable === true) return logMatches(offlinePattern) ? [offlineHint] : [];
-  const fixes = knownErrors.filter(({ pattern }) => logMatches(pattern)).map(({ fix }) => fix);
-  if (fixes.length === 0) return hasConnected ? [] : [kubeconfigHint];
+  const missingFile = findLine(missingFilePattern);
+  if (pod !== undefined && pod.hints.length > 0 && missingFile !== undefined)
+    return { hints: pod.hints, line: missingFile };
+  if (!hasConnected && findLine(missingCodePattern) !== undefined)
+    return {
+      hints: ['The program could not load its code. Check its path, and install its packages.'],
+    };
+  if (pod?.sandbox.isAvailable === true)
+    return { hints: findLine(offlinePattern) === undefined ? [] : [offlineHint] };
+  const fixes = knownErrors.filter(({ pattern }) => findLine(pattern)).map(({ fix }) => fix);
+  if (fixes.length === 0) return { hints: hasConnected ? [] : [kubeconfigHint] };
   const sandboxHint = pod
     ? `In a sandbox it would work unchanged, but ${pod.sandbox.reason}.`
     : "Or add --as-pod and the controller's own manifests, as in -k config/default --as-pod.";
-  return [...fixes, sandboxHint];
+  return { hints: [...fixes, sandboxHint] };
+}
+
+/** The places where kubebuilder and Helm keep CRDs. */
+const crdDirectories = ['config/crd/bases', 'config/crd', 'crds'];
+
+/** Points to a directory of CRDs beside the inputs or in the working directory, unless it is in use. */
+function adviseOnMissingKind(files: readonly string[]): string {
+  const paths = files.map((file) => resolve(file));
+  const isInUse = (directory: string): boolean =>
+    paths.some((path) => !relative(directory, path).startsWith('..'));
+  const roots = paths.flatMap((path) => ['..', '../..', '../../..'].map((up) => join(path, up)));
+  const directory = [...roots, process.cwd()]
+    .flatMap((root) => crdDirectories.map((name) => join(root, name)))
+    .find((candidate) => existsSync(candidate) && !isInUse(candidate));
+  const advice = directory ? `, as in -f ${relative('.', directory) || '.'}` : '';
+  return `The controller watches a kind that the cluster lacks. Add its CRD with -f${advice}.`;
 }
 
 /** Returns the command for a kubebuilder or Operator SDK project in the working directory. */

@@ -12,6 +12,14 @@ import {
 } from '../model/field-path.js';
 import { groupOf, pathsOf } from '../model/state.js';
 
+/** More creations of an object for a deleted owner are a loop, and no longer only a note. */
+const maxCreationsPerObject = 10;
+
+const isForDeletedOwner = (
+  difference: Difference,
+): difference is Difference & { type: 'surplus' } =>
+  difference.type === 'surplus' && difference.excess <= 0;
+
 const generalAssumptions: readonly DifferenceAssumption[] = [
   {
     name: 'empty-is-unset',
@@ -41,11 +49,20 @@ const generalAssumptions: readonly DifferenceAssumption[] = [
     name: 'deleted-owner',
     severity: 'note',
     summary:
-      'The operator created the Secret again after the Database was deleted, and the garbage collector removed it.',
+      'The operator created the Secret three more times after the Database was deleted, and the garbage collector removed each.',
     explain: (difference) =>
-      difference.type === 'surplus' &&
-      difference.excess <= 0 &&
+      isForDeletedOwner(difference) &&
+      difference.created <= maxCreationsPerObject * Math.max(difference.usualTotal, 1) &&
       'the controller saw a dependent disappear before it saw that the owner was gone',
+  },
+  {
+    name: 'deleted-owner',
+    severity: 'warning',
+    summary:
+      'After the Database was deleted, the operator created the Secret more than ten times, as fast as the garbage collector removed it.',
+    explain: (difference) =>
+      isForDeletedOwner(difference) &&
+      `${difference.message}; the controller kept creating it for a deleted owner`,
   },
   {
     name: 'other-command',

@@ -25,3 +25,12 @@ it('Results reports an unfinished run as inconclusive while it has a difference'
   results.dropUnconfirmed(planned.id);
   expect(results.describeRun(planned, true).result).toBe('not-run');
 });
+
+it('Results names the runs of a note', () => {
+  const results = new Results({ accept: [], replayCommand: (id) => id });
+  for (const id of ['1/restart', '2/restart', '1/restart'])
+    results.addRemarks(id, [{ severity: 'note', assumption: 'empty-is-unset', remark: 'text' }]);
+  expect(results.notes).toEqual([
+    { assumption: 'empty-is-unset', message: 'text', runs: ['1/restart', '2/restart'] },
+  ]);
+});

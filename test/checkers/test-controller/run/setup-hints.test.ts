@@ -1,10 +1,27 @@
 import { expect, it } from '@jest/globals';
-import { findSetupHints } from '../../../../checkers/test-controller/run/setup-hints.js';
+import { findSetupProblem } from '../../../../checkers/test-controller/run/setup-hints.js';
+import { writeFiles } from '../../../support/backend-server.js';
 
 it.each([
   ["Error: Cannot find module '/app/operater.js'", 'could not load its code'],
   ["ModuleNotFoundError: No module named 'kopf'", 'could not load its code'],
   ['connect ECONNREFUSED 127.0.0.1:8080', '$KUBECONFIG'],
-])('findSetupHints names the cause of "%s"', (line, hint) => {
-  expect(findSetupHints([line], { hasConnected: false })).toEqual([expect.stringContaining(hint)]);
+])('findSetupProblem names the cause of "%s"', (line, hint) => {
+  expect(findSetupProblem([line], { hasConnected: false }).hints).toEqual([
+    expect.stringContaining(hint),
+  ]);
+});
+
+it('findSetupProblem points to the CRDs beside a sample, and keeps one line of the log', async () => {
+  const path = await writeFiles({ 'config/crd/bases/a.yaml': '', 'config/samples/a.yaml': '' });
+  const line = 'no matches for kind "A" in version "example.com/v1"';
+  const find = (...files) =>
+    findSetupProblem(['starting', line, line, 'stopping'], { files: files.map((it) => path(it)) });
+  expect(find('config/samples/a.yaml')).toEqual({
+    hints: [expect.stringMatching(/with -f, as in -f .*config.crd.bases\.$/)],
+    line,
+  });
+  expect(find('config/samples/a.yaml', 'config/crd/bases/a.yaml').hints).toEqual([
+    expect.stringMatching(/with -f\.$/),
+  ]);
 });

@@ -200,6 +200,20 @@ it.each(cases)('%s covers its case, and not a nearby mistake (%#)', (name, accep
   expect(judge({ ...accepted, ...mistake })).toEqual(['error']);
 });
 
+it.each([
+  [1, []],
+  [3, ['note']],
+  [100, ['warning']],
+])('%i more creations for a deleted owner give %j', (count, severities) => {
+  const baseline = baselineOf(() => [named('a', gone)]);
+  const again = Array.from({ length: count }, () =>
+    named(randomUUID(), { ...gone, hadDeletedOwner: true }),
+  );
+  const state = baseline.normalize(snapshotOf([named('a', gone), ...again]));
+  const differences = compare(baseline.states(0), state);
+  expect(differences.map((it) => rate(it, crash, { baseline }).severity)).toEqual(severities);
+});
+
 describe('a condition that only the clean runs have', () => {
   const withStatus = (status, fields) => [
     widget({ status: { ...fields, conditions: status && [{ type: 'Updating', status }] } }),
