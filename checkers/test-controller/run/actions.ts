@@ -77,7 +77,7 @@ async function writeManifests(
 }
 
 function sendWrite(client: LocalClient, type: string, object: KubeObject): Promise<unknown> {
-  if (type === 'apply') return client.apply(object, { ...writeOptions, force: true });
+  if (type === 'apply') return apply(client, object);
   if (type === 'patch') {
     // The manifest both names the object and holds the fields to change.
     const patch = object;
@@ -86,6 +86,33 @@ function sendWrite(client: LocalClient, type: string, object: KubeObject): Promi
   return client.delete(object, { propagationPolicy: 'Background' }).catch((error: unknown) => {
     if (!hasCode(error, 404)) throw error;
   });
+}
+
+/**
+ * Server-side apply rejects a null that the schema does not allow, such as an empty `tls:`. Samples
+ * are written for `kubectl apply`, which drops it. A null that the server accepts is kept.
+ */
+async function apply(client: LocalClient, object: KubeObject): Promise<unknown> {
+  const options = { ...writeOptions, force: true };
+  try {
+    return await client.apply(object, options);
+  } catch (error) {
+    // Safe because only fields that are null have been removed.
+    const cleaned = withoutNulls(object) as KubeObject;
+    const hasNulls = stringifyJson(cleaned) !== stringifyJson(object);
+    if (!hasCode(error, 422) || !hasNulls) throw error;
+    return client.apply(cleaned, options);
+  }
+}
+
+function withoutNulls(value: Json): Json {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([name, member]) =>
+      member === null || member === undefined ? [] : [[name, withoutNulls(member)]],
+    ),
+  );
 }
 
 async function runCommand(

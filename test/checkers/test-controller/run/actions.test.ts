@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from '@jest/globals';
+import { parse } from 'yaml';
+import { startCheckedCluster } from '../../../../checkers/checked-cluster.js';
+import { performAction } from '../../../../checkers/test-controller/run/actions.js';
+import { onTestFinished } from '../../../support/cleanup.js';
+import { inputs } from '../sweep.js';
+
+it('an apply step drops a null that the schema rejects, and reports other errors', async () => {
+  const [crd, sample] = ['crd', 'sample'].map((name) =>
+    parse(readFileSync(`${inputs}/null-field/${name}.yaml`, 'utf8')),
+  );
+  const cluster = await startCheckedCluster({ simulatedNodes: 0 }, {});
+  onTestFinished(() => cluster.stop());
+  const client = cluster.adminClient('test');
+  const apply = (...objects) =>
+    performAction(
+      { type: 'apply', manifests: objects.map((object) => ({ object, source: 'sample.yaml' })) },
+      {
+        environment: { client },
+        settings: { namespace: 'default' },
+        waitBeforeRetry: () => new Promise((resolve) => setTimeout(resolve, 50)),
+      },
+    );
+  await apply(crd, sample);
+  const stored = await client.get({ ...sample, metadata: { name: 'a', namespace: 'default' } });
+  expect(stored.spec).toEqual({ size: 1 });
+  await expect(apply({ ...sample, metadata: { name: 'B' } })).rejects.toThrow(/metadata\.name/);
+});
