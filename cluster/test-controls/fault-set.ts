@@ -18,7 +18,7 @@ import {
 } from '../../apiserver/rest/rest-request.js';
 import { patchType, readPatch } from '../../apiserver/rest/verbs/patch-body.js';
 import { Fault, type ReleaseMode } from './fault.js';
-import { FaultyWatch } from './faulty-watch.js';
+import { FaultyWatch, type LagClock } from './faulty-watch.js';
 import { isAfterCommit } from './parse.js';
 import { isDryRun, isStored, recordBody, type LoggedRequest } from './request-log.js';
 import type {
@@ -36,6 +36,8 @@ export class FaultSet {
 
   /** Rejects streaming lists as a server without KEP-3157 does, so that clients list instead. */
   refusesStreamingLists = false;
+  /** If set, the time of `watch-lag` rules must also pass on this clock. */
+  lagClock: LagClock | undefined;
 
   get all(): readonly Fault[] {
     return this.#faults;
@@ -128,7 +130,7 @@ export class FaultSet {
 
   #wrapWatch(logged: LoggedRequest, start: StartWatch): StartWatch {
     return (sink) => {
-      const watch = new FaultyWatch(sink, logged);
+      const watch = new FaultyWatch(sink, logged, () => this.lagClock?.());
       this.#watches.add(watch);
       for (const fault of this.#faults.filter(isWatchFault))
         this.#applyToNewWatch(fault, watch, logged);

@@ -14,10 +14,22 @@ import type { LoggedRequest, MutableRecord } from './request-log.js';
 /** Beyond this, the watch cache keeps only a position, as it does for a slow client. */
 const maxQueuedBatches = 10_000;
 
+/** With a lag clock, an event waits in real time for at most this multiple of its lag. */
+const maxSlowdown = 20;
+/** The shortest wait before a lag clock is read again. */
+const minRecheckMs = 25;
+/** Events that were sent at different times stay that far apart, up to this limit. */
+const maxKeptGapMs = 100;
+
+/** Returns a time in milliseconds that may pass more slowly than real time. */
+export type LagClock = () => number;
+
 interface Batch {
   /** Undefined for the end of the stream. */
   readonly events: readonly WatchFrameEvent[] | undefined;
   readonly sentAtMs: number;
+  /** The same moment on the lag clock, if there is one. */
+  readonly lagClockAtMs: number | undefined;
 }
 
 export class FaultyWatch implements WatchSink {
@@ -27,7 +39,9 @@ export class FaultyWatch implements WatchSink {
   /** The faults that delay events, each with the function that ends its hold. */
   readonly #delays = new Map<Fault, () => void>();
   readonly #onLateEvents: LoggedRequest['onLateEvents'];
+  readonly #readLagClock: () => number | undefined;
   #queue: Batch[] = [];
+  #lastDelivery = { sentAtMs: -Infinity, atMs: -Infinity };
   /** Set while the queue is being delivered. New events must then be queued, to keep their order. */
   #delivering: Promise<void> | undefined;
   /** Interrupts the wait for the next batch, after a release or a stop. */
@@ -41,7 +55,9 @@ export class FaultyWatch implements WatchSink {
   constructor(
     sink: WatchSink,
     { request: { query }, record, context, onLateEvents }: LoggedRequest,
+    readLagClock: () => number | undefined,
   ) {
+    this.#readLagClock = readLagClock;
     this.#onLateEvents = onLateEvents;
     this.id = context.auditId;
     this.record = record;
@@ -122,7 +138,11 @@ export class FaultyWatch implements WatchSink {
   }
 
   #enqueue(events: Batch['events']): void {
-    this.#queue.push({ events, sentAtMs: systemClock.monotonic() });
+    this.#queue.push({
+      events,
+      sentAtMs: systemClock.monotonic(),
+      lagClockAtMs: this.#readLagClock(),
+    });
     this.#delivering ??= this.#deliver();
   }
 
@@ -136,17 +156,31 @@ export class FaultyWatch implements WatchSink {
     return hasCapacity;
   }
 
+  /** Returns the real time after which to look at the batch again, or at most 0 if it is due. */
+  #waitMsOf({ sentAtMs, lagClockAtMs }: Batch): number {
+    const [nowMs, lagMs] = [systemClock.monotonic(), this.#lagMs];
+    const realWaitMs = sentAtMs + lagMs - nowMs;
+    if (realWaitMs > 0 || lagClockAtMs === undefined || lagMs === 0) return realWaitMs;
+    const missingMs = lagClockAtMs + lagMs - (this.#readLagClock() ?? Infinity);
+    if (missingMs > 0 && nowMs < sentAtMs + maxSlowdown * lagMs)
+      return Math.max(missingMs, minRecheckMs);
+    // The lag clock may have stood still between two events, which must not arrive together.
+    const gapMs = Math.min(sentAtMs - this.#lastDelivery.sentAtMs, maxKeptGapMs);
+    return this.#lastDelivery.atMs + gapMs - nowMs;
+  }
+
   async #deliver(): Promise<void> {
     // This await also lets `#enqueue` set `#delivering` before the last line can clear it.
     await this.#sink.drained?.();
     for (let [batch] = this.#queue; batch !== undefined; [batch] = this.#queue) {
-      const waitMs = batch.sentAtMs + this.#lagMs - systemClock.monotonic();
+      const waitMs = this.#waitMsOf(batch);
       if (waitMs > 0) {
         this.#sleeping = new AbortController();
         await sleep(systemClock, waitMs, this.#sleeping.signal);
         continue;
       }
       this.#queue.shift();
+      this.#lastDelivery = { sentAtMs: batch.sentAtMs, atMs: systemClock.monotonic() };
       if (batch.events === undefined) this.#close([]);
       else {
         this.#onLateEvents(batch.events);

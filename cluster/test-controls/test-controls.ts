@@ -25,6 +25,7 @@ import {
 import { readDurations, toMs } from './durations.js';
 import { ExecScripts } from './exec-scripts.js';
 import { FaultSet } from './fault-set.js';
+import type { LagClock } from './faulty-watch.js';
 import type { Fault } from './fault.js';
 import { isRejected, writeVerbs } from './match.js';
 import { count, parseExecRule, parseFaultRule, parseQuery } from './parse.js';
@@ -153,6 +154,11 @@ export class TestControls {
   /** Makes clients fall back to lists, which a `stale-read` rule can affect. */
   refuseStreamingLists(): void {
     this.#faults.refusesStreamingLists = true;
+  }
+
+  /** Makes `watch-lag` rules count another time, such as that in which a client is idle. */
+  measureLagWith(clock: LagClock): void {
+    this.#faults.lagClock = clock;
   }
 
   /** Returns the rules that have not been removed. */

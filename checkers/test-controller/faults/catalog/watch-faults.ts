@@ -14,7 +14,7 @@ export const watchLag = defineFault({
   name: 'watch-lag',
   set: 'default',
   summary:
-    'All watch events arrive 500 ms late. On a slow machine, that may be too short to show a bug.',
+    'All watch events arrive 500 ms late. Time in which the controller is working does not count, so on a slow machine they take up to 10 s.',
   plan: (context) => planIfWatching(context, `watch events arrive ${watchLagMs} ms late`),
   apply: lagWatches,
 });
@@ -57,11 +57,12 @@ function planIfWatching({ baseline }: PlanContext, description: string): RunPlan
 }
 
 /**
- * Delays all events by a fixed real time, which keeps the intervals between them. Holding them and
- * releasing them at once, as `kind-lag` does, would send an outdated event together with its
- * successor. A framework such as kopf then skips the outdated one.
+ * Delays each event by a fixed idle time, so that the controller acts on its outdated cache on a slow
+ * machine too. Holding the events and releasing them at once, as `kind-lag` does, would send an
+ * outdated event together with its successor. A framework such as kopf then skips the outdated one.
  */
 async function lagWatches(context: FaultContext): Promise<ActiveFault> {
+  context.run.environment.controls.measureLagWith(() => context.run.idleMs);
   const rule = inject(context, { type: 'watch-lag', ms: watchLagMs });
   await context.run.perform(context.planned.step);
   const fault = expectPromptReaction(context, () => rule.count > 0);

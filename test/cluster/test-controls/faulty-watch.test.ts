@@ -1,0 +1,35 @@
+import { expect, it } from '@jest/globals';
+import { Fault } from '../../../cluster/test-controls/fault.js';
+import { FaultyWatch } from '../../../cluster/test-controls/faulty-watch.js';
+import { until } from '../../support/until.js';
+
+function lagWatch(ms, readLagClock) {
+  const received = [];
+  const logged = { request: { query: new URLSearchParams() }, context: {}, onLateEvents() {} };
+  const sink = { send: (events) => received.push(...events) > 0 };
+  const watch = new FaultyWatch(sink, logged, readLagClock);
+  watch.affect(new Fault(1, { action: { type: 'watch-lag', ms } }, 0));
+  return { watch, received };
+}
+
+it('FaultyWatch holds an event until its lag has passed on the lag clock', async () => {
+  const clock = { ms: 0, reads: 0 };
+  const { watch, received } = lagWatch(200, () => {
+    clock.reads += 1;
+    return clock.ms;
+  });
+  watch.send(['a']);
+  // The second read follows the lag in real time.
+  await until(() => clock.reads >= 2);
+  expect(received).toEqual([]);
+  clock.ms = 200;
+  await watch.drained();
+  expect(received).toEqual(['a']);
+});
+
+it('FaultyWatch delivers the events in order if the lag clock stands still', async () => {
+  const { watch, received } = lagWatch(5, () => 0);
+  for (const event of ['a', 'b']) watch.send([event]);
+  await watch.drained();
+  expect(received).toEqual(['a', 'b']);
+});
