@@ -84,6 +84,7 @@ export class Run {
   /** A tick compares these with the current values, to see whether anything has happened. */
   #atLastTick = { activity: '', requestCount: 0 };
   #stepStart = { timeMs: 0, afterId: 0 };
+  #stepHasWait = false;
   /** Cancels a step's action that is still pending when the run ends. */
   readonly #ended = new AbortController();
 
@@ -190,6 +191,7 @@ export class Run {
 
     const hadSpareTime = performance.eventLoopUtilization(loopAtStart).idle > 0;
     this.#updateIdleTime(startMs, hadSpareTime);
+    this.#postponeTimersAfterQuietPeriod(clock.monotonic() - startMs);
     if (this.quietForMs >= waitingAfterMs) this.onWaiting?.();
   }
 
@@ -206,6 +208,18 @@ export class Run {
       hadRequest || this.#isClusterBusy() || (canCountAsIdle && this.controller.isRunnable);
     const elapsedMs = this.settings.clock.monotonic() - tickStartMs;
     this.#time = addTick(this.#time, { elapsedMs, hadSpareTime, isBusy, hadActivity, hadRequest });
+  }
+
+  /**
+   * A step of a clean run ends after the quiet period. A run that waits longer, as for a retry, must
+   * not see a simulated timer fire that the clean runs have not reached, such as the end of a Job's
+   * `sleep 40`. The timers run freely in a step with wait conditions, which may depend on them.
+   */
+  #postponeTimersAfterQuietPeriod(elapsedMs: number): void {
+    if (this.#stepHasWait || this.quietForMs <= this.settings.quietMs) return;
+    // A timer that is nearly due counts as work, so postponing it would stop the idle time for good.
+    if (this.#isClusterBusy()) return;
+    this.environment.cluster.simulation?.clock.postponeTimers(elapsedMs);
   }
 
   #throwIfOverloaded(): void {
@@ -231,6 +245,8 @@ export class Run {
     const { clock } = settings;
     const { action } = step;
     this.#stepStart = { timeMs: clock.monotonic(), afterId: this.tracker.lastId };
+    // The command of a `run` step may wait for something too.
+    this.#stepHasWait = step.conditions.length > 0 || action.type === 'run';
     const before = this.#now();
     const recordMoments = (): void => {
       this.actions.set(step, { before, after: this.#now() });

@@ -9,6 +9,7 @@ export interface Timer {
 }
 
 interface QueuedTimer extends Timer {
+  atMs: number;
   readonly task: () => void;
 }
 
@@ -41,7 +42,7 @@ export class SimulatedClock implements Clock {
     this.#timers.splice(this.#position(atMs), 0, timer);
     if (this.nextTimer === timer) this.#scheduleWakeUp();
     return () => {
-      const position = this.#timers.indexOf(timer, this.#position(atMs));
+      const position = this.#timers.indexOf(timer, this.#position(timer.atMs));
       if (position >= 0) this.#timers.splice(position, 1);
       if (this.#timers.length === 0) this.#cancelWakeUp();
     };
@@ -61,6 +62,12 @@ export class SimulatedClock implements Clock {
     this.#offsetMs += ms;
     const nowMs = this.now();
     for (const { task } of this.#timers.splice(this.#position(nowMs)).reverse()) task();
+    this.#scheduleWakeUp();
+  }
+
+  /** Makes the pending timers fire later. The time itself, and so each timestamp, stays correct. */
+  postponeTimers(ms: number): void {
+    for (const timer of this.#timers) timer.atMs += ms;
     this.#scheduleWakeUp();
   }
 

@@ -168,3 +168,20 @@ describe('a stale view of the settled state', () => {
     timeoutMs,
   );
 });
+
+it.concurrent(
+  'a simulated Job does not end while the controller backs off after a fault',
+  async () => {
+    const report = await sweepReport([
+      '--sample=job-timer/sample.yaml',
+      '--quiet-period=1s',
+      '--parallel=3',
+      '--replay=1/server-error/create/configmaps/default/running',
+      '--',
+      process.execPath,
+      'job-timer/controller.js',
+    ]);
+    expect(report).toMatchObject({ code: 0, runs: [{ result: 'passed' }] });
+  },
+  timeoutMs,
+);
