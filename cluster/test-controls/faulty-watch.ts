@@ -14,14 +14,12 @@ import type { LoggedRequest, MutableRecord } from './request-log.js';
 /** Beyond this, the watch cache keeps only a position, as it does for a slow client. */
 const maxQueuedBatches = 10_000;
 
-/** With a lag clock, an event waits in real time for at most this multiple of its lag. */
-const maxSlowdown = 20;
 /** The shortest wait before a lag clock is read again. */
 const minRecheckMs = 25;
 /** Events that were sent at different times stay that far apart, up to this limit. */
 const maxKeptGapMs = 100;
 
-/** Returns a time in milliseconds that may pass more slowly than real time. */
+/** Returns a time in milliseconds that may pass more slowly than real time, but never stops for good. */
 export type LagClock = () => number;
 
 interface Batch {
@@ -162,8 +160,7 @@ export class FaultyWatch implements WatchSink {
     const realWaitMs = sentAtMs + lagMs - nowMs;
     if (realWaitMs > 0 || lagClockAtMs === undefined || lagMs === 0) return realWaitMs;
     const missingMs = lagClockAtMs + lagMs - (this.#readLagClock() ?? Infinity);
-    if (missingMs > 0 && nowMs < sentAtMs + maxSlowdown * lagMs)
-      return Math.max(missingMs, minRecheckMs);
+    if (missingMs > 0) return Math.max(missingMs, minRecheckMs);
     // The lag clock may have stood still between two events, which must not arrive together.
     const gapMs = Math.min(sentAtMs - this.#lastDelivery.sentAtMs, maxKeptGapMs);
     return this.#lastDelivery.atMs + gapMs - nowMs;

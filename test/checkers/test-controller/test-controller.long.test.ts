@@ -84,6 +84,16 @@ describe('frontdesk test-controller', () => {
   );
 
   it.concurrent(
+    'watch-lag shows the duplicates of a controller that keeps retrying on its outdated cache',
+    async () => {
+      const args = [...withSample, '--timeout=10s', '--replay=1/watch-lag'];
+      const report = await sweepReport([...args, ...widgets('trusts-cache')]);
+      expect(report).toMatchObject({ code: 1, findings: [{ type: 'extra-creations' }] });
+    },
+    timeoutMs,
+  );
+
+  it.concurrent(
     'warns about a controller that exits on an error and then recovers',
     async () => {
       const run = '1/server-error/create/secrets/default/demo';

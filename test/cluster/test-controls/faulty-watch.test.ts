@@ -26,10 +26,3 @@ it('FaultyWatch holds an event until its lag has passed on the lag clock', async
   await watch.drained();
   expect(received).toEqual(['a']);
 });
-
-it('FaultyWatch delivers the events in order if the lag clock stands still', async () => {
-  const { watch, received } = lagWatch(5, () => 0);
-  for (const event of ['a', 'b']) watch.send([event]);
-  await watch.drained();
-  expect(received).toEqual(['a', 'b']);
-});

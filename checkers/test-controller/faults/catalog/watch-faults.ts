@@ -1,5 +1,6 @@
 // The faults that affect all watches of the controller during a step.
 import { isWatch } from '../../model/request-records.js';
+import type { Run } from '../../run/run.js';
 import {
   expectPromptReaction,
   inject,
@@ -14,7 +15,7 @@ export const watchLag = defineFault({
   name: 'watch-lag',
   set: 'default',
   summary:
-    'All watch events arrive 500 ms late. Time in which the controller is working does not count, so on a slow machine they take up to 10 s.',
+    'All watch events arrive 500 ms late. Time in which the controller is working does not count, so on a slow machine they take up to a seventh of `--timeout`.',
   plan: (context) => planIfWatching(context, `watch events arrive ${watchLagMs} ms late`),
   apply: lagWatches,
 });
@@ -62,9 +63,24 @@ function planIfWatching({ baseline }: PlanContext, description: string): RunPlan
  * outdated event together with its successor. A framework such as kopf then skips the outdated one.
  */
 async function lagWatches(context: FaultContext): Promise<ActiveFault> {
-  context.run.environment.controls.measureLagWith(() => context.run.idleMs);
+  context.run.environment.controls.measureLagWith(() => readLagClock(context.run));
   const rule = inject(context, { type: 'watch-lag', ms: watchLagMs });
   await context.run.perform(context.planned.step);
   const fault = expectPromptReaction(context, () => rule.count > 0);
   return { ...fault, requiredQuietMs: fault.requiredQuietMs + watchLagMs };
+}
+
+/** This many rejected writes show that the controller has acted on its outdated cache. */
+const rejectionsPerLag = 10;
+/** At least this many lags fit into the timeout, however busy the controller is. */
+const minLagsPerTimeout = 7;
+
+/**
+ * Returns the idle time, plus allowances for a controller that retries until its cache is current.
+ * That one is never idle, and would otherwise be taken for a write loop.
+ */
+function readLagClock({ idleMs, tracker, settings }: Run): number {
+  const lagsByRejections = tracker.rejectionCount / rejectionsPerLag;
+  const lagsByRealTime = (minLagsPerTimeout * settings.clock.monotonic()) / settings.timeoutMs;
+  return idleMs + watchLagMs * (lagsByRejections + lagsByRealTime);
 }

@@ -3,6 +3,7 @@ import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { startCheckedCluster } from '../../../../checkers/checked-cluster.js';
 import { performAction } from '../../../../checkers/test-controller/run/actions.js';
+import { sleep, systemClock } from '../../../../runtime/clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { inputs } from '../sweep.js';
 
@@ -19,7 +20,7 @@ it('an apply step drops a null that the schema rejects, and reports other errors
       {
         environment: { client },
         settings: { namespace: 'default' },
-        waitBeforeRetry: () => new Promise((resolve) => setTimeout(resolve, 50)),
+        waitBeforeRetry: () => sleep(systemClock, 50),
       },
     );
   await apply(crd, sample);

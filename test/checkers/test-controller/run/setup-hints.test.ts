@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { findSetupProblem } from '../../../../checkers/test-controller/run/setup-hints.js';
 import { writeFiles } from '../../../support/backend-server.js';
@@ -13,7 +14,8 @@ it.each([
 });
 
 it('findSetupProblem points to the CRDs beside a sample, and keeps one line of the log', async () => {
-  const path = await writeFiles({ 'config/crd/bases/a.yaml': '', 'config/samples/a.yaml': '' });
+  const path = await writeFiles({});
+  mkdirSync(path('config/crd/bases'), { recursive: true });
   const line = 'no matches for kind "A" in version "example.com/v1"';
   const find = (...files) =>
     findSetupProblem(['starting', line, line, 'stopping'], { files: files.map((it) => path(it)) });
