@@ -58,6 +58,17 @@ need_kubernetes() {
     micromamba create -q -y -p "$scratch/kubernetes" -c conda-forge kubernetes-server=1.34
 }
 
+# Provides the flux CLI, with which the builds and variables of `try` are compared.
+need_flux() {
+  command -v flux >/dev/null && return
+  if ! command -v micromamba >/dev/null; then
+    echo '!!! put flux on PATH, or install micromamba'
+    return 1
+  fi
+  [ -d "$scratch/flux" ] || micromamba create -q -y -p "$scratch/flux" -c conda-forge flux=2.8
+  export PATH="$PATH:$scratch/flux/bin"
+}
+
 # with_node VERSION COMMAND...: runs a command with that version of Node.js. Inside the project, the
 # package would shadow `node` in every npm script.
 with_node() {

@@ -69,6 +69,7 @@ stage_end-to-end() {
 stage_all-tests() {
   need_packages etcd etcdctl haproxy bwrap openssl docker-registry
   need_kubernetes
+  need_flux
   export PROPERTY_SEED=${PROPERTY_SEED:-$RANDOM}
   echo "PROPERTY_SEED=$PROPERTY_SEED"
   # These two paths select every project. The short tests fill the time that the long ones leave.

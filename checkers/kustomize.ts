@@ -25,7 +25,7 @@ const renderers = [
 ];
 
 /**
- * frontdesk never passes these flags, because they let a kustomization run programs or read any
+ * Users cannot pass these flags, because they let a kustomization run programs or read any
  * file. `error` matches what kustomize prints if a kustomization needs them.
  */
 const unsafeFlags = [
@@ -72,11 +72,13 @@ export function findKustomizationFile(path: string): string | undefined {
 
 /**
  * Returns the objects in the order in which to apply them.
+ * @param readsAnyFile Lifts kustomize's load restrictor. The caller must have checked each path.
  * @throws UsageError if there is no kustomization, no program to render it, or an error in it.
  */
 export async function renderKustomization(
   path: string,
   signal?: AbortSignal,
+  { readsAnyFile = false } = {},
 ): Promise<SourceManifest[]> {
   const directory = findKustomization(path);
   if (directory === undefined)
@@ -85,9 +87,10 @@ export async function renderKustomization(
     );
   // A kuberc file can give kubectl default flags, including those that enable plugins.
   const env = { ...isolatedEnvironment(devNull), KUBERC: 'off' };
+  const flags = readsAnyFile ? ['--load-restrictor=LoadRestrictionsNone'] : [];
   for (const renderer of renderers) {
     const options = { env, signal, output: { type: 'capture' } } as const;
-    const end = await new Command([...renderer, resolve(directory)], options).ended;
+    const end = await new Command([...renderer, ...flags, resolve(directory)], options).ended;
     signal?.throwIfAborted();
     if (end.type === 'not-started') continue;
     if (end.exitCode !== 0) {

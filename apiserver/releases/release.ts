@@ -30,20 +30,21 @@ export class Release {
   readonly minor: number;
   /** For example, `1.32`. */
   readonly name: string;
-  readonly #gates: GateSettings;
+  /** The gates that --feature-gates sets. */
+  readonly gates: GateSettings;
   /** The release whose fields, values and gates apply. */
   readonly #behavesAs: number;
 
   constructor({ minor, gates: settings = {}, isNominal = false }: ReleaseOptions) {
     this.minor = minor;
     this.name = `1.${minor}`;
-    this.#gates = settings;
+    this.gates = settings;
     this.#behavesAs = isNominal ? defaultMinor : minor;
   }
 
   isEnabled(gate: GateName): boolean {
     const { enabled = Infinity, reverted } = gates[gate];
-    return this.#gates[gate] ?? (this.#behavesAs >= enabled && this.#behavesAs !== reverted);
+    return this.gates[gate] ?? (this.#behavesAs >= enabled && this.#behavesAs !== reverted);
   }
 
   /** Whether the release has the feature at all, even if its gate is off. */

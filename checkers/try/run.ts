@@ -4,9 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asClusterError } from '../../cluster/cluster-error.js';
-import { resolveOptions, type TrySettings } from './input/options.js';
+import { requireOldVersion, resolveOptions, type TrySettings } from './input/options.js';
 import { loadPlan } from './installers/plan.js';
 import { runPhases } from './phases/run-phases.js';
+import { selectReleases } from './phases/select-releases.js';
 import { withTrial } from './phases/with-trial.js';
 import { buildReport } from './report/build-report.js';
 import { withSideInstallations } from './side-installations/side-installations.js';
@@ -27,16 +28,19 @@ export interface TryHooks {
 export async function tryInstall(options: TryOptions): Promise<TryReport> {
   try {
     const nameInErrors = (option: string): string => option;
-    return await runTry(resolveOptions(options, nameInErrors));
+    const settings = resolveOptions(options, nameInErrors);
+    requireOldVersion(options, nameInErrors, 'upgradeFrom');
+    return await runTry(settings);
   } catch (error) {
     throw asClusterError(error);
   }
 }
 
-export async function runTry(settings: TrySettings, hooks: TryHooks = {}): Promise<TryReport> {
-  settings.signal?.throwIfAborted();
+export async function runTry(given: TrySettings, hooks: TryHooks = {}): Promise<TryReport> {
+  given.signal?.throwIfAborted();
   return withTemporaryDirectory(async (directory) => {
-    const plan = await loadPlan(settings, directory);
+    const plan = await loadPlan(given, directory);
+    const settings = await selectReleases(plan, given);
     return withTrial(settings, hooks.onStart, async (trial) => {
       const results = await withSideInstallations(plan, settings, () =>
         runPhases(trial, plan, hooks),

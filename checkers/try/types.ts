@@ -44,6 +44,8 @@ export interface TryOptions extends FailOptions {
   readonly namespace?: string | undefined;
   /** The findings and notes to accept, each as `RULE[:KIND/[NAMESPACE/]NAME]`. */
   readonly ignore?: readonly string[] | undefined;
+  /** Whether a finding that the old version has too is accepted. Default: false. */
+  readonly onlyNewFindings?: boolean | undefined;
   /** How long the cluster may take to settle: `30s`, or milliseconds. Default: one minute. */
   readonly timeout?: string | number | undefined;
   /** The number of Nodes. Default: 3. */
@@ -54,6 +56,8 @@ export interface TryOptions extends FailOptions {
   readonly kubernetesVersion?: string | undefined;
   /** Further APIs that your cluster has, each as `GROUP/VERSION` or `GROUP/VERSION/KIND`. */
   readonly apiVersions?: string | readonly string[] | undefined;
+  /** Feature gates of the API server, each as `NAME=BOOL`. */
+  readonly featureGates?: string | readonly string[] | undefined;
   /** A file of rules that choose the behavior of simulated Pods. */
   readonly podBehaviorFile?: string | undefined;
   /** Whether to pull the remote charts and dependencies that the cache lacks. Default: false. */
@@ -78,9 +82,11 @@ export interface TryFinding {
   /** The object that a wrong reference names. */
   readonly target?: Omit<ObjectName, 'apiVersion'> | undefined;
   readonly message: string;
-  /** Whether `ignore` or the annotation `frontdesk.test/ignore` has accepted it. */
+  /** Whether `ignore`, the annotation `frontdesk.test/ignore` or `onlyNewFindings` has accepted it. */
   readonly ignored: boolean;
   readonly ignoredByAnnotation?: true;
+  /** Set if `onlyNewFindings` has accepted it. */
+  readonly inOldVersion?: true;
   /** Findings with one cause, such as a missing Secret, have the same text here. Others have none. */
   readonly group?: string;
   /** The file that defines the object, or its owner. It is absent for the objects of a command. */
@@ -91,6 +97,8 @@ export interface TryNote extends Note {
   /** Notes with one cause have the same text here. Others have none. */
   readonly group?: string;
   readonly ignoredByAnnotation?: true;
+  /** Set if `onlyNewFindings` has accepted it. */
+  readonly inOldVersion?: true;
 }
 
 export interface AwaitedObject extends ObjectName {
@@ -175,6 +183,8 @@ export interface TryReport extends CheckerReport {
   readonly notes: readonly TryNote[];
   /** The Flux and Argo CD sources that were not checked. It is absent if there are none. */
   readonly notRendered?: readonly UnrenderedSource[];
+  /** The HelmReleases that `onlyChanged` has not installed. It is absent if there are none. */
+  readonly leftOut?: readonly ObjectName[];
   /**
    * Undefined if `kubernetesVersion` is set, because a chart may render differently for that
    * release.

@@ -135,6 +135,15 @@ function formatIgnored({ findings, notes }: TryReport): string[] {
   return lines.length === 0 ? [] : ['Ignored by an annotation:', ...lines];
 }
 
+/** With --only-new-findings, these do not fail the run. */
+function formatOldFindings({ findings, notes }: TryReport): string[] {
+  const old = findings.filter(({ inOldVersion }) => inOldVersion);
+  const [, ...lines] = formatFindings(old.map((finding) => ({ ...finding, ignored: false })));
+  const oldNotes = notes.filter(({ inOldVersion }) => inOldVersion);
+  lines.push(...formatNotes(oldNotes.map((note) => ({ ...note, ignored: false }))).slice(1));
+  return lines.length === 0 ? [] : ['Also in the old version:', ...lines];
+}
+
 export const formatDeletions = ({ upgrade }: TryReport): string[] =>
   upgrade === undefined || upgrade.deleted.length === 0
     ? []
@@ -215,8 +224,14 @@ export function describeFailedRun(report: TryReport, options: FailOptions): stri
 
 const maxNamedSources = 2;
 
-/** Returns a sentence for the last line, with a space before it. */
+/** Returns sentences for the last line, each with a space before it. */
 export function describeNotRendered(reports: readonly TryReport[]): string {
+  const count = reports.flatMap(({ leftOut = [] }) => leftOut).length;
+  const leftOut = count === 0 ? '' : ` Left out ${pluralize(count, 'unchanged release')}.`;
+  return describeUnrenderedSources(reports) + leftOut;
+}
+
+function describeUnrenderedSources(reports: readonly TryReport[]): string {
   const sources = reports.flatMap(({ notRendered = [] }) => notRendered);
   const labels = [...new Set(sources.map(({ object }) => describeObject(object)))];
   if (labels.length === 0) return '';
@@ -257,6 +272,7 @@ export function formatProblems(report: TryReport): string[][] {
     errors.length === 0 ? [] : ['Errors:', ...errors.map((line) => `  ${printable(line)}`)],
     formatNotes(foldRepeats(report.notes, ({ assumption }) => assumption)),
     formatIgnored(report),
+    formatOldFindings(report),
   ];
 }
 

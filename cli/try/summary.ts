@@ -36,7 +36,9 @@ export const namedReportsOf = ({ cases, errors }: TryRepositoryReport): NamedRep
 const hasProblems = (report: TryReport): boolean =>
   !report.ok ||
   countWarnings(report) > 0 ||
-  report.findings.some(({ ignoredByAnnotation }) => ignoredByAnnotation);
+  report.findings.some(
+    ({ ignoredByAnnotation, inOldVersion }) => ignoredByAnnotation ?? inOldVersion,
+  );
 
 /** The values files of one chart often have the same findings, which then share one section. */
 function formatDetails(cases: readonly NamedReport[]): string[][] {

@@ -6,16 +6,23 @@ import { maxImplicitKeyLength } from './dialect.js';
 export interface YamlWriterOptions {
   /** Whether keys are sorted, which is the default, or keep their order. */
   readonly sortKeys?: boolean;
+  /** Whether a value that has YAML syntax gets single quotes where possible, as in Go's writer. */
+  readonly prefersSingleQuotes?: boolean;
 }
 
 /** Returns one YAML document that ends with a line break. Undefined fields are left out. */
-export function stringifyYaml(value: Json, { sortKeys = true }: YamlWriterOptions = {}): string {
+export function stringifyYaml(value: Json, options: YamlWriterOptions = {}): string {
+  const { sortKeys = true, prefersSingleQuotes = false } = options;
   const lines: string[] = [];
+  const formatValue = (node: Json, indent: string): string =>
+    prefersSingleQuotes && typeof node === 'string' && takesSingleQuotes(node)
+      ? `'${node.replaceAll("'", "''")}'`
+      : formatInline(node, indent);
 
   /** `firstPrefix` replaces the indentation of the first line, which may hold the dash of a list item. */
   function write(node: Json, indent: string, firstPrefix: string): void {
     let prefix = firstPrefix;
-    if (isInline(node)) lines.push(firstPrefix + formatInline(node, indent));
+    if (isInline(node)) lines.push(firstPrefix + formatValue(node, indent));
     else if (Array.isArray(node)) {
       for (const item of node) {
         write(item, `${indent}  `, `${prefix}- `);
@@ -29,7 +36,7 @@ export function stringifyYaml(value: Json, { sortKeys = true }: YamlWriterOption
         let name = formatString(key);
         if (name.length > maxImplicitKeyLength) name = `? ${name}\n${indent}`;
         const inner = Array.isArray(field) ? indent : `${indent}  `;
-        if (isInline(field)) lines.push(`${prefix}${name}: ${formatInline(field, inner)}`);
+        if (isInline(field)) lines.push(`${prefix}${name}: ${formatValue(field, inner)}`);
         else {
           lines.push(`${prefix}${name}:`);
           write(field, inner, inner);
@@ -79,6 +86,9 @@ const keyword = /^(?:y|n|yes|no|true|false|on|off|null|~|=|<<|[-+]?\.(?:inf|nan)
 const numberLike =
   /^[-+]?(?:[\d_:]*(?:\.[\d_]*)?(?:e[-+\d_]+)?|_*0_*[box][\da-f_]*)$|^\d{4}-\d\d?-\d\d?(?:$|[t ])/i;
 const hasSyntax = /^(?:[\s,[\]{}#&*!|>'"%@`]|[-?:](?: |$)|---|\.\.\.(?: |$))|[\t\n]|: | #|[:\s]$/;
+
+const takesSingleQuotes = (text: string): boolean =>
+  hasSyntax.test(text) && !/[\t\n]/.test(text) && !needsEscape.test(text);
 
 function formatString(text: string): string {
   const isPlain =

@@ -110,6 +110,9 @@ export const tryOptionTable = {
   failOnNote: onOrOff(
     'Exit with code 1 if there is a note or a warning that --ignore does not accept.',
   ),
+  onlyNewFindings: onOrOff(
+    'List the findings that the old version has too, but do not fail for them.',
+  ),
   ignore: {
     type: strings,
     flag: {
@@ -151,6 +154,7 @@ export const tryOptionTable = {
       value: 'GROUP/VERSION[/KIND]',
     },
   },
+  featureGates: { type: stringOrStrings, flag: serverFlags['feature-gates'] },
   simulatedNodes: {
     type: oneOfTypes('a number', 'number'),
     flag: {
@@ -205,6 +209,9 @@ export const repositoryOptionTable = {
     },
   },
   changedSince: text('REF', 'Skip the projects that have not changed since this git commit.'),
+  onlyChanged: onOrOff(
+    'With --changed-since, install only the HelmReleases that the change concerns.',
+  ),
   upgradeFromRef: text('REF', 'Like --upgrade-from, with the version in this git commit.'),
   parallel: {
     type: {

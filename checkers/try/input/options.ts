@@ -2,6 +2,8 @@
 // them into `TrySettings`. For example, `timeout: '1m'` becomes `timeoutMs: 60000`, and `values` is
 // rejected unless `path` is a chart.
 import { existsSync } from 'node:fs';
+import { defaultRelease, type GateSettings } from '../../../apiserver/releases/release.js';
+import { featureGates, releaseWithGates } from '../../../cluster/flags/feature-gates.js';
 import { systemClock } from '../../../runtime/clock.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { formatOptionValue } from '../../../runtime/option-validation.js';
@@ -35,6 +37,14 @@ export interface TrySettings extends TryOptions {
   readonly oldValues?: readonly string[];
   /** Whether the new version is also installed without `upgradeFrom`, in another cluster. */
   readonly checksFreshInstallation?: boolean;
+  /** Whether a delivery that fails in the old version is no error, because the change may repair it. */
+  readonly toleratesOldFailures: boolean;
+  /** With --only-changed, the path of the project's version to compare with. */
+  readonly changedFrom?: string | undefined;
+  /** The HelmReleases that are not installed, as `describeObject` names them. */
+  readonly leftOutReleases?: ReadonlySet<string>;
+  /** The parsed values of `featureGates`. */
+  readonly gates: GateSettings;
   /** The parsed values of `ignore`. */
   readonly patterns: readonly IgnorePattern[];
   /** The parsed values of `apiVersions`. */
@@ -77,11 +87,38 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
       .map((text) => parseOptionValue('apiVersions', text, parseApi, nameOf)),
     downloadPrefixes: parsed.downloadFrom,
     startedAtMs: systemClock.now(),
+    gates: parseGates(options.featureGates, parsed.kubernetesVersion, nameOf),
+    toleratesOldFailures: options.onlyNewFindings === true,
     timeoutMs: parsed.timeout,
     simulatedNodes: parsed.simulatedNodes,
     kubernetesVersion: parsed.kubernetesVersion,
     log: options.onProgress ?? (() => undefined),
   };
+}
+
+/** @throws UsageError for a gate that the release lacks, or a value that frontdesk does not support. */
+export function parseGates(
+  texts: TryOptions['featureGates'],
+  release: string | undefined,
+  nameOf: OptionNamer,
+): GateSettings {
+  const items = listOf(texts).flatMap((text) =>
+    parseOptionValue('featureGates', text, featureGates, nameOf),
+  );
+  return releaseWithGates(release ?? defaultRelease.name, items).gates;
+}
+
+/** `usualOption` is the one to name in the error. The caller may know of another old version. */
+export function requireOldVersion(
+  { onlyNewFindings, upgradeFrom, before }: TryOptions,
+  nameOf: OptionNamer,
+  usualOption: string,
+): void {
+  if (onlyNewFindings !== true || (upgradeFrom ?? before) !== undefined) return;
+  throw new UsageError(
+    `${nameOf('onlyNewFindings')} needs an old version, such as that of ${nameOf(usualOption)}`,
+    'onlyNewFindings',
+  );
 }
 
 function rejectNonObject(options: unknown): void {

@@ -31,6 +31,7 @@ import { shorten } from '../rules/shared/shorten.js';
 import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
 import { commandEnvironment, drive } from './drive.js';
+import { digestOf, type RenderCache } from './render-cache.js';
 import type { StepError, StepResult } from './step.js';
 import { isTemplateFile, TemplateFiles } from './template-files.js';
 
@@ -42,6 +43,7 @@ export interface Workspace {
   /** The copy of each local values file, by the name that the user has given. */
   readonly valuesCopies: ReadonlyMap<string, string>;
   readonly charts: ChartStore;
+  readonly cache: RenderCache;
 }
 
 /** The parts of a release that come from a repository or a registry. */
@@ -66,6 +68,10 @@ export interface HelmOperation {
   readonly values: ChartValues;
   /** Further flags, which `helm template` must also accept. */
   readonly flags?: readonly string[];
+  /** The flags that `helm template` does not get. */
+  readonly deployFlags?: readonly string[];
+  /** If set, an earlier output of `helm template` is reused if it had the same digest of chart and values. */
+  readonly digest?: string | undefined;
 }
 
 interface TemplateOutput {
@@ -97,9 +103,9 @@ async function readGitVersion({ kubeconfigPath }: Trial): Promise<string> {
 }
 
 /** Returns `.Capabilities.APIVersions`: what the cluster serves, and what --api-versions adds. */
-const listCapabilities = (trial: Trial): Set<string> =>
+export const listCapabilities = (trial: Trial, { includesCrds = true } = {}): Set<string> =>
   new Set([
-    ...servedCapabilities(trial),
+    ...servedCapabilities(trial, { includesCrds }),
     ...trial.settings.apis.filter(isCustomApi).flatMap(capabilitiesOf),
   ]);
 
@@ -154,7 +160,16 @@ export class HelmRelease {
   async deploy(trial: Trial, operation: HelmOperation): Promise<StepResult> {
     // Letting Helm fail on what is missing and then retrying would run the chart's hooks twice.
     await this.#provideMissing(trial, operation);
-    return this.run(trial, [operation.verb, ...this.#argumentsOf(operation)], operation.values);
+    const { verb, values, deployFlags = [] } = operation;
+    return this.run(trial, [verb, ...this.#argumentsOf(operation), ...deployFlags], values);
+  }
+
+  async readMajorVersion(trial: Trial): Promise<number> {
+    const args = ['version', '--short'];
+    const { stdout } = await this.#workspace.cache.helmOutputs.get('version', () =>
+      this.#spawnHelm(trial, args),
+    );
+    return Number(/\d+/.exec(stdout)?.[0]);
   }
 
   /** Returns the error of a template under `helm upgrade --reuse-values`, from a dry run. */
@@ -183,17 +198,17 @@ export class HelmRelease {
   async template(
     trial: Trial,
     operation: HelmOperation,
-  ): Promise<{ manifests: SourceManifest[]; errors: StepError[] }> {
-    const { manifests, readErrors, exitCode, stderr } = await this.#render(
+    capabilities: ReadonlySet<string> = listCapabilities(trial),
+  ): Promise<Omit<TemplateOutput, 'readErrors'> & { errors: StepError[] }> {
+    const { manifests, directoryCrds, readErrors, exitCode, stderr } = await this.#render(
       trial,
       operation,
-      listCapabilities(trial),
+      capabilities,
     );
-    if (exitCode === 0) return { manifests, errors: readErrors };
-    return {
-      manifests: [],
-      errors: [this.#describeError(trial, 'helm template failed', stderr, operation.values)],
-    };
+    this.directoryCrds = directoryCrds;
+    if (exitCode === 0) return { manifests, directoryCrds, errors: readErrors };
+    const error = this.#describeError(trial, 'helm template failed', stderr, operation.values);
+    return { manifests: [], directoryCrds: [], errors: [error] };
   }
 
   #describeError(
@@ -292,15 +307,23 @@ export class HelmRelease {
   /** Runs `helm template`. The result has no manifests if the chart cannot be rendered. */
   async #render(trial: Trial, operation: HelmOperation, capabilities: ReadonlySet<string>) {
     this.#recordDownloads(trial);
-    const { stdout, stderr, exitCode } = await this.#spawnHelm(trial, [
-      'template',
-      ...this.#argumentsOf(operation),
-      `--include-crds=${operation.flags?.includes('--skip-crds') !== true}`,
-      '--skip-tests',
-      `--kube-version=${await readGitVersion(trial)}`,
-      `--is-upgrade=${operation.verb === 'upgrade'}`,
-      `--api-versions=${[...capabilities].join(',')}`,
-    ]);
+    const { verb, flags = [], digest } = operation;
+    const apis = `--api-versions=${[...capabilities].sort().join(',')}`;
+    const run = async () =>
+      this.#spawnHelm(trial, [
+        'template',
+        ...this.#argumentsOf(operation),
+        `--include-crds=${!flags.includes('--skip-crds')}`,
+        '--skip-tests',
+        `--kube-version=${await readGitVersion(trial)}`,
+        `--is-upgrade=${verb === 'upgrade'}`,
+        apis,
+      ]);
+    const key =
+      digest && digestOf(digest, verb, ...flags, this.#askedApis.readsCapabilities ? apis : '');
+    const { stdout, stderr, exitCode } = await (key
+      ? this.#workspace.cache.helmOutputs.get(key, run, (output) => output.exitCode === 0)
+      : run());
     return { ...this.#parseTemplateOutput(stdout), stderr, exitCode };
   }
 

@@ -15,7 +15,7 @@ import { fallBackOnError } from '../../command.js';
 import { findKustomization, findKustomizationFile, renderKustomization } from '../../kustomize.js';
 import { portablePath } from '../input/repository-root.js';
 
-const originAnnotation = 'config.kubernetes.io/origin';
+export const originAnnotation = 'config.kubernetes.io/origin';
 
 const keyOf = ({ apiVersion, kind, metadata }: KubeObject): string =>
   JSON.stringify([apiVersion, kind, metadata.namespace, metadata.name]);
@@ -50,20 +50,31 @@ async function findPositions(
   const kustomization = { resources: [base], buildMetadata: ['originAnnotations'] };
   await writeFile(join(wrapper, 'kustomization.yaml'), JSON.stringify(kustomization));
   const positions = new Map<string, FilePosition>();
-  const documentsByFile = new Map<string, SourceDocument[]>();
+  const positionOf = createOriginReader(wrapper);
   for (const { object } of await renderKustomization(wrapper, signal)) {
+    const position = positionOf(object);
+    if (position !== undefined) positions.set(keyOf(object), position);
+  }
+  return positions;
+}
+
+/** Returns a function that reads the origin annotations of a build of `directory`. */
+export function createOriginReader(
+  directory: string,
+): (object: KubeObject) => FilePosition | undefined {
+  const documentsByFile = new Map<string, SourceDocument[]>();
+  return (object) => {
     const text = getString(object, 'metadata', 'annotations', originAnnotation);
     const origin = readDocuments(Buffer.from(text))[0]?.value;
     // An origin with `repo` is in a remote base, so there is no local file to name.
-    if (!isJsonObject(origin) || 'repo' in origin) continue;
+    if (!isJsonObject(origin) || 'repo' in origin) return undefined;
     // A generated object has no `path`. `configuredIn` names the file that declares its generator.
-    const file = resolve(wrapper, getString(origin, 'path') || getString(origin, 'configuredIn'));
+    const file = resolve(directory, getString(origin, 'path') || getString(origin, 'configuredIn'));
     const documents =
       documentsByFile.get(file) ?? fallBackOnError([], () => readDocuments(readFileSync(file)));
     documentsByFile.set(file, documents);
-    positions.set(keyOf(object), { file, line: findLine(object, documents) });
-  }
-  return positions;
+    return { file, line: findLine(object, documents) };
+  };
 }
 
 /**

@@ -10,7 +10,7 @@ import {
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { adminName } from '../../../apiserver/pki/pki.js';
-import { Applier } from '../../../cluster/client/applier.js';
+import { Applier, type ApplierOptions } from '../../../cluster/client/applier.js';
 import { openClient } from '../../../cluster/client/http-transport.js';
 import { describeManifestError, sourceOfError } from '../../../cluster/client/manifest-errors.js';
 import type { ManifestSet } from '../../../cluster/client/manifests.js';
@@ -18,6 +18,7 @@ import { describeFailure } from '../../../cluster/describe-failure.js';
 import { findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
 import { expandFilename } from '../input/sources.js';
 import { provideStandIns } from '../prerequisites/stand-ins.js';
+import { withoutUnservedApis } from '../prerequisites/unserved-apis.js';
 import { labelOf, nameOf } from '../snapshot/snapshot.js';
 import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
@@ -68,10 +69,21 @@ interface ApplyResult {
   readonly errors: StepError[];
 }
 
-/** Provides the CRDs and Namespaces that the manifests expect, and then applies them in their order. */
+type ApplyMode = Pick<ApplierOptions, 'fieldManager' | 'serverSide' | 'forceConflicts'>;
+
+/** Applies one object. The default mode is that of `kubectl apply`. */
+export type ApplyFunction = (object: KubeObject, mode?: ApplyMode) => Promise<unknown>;
+
+type ApplyHook = (object: KubeObject, send: ApplyFunction) => Promise<unknown>;
+
+/**
+ * Provides the CRDs and Namespaces that the manifests expect, and then applies them in their order.
+ * @param applyOne Lets the caller choose how each object is applied. What it throws is that object's error.
+ */
 export async function applyManifests(
   trial: Trial,
   manifests: readonly SourceManifest[],
+  applyOne: ApplyHook = (object, send) => send(object),
 ): Promise<ApplyResult> {
   const { switches, namespace } = trial.settings;
   const named = switches.generatesNames
@@ -82,16 +94,18 @@ export async function applyManifests(
   // The trial must know the Secrets to keep their values out of the report.
   trial.addSecrets(objects);
   await provideStandIns(trial, objects);
-  return applyAll(trial, named);
+  const served = switches.providesStandIns ? withoutUnservedApis(named, trial) : named;
+  return applyAll(trial, served, applyOne);
 }
 
 async function applyAll(
   { cluster, settings, kubeconfigPath, versions, logsRequests }: Trial,
   manifests: readonly SourceManifest[],
+  applyOne: ApplyHook,
 ): Promise<ApplyResult> {
   const client = await openClient(kubeconfigPath);
   const admin = cluster.adminClient(adminName);
-  const applier = new Applier(client, {
+  const options: ApplierOptions = {
     // Otherwise, the rule `server-warning` makes it a finding.
     onWarning: (text) => {
       if (!settings.switches.appliesAllRules) settings.log(`Warning: ${text}`);
@@ -99,8 +113,16 @@ async function applyAll(
     // Calling the server in process is faster, but only requests over HTTP reach the request log.
     endpointOf: logsRequests
       ? undefined
-      : (object, options) => localEndpoint(admin, object, options),
-  });
+      : (object, writeOptions) => localEndpoint(admin, object, writeOptions),
+  };
+  // An applier remembers the CRDs that it has applied, and what discovery has answered.
+  const applierByMode = new Map<string, Applier>();
+  const send: ApplyFunction = (object, mode = {}) => {
+    const key = JSON.stringify(mode);
+    const applier = applierByMode.get(key) ?? new Applier(client, { ...options, ...mode });
+    applierByMode.set(key, applier);
+    return applier.apply(object);
+  };
   const accepted: SourceManifest[] = [];
   const errors: StepError[] = [];
   for (const manifest of manifests) {
@@ -109,7 +131,7 @@ async function applyAll(
     const isServed = versions.checkKind(manifest.object);
     if (!isServed) continue;
     try {
-      await applier.apply(manifest.object);
+      await applyOne(manifest.object, send);
       accepted.push(manifest);
     } catch (error) {
       errors.push(toStepError(error, manifest, settings.namespace ?? 'default'));

@@ -10,14 +10,18 @@ import { readKustomizationFiles } from '../input/kustomization-files.js';
 import type { TrySettings } from '../input/options.js';
 import { formatOf, rejectProjectRoot, rejectRawSources } from '../input/sources.js';
 import { copyValuesFiles } from '../input/values-files.js';
+import type { Trial } from '../trial/trial.js';
 import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
+import { survey, type Survey } from './gitops/changed-releases.js';
+import type { ProjectContext } from './gitops/delivery.js';
 import { readClusterDirectory } from './gitops/flux-kustomization.js';
 import { followGitOps } from './gitops/follow.js';
 import { SourceResolver } from './gitops/source-resolver.js';
 import type { Workspace } from './helm.js';
 import { renderWithPositions } from './kustomization.js';
 import { manifestProject } from './manifests.js';
+import { RenderCache } from './render-cache.js';
 import type { Project, ProjectStep } from './step.js';
 
 export interface Plan {
@@ -26,6 +30,8 @@ export interface Plan {
   /** Installs the old version, if there is one. */
   readonly installOld: ProjectStep | undefined;
   readonly project: Project;
+  /** With --only-changed, reads the deliveries of the version to compare with, and of the current one. */
+  readonly surveys?: Record<'old' | 'current', (trial: Trial) => Promise<Survey>> | undefined;
 }
 
 /** `directory` is for temporary files. */
@@ -33,10 +39,16 @@ export async function loadPlan(settings: TrySettings, directory: string): Promis
   const { kustomize, path = kustomize, command } = settings;
   const filesProject = await loadFilenameOption(settings, path);
   const valuesCopies = await copyValuesFiles(settings, directory);
-  const workspace = { directory, valuesCopies, charts: new ChartStore(settings, directory) };
+  const workspace = {
+    directory,
+    valuesCopies,
+    charts: new ChartStore(settings, directory),
+    cache: new RenderCache(),
+  };
   // The manifests of -f are the project under test only if there is neither a path nor a command.
   let project = filesProject;
-  if (path !== undefined) project = await loadProject(path, settings, workspace);
+  const current = path === undefined ? undefined : await loadVersion(path, settings, workspace);
+  if (current !== undefined) project = followGitOps(current.project, current.context);
   else if (command.length > 0) project = commandProject(command);
   if (project === undefined) throw new UsageError('nothing to try');
   const isOnlyFiles = project === filesProject;
@@ -44,7 +56,27 @@ export async function loadPlan(settings: TrySettings, directory: string): Promis
     prepare: isOnlyFiles ? undefined : filesProject?.install,
     installOld: await loadOldVersion(project, settings, workspace),
     project,
+    surveys: current && (await loadSurveys(current, settings, workspace)),
   };
+}
+
+/** Without a readable version to compare with, nothing is left out. */
+async function loadSurveys(
+  current: Version,
+  settings: TrySettings,
+  workspace: Workspace,
+): Promise<Plan['surveys']> {
+  const { changedFrom } = settings;
+  if (changedFrom === undefined) return undefined;
+  const { releaseName } = current.project;
+  const old = await loadVersion(changedFrom, { ...settings, releaseName }, workspace).catch(
+    () => undefined,
+  );
+  const surveyOf =
+    ({ project, context }: Version) =>
+    (trial: Trial) =>
+      survey(project.install, context, trial);
+  return old && { old: surveyOf(old), current: surveyOf(current) };
 }
 
 /** Warnings go to `settings.log`, whose output the command line sanitizes for the terminal. */
@@ -72,23 +104,28 @@ async function loadFilenameOption(
   return manifestProject(files, filename);
 }
 
-/** Loads the current or the old version at `path`, with what its Flux and Argo CD objects deliver. */
-async function loadProject(
+/** One version of a project, without what its Flux and Argo CD objects deliver. */
+interface Version {
+  readonly project: Project;
+  readonly context: ProjectContext;
+}
+
+async function loadVersion(
   path: string,
   settings: TrySettings,
   workspace: Workspace,
-): Promise<Project> {
+): Promise<Version> {
   const currentVersionPath = settings.path ?? settings.kustomize;
   const repository = new SourceResolver(path, currentVersionPath);
-  const { directory, charts } = workspace;
-  const context = { repository, directory, charts, signal: settings.signal };
+  const { directory, charts, cache } = workspace;
+  const context = { repository, directory, charts, cache, signal: settings.signal };
   const isPlainManifests = path !== settings.kustomize && formatOf(path) === 'manifests';
   // A directory that `flux bootstrap` has set up is read as Flux reads it. Others give undefined.
   const fluxManifests = isPlainManifests ? await readClusterDirectory(path, context) : undefined;
   const project = fluxManifests
     ? manifestProject(fluxManifests)
     : await loadByFormat(path, settings, workspace);
-  return followGitOps(project, { repository, directory, charts });
+  return { project, context };
 }
 
 async function loadByFormat(
@@ -124,6 +161,6 @@ async function loadOldVersion(
   if (upgradeFrom === undefined) return undefined;
   const values = settings.oldValues ?? settings.values;
   // The old chart gets the release name of the new one, so that Helm can upgrade it.
-  const old = await loadProject(upgradeFrom, { ...settings, releaseName, values }, workspace);
-  return old.install;
+  const old = await loadVersion(upgradeFrom, { ...settings, releaseName, values }, workspace);
+  return followGitOps(old.project, old.context, { isOldVersion: true }).install;
 }

@@ -1,6 +1,6 @@
 // The interface between the phases of `frontdesk try` and the tools that install a project.
 // chart.ts, manifests.ts and command.ts each build a `Project` from steps.
-import type { Source } from '../../report.js';
+import type { ObjectName, Source } from '../../report.js';
 import type {
   AppliedManifests,
   FinishedCommand,
@@ -12,13 +12,21 @@ import type { RuleProblem, Target } from '../rules/rule.js';
 import type { Trial } from '../trial/trial.js';
 
 /** An error of a step's tool. It is reported unless findings explain it better. */
-export type StepError =
+export type StepError = ToolError & {
+  /** The Flux or Argo CD object whose delivery has failed. */
+  readonly delivery?: ObjectName;
+} &
   /** One object could not be applied or deleted. */
-  | (ToolError & { readonly type: 'object'; readonly object: Target })
-  /** Helm has failed, perhaps for several objects. `message` may have only the start of `fullText`. */
-  | (ToolError & { readonly type: 'helm'; readonly fullText: string })
-  /** The tool has failed or was stopped, and has not said for which object. */
-  | (ToolError & { readonly type: 'unspecific' });
+  (
+    | { readonly type: 'object'; readonly object: Target }
+    /** Helm has failed, perhaps for several objects. `message` may have only the start of `fullText`. */
+    | { readonly type: 'helm'; readonly fullText: string }
+    /** The tool has failed or was stopped, and has not said for which object. */
+    | {
+        readonly type: 'unspecific'; /** Whether rendering has failed, before any hook ran. */
+        readonly isFromSource?: boolean;
+      }
+  );
 
 /** What a step was given. The rules check it once the cluster has settled. */
 export interface StepInput {
@@ -32,7 +40,13 @@ export interface StepInput {
 }
 
 export type StepResult = { readonly input?: StepInput | undefined } & (
-  { readonly ok: true } | { readonly ok: false; readonly errors: readonly StepError[] }
+  | { readonly ok: true }
+  | {
+      readonly ok: false;
+      readonly errors: readonly StepError[];
+      /** Whether only some deliveries have failed, so that the run can go on with the others. */
+      readonly isPartial?: boolean;
+    }
 );
 
 export type ProjectStep = (trial: Trial) => Promise<StepResult>;

@@ -59,14 +59,27 @@ async function installOld(
   if (hasFailed) return stoppedAtFailure(`the installation of ${name}`);
   const state = await trial.waitForWorkloads();
   const oldProblems = await checkInstalled(trial, state, { inputs: [preparation, input] });
-  const problems = applyRules('workloads', { ...state, stuck: [] }, trial.runContext())
+  const unready = applyRules('workloads', { ...state, stuck: [] }, trial.runContext())
     .filter(({ severity }) => severity === 'error')
-    .map((problem) => ({ ...problem, message: oldVersionPrefix + problem.message }));
+    .map((problem) => ({
+      ...problem,
+      message: oldVersionPrefix + problem.message,
+      isInOldVersion: true,
+    }));
+  // One delivery does not keep the others from being upgraded. The upgrade reports what stays unready.
+  const { hasDeliveries, failed } = trial.gitOps;
+  const problems = hasDeliveries && trial.settings.toleratesOldFailures ? [] : unready;
+  const isHealthy =
+    failed.length === 0 && (!hasDeliveries || trial.judge(unready).findings.length === 0);
   return {
-    next: trial.judge(problems).ok ? state : 'stopped',
+    next: hasDeliveries || trial.judge(problems).ok ? state : 'stopped',
     installed: state,
     oldVersion: { problems: oldProblems, preparation },
     problems,
-    checked: [`that ${name} installs and becomes ready`],
+    checked: [
+      isHealthy
+        ? `that ${name} installs and becomes ready`
+        : `${name}, of which some deliveries fail`,
+    ],
   };
 }

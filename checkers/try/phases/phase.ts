@@ -28,6 +28,8 @@ export interface Results {
   readonly beforeUpgrade?: Snapshot;
   /** The workloads that the upgrade has restarted, and the objects that it has deleted. */
   readonly changes?: TryChanges;
+  /** The deliveries that have failed, and their objects, as `describeObject` names them. */
+  readonly failedObjects?: ReadonlySet<string>;
   /** The objects that still exist after the uninstallation. */
   readonly leftovers?: readonly ObjectName[];
 }

@@ -1,6 +1,10 @@
 // Runs the phases of a trial in order, and adds up their results.
+import { describeObject } from '../../report.js';
 import type { Plan } from '../installers/plan.js';
 import { applyRules } from '../rules/apply-rules.js';
+import { hookFailedRule } from '../rules/installation/hook-failed.js';
+import { workloadNotReadyRule } from '../rules/installation/statuses.js';
+import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
 import type { RuleProblem } from '../rules/rule.js';
 import type { Trial } from '../trial/trial.js';
 import type { TryPhase, TryPhaseResult } from '../types.js';
@@ -15,10 +19,10 @@ import { upgrade } from './upgrade.js';
 const laterPhases = { upgrade, restart, drain, rollback, uninstall };
 
 export interface RunResults extends Results {
-  /** A phase is `stopped` if it has failed so that no later one can run. */
+  /** A phase is `partial` if some deliveries have failed, and `stopped` if no later one can run. */
   readonly phases: readonly {
     readonly name: TryPhase;
-    readonly end: 'completed' | 'stopped' | 'skipped';
+    readonly end: 'completed' | 'partial' | 'stopped' | 'skipped';
   }[];
 }
 
@@ -46,7 +50,8 @@ export async function runPhases(
     ({ results, next } = await runPhase(trial, name, results, () => laterPhases[name](context)));
   }
   const problems = applyRules('end', await trial.observe(), trial.runContext());
-  return addResults(results, { problems: inPhase('install', problems) });
+  const { failedObjects } = trial.gitOps;
+  return addResults(results, { problems: inPhase('install', problems), failedObjects });
 }
 
 /** A problem that already has a phase keeps it. */
@@ -65,19 +70,27 @@ async function runPhase(
     log(`frontdesk: ${name} (${earlier.phases.length + 1} of ${phases.length})`);
   const { next, problems = [], checked = [], notChecked = [], ...others } = await run();
   const steps = trial.takeStepLog();
-  const end = next === 'stopped' || steps.errors.length > 0 ? 'stopped' : 'completed';
+  const isStopped = next === 'stopped' || steps.errors.some(({ isPartial }) => isPartial !== true);
+  const ownEnd = steps.errors.length > 0 ? 'partial' : 'completed';
+  const end = isStopped ? 'stopped' : ownEnd;
+  // What the steps meet while they install the old version is not new.
+  const stepProblems = steps.problems.map((it) =>
+    others.oldVersion !== undefined && it.rule !== upgradeNotCheckedRule
+      ? { ...it, isInOldVersion: true }
+      : it,
+  );
   const results = addResults<RunResults>(
     { ...earlier, phases: [...earlier.phases, { name, end }] },
     {
       ...others,
       ...(steps.command && { command: steps.command }),
-      problems: inPhase(name, [...steps.problems, ...problems]),
+      problems: inPhase(name, withoutFailedHooks([...stepProblems, ...problems], earlier)),
       errors: steps.errors,
       checked: checked.map((line) => `${name}: ${line}`),
       notChecked: [...steps.notChecked, ...notChecked],
     },
   );
-  if (end === 'completed') return { results, next };
+  if (!isStopped) return { results, next };
   const failure = {
     notChecked: switches.reportsPhases
       ? [`the state after ${name}, because that phase failed`]
@@ -86,6 +99,17 @@ async function runPhase(
     installed: results.installed ?? { snapshot: await trial.observe(), readiness: new Map() },
   };
   return { results: addResults(results, failure), next: 'stopped' };
+}
+
+/** The Job of a failed hook stays in the cluster, but needs no second finding. */
+function withoutFailedHooks(problems: readonly RuleProblem[], earlier: Results): RuleProblem[] {
+  const failedHooks = [...earlier.problems, ...problems]
+    .filter(({ rule }) => rule === hookFailedRule)
+    .map(({ object }) => describeObject(object));
+  return problems.filter(
+    ({ rule, object }) =>
+      rule !== workloadNotReadyRule || !failedHooks.includes(describeObject(object)),
+  );
 }
 
 /** A phase passes if it was completed, and if none of its problems fails the run. */

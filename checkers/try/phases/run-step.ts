@@ -57,8 +57,13 @@ export function isExplained(error: StepError, causes: FailureCauses): boolean {
       return explainsHelmError(error.fullText, causes);
     case 'unspecific':
       // The tool has named no object, as when it was stopped while waiting for a failed hook.
-      return causes.failedHooks.length > 0;
+      return causes.failedHooks.length > 0 && error.isFromSource !== true;
   }
+}
+
+function isCauseOf({ object, error }: RejectedWrite, stepError: StepError): boolean {
+  if (stepError.type === 'object') return isSameObject(object, stepError.object);
+  return stepError.type === 'helm' && stepError.fullText.includes(error.message.trim());
 }
 
 /** Returns the source of the object that an error is about, if the tool has not named a file. */
@@ -88,7 +93,10 @@ const checkAnnotations = ({ origins }: Trial, problems: readonly RuleProblem[]):
   });
 
 export interface StepEnd {
-  /** A step has not failed if the user has chosen to ignore all findings that explain its errors. */
+  /**
+   * A step has not failed if the user has chosen to ignore all findings that explain its errors, or
+   * if its errors concern only some deliveries.
+   */
   readonly hasFailed: boolean;
   readonly input: StepInput;
 }
@@ -121,7 +129,12 @@ export async function runStep(
     ? applyRules('failedStep', snapshot, run)
     : [];
   // In an installation, the tool's error names the file, and says as much as a finding would.
-  const rejections = phase === 'upgrade' ? findRejectedWrites(snapshot, sinceMs) : [];
+  const allRejections = phase === 'upgrade' ? findRejectedWrites(snapshot, sinceMs) : [];
+  const { isPartial = false } = result;
+  // The rejections of other deliveries may have been excused.
+  const rejections = allRejections.filter(
+    (it) => !isPartial || result.errors.some((error) => isCauseOf(it, error)),
+  );
   const { unappliedCrds = [] } = input;
   const prefix = isOldVersion ? oldVersionPrefix : '';
   const problems = [
@@ -135,9 +148,13 @@ export async function runStep(
 
   const unexplained = result.errors.filter((it) => !isExplained(it, { failedHooks, rejections }));
   for (const error of unexplained) {
-    const source = error.source ?? findSource(error, trial, snapshot, sinceMs);
-    stepLog.errors.push({ message: prefix + error.message, source, cause: error });
+    const source =
+      error.source ??
+      findSource(error, trial, snapshot, sinceMs) ??
+      trial.origins.sourceOf({ object: error.delivery });
+    stepLog.errors.push({ message: prefix + error.message, source, cause: error, isPartial });
   }
+  if (isPartial) return { hasFailed: false, input };
   const isFullyExplained = problems.length > 0 && unexplained.length === 0;
   const isAccepted =
     isFullyExplained && trial.judge(problems).findings.every(({ ignored }) => ignored);

@@ -17,7 +17,7 @@ import { describeChanges, findRolledOut } from '../snapshot/changes.js';
 import { findUnready, hasSucceeded, type ClusterState } from '../snapshot/readiness.js';
 import type { Snapshot } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
-import { identityOf } from '../trial/verdict.js';
+import { compareWithOldVersion } from '../trial/verdict.js';
 import { checkInstalled, describeObjectChecks } from './check-installed.js';
 import { stoppedAtFailure, type PhaseContext, type PhaseResult, type Results } from './phase.js';
 import { runStep } from './run-step.js';
@@ -130,8 +130,9 @@ function attributeToOldVersion(
   problems: readonly RuleProblem[],
   { oldVersion }: Results,
 ): RuleProblem[] {
-  const known = new Set(oldVersion?.problems.map(identityOf));
-  return problems.map((it) => (known.has(identityOf(it)) ? { ...it, phase: 'install' } : it));
+  return compareWithOldVersion(problems, oldVersion?.problems ?? []).map((it) =>
+    it.isInOldVersion === true ? { ...it, phase: 'install' } : it,
+  );
 }
 
 /**

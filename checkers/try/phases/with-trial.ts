@@ -4,6 +4,7 @@ import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { KubeconfigFile } from '../../../cluster/server/certs/kubeconfig-file.js';
 import { startCheckedCluster } from '../../checked-cluster.js';
 import type { TrySettings } from '../input/options.js';
+import { listOf } from '../input/values-files.js';
 import { providePlaceholders } from '../prerequisites/placeholders.js';
 import { Trial } from '../trial/trial.js';
 import { reportedRelease } from '../versions/version-check.js';
@@ -20,6 +21,9 @@ export async function withTrial<T>(
       simulatedNodes,
       simulationStrict,
       podBehaviorFile,
+      // A gate of an older release may be locked in the default one, so only `reportedRelease` has those.
+      featureGates:
+        settings.kubernetesVersion === undefined ? listOf(settings.featureGates) : undefined,
       // Pods that start at once would hide outages.
       simulationTiming: settings.switches.simulatesTime ? 'realistic' : 'instant',
       // The server's default range holds only 253 Services.
@@ -27,7 +31,7 @@ export async function withTrial<T>(
     },
     {
       // This is the version of Kubernetes that clients such as Helm see.
-      reportedRelease: reportedRelease(settings.kubernetesVersion),
+      reportedRelease: reportedRelease(settings),
       skipsWebhooks: settings.switches.skipsWebhooks,
     },
   );

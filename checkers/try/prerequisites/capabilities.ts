@@ -15,10 +15,14 @@ export function capabilitiesOfCrd(crd: KubeObject): string[] {
 }
 
 /** Leaves out the APIs that the Kubernetes release of --kubernetes-version does not have. */
-export function servedCapabilities({ cluster, settings }: Trial): string[] {
-  const kubernetesRelease = reportedRelease(settings.kubernetesVersion);
+export function servedCapabilities(
+  { cluster, settings }: Trial,
+  { includesCrds = true } = {},
+): string[] {
+  const kubernetesRelease = reportedRelease(settings);
   return cluster
     .resources()
+    .filter(({ isCustom }) => includesCrds || isCustom !== true)
     .filter(({ group, version, kind }) =>
       kubernetesRelease.serves(apiVersionOf(group, version), kind),
     )

@@ -48,12 +48,13 @@ const formatTerm = (term: Term): string =>
     })
     .join(',');
 
+/** Nodes in the project or in -f describe the user's cluster, so nothing is made up for them. */
+export const definesNodes = (trial: Trial, objects: readonly KubeObject[]): boolean =>
+  objects.some(({ kind, apiVersion }) => kind === 'Node' && apiVersion === 'v1') ||
+  trial.isDescribedByUser({ group: '', kind: 'Node' });
+
 export async function provideNodes(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
-  const definesNodes = objects.some(
-    ({ kind, apiVersion }) => kind === 'Node' && apiVersion === 'v1',
-  );
-  // Nodes in the project or in -f describe the user's cluster, so no others are made up.
-  if (definesNodes || trial.isDescribedByUser({ group: '', kind: 'Node' })) return;
+  if (definesNodes(trial, objects)) return;
   const nodes = await listNodes(trial);
   const initialLabels = nodes.filter((node) => poolOf(node) === undefined).map(labelsOf);
   for (const object of objects) await providePool(trial, object, initialLabels);

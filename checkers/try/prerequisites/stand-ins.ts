@@ -7,8 +7,8 @@
 // run of only -f or a command gets just the CRDs that the user has asked for, with --api-versions
 // or `--ignore unknown-kind`.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
-import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { keepProcessAlive } from '../../../cluster/keep-process-alive.js';
 import { isCrd, isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
 import { sleep } from '../../../runtime/clock.js';
@@ -22,13 +22,14 @@ import { correctTypo } from '../rules/shared/suggest.js';
 import type { Trial } from '../trial/trial.js';
 import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
 import { provideClasses } from './provide-classes.js';
+import { provideDevices } from './provide-devices.js';
 import { provideNodes } from './provide-nodes.js';
 
 /** Resolves to true if it has added a CRD or a Namespace, so that a failed step is worth repeating. */
-export async function provideStandIns(
-  trial: Trial,
-  objects: readonly KubeObject[],
-): Promise<boolean> {
+export const provideStandIns = (trial: Trial, objects: readonly KubeObject[]): Promise<boolean> =>
+  trial.runExclusively(() => addStandIns(trial, objects));
+
+async function addStandIns(trial: Trial, objects: readonly KubeObject[]): Promise<boolean> {
   const { cluster, settings } = trial;
   // `findUnknownKinds` skips every API group that is served. Stand-ins are hidden from it, or one for
   // ServiceMonitor would keep it from finding a later PodMonitor, which has the same group.
@@ -45,6 +46,7 @@ export async function provideStandIns(
   ) {
     await provideClasses(trial, objects);
     await provideNodes(trial, objects);
+    await provideDevices(trial, objects);
   }
   for (const unknownKind of findUnknownKinds(objects, realResources)) {
     if (await provideCrd(trial, unknownKind, objects)) hasAdded = true;
@@ -56,8 +58,10 @@ export async function provideStandIns(
 const findStandInCrd = ({ standIns }: Trial, kind: GroupKind): UnknownKind | undefined =>
   standIns.findLast((it) => isKind(it, kind));
 
-const hasStandInCrd = (trial: Trial, kind: GroupKind): boolean =>
+export const hasStandInCrd = (trial: Trial, kind: GroupKind): boolean =>
   findStandInCrd(trial, kind) !== undefined;
+
+const fluxCrdAdvice = ' (pass the output of `flux install --export` with -f)';
 
 /** Reports a kind without a CRD, and resolves to whether it has got a new or extended stand-in. */
 async function provideCrd(
@@ -83,7 +87,7 @@ async function provideCrd(
   }
   trial.report(unknownKindRule, {
     target,
-    message: `${message}, so its objects are not validated`,
+    message: `${message}, so its objects are not validated${group.endsWith('.toolkit.fluxcd.io') ? fluxCrdAdvice : ''}`,
     severity: 'warning',
     hasStandIn: true,
   });
@@ -101,10 +105,10 @@ const placeholderKind = 'Placeholder';
  * Serves the APIs of --api-versions, because `helm install` reads its capabilities from discovery.
  * A CRD among the project's `objects` takes precedence.
  */
-export async function provideDeclaredApis(
-  trial: Trial,
-  objects: readonly KubeObject[],
-): Promise<void> {
+export const provideDeclaredApis = (trial: Trial, objects: readonly KubeObject[]): Promise<void> =>
+  trial.runExclusively(() => addDeclaredApis(trial, objects));
+
+async function addDeclaredApis(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
   const { cluster, settings } = trial;
   const crds = objects.filter(isCrd);
   for (const api of settings.apis) {
@@ -135,7 +139,7 @@ const discoveryPollMs = 5;
 
 /** Creates or extends the kind's CRD, and waits until the cluster serves all its versions. */
 async function installStandInCrd(trial: Trial, wanted: UnknownKind): Promise<void> {
-  const { client, cluster, clock, standIns } = trial;
+  const { client, standIns } = trial;
   const standIn = mergeWithEarlierStandIn(trial, wanted);
   standIns.push(standIn);
   try {
@@ -145,11 +149,20 @@ async function installStandInCrd(trial: Trial, wanted: UnknownKind): Promise<voi
     if (error instanceof ApiError) return;
     throw error;
   }
-  // The cluster lists a resource once for each version that it serves.
-  const countServedVersions = (): number =>
-    cluster.resources().filter((it) => isKind(it, standIn)).length;
+  await waitUntilServed(trial, standIn, standInCrd(standIn));
+}
+
+/** Waits until the cluster serves each version of a CRD, which it never does if the names conflict. */
+export async function waitUntilServed(
+  { cluster, clock }: Trial,
+  kind: GroupKind,
+  crd: KubeObject,
+): Promise<void> {
+  const versions = getObjects(crd, 'spec', 'versions').filter((it) => getBool(it, 'served'));
+  const isServed = ({ name }: JsonObject): boolean =>
+    cluster.resources().some((it) => isKind(it, kind) && it.version === name);
   const deadlineMs = clock.monotonic() + discoveryTimeoutMs;
-  while (countServedVersions() < standIn.versions.length && clock.monotonic() < deadlineMs)
+  while (!versions.every(isServed) && clock.monotonic() < deadlineMs)
     await keepProcessAlive(sleep(clock, discoveryPollMs));
 }
 

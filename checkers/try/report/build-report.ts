@@ -46,6 +46,9 @@ export function buildReport(
     findings: findings.map(namingTemplate),
     notes: notes.map(namingTemplate),
     ...(notRendered.length > 0 && { notRendered }),
+    ...(trial.gitOps.leftOut.length > 0 && {
+      leftOut: trial.gitOps.leftOut.map((it) => it.object),
+    }),
     coverage: describeCoverage(trial, plan, results),
     lowestRelease:
       settings.kubernetesVersion === undefined ? trial.versions.lowestRelease : undefined,

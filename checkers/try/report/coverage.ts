@@ -33,7 +33,7 @@ export function describeCoverage(trial: Trial, plan: Plan, results: ComparedResu
 
 /** Lists the phases that did not run, and the variants of a phase that the run did not take. */
 function describeOtherScenarios(
-  { settings: { upgradeFrom } }: Trial,
+  { settings: { upgradeFrom }, gitOps }: Trial,
   { project, installOld }: Plan,
   { phases, hasFreshInstallation, freshFailure }: ComparedResults,
 ): string[] {
@@ -56,7 +56,9 @@ function describeOtherScenarios(
   if (phasesThatRan.includes('rollback')) lines.push('other values and helm test');
   else if (isChart) lines.push('other values, helm test and helm rollback');
   else if (upgradeFrom !== undefined)
-    lines.push('pruning of the objects that the new version lacks');
+    lines.push(
+      `pruning of the objects that the new version lacks${gitOps.hasDeliveries ? ', outside Kustomizations, releases and Applications' : ''}`,
+    );
   if (phasesThatRan.includes('drain'))
     lines.push('whether an evicted Pod can start on another Node');
   return lines;

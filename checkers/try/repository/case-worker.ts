@@ -17,12 +17,17 @@ const nameOfOption = (option: string): string => option;
 /**
  * Runs one case. If that throws, as for an invalid option, the report holds the error's message.
  */
-async function serve({ options, old: oldVersion, startedAtMs }: CaseRequest): Promise<CaseResult> {
+async function serve({
+  options,
+  old: oldVersion,
+  changedFrom,
+  startedAtMs,
+}: CaseRequest): Promise<CaseResult> {
   // These are the --ignore patterns that have matched a problem of this case.
   let matchedPatterns: string[] = [];
   try {
     const settings = resolveOptions({ ...options, signal: stopping.signal }, nameOfOption);
-    const report = await runCase({ ...settings, startedAtMs }, oldVersion, {
+    const report = await runCase({ ...settings, changedFrom, startedAtMs }, oldVersion, {
       onReport: (_report, _trial, { unusedPatterns }) => {
         const matched = settings.patterns.filter((pattern) => !unusedPatterns.includes(pattern));
         matchedPatterns = matched.map(({ text }) => text);

@@ -2,6 +2,7 @@
 // overlay that is built from it. In doubt, a project counts as changed.
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
+import { fallBackOnError } from '../../command.js';
 import { dependenciesOf, listSubcharts } from '../input/chart-dependencies.js';
 import { listInputs, locationOf, overlaps } from '../input/project-inputs.js';
 import { expandFilename, isArchive } from '../input/sources.js';
@@ -45,6 +46,21 @@ function isBuiltDependency(path: string): boolean {
   const chart = dirname(dirname(path));
   const subchart = listSubcharts(chart).find((it) => it.path === path);
   return dependenciesOf(chart).some(({ name }) => name === subchart?.name);
+}
+
+/** Whether a file other than the project's own has changed since `base`, such as one of `-f`. */
+export async function hasChangedSettings(
+  git: GitRepository,
+  base: string,
+  planned: PlannedCase,
+  config: Config | undefined,
+): Promise<boolean> {
+  const changes = await git.listChanges(base);
+  const paths = [...(await pathsReadBy(planned)), ...configuredPathsOf(config, planned.path ?? '')];
+  const realPaths = paths.map((path) =>
+    fallBackOnError(resolve(path), () => realpathSync.native(path)),
+  );
+  return realPaths.some((input) => changes.some(({ path }) => overlaps(input, path)));
 }
 
 /** Resolves to the projects whose inputs are all unchanged since the merge base with `ref`. */

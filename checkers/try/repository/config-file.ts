@@ -22,6 +22,7 @@ import { printable } from '../../../runtime/sanitize.js';
 import { fallBackOnError } from '../../command.js';
 import { parseApi } from '../input/api-versions.js';
 import { parseTimeout } from '../input/option-table.js';
+import { parseGates } from '../input/options.js';
 import { hasFileUrlBase, listInputs, locationOf } from '../input/project-inputs.js';
 import { findRepositoryRoot, isInside } from '../input/repository-root.js';
 import { isStandardInput, isUrl, listOf } from '../input/values-files.js';
@@ -58,7 +59,12 @@ interface ConfigContent extends Pick<
 > {
   readonly cluster?: Pick<
     TryRepositoryOptions,
-    'kubernetesVersion' | 'apiVersions' | 'simulatedNodes' | 'simulationStrict' | 'podBehaviorFile'
+    | 'kubernetesVersion'
+    | 'apiVersions'
+    | 'featureGates'
+    | 'simulatedNodes'
+    | 'simulationStrict'
+    | 'podBehaviorFile'
   > & { readonly manifests?: Strings };
   readonly projects?: readonly ProjectContent[];
   readonly ignore?: Strings;
@@ -109,6 +115,10 @@ class ConfigReader {
       parseRelease,
     );
     await this.#validateEach(['cluster', 'apiVersions'], cluster.apiVersions, parseApi);
+    const release = cluster.kubernetesVersion && parseRelease(cluster.kubernetesVersion);
+    await this.#validateEach(['cluster', 'featureGates'], cluster.featureGates, (text) =>
+      parseGates(text, release, (option) => option),
+    );
     await this.#validateEach(['timeout'], others.timeout, parseTimeout);
     await this.#validateEach(['ignore'], ignore, parseIgnore);
 

@@ -78,6 +78,7 @@ async function attemptUpgrade(
     upgradeFrom: old.path,
     oldValues: old.values,
     checksFreshInstallation: true,
+    toleratesOldFailures: true,
   };
   const progress = { hasCluster: false };
   const upgradeHooks: TryHooks = {

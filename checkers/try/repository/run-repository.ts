@@ -13,7 +13,7 @@ import { findInvalidOption, formatOptionValue } from '../../../runtime/option-va
 import { pluralize } from '../../report.js';
 import { repositoryOptionTable, tryOptionTable } from '../input/option-table.js';
 import { findRepositoryRoot } from '../input/repository-root.js';
-import { findUnchanged } from './changes.js';
+import { findUnchanged, hasChangedSettings } from './changes.js';
 import { GitRepository } from './git.js';
 import { OldTree, type OldVersion } from './old-version.js';
 import type { PlannedCase } from './projects.js';
@@ -21,7 +21,10 @@ import { hasUpgrade, selectCases, type Selection } from './select-cases.js';
 import type { TryCase, TryRepositoryOptions, TryRepositoryReport } from './types.js';
 import { WorkerPool } from './worker-pool.js';
 
-type ScheduledCase = PlannedCase & { readonly old?: OldVersion };
+type ScheduledCase = PlannedCase & {
+  readonly old?: OldVersion; /** With --only-changed, the path of the version to compare with. */
+  readonly changedFrom?: string;
+};
 
 /** The cases that remain to be run, each with its old version. */
 export interface Schedule extends Pick<Selection, 'skipped' | 'parallel'> {
@@ -61,7 +64,7 @@ export async function withSchedule<T>(
   selection: Selection,
   run: (schedule: Schedule) => Promise<T>,
 ): Promise<T> {
-  const { upgradeFromRef, changedSince, parallel } = selection;
+  const { upgradeFromRef, changedSince, onlyChanged, parallel } = selection;
   const paths = selection.cases.flatMap(({ path }) => path ?? []);
   const needsGit = (upgradeFromRef ?? changedSince) !== undefined;
   if (paths.length === 0 || !needsGit) return run(selection);
@@ -69,13 +72,21 @@ export async function withSchedule<T>(
   const git = await openOutermostRepository(paths);
   const { cases, skipped } =
     changedSince === undefined ? selection : await skipUnchanged(git, changedSince, selection);
-  if (upgradeFromRef === undefined) return run({ cases, skipped, parallel });
+  if (upgradeFromRef === undefined && !onlyChanged) return run({ cases, skipped, parallel });
 
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-try-'));
   try {
-    const tree = await OldTree.open(git, upgradeFromRef, directory);
-    const withOldVersions = await addOldVersions(cases, tree);
-    return await run({ cases: withOldVersions, skipped, parallel });
+    let scheduled: readonly ScheduledCase[] = cases;
+    if (upgradeFromRef !== undefined)
+      scheduled = await addOldVersions(cases, await OldTree.open(git, upgradeFromRef, directory));
+    if (onlyChanged && changedSince !== undefined) {
+      const base = await git.findMergeBase(await git.resolveCommit(changedSince));
+      const tree = await OldTree.open(git, base, await mkdtemp(join(directory, 'base-')));
+      scheduled = await addBaseVersions(scheduled, tree, (it) =>
+        hasChangedSettings(git, base, it, selection.config),
+      );
+    }
+    return await run({ cases: scheduled, skipped, parallel });
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
@@ -118,6 +129,22 @@ async function addOldVersions(
     const { path, options, valuesFile } = planned;
     if (path === undefined || !hasUpgrade(planned)) cases.push(planned);
     else cases.push({ ...planned, old: await tree.find(path, options.values, valuesFile) });
+  }
+  return cases;
+}
+
+/** Gives each case the version with which --only-changed compares it, unless all of it is affected. */
+async function addBaseVersions(
+  scheduled: readonly ScheduledCase[],
+  tree: OldTree,
+  isAffected: (planned: PlannedCase) => Promise<boolean>,
+): Promise<ScheduledCase[]> {
+  const cases: ScheduledCase[] = [];
+  for (const planned of scheduled) {
+    const { path, options, valuesFile } = planned;
+    const isComparable = path !== undefined && !(await isAffected(planned));
+    const base = isComparable ? await tree.find(path, options.values, valuesFile) : undefined;
+    cases.push(base?.type === 'found' ? { ...planned, changedFrom: base.path } : planned);
   }
   return cases;
 }

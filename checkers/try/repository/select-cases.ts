@@ -12,7 +12,7 @@ import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import type { OptionNamer } from '../../option-table.js';
 import { repositoryOptionTable } from '../input/option-table.js';
-import { needsUpgrade, resolveOptions } from '../input/options.js';
+import { needsUpgrade, requireOldVersion, resolveOptions } from '../input/options.js';
 import { findRepositoryRoot } from '../input/repository-root.js';
 import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
@@ -42,6 +42,7 @@ export interface Selection {
   readonly upgradeFromRef: string | undefined;
   /** If set, only the projects that have changed since this git ref are run. */
   readonly changedSince: string | undefined;
+  readonly onlyChanged: boolean;
   /** The maximum number of cases that run at once. */
   readonly parallel: number;
 }
@@ -92,6 +93,7 @@ export async function selectCases(
       config,
       upgradeFromRef: undefined,
       changedSince: undefined,
+      onlyChanged: false,
       parallel,
     };
   }
@@ -100,11 +102,18 @@ export async function selectCases(
   // installs it. Either replaces the file's `upgradeFromRef`.
   const hasOldVersion = (request.upgradeFrom ?? request.before) !== undefined;
   const defaultUpgradeRef = hasOldVersion ? undefined : config?.options.upgradeFromRef;
+  const upgradeFromRef = request.upgradeFromRef ?? defaultUpgradeRef;
+  const changedSince = request.changedSince ?? config?.options.changedSince;
+  const { onlyChanged = false } = request;
+  if (onlyChanged && changedSince === undefined)
+    throw new UsageError(`${nameOf('onlyChanged')} needs ${nameOf('changedSince')}`, 'onlyChanged');
+  if (upgradeFromRef === undefined) requireOldVersion(request, nameOf, 'upgradeFromRef');
   return {
     ...(await planProjects(entries, request, config, nameOf)),
     config,
-    upgradeFromRef: request.upgradeFromRef ?? defaultUpgradeRef,
-    changedSince: request.changedSince ?? config?.options.changedSince,
+    upgradeFromRef,
+    changedSince,
+    onlyChanged,
     parallel,
   };
 }
@@ -207,6 +216,9 @@ function planWithoutProject(
   for (const option of ['eachValues', 'upgradeFromRef', 'changedSince'] as const)
     if (option in onlyGiven(request))
       throw new UsageError(`${nameOf(option)} needs ${nameOf('path')}`, option);
+  if (request.onlyChanged === true)
+    throw new UsageError(`${nameOf('onlyChanged')} needs ${nameOf('path')}`, 'onlyChanged');
+  requireOldVersion(request, nameOf, 'before');
   const options = { ...caseOptionsOf(config?.options), ...onlyGiven(caseOptionsOf(request)) };
   rejectInvalidOptions(options, nameOf);
   return { name: listOf(options.filename).join(), path: undefined, valuesFile: undefined, options };

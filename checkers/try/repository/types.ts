@@ -18,6 +18,8 @@ export interface TryRepositoryOptions extends Omit<TryOptions, 'path' | 'kustomi
   readonly upgradeFromRef?: string | undefined;
   /** Skips the projects that have not changed since this git commit, branch or tag. */
   readonly changedSince?: string | undefined;
+  /** With `changedSince`, installs only the HelmReleases that the change concerns. Default: false. */
+  readonly onlyChanged?: boolean | undefined;
   /** How many cases run at a time. Default: the number of cores, but at most 8. */
   readonly parallel?: number | undefined;
 }

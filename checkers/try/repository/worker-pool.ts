@@ -12,6 +12,8 @@ export interface CaseRequest {
   readonly options: TryOptions;
   /** The project's version in an earlier commit, from which the case upgrades. */
   readonly old?: OldVersion | undefined;
+  /** With --only-changed, the path of the version to compare with. */
+  readonly changedFrom?: string | undefined;
   /** When the run of all cases began, in Unix time. */
   readonly startedAtMs: number;
 }
@@ -54,11 +56,11 @@ class Worker {
   }
 
   /** If the process ends first, for example for lack of memory, that is the error of the case. */
-  run({ options, old, startedAtMs }: CaseRequest): Promise<CaseResult> {
+  run({ options, old, changedFrom, startedAtMs }: CaseRequest): Promise<CaseResult> {
     return new Promise((resolve) => {
       this.#child.once('message', resolve);
       // The callback ignores a failure to send, because the exit of the process is reported below.
-      this.#child.send({ options, old, startedAtMs }, () => undefined);
+      this.#child.send({ options, old, changedFrom, startedAtMs }, () => undefined);
       void this.#ended.then((end) => {
         const report = reportOfRefusal(`the process of this case ${end}`, options.path);
         resolve({ report, matchedPatterns: [] });

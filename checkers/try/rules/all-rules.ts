@@ -9,6 +9,11 @@ import {
   unsafeSysctlRule,
 } from './installation/containers.js';
 import { customReferenceRule } from './installation/custom-reference.js';
+import {
+  deliveryFailedRule,
+  impossibleOrderRule,
+  misspelledFieldRule,
+} from './installation/deliveries.js';
 import { hookFailedRule } from './installation/hook-failed.js';
 import { imageNotMatchedRule } from './installation/image-not-matched.js';
 import {
@@ -87,6 +92,7 @@ import { serviceOutageRule } from './later-phases/service-outage.js';
 import { upgradeNotCheckedRule } from './later-phases/upgrade-not-checked.js';
 import type { IgnorableNames } from './moments.js';
 import type { AnyRule, RuleAssumption, RuleProblem } from './rule.js';
+import { encryptedValueIsValid } from './shared/hidden-values.js';
 
 export const installationRules: readonly AnyRule[] = [
   workloadNotReadyRule,
@@ -107,6 +113,9 @@ export const installationRules: readonly AnyRule[] = [
   chartNotRefreshedRule,
   imageNotMatchedRule,
   labelInPeerSelectorRule,
+  misspelledFieldRule,
+  impossibleOrderRule,
+  deliveryFailedRule,
   missingRoleRule,
   missingSecretRule,
   missingConfigMapRule,
@@ -169,7 +178,7 @@ export const laterPhaseRules: readonly AnyRule[] = [
 
 export const allRules = [...installationRules, ...laterPhaseRules];
 
-/** The one assumption that belongs to no rule. It applies last, and only without phases. */
+/** It belongs to no rule, and applies last, and only without phases. */
 export const ruleNeedsPhases: RuleAssumption<RuleProblem> = {
   name: 'rule-needs-phases',
   summary: 'The finding is intended. Its rule gives warnings only in a run with phases.',
@@ -179,6 +188,7 @@ export const ruleNeedsPhases: RuleAssumption<RuleProblem> = {
 
 const allAssumptions = [
   ...allRules.flatMap(({ assumptions = [] }) => assumptions),
+  encryptedValueIsValid,
   ruleNeedsPhases,
 ];
 

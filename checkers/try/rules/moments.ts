@@ -174,4 +174,10 @@ export interface Omission extends UnrenderedSource {
   readonly targetNamespace: string;
   /** Whether a chart from a repository or a registry is what it lacks. */
   readonly needsDownload?: boolean;
+  /** Whether the old version is known to have the same source. */
+  readonly isUnchanged?: boolean;
+  /** Whether it could be rendered, but has failed, was held back or was left out. */
+  readonly isRenderable?: boolean;
+  /** The names of all objects that it would create, if they are known. */
+  readonly objectNames?: readonly string[] | undefined;
 }

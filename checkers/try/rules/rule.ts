@@ -68,6 +68,8 @@ export type Problem<Facts = object> = Facts & {
    * error. The engine may search it, whereas the message is only for people.
    */
   readonly evidence?: string;
+  /** Whether the old version has it too, so that --only-new-findings accepts it. */
+  readonly isInOldVersion?: boolean;
 };
 
 /** A problem, as the engine passes it on. */

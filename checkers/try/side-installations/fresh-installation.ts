@@ -1,12 +1,14 @@
 // With --upgrade-from-ref, the main run reaches the new version only by an upgrade, which can hide
 // what a new user would meet. For example, an upgrade runs no pre-install hook, and a Secret that
 // the new manifests lack is still there. So the new version is also installed in an empty cluster.
+import { describeObject, type ObjectName } from '../../report.js';
 import type { TrySettings } from '../input/options.js';
 import type { Plan } from '../installers/plan.js';
 import type { Results } from '../phases/phase.js';
 import { inPhase } from '../phases/run-phases.js';
 import { freshInstallationFailsRule } from '../rules/installation/side-installation-fails.js';
 import { problemOf } from '../rules/rule.js';
+import { compareWithOldVersion } from '../trial/verdict.js';
 import { findNewProblems } from './new-problems.js';
 import { Renaming } from '../rules/shared/renaming.js';
 import { SideInstallation, type Installed } from './side-installation.js';
@@ -31,10 +33,24 @@ export function compareWithFresh(
 ): Pick<Results, 'problems' | 'checked'> {
   // Both installations use the same names, so their problems are compared without renaming.
   const { findings } = findNewProblems(main.problems, fresh.problems, Renaming.none);
-  const failures = fresh.stepErrors.map(({ message, source }) =>
-    problemOf(freshInstallationFailsRule, { message, source }),
+  // The main run has reported a delivery that fails in both.
+  const isNew = (object: ObjectName | undefined): boolean =>
+    main.failedObjects?.has(describeObject(object)) !== true;
+  const failures = fresh.stepErrors
+    .filter((it) =>
+      isNew(it.delivery ?? (it.type === 'object' ? { apiVersion: '', ...it.object } : undefined)),
+    )
+    .map(({ message, source, delivery }) =>
+      problemOf(freshInstallationFailsRule, {
+        message,
+        source: source ?? fresh.trial.origins.sourceOf({ object: delivery }),
+      }),
+    );
+  const ownFindings = compareWithOldVersion(
+    findings.filter(({ object }) => isNew(object)),
+    main.oldVersion?.problems ?? [],
   );
-  const problems = [...findings, ...failures].map((problem) => ({
+  const problems = [...ownFindings, ...failures].map((problem) => ({
     ...problem,
     message: `in a fresh installation: ${problem.message}`,
     source: problem.source ?? fresh.trial.origins.sourceOf(problem),

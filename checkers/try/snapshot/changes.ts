@@ -7,7 +7,11 @@ import { isLive, nameOf, type Entry, type Snapshot } from './snapshot.js';
 /** Helm's hooks are left out, because they come and go by design. */
 export const listDeleted = (before: Snapshot, after: Snapshot): Entry[] =>
   before.installed.filter(({ type, isHook, object: { metadata } }) => {
-    const current = after.latest(type, metadata.namespace, metadata.name);
+    // A claim that is created again has still lost its data.
+    const current =
+      type === 'PersistentVolumeClaim'
+        ? after.get(metadata.uid)
+        : after.latest(type, metadata.namespace, metadata.name);
     return !isHook && current?.deletedAtMs !== undefined;
   });
 

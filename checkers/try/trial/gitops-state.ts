@@ -1,12 +1,21 @@
 // Records which sources of Flux and Argo CD objects a run has rendered, and which it could not, for
 // the report's "Checked" and "Not checked" sections.
-import { describeObject, type Coverage } from '../../report.js';
+import { describeObject, pluralize, type Coverage } from '../../report.js';
 import type { Omission } from '../rules/moments.js';
 
 export class GitOpsState {
   /** A line of "Checked" for each source that was rendered. */
   checked: readonly string[] = [];
+  /** Whether any source has been rendered, or has been left out. */
+  hasDeliveries = false;
   notRendered: readonly Omission[] = [];
+  failed: readonly Omission[] = [];
+  /** The deliveries that depend on one that has failed. */
+  heldBack: readonly Omission[] = [];
+  /** The releases that --only-changed has not installed. */
+  leftOut: readonly Omission[] = [];
+  /** The failed Flux and Argo CD objects and what they deliver, as `describeObject` names them. */
+  failedObjects = new Set<string>();
   /**
    * Maps a Flux or Argo CD object, such as `Application argocd/shop`, to the number of its sources
    * that were rendered when it was first applied. If an upgrade renders fewer, the old version of
@@ -14,14 +23,23 @@ export class GitOpsState {
    */
   readonly installedSourceCounts = new Map<string, number>();
   /**
-   * The fields of Flux and Argo CD objects that have no effect here, such as `Kustomization.prune`.
+   * The fields of Flux and Argo CD objects that have no effect here, such as `HelmRelease.test`.
    */
   unusedFields: readonly string[] = [];
 
+  /** The deliveries whose objects may be missing from the cluster. */
+  get incomplete(): Omission[] {
+    return [...this.notRendered, ...this.failed, ...this.heldBack, ...this.leftOut];
+  }
+
   get coverage(): Coverage {
-    const notChecked = this.notRendered.map(
+    const notChecked = [...this.notRendered, ...this.heldBack].map(
       ({ object, reason }) => `what ${describeObject(object)} delivers, because ${reason}`,
     );
+    if (this.leftOut.length > 0)
+      notChecked.push(
+        `${pluralize(this.leftOut.length, 'unchanged release')}, because of --only-changed`,
+      );
     if (this.unusedFields.length > 0)
       notChecked.push(`the effect of ${this.unusedFields.join(', ')}`);
     return { checked: this.checked, notChecked };

@@ -48,6 +48,8 @@ interface Origin {
   /** Its namespace is always filled in, even if its kind is cluster-scoped. */
   readonly manifest: KubeObject;
   readonly position: Position | undefined;
+  /** Whether it belongs to an earlier version of the project. */
+  isSuperseded?: boolean;
 }
 
 export class Origins {
@@ -80,8 +82,20 @@ export class Origins {
     return this.#all.slice(start, end).map(({ manifest }) => manifest);
   }
 
+  /** Marks the manifests between two values of `count`. They still give the source of a finding. */
+  supersede(start: number, end: number): void {
+    for (const origin of this.#all.slice(start, end)) origin.isSuperseded = true;
+  }
+
+  /** Returns the manifests of `-f` and of the version that is being installed. */
+  listCurrentManifests(): KubeObject[] {
+    return this.#all.filter(({ isSuperseded }) => !isSuperseded).map(({ manifest }) => manifest);
+  }
+
+  /** Finds one of the current manifests. */
   findManifest(target: Target): KubeObject | undefined {
-    return this.#findOrigin(target)?.manifest;
+    const origin = this.#findOrigin(target);
+    return origin?.isSuperseded === true ? undefined : origin?.manifest;
   }
 
   /**

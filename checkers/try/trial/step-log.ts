@@ -8,6 +8,8 @@ import type { TryCommand } from '../types.js';
 export interface RunError extends ToolError {
   /** The tool's own error, if it comes from a step. */
   readonly cause?: ToolError;
+  /** Whether it concerns only some deliveries, so that the later phases can still run. */
+  readonly isPartial?: boolean;
 }
 
 export class StepLog {

@@ -75,6 +75,8 @@ export class Trial {
   readonly standIns: UnknownKind[] = [];
   /** The description of each dependency that was added to a chart from the cache or a server. */
   readonly pulledDependencies = new Set<string>();
+  /** The device resources, such as GPUs, that the run has given to its Nodes. */
+  readonly providedDevices = new Set<string>();
   /** The manifests of the project's Secrets, which the server may never have stored. */
   readonly sentSecrets: KubeObject[] = [];
 
@@ -89,6 +91,7 @@ export class Trial {
    */
   logsRequests = false;
   #stepLog = new StepLog();
+  #lastExclusiveWork: Promise<unknown> = Promise.resolve();
 
   constructor(cluster: CheckedCluster, settings: TrySettings, kubeconfigPath: string) {
     this.cluster = cluster;
@@ -96,7 +99,7 @@ export class Trial {
     this.kubeconfigPath = kubeconfigPath;
     this.client = cluster.adminClient('system:apiserver');
     this.origins = new Origins(cluster.recorder);
-    this.versions = new VersionCheck(cluster, settings.kubernetesVersion, (problem) => {
+    this.versions = new VersionCheck(cluster, settings, (problem) => {
       this.report(kubernetesVersionRule, problem);
     });
   }
@@ -161,6 +164,13 @@ export class Trial {
     return log;
   }
 
+  /** Runs `work` after that of earlier calls, so that parallel releases do not add a stand-in twice. */
+  runExclusively<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#lastExclusiveWork.then(work);
+    this.#lastExclusiveWork = result.catch(() => undefined);
+    return result;
+  }
+
   /** Adds a problem that a step has met to the current phase. */
   report<Facts>(rule: Rule<Facts>, problem: Problem<Facts>): void {
     this.#stepLog.problems.push(problemOf(rule, problem));
@@ -180,7 +190,7 @@ export class Trial {
       ...this.settings,
       aliasesOf: this.aliasesOf,
       sourceOf: (problem) => this.origins.sourceOf(problem),
-      notRendered: this.gitOps.notRendered,
+      notRendered: this.gitOps.incomplete,
       isIgnoredByAnnotation: (candidate) =>
         [this, ...sideTrials]
           .flatMap(({ origins }) => origins.patternsOf(candidate))

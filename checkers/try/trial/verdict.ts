@@ -8,12 +8,14 @@ import type { RuleName } from '../rule-names.js';
 import { ruleNeedsPhases } from '../rules/all-rules.js';
 import type { Omission } from '../rules/moments.js';
 import type { RuleProblem } from '../rules/rule.js';
+import { encryptedValueIsValid } from '../rules/shared/hidden-values.js';
 import type { Candidate, IgnorePattern } from '../rules/shared/ignore-pattern.js';
 import type { TryFinding, TryNote } from '../types.js';
 
 export interface VerdictOptions extends FailOptions {
   readonly switches: Pick<Switches, 'reportsPhases' | 'appliesAllRules'>;
   readonly notRendered?: readonly Omission[];
+  readonly onlyNewFindings?: boolean | undefined;
   /** The patterns of --ignore. */
   readonly patterns: readonly IgnorePattern[];
   /** Returns the other names that kubectl accepts for a kind. */
@@ -31,7 +33,10 @@ export interface TryVerdict {
 }
 
 /** The fields that findings and notes get in the same way. */
-type CommonFields = Pick<TryFinding, 'ignored' | 'ignoredByAnnotation' | 'group' | 'source'>;
+type CommonFields = Pick<
+  TryFinding,
+  'ignored' | 'ignoredByAnnotation' | 'inOldVersion' | 'group' | 'source'
+>;
 
 export function judge(problems: readonly RuleProblem[], options: VerdictOptions): TryVerdict {
   const sharedGroups = findSharedGroups(distinct(problems));
@@ -62,6 +67,7 @@ export function separateExcused(
   for (const problem of distinct(problems)) {
     const assumptions = [
       ...(problem.isCertain === true ? [] : (problem.rule.assumptions ?? [])),
+      encryptedValueIsValid,
       ...(switches.appliesAllRules ? [] : [ruleNeedsPhases]),
     ];
     const excuse = findExcuse(problem, assumptions, { problems, notRendered });
@@ -102,21 +108,25 @@ function toNote(
     assumption,
     object,
     message: `${message}${advice}; assuming that ${reason}`,
-    ...commonFieldsOf(problem, sharedGroups, options),
+    // A note that cannot fail the run needs no excuse.
+    ...commonFieldsOf(causesFailure('note', options) ? problem : { ...problem, isInOldVersion: false }, sharedGroups, options),
   };
 }
 
 function commonFieldsOf(
   problem: RuleProblem & Candidate,
   sharedGroups: ReadonlySet<string>,
-  { patterns, aliasesOf, sourceOf, isIgnoredByAnnotation }: VerdictOptions,
+  { patterns, aliasesOf, sourceOf, isIgnoredByAnnotation, onlyNewFindings }: VerdictOptions,
 ): CommonFields {
   const ignoredByAnnotation = isIgnoredByAnnotation?.(problem) === true;
   const { group } = problem;
   const isGroupShared = group !== undefined && sharedGroups.has(group);
   const source = problem.source ?? sourceOf?.(problem);
+  const isAccepted = ignoredByAnnotation || patterns.some((it) => it.matches(problem, aliasesOf));
+  const inOldVersion = !isAccepted && onlyNewFindings === true && problem.isInOldVersion === true;
   return {
-    ignored: ignoredByAnnotation || patterns.some((pattern) => pattern.matches(problem, aliasesOf)),
+    ignored: isAccepted || inOldVersion,
+    ...(inOldVersion && { inOldVersion }),
     ...(ignoredByAnnotation && { ignoredByAnnotation }),
     ...(isGroupShared && { group }),
     ...(source && { source }),
@@ -141,6 +151,15 @@ function findSharedGroups(problems: readonly RuleProblem[]): Set<string> {
  */
 export const identityOf = ({ rule, object, message }: RuleProblem): string =>
   JSON.stringify([rule.name, object, rule.isOnePerObject === true ? '' : message]);
+
+/** Marks the problems that the old version has too. */
+export function compareWithOldVersion(
+  problems: readonly RuleProblem[],
+  oldProblems: readonly RuleProblem[],
+): RuleProblem[] {
+  const known = new Set(oldProblems.map(identityOf));
+  return problems.map((it) => (known.has(identityOf(it)) ? { ...it, isInOldVersion: true } : it));
+}
 
 /** Merges the equal problems of an object that was created or checked repeatedly. */
 export function distinct(problems: readonly RuleProblem[]): RuleProblem[] {

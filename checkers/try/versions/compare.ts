@@ -11,6 +11,7 @@ import {
   newestMinor,
   oldestMinor,
   Release,
+  type GateSettings,
 } from '../../../apiserver/releases/release.js';
 import { append } from '../../append.js';
 import { describeObject, type ObjectName } from '../../report.js';
@@ -146,8 +147,12 @@ export const isNewerThanDefault = ({ feature }: Use): boolean =>
   newestRelease.effectOf(feature) !== defaultRelease.effectOf(feature);
 
 /** Returns one difference for each feature of the write that the release does not keep. */
-export function findDifferences(write: Write, releaseName: string): Difference[] {
-  const release = new Release({ minor: minorOf(releaseName) });
+export function findDifferences(
+  write: Write,
+  releaseName: string,
+  gates: GateSettings = {},
+): Difference[] {
+  const release = new Release({ minor: minorOf(releaseName), gates });
   const affected = findAffectedUses(write, release);
   const usesByFeature = new Map<Feature, AffectedUse[]>();
   for (const use of affected) append(usesByFeature, use.feature, use);
@@ -174,7 +179,11 @@ function findIncompatibility(writes: readonly Write[], release: Release): Differ
     const differingUses = write.uses.filter(
       (use) => effectInWrite(use, write, release) !== effectInWrite(use, write, newestRelease),
     );
-    const differences = findDifferences({ ...write, uses: differingUses }, release.name);
+    const differences = findDifferences(
+      { ...write, uses: differingUses },
+      release.name,
+      release.gates,
+    );
     const harmful = differences.find(({ isHarmless }) => !isHarmless);
     if (harmful !== undefined) return harmful;
   }
@@ -185,11 +194,17 @@ function findIncompatibility(writes: readonly Write[], release: Release): Differ
  * Goes back from the newest release, and returns the last one that still treats the writes in the
  * same way. The `reason` says what the release before it would reject or drop.
  */
-export function findLowestRelease(writes: readonly Write[]): LowestRelease {
+export function findLowestRelease(
+  writes: readonly Write[],
+  gates: GateSettings = {},
+): LowestRelease {
   const olderReleases = releases.filter(({ minor }) => minor < newestMinor).reverse();
   let lowest = newestRelease.name;
   for (const release of olderReleases) {
-    const incompatibility = findIncompatibility(writes, release);
+    const incompatibility = findIncompatibility(
+      writes,
+      new Release({ minor: release.minor, gates }),
+    );
     if (incompatibility !== undefined)
       return {
         release: lowest,

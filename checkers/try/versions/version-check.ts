@@ -12,6 +12,7 @@ import {
   defaultRelease,
   minorOf,
   Release,
+  type GateSettings,
 } from '../../../apiserver/releases/release.js';
 import type { RestRequest } from '../../../apiserver/rest/rest-request.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
@@ -22,14 +23,19 @@ import { findDifferences, findLowestRelease, isNewerThanDefault, type Write } fr
 import { describeWrite } from './describe-write.js';
 import { findUses } from './find-uses.js';
 
+interface ReleaseSettings {
+  readonly kubernetesVersion?: string | undefined;
+  readonly gates: GateSettings;
+}
+
 /**
  * Returns the release that /version and discovery show, from which Helm takes `.Capabilities`. An
  * older one is "nominal": it does not change how objects are validated.
  */
-export function reportedRelease(release: string | undefined): Release {
-  if (release === undefined) return defaultRelease;
-  const minor = minorOf(release);
-  return new Release({ minor, isNominal: minor < defaultMinor });
+export function reportedRelease({ kubernetesVersion, gates }: ReleaseSettings): Release {
+  if (kubernetesVersion === undefined && Object.keys(gates).length === 0) return defaultRelease;
+  const minor = minorOf(kubernetesVersion ?? defaultRelease.name);
+  return new Release({ minor, gates, isNominal: minor < defaultMinor });
 }
 
 function writeOfManifest(manifest: KubeObject): Write {
@@ -61,17 +67,17 @@ function withOnlyNewerFeatures(write: Write): Write {
 type VersionProblem = Problem<{ readonly isHarmless: boolean }>;
 
 export class VersionCheck {
-  readonly #release: string | undefined;
+  readonly #settings: ReleaseSettings;
   readonly #onProblem: (problem: VersionProblem) => void;
   readonly #writes: Write[] = [];
 
   /** Without a release, it reports only the features that are newer than the default release. */
   constructor(
     cluster: Pick<CheckedCluster, 'observeWrites'>,
-    release: string | undefined,
+    settings: ReleaseSettings,
     onProblem: (problem: VersionProblem) => void,
   ) {
-    this.#release = release;
+    this.#settings = settings;
     this.#onProblem = onProblem;
     cluster.observeWrites((request, reply) => {
       if (!isUserRequest({ user: request.user.name })) return;
@@ -96,17 +102,17 @@ export class VersionCheck {
    * of the requested release and the default one.
    */
   get newestMinor(): number {
-    return Math.max(reportedRelease(this.#release).minor, defaultMinor);
+    return Math.max(reportedRelease(this.#settings).minor, defaultMinor);
   }
 
   /** The oldest release with which all writes so far would work. */
   get lowestRelease(): LowestRelease {
-    return findLowestRelease(this.#writes);
+    return findLowestRelease(this.#writes, this.#settings.gates);
   }
 
   /** Returns whether the release serves the manifest's kind, and reports a problem if not. */
   checkKind(manifest: KubeObject): boolean {
-    if (reportedRelease(this.#release).serves(manifest.apiVersion, manifest.kind)) return true;
+    if (reportedRelease(this.#settings).serves(manifest.apiVersion, manifest.kind)) return true;
     this.#checkWrite(writeOfManifest(manifest));
     return false;
   }
@@ -119,10 +125,11 @@ export class VersionCheck {
   /** Reports what the release would reject or drop, and keeps the write for `lowestRelease`. */
   #checkWrite(write: Write): void {
     this.#writes.push(write);
+    const { kubernetesVersion, gates } = this.#settings;
     const differences =
-      this.#release === undefined
-        ? findDifferences(withOnlyNewerFeatures(write), defaultRelease.name)
-        : findDifferences(write, this.#release);
+      kubernetesVersion === undefined
+        ? findDifferences(withOnlyNewerFeatures(write), defaultRelease.name, gates)
+        : findDifferences(write, kubernetesVersion, gates);
     for (const { object, effect, isHarmless, message } of differences)
       this.#onProblem({
         severity: effect === 'rejects' ? 'error' : 'warning',

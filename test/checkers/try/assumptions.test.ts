@@ -291,6 +291,8 @@ const testedElsewhere = [
   'webhook-admits',
   'new-project',
   'crd-is-installed',
+  'api-is-enabled',
+  'encrypted-value-is-valid',
   'values-are-not-reused',
   'operator-adds-no-finalizer',
   'same-without-field',

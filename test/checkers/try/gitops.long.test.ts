@@ -3,6 +3,17 @@ import { symlinkSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../cli/in-process.js';
 import { service } from '../../support/workloads.js';
+import {
+  application,
+  gitRepository,
+  helmRelease,
+  kustomization,
+  namesOf,
+  source,
+  sourceRef,
+  url,
+  withSpec,
+} from './gitops/flux-objects.js';
 import { app, configMap, crd, object, usesSecret } from './objects.js';
 import { putProgramsOnPath } from './programs-on-path.js';
 import { chartFile, enterRepository } from './repository-files.js';
@@ -10,27 +21,7 @@ import { fixture, runTry, writeFiles } from './run-try.js';
 
 putProgramsOnPath();
 
-const url = 'https://git.example.com/team/fleet';
 const remote = { '.git/config': '[remote "origin"]\n\turl = git@git.example.com:team/fleet.git\n' };
-const withSpec = (apiVersion: string, kind: string) => (name: string, spec: object) =>
-  object(apiVersion, kind)(name, { spec }, { namespace: 'default' });
-const gitRepository = withSpec('source.toolkit.fluxcd.io/v1', 'GitRepository');
-const source = gitRepository('fleet', { url });
-const sourceRef = { kind: 'GitRepository', name: 'fleet' };
-const kustomization = (name: string, spec: object) =>
-  withSpec('kustomize.toolkit.fluxcd.io/v1', 'Kustomization')(name, { sourceRef, ...spec });
-const helmRelease = (name: string, chart: string, spec: object = {}) =>
-  withSpec('helm.toolkit.fluxcd.io/v2', 'HelmRelease')(name, {
-    chart: { spec: { chart, sourceRef } },
-    ...spec,
-  });
-const application = (name: string, fields: object, spec: object = {}) =>
-  withSpec('argoproj.io/v1alpha1', 'Application')(name, {
-    source: { repoURL: url, ...fields },
-    destination: { server: 'https://kubernetes.default.svc', namespace: name },
-    syncPolicy: { syncOptions: ['CreateNamespace=true'] },
-    ...spec,
-  });
 
 const chart = {
   'chart/Chart.yaml': chartFile('shop'),
@@ -41,11 +32,6 @@ const chart = {
 };
 
 const install = (path: string) => runTry(path, '--phases', 'install');
-const namesOf = ({ objects }, ...kinds: string[]): string[] =>
-  objects
-    .filter(({ kind }) => kinds.includes(kind))
-    .map(({ namespace, name }) => `${namespace}/${name}`)
-    .sort();
 const reasonsOf = ({ notRendered = [] }) =>
   Object.fromEntries(notRendered.map(({ object, reason }) => [object.name, reason]));
 const timeoutMs = 120_000;
@@ -150,7 +136,12 @@ describe('try with Flux', () => {
         'cluster/flux-system/kustomization.yaml': { resources: ['gotk-sync.yaml'] },
         'cluster/flux-system/gotk-sync.yaml': [
           gitRepository('flux-system', { url }),
-          kustomization('flux-system', { path: './cluster', sourceRef: bootstrap, prune: true }),
+          kustomization('flux-system', {
+            path: './cluster',
+            targetNamespace: undefined,
+            sourceRef: bootstrap,
+            prune: true,
+          }),
         ],
         'cluster/apps.yaml': [
           helmRelease('shop', 'chart', {
@@ -160,6 +151,7 @@ describe('try with Flux', () => {
           }),
           kustomization('apps', {
             path: './apps',
+            decryption: { provider: 'sops' },
             targetNamespace: 'prod',
             patches: [
               {
@@ -169,11 +161,11 @@ describe('try with Flux', () => {
             ],
             postBuild: { substitute: { count: '2' } },
           }),
-          kustomization('base', { path: 'base', sourceRef: bootstrap }),
+          kustomization('base', { path: 'base', sourceRef: bootstrap, targetNamespace: undefined }),
         ],
         'base/all.yaml': [
           source,
-          configMap('values', { data: { 'values.yaml': 'a: a\nb: y' } }),
+          configMap('values', { data: { 'values.yaml': 'a: a\nb: y' } }, { namespace: 'default' }),
           object('v1', 'Namespace')('prod'),
         ],
         'apps/web/web.yaml': [web, service('${name:=api}', { selector: { app: 'wbe' } })],
@@ -194,7 +186,9 @@ describe('try with Flux', () => {
       );
       expect(namesOf(report, 'ConfigMap')).toEqual(['default/values', 'prod/prod-shop-abx']);
       expect(report.notRendered).toBeUndefined();
-      expect(report.coverage.notChecked).toContain('the effect of Kustomization.prune');
+      expect(report.coverage.notChecked).not.toContainEqual(
+        expect.stringContaining('the effect of'),
+      );
     },
     timeoutMs,
   );
@@ -281,8 +275,10 @@ describe('try with Flux', () => {
     expect(namesOf(report, 'ConfigMap')).toEqual([]);
     expect(report.lines).toEqual([
       'missing-path Kustomization/remote-bsae: the repository has no remote-bsae; did you mean "remote-base"?',
+      expect.stringMatching(/^source-not-rendered HelmRelease\/dependency/),
     ]);
-    expect(report.code).toBe(0);
+    // The missing dependency leaves no workload to check.
+    expect(report.code).toBe(1);
   });
 
   it(
@@ -313,7 +309,7 @@ describe('try with Flux', () => {
   );
 
   it(
-    'gives Helm the value of a Secret with targetPath, but leaves it out of the advice',
+    'gives Helm the value of a Secret with targetPath, but not in its arguments',
     async () => {
       const password = "Hun,ter2'Hunter2";
       enterRepository({
@@ -329,7 +325,9 @@ describe('try with Flux', () => {
       });
       const [error] = (await install('cluster.yaml')).errors;
       expect(error).toContain(`length ${password.length}`);
-      expect(error).toMatch(/run: helm template shop chart --namespace default --debug$/);
+      expect(error).toMatch(
+        /run: helm template shop chart --values INLINE-VALUES-1.yaml --namespace default --debug$/,
+      );
     },
     timeoutMs,
   );
@@ -375,7 +373,9 @@ describe('try with Flux', () => {
     });
     expect(await install('cluster.yaml')).toMatchObject({
       code: 1,
-      errors: [expect.stringMatching(/apps\/web\.yaml.* is not valid YAML with its variables/)],
+      errors: [
+        expect.stringMatching(/apps \(Deployment web\) is not valid YAML with its variables/),
+      ],
       findings: [{ message: expect.stringContaining('"TGA"'), source: { file: 'apps/web.yaml' } }],
     });
   });
@@ -616,8 +616,7 @@ describe('try with Argo CD', () => {
         ],
         errorSources: [{ file: 'chart/templates/web.yaml' }],
       });
-      // Neither source was applied.
-      expect(report.coverage.checked).toEqual(['install: the installation, up to the failure']);
+      expect(namesOf(report, 'ConfigMap')).toEqual(['a/a']);
     },
     timeoutMs,
   );

@@ -20,20 +20,21 @@ import { findKustomization } from '../../../kustomize.js';
 import { groupKindOf } from '../../../recorder.js';
 import { portablePath } from '../../input/repository-root.js';
 import { isUrl } from '../../input/values-files.js';
+import { isPartOfSync, syncOptionsOf, syncPolicyOf } from './argo-sync.js';
+import { listEntries } from './build-inputs.js';
 import { assignment, prepareRelease } from './charts.js';
 import {
-  namespaceManifestIfMissing,
-  withAnnotations,
+  passivePolicy,
   withMetadata,
   type Delivery,
   type GitOpsContext,
   type GitOpsKind,
   type Rendering,
 } from './delivery.js';
-import { listEntries, readFiles, renderOverlay } from './directories.js';
+import { hasManifests, readFiles, renderOverlay } from './directories.js';
 import { NotRendered } from './not-rendered.js';
 import { findArgoChart, locateRemoteChart } from './remote-charts.js';
-import { withoutCredentials, type GitSource, type Location } from './source-resolver.js';
+import { isSameUrl, withoutCredentials, type GitSource, type Location } from './source-resolver.js';
 
 const group = 'argoproj.io';
 
@@ -50,10 +51,32 @@ function sourcesOf(application: KubeObject): readonly JsonObject[] {
 /** Matches a revision that looks like a version tag (`v1.2`) or a commit, and not like a branch. */
 const pinnedRevision = /^v?\d+\.|^[\da-f]{7,}$/;
 
-const gitSourceOf = (source: JsonObject): GitSource => ({
-  url: getString(source, 'repoURL'),
-  isPinned: pinnedRevision.test(getString(source, 'targetRevision')),
-});
+function branchOf(source: JsonObject): string {
+  const revision = getString(source, 'targetRevision').replace(/^refs\/heads\//, '');
+  return revision === 'HEAD' || pinnedRevision.test(revision) ? '' : revision;
+}
+
+const listApplications = ({ trial }: GitOpsContext): KubeObject[] =>
+  trial.origins
+    .listManifests()
+    .filter((it) => it.kind === 'Application' && groupKindOf(it).group === group);
+
+/** The work tree stands for the default branch, unless no Application of the repository tracks that. */
+function gitSourceOf(source: JsonObject, context: GitOpsContext): GitSource {
+  const url = getString(source, 'repoURL');
+  const { repository } = context;
+  const branch = branchOf(source);
+  const isOtherBranch =
+    !repository.isDefaultBranch(branch) &&
+    listApplications(context)
+      .flatMap(sourcesOf)
+      .some(
+        (it) =>
+          isSameUrl(url, getString(it, 'repoURL')) && repository.isDefaultBranch(branchOf(it)),
+      );
+  const isPinned = pinnedRevision.test(getString(source, 'targetRevision'));
+  return { url, isPinned, branch, isOtherBranch };
+}
 
 /** Argo CD's name for the cluster in which it runs. */
 const inCluster = 'in-cluster';
@@ -71,11 +94,8 @@ function clusterOf(application: KubeObject): string {
  * CD's own cluster if any Application targets that, and otherwise the first destination.
  * @throws NotRendered if the Application has another destination.
  */
-function requireSimulatedCluster(application: KubeObject, { trial }: GitOpsContext): void {
-  const clusters = trial.origins
-    .listManifests()
-    .filter((it) => it.kind === 'Application' && groupKindOf(it).group === group)
-    .map(clusterOf);
+function requireSimulatedCluster(application: KubeObject, context: GitOpsContext): void {
+  const clusters = listApplications(context).map(clusterOf);
   const cluster = clusterOf(application);
   const simulatedCluster = clusters.includes(inCluster) ? inCluster : clusters[0];
   if (cluster !== simulatedCluster)
@@ -113,14 +133,15 @@ function resolveValuesFile(
   file: string,
   { chart, root, isOptional }: { chart: string; root: string; isOptional: boolean },
   application: KubeObject,
-  { repository }: GitOpsContext,
+  context: GitOpsContext,
 ): string {
+  const { repository } = context;
   if (isUrl(file)) throw new NotRendered(`its values file ${withoutCredentials(file)} is remote`);
   if (file.includes('*')) throw new NotRendered(`the pattern ${file} is not evaluated`);
   const [, ref, path = ''] = /^\$([^/]+)\/(.*)/.exec(file) ?? [];
   const source = sourcesOf(application).find((it) => ref !== undefined && it['ref'] === ref);
   if (source === undefined) return join(file.startsWith('/') ? root : chart, file);
-  const git = gitSourceOf(source);
+  const git = gitSourceOf(source, context);
   // `locate` rejects a missing path, so for an absent optional file it checks only the source.
   if (isOptional && !existsSync(join(repository.root, path)))
     return join(repository.locate(git, '.').path, path);
@@ -165,10 +186,16 @@ async function renderChart(
     texts: inlineValues === '' ? [] : [inlineValues],
     set: parameters.filter((it) => !isForcedString(it)).map(toAssignment),
     setString: parameters.filter(isForcedString).map(toAssignment),
-    flags: flags.filter((flag) => flag !== false),
   };
   const release = await prepareRelease(request, context);
-  return release.helm.template(context.trial, { ...release, verb: 'install' });
+  // Without a digest, the output is not reused. Argo CD too gets new random values for each commit.
+  const { manifests, errors } = await release.helm.template(context.trial, {
+    verb: 'install',
+    chart: release.chart,
+    values: release.values,
+    flags: flags.filter((flag) => flag !== false),
+  });
+  return { manifests, errors };
 }
 
 /** The fields of a source's `kustomize` that have the same form in a kustomization.yaml. */
@@ -205,7 +232,6 @@ function renderKustomization(
   };
   for (const field of overlayFields) kustomizationFields[field] = options[field];
   const { signal } = context.trial.settings;
-  // The overlay is a temporary kustomization with these fields, whose only base is the directory.
   const overlay = { path, entries: [path], fields: kustomizationFields };
   return renderOverlay(overlay, { ...context, signal });
 }
@@ -241,9 +267,10 @@ function readDirectory(
     directory !== path && !getBool(options, 'recurse');
   const files = listEntries(path, isSkipped)
     .filter((file) => /\.(ya?ml|json|jsonnet)$/.test(file))
+    .filter((file) => !/(^|\/)\./.test(portablePath(path, file)))
     .filter((file) => isSelected(portablePath(path, file)));
   if (files.some((file) => file.endsWith('.jsonnet'))) throw new NotRendered('it uses Jsonnet');
-  return readFiles(files, repository);
+  return readFiles(files.map((file) => repository.confine(file)).filter(hasManifests), repository);
 }
 
 const tools = ['helm', 'kustomize', 'directory'] as const;
@@ -266,7 +293,10 @@ async function renderSource(
     const location = await locateRemoteChart(remote, context);
     return { location, ...(await renderChart(source, location, application, context)) };
   }
-  const location = context.repository.locate(gitSourceOf(source), getString(source, 'path'));
+  const location = context.repository.locate(
+    gitSourceOf(source, context),
+    getString(source, 'path'),
+  );
   const { path } = location;
   if (isSet(source, 'plugin')) throw new NotRendered('it needs a plugin');
   if (!statSync(path).isDirectory()) throw new NotRendered('its path is not a directory');
@@ -282,23 +312,9 @@ async function renderSource(
   }
 }
 
-/** Only these hooks are part of a sync: https://argo-cd.readthedocs.io/en/stable/user-guide/helm/ */
-const syncHook = /\b((Pre|Post)?Sync|(pre|post)-(install|upgrade)|crd-install)\b/;
-const hookAnnotation = 'argocd.argoproj.io/hook';
-
-/** Returns the manifest as a sync applies it, or nothing for a hook that is not part of a sync. */
-function prepareForSync(manifest: SourceManifest, namespace: string): SourceManifest[] {
-  const { metadata } = manifest.object;
-  const hook =
-    getString(metadata, 'annotations', hookAnnotation) ||
-    getString(metadata, 'annotations', 'helm.sh/hook');
-  const needsNamespace = !metadata.namespace && namespace !== '';
-  const placed = needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
-  if (hook === '') return [placed];
-  if (!syncHook.test(hook)) return [];
-  // Argo CD replaces a hook instead of updating it. This annotation tells `immutable-field` that a
-  // changed immutable field is therefore harmless.
-  return [withAnnotations(placed, { [hookAnnotation]: hook })];
+function inNamespace(manifest: SourceManifest, namespace: string): SourceManifest {
+  const needsNamespace = !manifest.object.metadata.namespace && namespace !== '';
+  return needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
 }
 
 async function load(application: KubeObject, context: GitOpsContext): Promise<Delivery> {
@@ -319,17 +335,15 @@ async function load(application: KubeObject, context: GitOpsContext): Promise<De
   }
   if (sources.length === 0) omissions.push(new NotRendered('it has no source with a path'));
   const namespace = targetNamespaceOf(application);
-  const syncOptions = getStrings(application, 'spec', 'syncPolicy', 'syncOptions');
-  const createsNamespace = namespace !== '' && syncOptions.includes('CreateNamespace=true');
-  const manifests = renderings
-    .flatMap((it) => it.manifests)
-    .flatMap((it) => prepareForSync(it, namespace));
+  const createsNamespace =
+    namespace !== '' && syncOptionsOf(application).includes('CreateNamespace=true');
   return {
     locations: renderings.map(({ location }) => location),
-    manifests: [
-      ...(createsNamespace ? namespaceManifestIfMissing(namespace, context) : []),
-      ...manifests,
-    ],
+    manifests: renderings
+      .flatMap((it) => it.manifests)
+      .filter(({ object }) => isPartOfSync(object))
+      .map((it) => inNamespace(it, namespace)),
+    ...(createsNamespace && { createdNamespace: namespace }),
     errors: renderings.flatMap(({ errors }) => errors),
     omissions,
   };
@@ -340,8 +354,15 @@ export const argoApplication: GitOpsKind = {
   kind: 'Application',
   load,
   targetNamespaceOf,
-  // The report lists any other field of `spec` as not checked.
-  knownFields: ['source', 'sources', 'destination', 'info', 'revisionHistoryLimit'],
+  policyOf: syncPolicyOf,
+  describeRemoteInputs: (application) =>
+    sourcesOf(application).every((it) => findArgoChart(it) !== undefined) ? '' : undefined,
+  fields: {
+    honored:
+      'destination source sources syncPolicy.automated.{allowEmpty,enabled,prune} syncPolicy.syncOptions',
+    withoutEffect: 'info revisionHistoryLimit syncPolicy.automated.selfHeal syncPolicy.retry',
+    notChecked: 'ignoreDifferences project sourceHydrator syncPolicy.managedNamespaceMetadata',
+  },
 };
 
 export const argoApplicationSet: GitOpsKind = {
@@ -349,5 +370,6 @@ export const argoApplicationSet: GitOpsKind = {
   kind: 'ApplicationSet',
   load: () => Promise.reject(new NotRendered('its generators are not evaluated')),
   targetNamespaceOf: () => '',
-  knownFields: [],
+  policyOf: () => passivePolicy,
+  fields: { honored: '', withoutEffect: '', notChecked: '' },
 };

@@ -1,18 +1,21 @@
 // Prepares the Helm release for a Flux HelmRelease or an Argo CD Application whose chart is in the
 // user's repository, or has been pulled. For example, the object's inline values are written to a
 // temporary file, which Helm gets after the values files. If the chart cannot be used here, `NotRendered` says why.
-import { existsSync, realpathSync, statSync } from 'node:fs';
-import { copyFile, mkdtemp, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { copyFile, cp, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { findProgram } from '../../../../runtime/programs.js';
+import { fallBackOnError } from '../../../command.js';
 import type { PulledChart } from '../../downloads/chart-store.js';
 import { addDependencies, unchanged, type CompleteChart } from '../../downloads/dependencies.js';
 import { findAskedApis } from '../../input/asked-apis.js';
-import { unpackChart } from '../../input/chart-files.js';
+import { readChartMetadata, unpackChart } from '../../input/chart-files.js';
 import { isInside, portablePath } from '../../input/repository-root.js';
 import { isArchive } from '../../input/sources.js';
 import { HelmRelease } from '../helm.js';
+import { digestOf } from '../render-cache.js';
+import { isFile } from './build-inputs.js';
 import type { GitOpsContext, Release } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
 import { rethrowAsNotRendered } from './remote-charts.js';
@@ -35,8 +38,10 @@ export interface ChartRequest {
   /** The arguments of --set and --set-string, such as `image.tag=2`. */
   readonly set: readonly string[];
   readonly setString: readonly string[];
-  /** Further flags for Helm, such as `--skip-crds`. */
-  readonly flags: readonly string[];
+  /** Whether `files` take the place of the chart's values.yaml, as in Flux, if any of them exists. */
+  readonly replacesDefaultValues?: boolean;
+  /** Whether a file below `path` is left out of the chart. */
+  readonly excludes?: ((file: string) => boolean) | undefined;
 }
 
 /**
@@ -53,28 +58,72 @@ export async function prepareRelease(
   request: ChartRequest,
   context: GitOpsContext,
 ): Promise<Release> {
-  const { name, namespace, path, pulled, owner, set, setString, flags } = request;
-  const { trial, charts } = context;
+  const { name, namespace, path, pulled, owner, set, setString } = request;
+  const { trial, charts, cache } = context;
   if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
   // Helm would read a name with a leading dash as a flag.
   if (!/^[a-z\d]/i.test(name)) throw new NotRendered(`"${name}" is no name for a release`);
   const complete = pulled === undefined ? await completeLocalChart(path, context) : unchanged(path);
-  const chart = complete.path;
   const displayPath = pulled === undefined ? portablePath('.', path) || '.' : path;
   const declaration = pulled && trial.origins.sourceOf({ object: trial.nameOfManifest(owner) });
 
   const directory = await mkdtemp(join(context.directory, 'values-'));
   const valuesCopies = await writeValuesFiles(request, directory, context);
   const unpacked =
-    pulled?.directory ?? (isArchive(chart) ? await unpackChart(chart, directory) : chart);
+    pulled?.directory ??
+    (isArchive(complete.path) ? await unpackChart(complete.path, directory) : complete.path);
+  const hasValuesFile = request.files.some(isFile);
+  const isLeftOut = (file: string): boolean =>
+    (file === 'values.yaml' && request.replacesDefaultValues === true && hasValuesFile) ||
+    // A dependency that was added to the chart is not a file of the repository.
+    (request.excludes?.(join(path, file)) === true && existsSync(join(path, file)));
+  const allFiles = listChartFiles(unpacked);
+  const files = allFiles.filter((file) => !isLeftOut(file));
+  const chart =
+    files.length < allFiles.length ? await copyFiles(unpacked, files, directory) : complete.path;
+  const digest = digestOf(
+    JSON.stringify([name, namespace, set, setString]),
+    ...files.flatMap((file) => [file, readFileSync(join(unpacked, file))]),
+    ...[...valuesCopies.values()].map((copy) =>
+      fallBackOnError<Buffer | string>('?', () => readFileSync(copy)),
+    ),
+  );
+  // Helm reports a Chart.yaml that is missing or invalid.
+  const metadata = await readChartMetadata(unpacked).catch(() => undefined);
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = await findAskedApis(unpacked, directory);
-  const helm = new HelmRelease(name, displayPath, { directory, valuesCopies, charts }, askedApis, {
-    namespace,
-    downloads: { ...complete, chart: pulled, declaration },
-  });
+  const helm = new HelmRelease(
+    name,
+    displayPath,
+    { directory, valuesCopies, charts, cache },
+    askedApis,
+    {
+      namespace,
+      downloads: { ...complete, chart: pulled, declaration },
+    },
+  );
   const values = { files: [...valuesCopies.keys()], set, setString };
-  return { name, namespace, helm, chart, values, flags };
+  return { name, namespace, helm, chart, values, digest, chartName: metadata?.name ?? '' };
+}
+
+/** Returns paths relative to the chart. Like Helm, it follows links, but none that forms a cycle. */
+function listChartFiles(directory: string, parents: readonly string[] = []): string[] {
+  const realPath = realpathSync.native(directory);
+  if (parents.includes(realPath) || isFile(directory)) return [];
+  return readdirSync(directory)
+    .filter((name) => name !== '.git' && existsSync(join(directory, name)))
+    .sort()
+    .flatMap((name) => {
+      const path = join(directory, name);
+      if (!statSync(path).isDirectory()) return isFile(path) ? name : [];
+      return listChartFiles(path, [...parents, realPath]).map((file) => join(name, file));
+    });
+}
+
+async function copyFiles(chart: string, files: readonly string[], parent: string): Promise<string> {
+  const copy = await mkdtemp(join(parent, 'chart-'));
+  for (const file of files) await cp(join(chart, file), join(copy, file), { dereference: true });
+  return copy;
 }
 
 /** Adds the dependencies that a chart of the repository lacks. @throws NotRendered */

@@ -1,19 +1,29 @@
 // Finds the Flux and Argo CD objects among a project's manifests, and renders what each one
 // delivers: the manifests or the Helm release that its controller would apply. That is recursive.
-// For example, a Flux Kustomization may deliver a HelmRelease, which delivers a chart. follow.ts
-// applies the results. To "follow" an object is to try to render it, which may fail.
+// For example, a Flux Kustomization may deliver a HelmRelease, which delivers a chart. Nothing is
+// applied yet. To "follow" an object is to try to render it, which may fail.
 //
 // The manifests are read from `trial.origins`, which lists every manifest of the run in order.
 import { getObject, getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { inParallel } from '../../../../runtime/in-parallel.js';
 import { groupKindOf, isKind } from '../../../recorder.js';
 import { describeObject, type ObjectName } from '../../../report.js';
+import { digestOf } from '../render-cache.js';
 import { argoApplication, argoApplicationSet } from './argo-application.js';
-import type { Delivery, GitOpsContext, GitOpsKind } from './delivery.js';
+import {
+  maxParallelPrograms,
+  type Delivery,
+  type GitOpsContext,
+  type GitOpsKind,
+  type SyncPolicy,
+} from './delivery.js';
 import { fluxHelmRelease } from './flux-helm-release.js';
 import { fluxKustomization } from './flux-kustomization.js';
 import { targetOf } from './flux-sources.js';
 import { NotRendered } from './not-rendered.js';
+import { previewRelease } from './releases.js';
 
 const gitOpsKinds = [fluxKustomization, fluxHelmRelease, argoApplication, argoApplicationSet];
 
@@ -22,130 +32,157 @@ export const gitOpsKindOf = (object: KubeObject): GitOpsKind | undefined =>
 
 /** The outcome for one Flux or Argo CD object: what it delivers, or why it was not rendered. */
 export interface FollowedObject extends Delivery {
+  /** For example, `Kustomization flux-system/apps`. */
+  readonly key: string;
   readonly object: ObjectName;
-  readonly targetNamespace: string;
-  /** The fields of its `spec` that have no effect here. */
-  readonly unusedFields: readonly string[];
+  /** The object as it was first found, and as another delivery may have patched it. */
+  readonly declared: KubeObject;
+  readonly manifest: KubeObject;
+  readonly kind: GitOpsKind;
+  readonly policy: SyncPolicy;
+  /** The delivery that has this object. It is undefined if the project itself has it. */
+  readonly parent: FollowedObject | undefined;
+  /** The objects that it delivers, including those of a release's chart, each with a namespace. */
+  readonly objects: readonly KubeObject[];
+  /** Equal digests mean that nothing has changed. It is undefined if that cannot be known. */
+  readonly digest: string | undefined;
 }
 
-/** The results of one pass over the project's manifests. */
-interface Pass {
-  readonly rendered: FollowedObject[];
-  /** The keys of the objects that could not be rendered, which the next pass tries again. */
-  readonly failedKeys: Set<string>;
+export interface CollectOptions {
+  /** The index in `trial.origins` of the project's first manifest. */
+  readonly firstIndex: number;
+  /** The keys of the objects that are not rendered, and get an empty delivery. */
+  readonly leftOut?: ReadonlySet<string>;
+  /** Whether Helm renders each release, to find its objects. Default: true. */
+  readonly previewsReleases?: boolean;
 }
 
-export class Collector {
-  /** A key has the object's kind, namespace and name. A retry replaces the earlier outcome. */
-  readonly #outcomes = new Map<string, FollowedObject>();
-  /**
-   * The objects that `#visit` skips: those that are rendered, those that have failed in the current
-   * pass, and those whose visit is under way, which breaks dependency cycles.
-   */
-  readonly #visitedKeys = new Set<string>();
-  readonly #context: GitOpsContext;
-  readonly #projectStartIndex: number;
+interface Found extends Pick<
+  FollowedObject,
+  'key' | 'object' | 'kind' | 'parent' | 'declared' | 'manifest'
+> {
+  /** The number of rendered objects when its last attempt failed. */
+  failedAtCount?: number;
+}
 
-  /** `projectStartIndex` is the index in `trial.origins` of the project's first manifest. */
-  constructor(context: GitOpsContext, projectStartIndex: number) {
-    this.#context = context;
-    this.#projectStartIndex = projectStartIndex;
-  }
+const emptyDelivery: Delivery = { locations: [], manifests: [], errors: [] };
 
-  get outcomes(): FollowedObject[] {
-    return [...this.#outcomes.values()];
-  }
-
-  /** Renders the objects not yet rendered, and returns them, each after its dependencies. */
-  async collect(): Promise<FollowedObject[]> {
-    const rendered: FollowedObject[] = [];
-    // An object may need a source or values that a later one delivers, so the passes repeat until
-    // one renders nothing new.
-    for (;;) {
-      const pass: Pass = { rendered: [], failedKeys: new Set() };
-      await this.#visitFrom(this.#projectStartIndex, pass);
-      // Forgetting the failed objects lets the next pass, or the next call, try them again.
-      for (const key of pass.failedKeys) this.#visitedKeys.delete(key);
-      if (pass.rendered.length === 0) return rendered;
-      rendered.push(...pass.rendered);
-    }
-  }
-
-  async #visitFrom(firstIndex: number, pass: Pass): Promise<void> {
-    for (const object of this.#context.trial.origins.listManifests(firstIndex))
-      await this.#visit(object, pass);
-  }
-
-  /** Renders the object's dependencies, then the object, and then the objects that it delivers. */
-  async #visit(object: KubeObject, pass: Pass): Promise<void> {
-    const gitOpsKind = gitOpsKindOf(object);
-    if (gitOpsKind === undefined) return;
-    const { trial } = this.#context;
-    const { namespace, name = '' } = object.metadata;
-    const objectName = { apiVersion: object.apiVersion, kind: object.kind, namespace, name };
-    const key = describeObject(objectName);
-    if (this.#visitedKeys.has(key)) return;
-    this.#visitedKeys.add(key);
-    await this.#visitDependencies(object, pass);
-
-    // A Kustomization may have delivered a patched version of the object in the meantime.
-    const latest = trial.origins.findManifest(objectName) ?? object;
-    const { delivery, hasFailed } = await this.#render(latest, gitOpsKind);
-    // `locations` are the paths in the repository that were rendered.
-    const hasRenderedSource = delivery.locations.length > 0;
-    const outcome = {
-      ...delivery,
-      object: objectName,
-      targetNamespace: gitOpsKind.targetNamespaceOf(latest),
-      unusedFields: hasRenderedSource ? listUnusedFields(latest, gitOpsKind) : [],
-    };
-    this.#outcomes.set(key, outcome);
-    if (hasFailed) {
-      pass.failedKeys.add(key);
-      return;
-    }
-    pass.rendered.push(outcome);
-    await this.#visitDelivered(delivery, pass);
-  }
-
-  /** An object that cannot be rendered gets an empty delivery, with the reason in `omissions`. */
-  #render(
-    object: KubeObject,
-    gitOpsKind: GitOpsKind,
-  ): Promise<{ delivery: Delivery; hasFailed: boolean }> {
-    return gitOpsKind
-      .load(object, this.#context)
-      .then((delivery) => ({ delivery, hasFailed: false }))
-      .catch((error: unknown) => {
-        if (!(error instanceof NotRendered)) throw error;
-        const delivery = { locations: [], manifests: [], errors: [], omissions: [error] };
-        return { delivery, hasFailed: true };
+/** Resolves to the outcome for each object. A parent comes before the objects that it delivers. */
+export async function collectDeliveries(
+  context: GitOpsContext,
+  options: CollectOptions,
+): Promise<FollowedObject[]> {
+  const { origins } = context.trial;
+  const found = new Map<string, Found>();
+  const outcomes = new Map<string, FollowedObject>();
+  const discover = (manifests: readonly KubeObject[], parent?: FollowedObject): void => {
+    for (const manifest of manifests) {
+      const kind = gitOpsKindOf(manifest);
+      if (kind === undefined) continue;
+      const { namespace, name = '' } = manifest.metadata;
+      const object = { apiVersion: manifest.apiVersion, kind: manifest.kind, namespace, name };
+      const key = describeObject(object);
+      // A Kustomization may deliver a patched version of an object that is not yet rendered.
+      found.set(key, {
+        key,
+        object,
+        kind,
+        parent,
+        declared: manifest,
+        ...found.get(key),
+        manifest,
       });
-  }
-
-  /** Appends the delivered manifests to `trial.origins`, and visits them in turn. */
-  async #visitDelivered(delivery: Delivery, pass: Pass): Promise<void> {
-    const { trial } = this.#context;
-    const firstDeliveredIndex = trial.origins.count;
-    for (const { object: manifest, position } of delivery.manifests)
-      trial.origins.add(manifest, position, trial.settings.namespace);
-    await this.#visitFrom(firstDeliveredIndex, pass);
-  }
-
-  /** Flux's `dependsOn` names objects of the same kind. */
-  async #visitDependencies(object: KubeObject, pass: Pass): Promise<void> {
-    for (const reference of getObjects(object, 'spec', 'dependsOn')) {
-      const { name, namespace } = targetOf(reference, object);
-      // Earlier manifests are left out, because they may belong to the project's old version.
-      const manifests = this.#context.trial.origins.listManifests(this.#projectStartIndex);
-      const dependency = manifests.find(
-        ({ kind, metadata }) =>
-          kind === object.kind && metadata.name === name && metadata.namespace === namespace,
-      );
-      if (dependency !== undefined) await this.#visit(dependency, pass);
+    }
+  };
+  discover(origins.listManifests(options.firstIndex));
+  let renderedCount = 0;
+  for (;;) {
+    // An object may need a source or values that a later one delivers, so it is tried again.
+    const open = [...found.values()].filter(({ key, failedAtCount }) =>
+      failedAtCount === undefined ? !outcomes.has(key) : failedAtCount < renderedCount,
+    );
+    const batch = chooseBatch(open, context);
+    if (batch.length === 0) return [...found.keys()].flatMap((key) => outcomes.get(key) ?? []);
+    const countBefore = renderedCount;
+    for (const [item, delivery] of await renderAll(batch, context, options)) {
+      const outcome = toOutcome(item, delivery, context);
+      outcomes.set(item.key, outcome);
+      const current = found.get(item.key) ?? item;
+      if (delivery instanceof NotRendered) current.failedAtCount = countBefore;
+      else {
+        delete current.failedAtCount;
+        if (outcome.objects.length > 0) renderedCount += 1;
+      }
+      discover(outcome.objects, outcome);
     }
   }
 }
 
-const listUnusedFields = (object: KubeObject, { knownFields }: GitOpsKind): string[] =>
-  Object.keys(getObject(object, 'spec') ?? {}).filter((field) => !knownFields.includes(field));
+/** Returns the objects to render next. Those that may still get an input from another one wait. */
+function chooseBatch(open: readonly Found[], { trial }: GitOpsContext): Found[] {
+  const hasItsData = ({ manifest }: Found): boolean =>
+    [
+      ...getObjects(manifest, 'spec', 'valuesFrom'),
+      ...getObjects(manifest, 'spec', 'postBuild', 'substituteFrom'),
+    ].every((it) => trial.origins.findManifest(targetOf(it, manifest)) !== undefined);
+  const untried = open.filter(({ failedAtCount }) => failedAtCount === undefined);
+  const complete = untried.filter(hasItsData);
+  const candidates = [
+    // The Kustomization of `flux bootstrap` may patch the objects beside it.
+    complete.filter(
+      ({ kind, object }) => kind === fluxKustomization && object.name === 'flux-system',
+    ),
+    complete,
+    open.filter((it) => !untried.includes(it)),
+    untried,
+  ];
+  return candidates.find((it) => it.length > 0) ?? [];
+}
+
+type Rendered = (Delivery & { readonly preview?: Delivery['manifests'] }) | NotRendered;
+
+/** Renders in parallel. The results have the order of the batch, so that each run is the same. */
+async function renderAll(
+  batch: readonly Found[],
+  context: GitOpsContext,
+  { leftOut, previewsReleases = true }: CollectOptions,
+): Promise<Map<Found, Rendered>> {
+  const results = new Map<Found, Rendered>(batch.map((item) => [item, emptyDelivery]));
+  const render = async (item: Found): Promise<void> => {
+    if (leftOut?.has(item.key) === true) return;
+    try {
+      const delivery = await item.kind.load(item.manifest, context);
+      const { release } = delivery;
+      const preview = release && previewsReleases ? await previewRelease(release, context) : [];
+      results.set(item, { ...delivery, preview });
+    } catch (error) {
+      if (!(error instanceof NotRendered)) throw error;
+      results.set(item, error);
+    }
+  };
+  await inParallel(batch, render, maxParallelPrograms);
+  return results;
+}
+
+/** Appends the delivered manifests to `trial.origins`, where other objects find them. */
+function toOutcome(item: Found, rendered: Rendered, context: GitOpsContext): FollowedObject {
+  const { trial } = context;
+  const { key, object, kind, parent, declared, manifest } = item;
+  const { preview = [], ...delivery }: Exclude<Rendered, NotRendered> =
+    rendered instanceof NotRendered ? { ...emptyDelivery, omissions: [rendered] } : rendered;
+  const firstIndex = trial.origins.count;
+  const namespace = delivery.release?.namespace ?? trial.settings.namespace;
+  for (const it of [...delivery.manifests, ...preview])
+    trial.origins.add(it.object, it.position, namespace);
+  const objects = trial.origins.listManifests(firstIndex);
+  trial.addSecrets(objects);
+  const content = delivery.release?.digest ?? stringifyJson(objects);
+  const isComplete = (delivery.omissions ?? []).length === 0;
+  const inputs = isComplete ? content : kind.describeRemoteInputs?.(manifest, context);
+  const digest =
+    inputs === undefined
+      ? undefined
+      : digestOf(stringifyJson(getObject(manifest, 'spec') ?? {}), inputs);
+  const policy = kind.policyOf(manifest);
+  return { ...delivery, key, object, declared, manifest, kind, policy, parent, objects, digest };
+}

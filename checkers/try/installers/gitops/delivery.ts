@@ -1,25 +1,38 @@
 // The types and helpers that the readers of Flux and Argo CD objects share. A `Delivery` is what
 // the controller of such an object would put into the cluster: manifests, a Helm release, or both.
 // For example, a Flux Kustomization with `path: ./apps` delivers the manifests of that directory.
+import { availableParallelism } from 'node:os';
+import { getStringMap } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { systemNamespaces } from '../../../../apiserver/bootstrap/bootstrap.js';
 import type { ChartStore } from '../../downloads/chart-store.js';
-import type { RuleProblem } from '../../rules/rule.js';
+import type { RuleProblem, Target } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
 import type { HelmOperation, HelmRelease } from '../helm.js';
+import type { RenderCache } from '../render-cache.js';
 import type { StepError } from '../step.js';
+import type { FluxInstallation } from './flux-installation.js';
 import type { NotRendered } from './not-rendered.js';
 import type { Location, SourceResolver } from './source-resolver.js';
+import type { FieldTable } from './spec-fields.js';
 
-export interface GitOpsContext {
-  /** The current run of `frontdesk try`, with its cluster. */
-  readonly trial: Trial;
+/** How many Helm or kustomize processes run at a time. One may only be waiting for a hook. */
+export const maxParallelPrograms = Math.min(availableParallelism() + 1, 8);
+
+/** What is known about one version of a project before a cluster runs. */
+export interface ProjectContext {
   /** Finds the files of an object's source in the user's repository. */
   readonly repository: SourceResolver;
   /** A directory for temporary files. */
   readonly directory: string;
   readonly charts: ChartStore;
+  readonly cache: RenderCache;
+}
+
+export interface GitOpsContext extends ProjectContext {
+  /** The current run of `frontdesk try`, with its cluster. */
+  readonly trial: Trial;
+  readonly flux: FluxInstallation;
 }
 
 /** The result of turning a source, such as a kustomization or a chart, into manifests. */
@@ -28,55 +41,122 @@ export interface Rendering {
   readonly errors: readonly StepError[];
 }
 
-/** A chart that is installed by running Helm, as opposed to one that is rendered and applied. */
-export interface Release extends Omit<HelmOperation, 'verb'> {
+/** A chart with its values. */
+export interface Release extends Pick<HelmOperation, 'chart' | 'values'> {
   readonly name: string;
   readonly namespace: string;
   /** Runs the Helm commands for this release. */
   readonly helm: HelmRelease;
+  /** The name in Chart.yaml. */
+  readonly chartName: string;
+  /** Changes with the chart's files, the values, the name and the namespace. */
+  readonly digest: string;
+}
+
+/** The `install` or the `upgrade` of a HelmRelease. */
+export interface HelmAction {
+  /** The flags that `helm template` accepts too. */
+  readonly flags: readonly string[];
+  readonly crds: string;
+  readonly isServerSide: boolean;
+  readonly isForced: boolean;
+  readonly keepsValues: boolean;
+}
+
+/** A release that is installed by running Helm, whereas Argo CD only renders a chart. */
+export interface FluxRelease extends Release {
+  /** If this changes, Flux uninstalls the old release before it installs the new one. */
+  readonly identity: string;
+  /** Whether each commit upgrades it, even if its `digest` is the same. */
+  readonly followsCommits: boolean;
+  readonly install: HelmAction;
+  readonly upgrade: HelmAction;
+  readonly uninstallFlags: readonly string[];
+  /** The fields of each post-renderer's kustomization, and the `spec` with `commonMetadata`. */
+  readonly postRender?: { readonly overlays: readonly JsonObject[]; readonly spec: JsonObject };
+  /** The names of the values that SOPS has encrypted. */
+  readonly hiddenFields: readonly string[];
 }
 
 export interface Delivery extends Rendering {
   /** The paths in the repository from which it was rendered. */
   readonly locations: readonly Location[];
-  readonly release?: Release;
+  readonly release?: FluxRelease;
+  /** The Namespace that is created if it is missing. It is never pruned. */
+  readonly createdNamespace?: string;
   /** Why some of the object's sources are missing from the delivery. */
   readonly omissions?: readonly NotRendered[];
   /** The likely mistakes in what was rendered. */
   readonly problems?: readonly RuleProblem[];
 }
 
+/** How one object is applied. */
+export interface ApplyOptions {
+  readonly mode: 'server-side' | 'client-side' | 'replace' | 'create-only' | 'skip';
+  /** When an existing object is deleted and created again. */
+  readonly recreates: 'never' | 'if-immutable' | 'always';
+  /** Argo CD's phase and wave as one number. A stage starts when the lower ones are healthy. */
+  readonly stage?: number;
+  /** The phase of an Argo CD hook, such as `PreSync`. A hook is never pruned. */
+  readonly hook?: string;
+}
+
+/** How a controller reconciles one delivery. */
+export interface SyncPolicy {
+  readonly tool: 'Flux' | 'Argo CD';
+  readonly dependencies: readonly Target[];
+  /** The objects that must be healthy before its dependents start. */
+  readonly awaited: 'all' | readonly Target[];
+  /** Whether `all` leaves out the Jobs. */
+  readonly ignoresJobs?: boolean;
+  readonly applyOptionsOf: (object: KubeObject) => ApplyOptions;
+  /** Whether an object that has left the delivery is deleted, if `remainingCount` others stay. */
+  readonly prunes: (live: KubeObject, remainingCount: number) => boolean;
+  /** Whether an object is deleted together with the Flux or Argo CD object. */
+  readonly deletes: (live: KubeObject) => boolean;
+}
+
+/** The policy of a kind that applies no manifests itself. */
+export const passivePolicy: SyncPolicy = {
+  tool: 'Flux',
+  dependencies: [],
+  awaited: [],
+  applyOptionsOf: () => ({ mode: 'skip', recreates: 'never' }),
+  prunes: () => false,
+  deletes: () => false,
+};
+
 /** Reads one kind of Flux or Argo CD object. Its functions get objects whose namespace is set. */
 export interface GitOpsKind {
   readonly group: string;
   readonly kind: string;
-  /** @throws NotRendered if the source cannot be rendered here, as for a remote chart. */
+  /** @throws NotRendered if the source cannot be rendered here, as for a suspended one. */
   readonly load: (object: KubeObject, context: GitOpsContext) => Promise<Delivery>;
+  readonly policyOf: (object: KubeObject) => SyncPolicy;
   /** The namespace of the delivered objects, or `''` if they may be in any. */
   readonly targetNamespaceOf: (object: KubeObject) => string;
-  /** The fields of `spec` that `load` honors or can safely ignore. The report lists the others. */
-  readonly knownFields: readonly string[];
+  /**
+   * For an object that was not rendered, returns a text that changes with its inputs other than
+   * `spec`. It is undefined if files of the repository may be among them.
+   */
+  readonly describeRemoteInputs?: (
+    object: KubeObject,
+    context: GitOpsContext,
+  ) => string | undefined;
+  readonly fields: FieldTable;
 }
-
-export const withAnnotations = (manifest: SourceManifest, added: JsonObject): SourceManifest =>
-  withMetadata(manifest, { annotations: { ...manifest.object.metadata.annotations, ...added } });
 
 export function withMetadata(manifest: SourceManifest, fields: JsonObject): SourceManifest {
   const { object } = manifest;
   return { ...manifest, object: { ...object, metadata: { ...object.metadata, ...fields } } };
 }
 
-/**
- * Implements the option `createNamespace` of Flux, and `CreateNamespace` of Argo CD. Returns the
- * manifest to add to the delivery, or none if the cluster has the Namespace.
- */
-export function namespaceManifestIfMissing(
-  name: string,
-  { trial }: GitOpsContext,
-): SourceManifest[] {
-  const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
-  const isCreated =
-    trial.cluster.recorder.named({ group: '', kind: 'Namespace' }, undefined, name).length > 0;
-  const isBuiltIn = systemNamespaces.some(({ metadata }) => metadata.name === name);
-  return isCreated || isBuiltIn ? [] : [{ object, source: `Namespace ${name}` }];
+/** Adds the labels and annotations of a Flux object's `spec.commonMetadata`. */
+export function withCommonMetadata(manifest: SourceManifest, spec: JsonObject): SourceManifest {
+  const fields = (['labels', 'annotations'] as const).flatMap((field) => {
+    const added = getStringMap(spec, 'commonMetadata', field);
+    const merged = { ...manifest.object.metadata[field], ...added };
+    return Object.keys(added).length === 0 ? [] : [[field, merged] as const];
+  });
+  return withMetadata(manifest, Object.fromEntries(fields));
 }

@@ -6,6 +6,10 @@ import { dirname, join } from 'node:path';
 import ignore from 'ignore';
 import { fallBackOnError } from '../../../command.js';
 import { isInside, portablePath } from '../../input/repository-root.js';
+import { missingPathRule } from '../../rules/installation/inputs.js';
+import { problemOf } from '../../rules/rule.js';
+import { NotRendered } from './not-rendered.js';
+import type { SourceResolver } from './source-resolver.js';
 
 /** One line, such as `*.bak` or `!/apps/`. */
 interface Rule {
@@ -17,12 +21,13 @@ interface Rule {
 /** @param directory The directory to which the patterns are relative. */
 function parseRules(text: string, directory: string): Rule[] {
   const lines = text.split('\n').map((line) => line.trimEnd());
-  return lines.map((line) => {
-    const isNegated = line.startsWith('!');
-    // A comment or an empty line matches nothing.
-    const pattern = ignore({ ignorecase: false }).add(isNegated ? line.slice(1) : line);
-    return { isNegated, matches: (file) => pattern.ignores(portablePath(directory, file)) };
-  });
+  return lines
+    .filter((line) => line !== '' && !line.startsWith('#'))
+    .map((line) => {
+      const isNegated = line.startsWith('!');
+      const pattern = ignore({ ignorecase: false }).add(isNegated ? line.slice(1) : line);
+      return { isNegated, matches: (file) => pattern.ignores(portablePath(directory, file)) };
+    });
 }
 
 /** Reads each `.sourceignore` on the way from `root` down to `directory`, in that order. */
@@ -33,6 +38,17 @@ function readRules(directory: string, root: string): Rule[] {
   const text = fallBackOnError('', () => readFileSync(join(directory, '.sourceignore'), 'utf8'));
   return [...inherited, ...parseRules(text, directory)];
 }
+
+/** https://fluxcd.io/flux/components/source/gitrepositories/#default-exclusions */
+const defaultPatterns = `.git/ .gitignore .gitmodules .gitattributes
+  *.jpg *.jpeg *.gif *.png *.wmv *.flv *.tar.gz *.zip
+  .github/ .circleci/ .travis.yml .gitlab-ci.yml appveyor.yml .drone.yml cloudbuild.yaml
+  codeship-services.yml codeship-steps.yml .goreleaser.yml .sops.yaml .flux.yaml`;
+const defaultExclusions = ignore({ ignorecase: false }).add(defaultPatterns.split(/\s+/));
+
+/** Whether Flux leaves a file out of a source that has no patterns of its own. */
+export const isExcludedByDefault = (file: string, root: string): boolean =>
+  file !== root && isInside(root, file) && defaultExclusions.ignores(portablePath(root, file));
 
 /**
  * The last rule that matches the file decides. So unlike in Git, `/*` followed by `!/apps/web/`
@@ -45,6 +61,16 @@ export function isExcluded(file: string, root: string, sourcePatterns: string): 
   // A symbolic link can lead out of the repository. The caller's rendering reports that.
   if (!isInside(root, file)) return false;
   const rules = [...readRules(dirname(file), root), ...parseRules(sourcePatterns, root)];
+  if (rules.length === 0) return isExcludedByDefault(file, root);
   const decisive = rules.findLast((rule) => rule.matches(file));
   return decisive !== undefined && !decisive.isNegated;
+}
+
+/** Returns the error for a path that is needed, but that Flux would not find. */
+export function describeExclusion(path: string, repository: SourceResolver): NotRendered {
+  const cause = isExcludedByDefault(path, repository.root)
+    ? "Flux's default list"
+    : '.sourceignore or spec.ignore';
+  const message = `${cause} excludes ${repository.describe(path)}`;
+  return new NotRendered(message, problemOf(missingPathRule, { message }));
 }

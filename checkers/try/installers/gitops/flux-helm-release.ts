@@ -1,31 +1,40 @@
-// Works out the Helm release that Flux would install for a HelmRelease: its name, chart and values.
-// For example, `chart: ./charts/shop` with the user's own GitRepository as its source gives a
-// release of that directory. A release that cannot be reproduced here, such as a suspended
-// one, throws `NotRendered`, and the report lists it as not checked.
+// Works out the Helm release that Flux would install for a HelmRelease: its name, chart, values and
+// options. For example, `chart: ./charts/shop` with the user's own GitRepository as its source gives
+// a release of that directory. A release that cannot be reproduced here, such as a suspended one,
+// throws `NotRendered`, and the report lists it as not checked.
 // https://fluxcd.io/flux/components/helm/helmreleases/
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   getBool,
   getObject,
   getObjects,
+  getOptionalBool,
   getString,
   getStrings,
   isSet,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { missingKeyRule } from '../../rules/installation/missing-key.js';
-import { problemOf } from '../../rules/rule.js';
-import { assignment, prepareRelease } from './charts.js';
+import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
+import { digestOf } from '../render-cache.js';
+import { prepareRelease } from './charts.js';
 import {
-  namespaceManifestIfMissing,
+  passivePolicy,
   type Delivery,
+  type FluxRelease,
   type GitOpsContext,
   type GitOpsKind,
+  type HelmAction,
+  type SyncPolicy,
 } from './delivery.js';
+import { requireKustomize } from './directories.js';
+import { listHiddenFields } from './encryption.js';
+import { describeExclusion, isExcluded } from './flux-exclusions.js';
 import { requireActive } from './flux-kustomization.js';
-import { locateInSource, readData, requirePlainText, targetOf } from './flux-sources.js';
+import { dependenciesOf, locateInSource, targetOf } from './flux-sources.js';
+import { InvalidValues, readValues } from './flux-values.js';
 import { NotRendered } from './not-rendered.js';
 import { findFluxChart, locateRemoteChart } from './remote-charts.js';
 import type { Location } from './source-resolver.js';
@@ -69,12 +78,19 @@ function findChart(
   };
 }
 
-/** `valuesRoot` is the directory to which the chart's `valuesFiles` are relative. */
+interface LocatedChart {
+  readonly location: Location;
+  /** The directory to which the chart's `valuesFiles` are relative. */
+  readonly valuesRoot: string;
+  /** Whether Flux leaves a file of the repository out of its source. */
+  readonly excludes?: (file: string) => boolean;
+}
+
 async function locateChart(
   spec: JsonObject,
   owner: KubeObject,
   context: GitOpsContext,
-): Promise<{ location: Location; valuesRoot: string }> {
+): Promise<LocatedChart> {
   const remote = findFluxChart(spec, owner, context);
   if (remote !== undefined) {
     const location = await locateRemoteChart(remote, context);
@@ -82,96 +98,184 @@ async function locateChart(
   }
   const reference = getObject(spec, 'sourceRef');
   const location = locateInSource(reference, getString(spec, 'chart'), owner, context);
-  return { location, valuesRoot: join(context.repository.root, location.prefix) };
+  const { repository } = context;
+  const excludes = (file: string): boolean => isExcluded(file, repository.root, location.ignore);
+  const valuesRoot = join(repository.root, location.prefix);
+  const chartFile = join(location.path, 'Chart.yaml');
+  const requiredFiles = getBool(spec, 'ignoreMissingValuesFiles')
+    ? []
+    : getStrings(spec, 'valuesFiles');
+  const excluded = [
+    existsSync(chartFile) ? chartFile : location.path,
+    ...requiredFiles.map((file) => join(valuesRoot, file)),
+  ].find(excludes);
+  if (excluded !== undefined) throw describeExclusion(excluded, repository);
+  return { location, valuesRoot, excludes };
 }
 
-interface Values {
-  /** YAML documents, of which a later one wins: those of `valuesFrom`, and then the inline values. */
-  readonly texts: string[];
-  /** A `PATH=VALUE` for each `valuesFrom` with a `targetPath`. These override all of `texts`. */
-  readonly assignments: string[];
+function actionOf(
+  spec: JsonObject,
+  verb: 'install' | 'upgrade',
+  { flux }: GitOpsContext,
+): HelmAction {
+  const options = getObject(spec, verb);
+  const createsByDefault = verb === 'install' && !getBool(options, 'skipCRDs');
+  const crds = getString(options, 'crds') || (createsByDefault ? 'Create' : 'Skip');
+  const flags = [
+    !getBool(options, 'disableTakeOwnership') && '--take-ownership',
+    getBool(options, 'disableHooks') && '--no-hooks',
+    getBool(options, 'disableSchemaValidation') && '--skip-schema-validation',
+    getBool(options, 'disableOpenAPIValidation') && '--disable-openapi-validation',
+    verb === 'install' && crds === 'Skip' && '--skip-crds',
+  ];
+  const installsServerSide =
+    getOptionalBool(spec, 'install', 'serverSideApply') ?? flux.appliesReleasesServerSide;
+  // An upgrade has `enabled`, `disabled` or `auto`, which follows the installation.
+  const mode = getString(options, 'serverSideApply') || 'auto';
+  return {
+    flags: flags.filter((flag) => flag !== false),
+    crds,
+    isServerSide: mode === 'auto' ? installsServerSide : mode === 'enabled',
+    isForced: verb === 'upgrade' && getBool(options, 'force'),
+    keepsValues: verb === 'upgrade' && getBool(options, 'preserveValues'),
+  };
 }
 
-/** @throws NotRendered if a required value is missing, or if a value is encrypted with SOPS. */
-function readValues(object: KubeObject, context: GitOpsContext): Values {
-  const texts: string[] = [];
-  const assignments: string[] = [];
-  for (const reference of getObjects(object, 'spec', 'valuesFrom')) {
-    const key = getString(reference, 'valuesKey') || 'values.yaml';
-    const text = readData(reference, object, context)[key];
-    if (text === undefined && getBool(reference, 'optional')) continue;
-    if (text === undefined) {
-      const message = `${getString(reference, 'kind')} "${getString(reference, 'name')}" has no key "${key}" (valuesFrom)`;
-      throw new NotRendered(message, problemOf(missingKeyRule, { message }));
-    }
-    const targetPath = getString(reference, 'targetPath');
-    if (targetPath === '') texts.push(text);
-    else assignments.push(assignment(targetPath, text));
-  }
-  const inline = getObject(object, 'spec', 'values');
-  if (inline !== undefined) texts.push(stringifyJson(inline));
-  return { texts: texts.map(requirePlainText), assignments: assignments.map(requirePlainText) };
-}
-
-/** Returns Helm's flags for the HelmRelease's `spec.install`. */
-function installFlags(install: JsonObject | undefined): string[] {
+function uninstallFlagsOf(spec: JsonObject): string[] {
+  const cascade = getString(spec, 'uninstall', 'deletionPropagation');
   return [
-    !getBool(install, 'disableTakeOwnership') && '--take-ownership',
-    getBool(install, 'disableHooks') && '--no-hooks',
-    getBool(install, 'disableSchemaValidation') && '--skip-schema-validation',
-    (getBool(install, 'skipCRDs') || getString(install, 'crds') === 'Skip') && '--skip-crds',
-  ].filter((flag) => flag !== false);
+    ...(getBool(spec, 'uninstall', 'disableHooks') ? ['--no-hooks'] : []),
+    ...(cascade === '' ? [] : [`--cascade=${cascade}`]),
+  ];
+}
+
+/** @throws NotRendered */
+function postRenderOf(spec: JsonObject): FluxRelease['postRender'] {
+  const overlays = getObjects(spec, 'postRenderers').map((renderer) => {
+    const { patches, images, ...others } = getObject(renderer, 'kustomize') ?? {};
+    // The unpatched chart could give false findings.
+    const [other] = Object.keys(others);
+    if (other !== undefined)
+      throw new NotRendered(`postRenderers.kustomize.${other} is not evaluated`);
+    // Unlike in a kustomization.yaml, a patch cannot name a file.
+    const inline = getObjects({ patches }, 'patches').map(({ patch, target }) => ({
+      patch,
+      target,
+    }));
+    return { patches: inline, images };
+  });
+  if (overlays.length > 0) requireKustomize();
+  if (overlays.length === 0 && !isSet(spec, 'commonMetadata')) return undefined;
+  return { overlays, spec: { commonMetadata: spec['commonMetadata'] } };
 }
 
 /** @throws NotRendered if the release is suspended, for another cluster, or not reproducible. */
 async function load(object: KubeObject, context: GitOpsContext): Promise<Delivery> {
   requireActive(object);
-  const { spec, owner } = findChart(object, context);
-  const { location, valuesRoot } = await locateChart(spec, owner, context);
-  // Post-renderers are not run here, and the unpatched chart could give false findings.
-  if (isSet(object, 'spec', 'postRenderers')) throw new NotRendered('it has postRenderers');
-  const install = getObject(object, 'spec', 'install');
+  const spec = getObject(object, 'spec') ?? {};
+  const chart = findChart(object, context);
+  const { location, valuesRoot, excludes } = await locateChart(chart.spec, chart.owner, context);
+  let values: JsonObject;
+  try {
+    values = readValues(object, context);
+  } catch (error) {
+    if (!(error instanceof InvalidValues)) throw error;
+    return {
+      locations: [location],
+      manifests: [],
+      errors: [{ type: 'unspecific', message: error.message }],
+    };
+  }
+  const postRender = postRenderOf(spec);
   const namespace = targetNamespaceOf(object);
-  const { texts, assignments } = readValues(object, context);
   const request = {
     name: releaseNameOf(object),
     namespace,
     path: location.path,
     pulled: location.pulled,
     owner: object,
-    files: getStrings(spec, 'valuesFiles').map((file) => join(valuesRoot, file)),
-    skipsMissingFiles: getBool(spec, 'ignoreMissingValuesFiles'),
-    texts,
-    // The assignments may come from a Secret, so they go into `flags` and not into `set`. After an
-    // error, the report suggests a `helm template` command that shows `set`, but not `flags`.
+    files: getStrings(chart.spec, 'valuesFiles')
+      .map((file) => join(valuesRoot, file))
+      .filter((file) => excludes?.(file) !== true),
+    skipsMissingFiles: getBool(chart.spec, 'ignoreMissingValuesFiles'),
+    replacesDefaultValues: true,
+    excludes,
+    texts: Object.keys(values).length === 0 ? [] : [stringifyYaml(values)],
     set: [],
     setString: [],
-    flags: [...assignments.map((it) => `--set=${it}`), ...installFlags(install)],
   };
-  const release = await prepareRelease(request, context);
-  const manifests = getBool(install, 'createNamespace')
-    ? namespaceManifestIfMissing(namespace, context)
-    : [];
-  return { locations: [location], manifests, errors: [], release };
+  const prepared = await prepareRelease(request, context);
+  const storageNamespace = getString(spec, 'storageNamespace') || object.metadata.namespace;
+  const release: FluxRelease = {
+    ...prepared,
+    digest: digestOf(
+      prepared.digest,
+      stringifyYaml(postRender ? [[...postRender.overlays], postRender.spec] : []),
+    ),
+    identity: [prepared.name, namespace, storageNamespace, prepared.chartName].join(),
+    followsCommits: !location.pulled && getString(chart.spec, 'reconcileStrategy') === 'Revision',
+    install: actionOf(spec, 'install', context),
+    upgrade: actionOf(spec, 'upgrade', context),
+    uninstallFlags: uninstallFlagsOf(spec),
+    ...(postRender && { postRender }),
+    hiddenFields: listHiddenFields(values),
+  };
+  const created = getBool(spec, 'install', 'createNamespace') && { createdNamespace: namespace };
+  return { locations: [location], manifests: [], errors: [], release, ...created };
+}
+
+function describeRemoteInputs(object: KubeObject, context: GitOpsContext): string | undefined {
+  const { spec, owner } = findChart(object, context);
+  const source = targetOf(getObject(spec, 'sourceRef'), owner);
+  const isRemote = source.kind === 'HelmRepository' || source.kind === 'OCIRepository';
+  if (!isRemote && !getBool(object, 'spec', 'suspend')) return undefined;
+  const targets = [
+    source,
+    ...getObjects(object, 'spec', 'valuesFrom').map((it) => targetOf(it, object)),
+  ];
+  return stringifyJson([
+    spec,
+    ...targets.map((it) => context.trial.origins.findManifest(it) ?? null),
+  ]);
+}
+
+function policyOf(object: KubeObject): SyncPolicy {
+  const waits = ['install', 'upgrade'].every(
+    (verb) => !getBool(object, 'spec', verb, 'disableWait'),
+  );
+  const waitsForJobs = ['install', 'upgrade'].every(
+    (verb) => !getBool(object, 'spec', verb, 'disableWaitForJobs'),
+  );
+  return {
+    ...passivePolicy,
+    dependencies: dependenciesOf(object),
+    awaited: waits ? 'all' : [],
+    ignoresJobs: !waitsForJobs,
+  };
 }
 
 export const fluxHelmRelease: GitOpsKind = {
   group: 'helm.toolkit.fluxcd.io',
   kind: 'HelmRelease',
   load,
+  policyOf,
   targetNamespaceOf,
-  // These fields of `spec` are either honored above, or cannot change the result of a check.
-  knownFields: [
-    'chart',
-    'chartRef',
-    'releaseName',
-    'targetNamespace',
-    'values',
-    'valuesFrom',
-    'install',
-    'suspend',
-    'dependsOn',
-    'interval',
-    'maxHistory',
-  ],
+  describeRemoteInputs,
+  fields: {
+    honored: `chart.spec.{chart,ignoreMissingValuesFiles,reconcileStrategy,sourceRef,valuesFiles,version}
+      chartRef.{apiVersion,kind,name,namespace} commonMetadata.{annotations,labels}
+      dependsOn.{name,namespace} kubeConfig postRenderers.kustomize.{images,patches} releaseName
+      storageNamespace suspend targetNamespace values valuesFrom.{kind,name,optional,targetPath,valuesKey}
+      install.{crds,createNamespace,disableHooks,disableOpenAPIValidation,disableSchemaValidation}
+      install.{disableTakeOwnership,disableWait,disableWaitForJobs,serverSideApply,skipCRDs}
+      upgrade.{crds,disableHooks,disableOpenAPIValidation,disableSchemaValidation,disableTakeOwnership}
+      upgrade.{disableWait,disableWaitForJobs,force,preserveValues,serverSideApply}
+      uninstall.{deletionPropagation,disableHooks}`,
+    // What Flux does after a failure does not matter, because the failure is reported.
+    withoutEffect: `chart.metadata chart.spec.interval interval maxHistory persistentClient rollback
+      install.{remediation,replace,strategy} upgrade.{cleanupOnFail,remediation,strategy}
+      uninstall.{disableWait,keepHistory}`,
+    notChecked: `chart.spec.verify dependsOn.readyExpr driftDetection healthCheckExprs serviceAccountName
+      test timeout install.timeout upgrade.timeout uninstall.timeout waitStrategy`,
+  },
 };

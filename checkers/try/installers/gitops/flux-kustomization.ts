@@ -1,47 +1,59 @@
-// Renders the manifests that Flux would apply for a Kustomization, which are its `Delivery`. For
+// Renders the manifests that Flux would apply for a Kustomization, and reads how it applies them. For
 // example, `path: ./apps` gives the manifests of that directory, with the object's patches and
 // `postBuild` variables applied. What cannot be reproduced here throws `NotRendered`, and the
 // report lists it as not checked.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   getBool,
   getObject,
+  getObjects,
   getString,
-  getStringMap,
+  getStrings,
   isSet,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import {
   ManifestError,
+  readDocuments,
   type SourceManifest,
 } from '../../../../apiserver/apimachinery/manifest-reader.js';
 import type { ManifestSet } from '../../../../cluster/client/manifests.js';
 import { inApplyOrder } from '../../../../cluster/server/initial-objects/apply-order.js';
+import { fallBackOnError } from '../../../command.js';
 import { findKustomization, findKustomizationFile } from '../../../kustomize.js';
-import { missingPathRule } from '../../rules/installation/inputs.js';
-import { problemOf } from '../../rules/rule.js';
+import { portablePath } from '../../input/repository-root.js';
+import { toSource } from '../../trial/origins.js';
+import type { StepError } from '../step.js';
+import { listEntries } from './build-inputs.js';
 import {
-  withAnnotations,
-  withMetadata,
+  withCommonMetadata,
+  type ApplyOptions,
   type Delivery,
   type GitOpsContext,
   type GitOpsKind,
   type Rendering,
+  type SyncPolicy,
 } from './delivery.js';
-import { listEntries, readFiles, renderOverlay, type RenderContext } from './directories.js';
-import { isExcluded } from './flux-exclusions.js';
-import { locateInSource } from './flux-sources.js';
-import { readVariables, substitute } from './flux-variables.js';
+import { hasManifests, readFiles, renderOverlay, type RenderContext } from './directories.js';
+import { withoutEncryption } from './encryption.js';
+import { describeExclusion, isExcluded, isExcludedByDefault } from './flux-exclusions.js';
+import { dependenciesOf, locateInSource, targetOf } from './flux-sources.js';
+import { readVariables, substituteVariables } from './flux-variables.js';
 import { NotRendered } from './not-rendered.js';
 
+const isBlank = (file: string): boolean =>
+  fallBackOnError(false, () =>
+    readDocuments(readFileSync(file)).every(({ value }) => value === null),
+  );
+
 /**
- * Renders the directory's kustomization. If it has none, Flux takes the YAML files and the
- * kustomizations at every depth.
+ * Renders the directory's kustomization. If it has none, Flux takes the kustomizations and the YAML
+ * files at every depth, and fails for a file that is not a manifest.
  * @param ignore The `spec.ignore` of the directory's GitRepository.
- * @param fields Fields of a kustomization.yaml to apply on top, such as `patches`.
+ * @param fields Fields to add to the kustomization, such as `patches`.
  */
 async function renderDirectory(
   path: string,
@@ -49,29 +61,25 @@ async function renderDirectory(
   ignore: string,
   fields: JsonObject = {},
 ): Promise<Rendering> {
+  const { repository } = context;
   const isIncluded = (file: string | undefined): boolean =>
-    file !== undefined && !isExcluded(file, context.repository.root, ignore);
+    file !== undefined && !isExcluded(file, repository.root, ignore);
   const isKustomization = (directory: string): boolean =>
     findKustomization(directory) === directory && isIncluded(findKustomizationFile(directory));
+  // The work tree may have hidden files that git ignores, such as those of an editor.
+  const isToolsFile = (file: string): boolean =>
+    isExcludedByDefault(file, repository.root) ||
+    (/(^|\/)\./.test(portablePath(path, file)) && !hasManifests(repository.confine(file)));
   const candidates = listEntries(path, isKustomization).filter(
-    (it) => isKustomization(it) || /\.ya?ml$/.test(it),
+    (it) => isKustomization(it) || (/\.ya?ml$/.test(it) && !isToolsFile(it)),
   );
-  const entries = candidates.filter((it) => isKustomization(it) || isIncluded(it));
-  if (entries.length === 0 && candidates.length > 0) throw describeExclusion(path, context);
+  const included = candidates.filter((it) => isKustomization(it) || isIncluded(it));
+  if (included.length === 0 && candidates.length > 0) throw describeExclusion(path, repository);
+  const entries = included.filter((it) => isKustomization(it) || !isBlank(repository.confine(it)));
   const onNeededFile = (file: string): void => {
-    if (!isIncluded(file)) throw describeExclusion(file, context);
+    if (!isIncluded(file)) throw describeExclusion(file, repository);
   };
-  const { manifests, errors } = await renderOverlay(
-    { path, entries, fields, onNeededFile },
-    context,
-  );
-  return { manifests: manifests.map(withoutEncryption), errors };
-}
-
-/** Returns the error for a path that is needed, but that Flux would not find. */
-function describeExclusion(path: string, { repository }: RenderContext): NotRendered {
-  const message = `.sourceignore or spec.ignore excludes ${repository.describe(path)}`;
-  return new NotRendered(message, problemOf(missingPathRule, { message }));
+  return renderOverlay({ path, entries, fields, isFlux: true, onNeededFile }, context);
 }
 
 /**
@@ -89,7 +97,7 @@ export async function readClusterDirectory(
     const ignore = getString(source?.object, 'spec', 'ignore');
     const { manifests, errors } = await renderDirectory(await realpath(path), context, ignore);
     return {
-      manifests: inApplyOrder(manifests),
+      manifests: inApplyOrder(manifests.map(withoutEncryption)),
       errors: errors.map(({ message }) => new ManifestError(message)),
     };
   } catch (error) {
@@ -107,85 +115,93 @@ export function requireActive(object: KubeObject): void {
   if (isSet(object, 'spec', 'kubeConfig')) throw new NotRendered('it is meant for another cluster');
 }
 
-/** The fields of `spec` that have the same form in a kustomization.yaml. */
-const overlayFields = ['namePrefix', 'nameSuffix', 'patches', 'images', 'components'];
+/** Returns the fields of `spec` that Flux writes into the kustomization at `path`. */
+function overlayFieldsOf(spec: JsonObject, path: string): JsonObject {
+  const { namePrefix, nameSuffix, patches, images, targetNamespace: namespace } = spec;
+  const isOptional = getBool(spec, 'ignoreMissingComponents');
+  const components = getStrings(spec, 'components').filter(
+    (it) => !isOptional || existsSync(join(path, it)),
+  );
+  return { namespace, namePrefix, nameSuffix, patches, images, components };
+}
+
+const describeUndecrypted = ({ source, position }: SourceManifest): StepError => ({
+  type: 'unspecific',
+  message: `${source}: the Secret is encrypted with SOPS, but the Kustomization has no spec.decryption`,
+  source: toSource(position),
+});
 
 async function load(object: KubeObject, context: GitOpsContext): Promise<Delivery> {
   requireActive(object);
   const spec = getObject(object, 'spec') ?? {};
-  const location = locateInSource(
-    getObject(spec, 'sourceRef'),
-    getString(spec, 'path'),
-    object,
-    context,
-  );
+  const reference = getObject(spec, 'sourceRef');
+  const location = locateInSource(reference, getString(spec, 'path'), object, context);
+  const { path, ignore } = location;
   const variables = readVariables(object, context);
-  const fields: JsonObject = { namespace: getString(spec, 'targetNamespace') };
-  for (const field of overlayFields) fields[field] = spec[field];
   const renderContext = { ...context, signal: context.trial.settings.signal };
-  const { manifests, errors } = await renderDirectory(
-    location.path,
-    renderContext,
-    location.ignore,
-    fields,
-  );
-  const substituted = manifests.map((manifest) => substitute(manifest, variables));
+  const built = await renderDirectory(path, renderContext, ignore, overlayFieldsOf(spec, path));
+  const undecrypted = isSet(spec, 'decryption')
+    ? []
+    : built.manifests.filter((it) => it.object.kind === 'Secret' && isSet(it.object, 'sops'));
+  const substituted = substituteVariables(built.manifests.map(withoutEncryption), variables);
   return {
     locations: [location],
-    manifests: substituted.flatMap((it) => it.manifests).map((it) => withCommonMetadata(it, spec)),
-    errors: [...errors, ...substituted.flatMap((it) => it.errors)],
-    problems: substituted.flatMap((it) => it.problems),
+    manifests: substituted.manifests.map((it) => withCommonMetadata(it, spec)),
+    errors: [...built.errors, ...undecrypted.map(describeUndecrypted), ...substituted.errors],
+    problems: substituted.problems,
   };
 }
 
-/** The placeholder for an encrypted value. It is JSON, because an image pull Secret needs that. */
-const placeholderValue = Buffer.from('{"value":"ENC[]"}').toString('base64');
-
-/**
- * Removes the SOPS metadata. A Secret keeps its keys, so that references to them can be checked.
- */
-function withoutEncryption(manifest: SourceManifest): SourceManifest {
-  if (!isSet(manifest.object, 'sops')) return manifest;
-  const object = { ...manifest.object };
-  delete object['sops'];
-  if (object.kind === 'Secret') {
-    const keys = Object.keys({ ...getObject(object, 'data'), ...getObject(object, 'stringData') });
-    delete object['stringData'];
-    object['data'] = Object.fromEntries(keys.map((key) => [key, placeholderValue]));
-  }
-  return { ...manifest, object };
+/** Returns the value of a label or an annotation such as `kustomize.toolkit.fluxcd.io/prune`. */
+function settingOf({ metadata }: KubeObject, name: string): string {
+  const key = `kustomize.toolkit.fluxcd.io/${name}`;
+  const value = getString(metadata, 'annotations', key) || getString(metadata, 'labels', key);
+  return value.toLowerCase();
 }
 
-function withCommonMetadata(manifest: SourceManifest, spec: JsonObject): SourceManifest {
-  const labels = {
-    ...manifest.object.metadata.labels,
-    ...getStringMap(spec, 'commonMetadata', 'labels'),
+const isIgnored = (object: KubeObject): boolean =>
+  settingOf(object, 'ssa') === 'ignore' || settingOf(object, 'reconcile') === 'disabled';
+
+function modeOf(object: KubeObject): ApplyOptions['mode'] {
+  if (isIgnored(object)) return 'skip';
+  return settingOf(object, 'ssa') === 'ifnotpresent' ? 'create-only' : 'server-side';
+}
+
+function policyOf(object: KubeObject): SyncPolicy {
+  const spec = getObject(object, 'spec');
+  const prunes = getBool(spec, 'prune');
+  const deletionPolicy = getString(spec, 'deletionPolicy') || 'MirrorPrune';
+  const deletes = deletionPolicy === 'MirrorPrune' ? prunes : deletionPolicy !== 'Orphan';
+  const isPrunable = (it: KubeObject): boolean =>
+    !isIgnored(it) && settingOf(it, 'prune') !== 'disabled';
+  const healthChecks = getObjects(spec, 'healthChecks').map((it) => targetOf(it, object));
+  return {
+    tool: 'Flux',
+    dependencies: dependenciesOf(object),
+    awaited: getBool(spec, 'wait') ? 'all' : healthChecks,
+    applyOptionsOf: (it) => ({
+      mode: modeOf(it),
+      recreates:
+        getBool(spec, 'force') || settingOf(it, 'force') === 'enabled' ? 'if-immutable' : 'never',
+    }),
+    prunes: (it) => prunes && isPrunable(it),
+    deletes: (it) => deletes && isPrunable(it),
   };
-  return withAnnotations(withMetadata(manifest, { labels }), {
-    ...getStringMap(spec, 'commonMetadata', 'annotations'),
-    // The annotation is equivalent to `force`. It tells `immutable-field` that Flux replaces the
-    // object if an immutable field changes.
-    ...(getBool(spec, 'force') && { 'kustomize.toolkit.fluxcd.io/force': 'enabled' }),
-  });
 }
 
 export const fluxKustomization: GitOpsKind = {
   group: 'kustomize.toolkit.fluxcd.io',
   kind: 'Kustomization',
   load,
+  policyOf,
   targetNamespaceOf: (object) => getString(object, 'spec', 'targetNamespace'),
-  // The report lists any other field of `spec` as not checked.
-  knownFields: [
-    ...overlayFields,
-    'sourceRef',
-    'path',
-    'targetNamespace',
-    'postBuild',
-    'commonMetadata',
-    'force',
-    'suspend',
-    'dependsOn',
-    'interval',
-    'retryInterval',
-  ],
+  fields: {
+    honored: `commonMetadata.{annotations,labels} components decryption deletionPolicy
+      dependsOn.{name,namespace} force healthChecks ignoreMissingComponents
+      images.{digest,name,newName,newTag} kubeConfig namePrefix nameSuffix patches.{patch,target} path
+      postBuild.{substitute,substituteStrategy} postBuild.substituteFrom.{kind,name,optional} prune
+      sourceRef.{apiVersion,kind,name,namespace} suspend targetNamespace wait`,
+    withoutEffect: 'interval retryInterval',
+    notChecked: 'dependsOn.readyExpr healthCheckExprs serviceAccountName timeout',
+  },
 };

@@ -20,13 +20,24 @@ import { problemOf, type Target } from '../../rules/rule.js';
 import { correctTypo } from '../../rules/shared/suggest.js';
 import type { GitOpsContext } from './delivery.js';
 import { NotRendered } from './not-rendered.js';
-import { withoutCredentials, type GitSource, type Location } from './source-resolver.js';
+import { isSameUrl, withoutCredentials, type GitSource, type Location } from './source-resolver.js';
 
 /** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
 export function targetOf(reference: JsonObject | undefined, referrer: KubeObject) {
   const namespace = getString(reference, 'namespace') || referrer.metadata.namespace;
   return { kind: getString(reference, 'kind'), namespace, name: getString(reference, 'name') };
 }
+
+/** `dependsOn` names objects of the same kind. */
+export const dependenciesOf = (object: KubeObject): Target[] =>
+  getObjects(object, 'spec', 'dependsOn').map((it) =>
+    targetOf({ ...it, kind: object.kind }, object),
+  );
+
+/** Returns the branch that a GitRepository tracks, or `''` if it does not name one. */
+const branchOf = (source: KubeObject | undefined): string =>
+  getString(source, 'spec', 'ref', 'name').replace(/^refs\/heads\//, '') ||
+  getString(source, 'spec', 'ref', 'branch');
 
 /** Flux calls the files that a source provides its artifact. Here, it is a directory in Git. */
 interface Artifact {
@@ -56,8 +67,23 @@ function findArtifact(
   if (isSet(source, 'spec', 'include'))
     throw new NotRendered('its source includes other repositories');
   const isPinned = ['tag', 'semver', 'commit'].some((field) => isSet(source, 'spec', 'ref', field));
+  const bootstrap = context.trial.origins.findManifest({
+    kind,
+    namespace: undefined,
+    name: 'flux-system',
+  });
+  const isSameRepository = isSameUrl(url, getString(bootstrap, 'spec', 'url'));
+  const deployedBranch = isSameRepository ? branchOf(bootstrap) : '';
+  const branch = isPinned ? '' : branchOf(source);
+  const isOtherBranch = branch !== '' && deployedBranch !== '' && branch !== deployedBranch;
   return {
-    git: { url, isBootstrap, isPinned },
+    git: {
+      url,
+      isBootstrap,
+      isPinned,
+      isOtherBranch,
+      branch: branch === deployedBranch ? '' : branch,
+    },
     prefix: '',
     ignore: getString(source, 'spec', 'ignore'),
   };
@@ -76,7 +102,7 @@ function findGeneratedArtifact(
   const artifactOf = (generator: KubeObject): JsonObject | undefined =>
     getObjects(generator, 'spec', 'artifacts').find((it) => it['name'] === name);
   const generator = context.trial.origins
-    .listManifests()
+    .listCurrentManifests()
     .findLast(
       (it) =>
         it.kind === 'ArtifactGenerator' && it.metadata.namespace === namespace && artifactOf(it),
@@ -143,7 +169,7 @@ export function describeMissingData(target: Target, { trial }: GitOpsContext): N
   const { kind, namespace, name } = target;
   const reason = `it needs ${kind} "${name}", which is not in the project`;
   const names = trial.origins
-    .listManifests()
+    .listCurrentManifests()
     .filter((it) => it.kind === kind && it.metadata.namespace === namespace)
     .map((it) => getString(it, 'metadata', 'name'));
   const intended = correctTypo(name, names);
@@ -169,10 +195,4 @@ export function readData(
     for (const [key, value] of Object.entries(data))
       data[key] = Buffer.from(value, 'base64').toString();
   return { ...data, ...getStringMap(object, 'stringData') };
-}
-
-/** SOPS replaces each value with `ENC[…]`. @throws NotRendered for such a text. */
-export function requirePlainText(text: string): string {
-  if (text.includes('ENC[')) throw new NotRendered('it needs values that are encrypted');
-  return text;
 }

@@ -1,243 +1,253 @@
-// Does the work of Flux and Argo CD after each step of a project, for the sources that are in the
-// user's repository. For example, after a HelmRelease with `chart: ./charts/shop` has been applied,
-// it installs that chart with the release's values. collect.ts finds and
-// renders the sources, and this file applies them.
-//
-// An object "delivers" the manifests or the Helm release that its controller would apply. A
-// `FollowedObject` is one Flux or Argo CD object, together with what it delivers.
+// Does the work of Flux and Argo CD after each step of a project. For example, after a HelmRelease
+// with `chart: ./charts/shop` has been applied, it installs that chart with the release's values.
+// collect.ts finds and renders the deliveries, reconciliation.ts applies them, and this file reports
+// the results. README.md defines the terms.
 import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { inApplyOrder } from '../../../../cluster/server/initial-objects/apply-order.js';
-import { groupKindOf, isKind } from '../../../recorder.js';
 import { describeObject } from '../../../report.js';
-import { findUnknownKinds } from '../../../unknown-kinds.js';
-import { provideStandIns } from '../../prerequisites/stand-ins.js';
-import type { RuleProblem } from '../../rules/rule.js';
+import { portablePath } from '../../input/repository-root.js';
+import { deliveryFailedRule } from '../../rules/installation/deliveries.js';
+import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
+import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
-import { applyManifests, deleteObjects, resultOf } from '../manifests.js';
+import { deleteObjects, resultOf } from '../manifests.js';
 import type { Project, ProjectStep, StepError, StepResult } from '../step.js';
-import { Collector, gitOpsKindOf, type FollowedObject } from './collect.js';
-import type { GitOpsContext, Release } from './delivery.js';
-import type { SourceResolver } from './source-resolver.js';
+import { collectDeliveries, gitOpsKindOf, type FollowedObject } from './collect.js';
+import { listProblems, recordCoverage } from './coverage.js';
+import type { GitOpsContext, ProjectContext } from './delivery.js';
+import { findFluxInstallation } from './flux-installation.js';
+import { Inventories } from './inventories.js';
+import { Reconciliation, type Reconciled } from './reconciliation.js';
+import { errorsOf, uninstallReleases } from './releases.js';
+
+/** What the last step of a trial has delivered. */
+interface Version {
+  readonly role: Role;
+  /** The index in `trial.origins` of its first manifest. */
+  readonly firstIndex: number;
+  readonly inventories: Inventories;
+  readonly byKey: ReadonlyMap<string, FollowedObject>;
+  readonly reconciled: Reconciled;
+  /** The `signatureOf` each error. */
+  readonly signatures: ReadonlySet<string>;
+}
+
+const versionByTrial = new WeakMap<Trial, Version>();
+
+/** `self` is the upgrade of the current version to a copy of itself. */
+type Role = 'old' | 'current' | 'self';
 
 /** Returns the project with steps that also do the work of Flux and Argo CD. */
-export function followGitOps(project: Project, context: Omit<GitOpsContext, 'trial'>): Project {
+export function followGitOps(
+  project: Project,
+  context: ProjectContext,
+  { isOldVersion = false } = {},
+): Project {
   const { install, upgrade, upgradeSelf = upgrade, installAs, uninstall } = project;
+  // Helm itself deletes what leaves a chart.
+  const prunesProject = project.releaseName === undefined;
+  const wrap =
+    (step: ProjectStep, role: Role): ProjectStep =>
+    (trial) =>
+      runAndDeliver(step, { ...context, trial }, { role, prunesProject });
   return {
     ...project,
-    install: wrapStep(install, context),
-    upgrade: wrapStep(upgrade, context),
-    upgradeSelf: wrapStep(upgradeSelf, context, { isUpgradeToSameVersion: true }),
-    ...(installAs && { installAs: (name) => wrapStep(installAs(name), context) }),
+    install: wrap(install, isOldVersion ? 'old' : 'current'),
+    upgrade: wrap(upgrade, 'current'),
+    upgradeSelf: wrap(upgradeSelf, 'self'),
+    ...(installAs && { installAs: (name) => wrap(installAs(name), 'current') }),
     ...(uninstall && { uninstall: (trial) => uninstallAll(trial, uninstall) }),
   };
 }
 
-/** Wraps a step, so that it also applies what the GitOps objects among its manifests deliver. */
-function wrapStep(
+type StepContext = ProjectContext & Pick<GitOpsContext, 'trial'>;
+
+export const withFlux = (context: StepContext): GitOpsContext => ({
+  ...context,
+  flux: findFluxInstallation(context.trial.origins.listCurrentManifests()),
+});
+
+async function runAndDeliver(
   step: ProjectStep,
-  context: Omit<GitOpsContext, 'trial'>,
-  { isUpgradeToSameVersion = false } = {},
-): ProjectStep {
-  return async (trial) => {
-    // `trial.origins` lists every manifest that the run has seen, and the step appends its own.
-    const firstIndexOfStep = trial.origins.count;
-    const result = await step(trial);
-    const gitOpsObjects = trial.origins.listManifests(firstIndexOfStep).filter(gitOpsKindOf);
-    if (!result.ok || gitOpsObjects.length === 0) return result;
-    const earlier = trial.origins.listManifests(0, firstIndexOfStep);
-    // Neither Flux nor Argo CD acts if its objects and the repository stay the same. What they have
-    // delivered is then not upgraded, and the report says so.
-    if (isUpgradeToSameVersion && gitOpsObjects.every((it) => isUnchanged(it, earlier))) {
-      if (hasDelivered(trial))
-        trial.stepLog.notChecked.push('an upgrade of what Flux or Argo CD delivers');
-      return result;
-    }
-    const delivered = await deliverAndReport({ ...context, trial }, firstIndexOfStep);
-    return { ...delivered, input: { ...result.input, ...delivered.input } };
-  };
-}
-
-/** `gitOps.checked` has a line of the report for each source that was applied. */
-const hasDelivered = ({ gitOps }: Trial): boolean => gitOps.checked.length > 0;
-
-const isUnchanged = (object: KubeObject, earlier: readonly KubeObject[]): boolean =>
-  earlier.some(
-    (it) =>
-      it.kind === object.kind &&
-      it.metadata.name === object.metadata.name &&
-      it.metadata.namespace === object.metadata.namespace &&
-      equalJson(it['spec'], object['spec']),
-  );
-
-/** Applies what the step's GitOps objects deliver, and adds the results to the report. */
-async function deliverAndReport(
-  context: GitOpsContext,
-  firstIndexOfStep: number,
+  stepContext: StepContext,
+  { role, prunesProject }: { role: Role; prunesProject: boolean },
 ): Promise<StepResult> {
-  const { trial } = context;
-  const collector = new Collector(context, firstIndexOfStep);
-  const { errors, applied } = await collectAndApply(collector, trial);
-  recordCoverage(collector.outcomes, applied, context);
-  const problems = collector.outcomes.flatMap(problemsOf);
-  if (errors.length === 0) return { ok: true, input: { problems } };
-  // The input of a failed step is never checked, so the problems, which may explain the failure, are
-  // reported at once.
-  trial.stepLog.problems.push(...problems);
-  return { ok: false, errors };
+  const { trial } = stepContext;
+  const previous = versionByTrial.get(trial);
+  // `trial.origins` lists every manifest that the run has seen, and the step appends its own.
+  const firstIndex = trial.origins.count;
+  const result = await step(trial);
+  const project = { objects: trial.origins.listManifests(firstIndex), errors: errorsOf(result) };
+  const gitOpsObjects = project.objects.filter(gitOpsKindOf);
+  // Only after the rejection of single objects is it known which of the others have been applied.
+  const isApplied =
+    result.ok ||
+    (project.errors.length > 0 && project.errors.every(({ type }) => type === 'object'));
+  if (!isApplied || (gitOpsObjects.length === 0 && previous === undefined)) return result;
+  // Neither Flux nor Argo CD acts if its objects and the repository stay the same.
+  if (role === 'self' && previous && gitOpsObjects.every((it) => isUnchanged(it, previous))) {
+    if (trial.gitOps.hasDeliveries)
+      trial.stepLog.notChecked.push('an upgrade of what Flux or Argo CD delivers');
+    const errors = project.errors.filter(
+      (it) => !previous.signatures.has(signatureOf(it, stepContext)),
+    );
+    return { ...partialResultOf(errors), input: result.input };
+  }
+
+  if (previous !== undefined) trial.origins.supersede(previous.firstIndex, firstIndex);
+  const context = withFlux(stepContext);
+  const leftOut = trial.settings.leftOutReleases;
+  const all = await collectDeliveries(context, { firstIndex, ...(leftOut && { leftOut }) });
+  const inventories = previous?.inventories ?? new Inventories(trial);
+  const isRepeat = previous !== undefined && previous.role !== 'old';
+  if (isRepeat && role === 'current') forgetUpgrades(previous);
+  const knownFailures = new Set(isRepeat ? all.filter((it) => hasFailedAsItIs(it, previous)) : []);
+  const options = { inventories, project, prunesProject, knownFailures };
+  const reconciled = await new Reconciliation(all, context, options).run();
+
+  const errors = listErrors(project.errors, reconciled);
+  const signatures = new Set(errors.map((it) => signatureOf(it, context)));
+  const byKey = new Map(all.map((it) => [it.key, it]));
+  const version = { role, firstIndex, inventories, byKey, reconciled, signatures };
+  versionByTrial.set(trial, version);
+  recordCoverage(all, reconciled, (it) => hasSameDigest(it, previous), context);
+  for (const error of project.errors)
+    if (error.type === 'object')
+      trial.gitOps.failedObjects.add(describeObject({ apiVersion: '', ...error.object }));
+
+  const reported = selectErrors(errors, version, previous, context);
+  const results = [...reconciled.results.values()];
+  const input = {
+    ...result.input,
+    unappliedCrds: [result.input, ...results].flatMap((it) => it?.unappliedCrds ?? []),
+    problems: [
+      ...(result.input?.problems ?? []),
+      ...listProblems(all, reconciled, trial),
+      ...reported.problems,
+    ],
+  };
+  return { ...partialResultOf(reported.errors), input };
 }
 
-/**
- * Collects and applies deliveries until none is new, or one fails. It takes several rounds if a
- * chart delivers further GitOps objects, which are known only once it is installed.
- */
-async function collectAndApply(
-  collector: Collector,
-  trial: Trial,
-): Promise<{ errors: StepError[]; applied: FollowedObject[] }> {
-  const applied: FollowedObject[] = [];
-  for (;;) {
-    const deliveries = await collector.collect();
-    if (deliveries.length === 0) return { errors: [], applied };
-    const renderErrors = deliveries.flatMap((it) => attributeErrors(it.errors, it, trial));
-    if (renderErrors.length > 0) return { errors: renderErrors, applied };
-    applied.push(...deliveries);
-    const applyErrors = await applyDeliveries(deliveries, trial);
-    if (applyErrors.length > 0) return { errors: applyErrors, applied };
+const partialResultOf = (errors: readonly StepError[]): StepResult =>
+  errors.length === 0 ? { ok: true } : { ok: false, errors, isPartial: true };
+
+const isUnchanged = (object: KubeObject, { byKey }: Version): boolean => {
+  const { apiVersion, kind, metadata } = object;
+  const key = describeObject({
+    apiVersion,
+    kind,
+    namespace: metadata.namespace,
+    name: metadata.name ?? '',
+  });
+  const earlier = byKey.get(key);
+  // The Kustomization of `flux bootstrap` may have patched the object, whose file is the same.
+  return earlier !== undefined && equalJson(earlier.declared['spec'], object['spec']);
+};
+
+const hasSameDigest = ({ key, digest }: FollowedObject, previous: Version | undefined): boolean =>
+  digest !== undefined && digest === previous?.byKey.get(key)?.digest;
+
+function hasFailedAsItIs(delivery: FollowedObject, previous: Version): boolean {
+  const earlier = previous.byKey.get(delivery.key);
+  const hasFailed =
+    earlier !== undefined && previous.reconciled.results.get(earlier)?.type === 'failed';
+  return hasFailed && hasSameDigest(delivery, previous);
+}
+
+/** An upgrade is repeated to find random values, so Helm must run again for what it has upgraded. */
+function forgetUpgrades({ reconciled, inventories }: Version): void {
+  for (const [delivery, { type }] of reconciled.results) {
+    const inventory = inventories.find(delivery);
+    if (inventory !== undefined && type === 'applied' && delivery.release)
+      inventory.appliedDigest = undefined;
   }
 }
 
-/**
- * Flux and Argo CD retry until everything that an object needs exists. Instead of retrying, this
- * applies in an order that works: Namespaces and CRDs, other objects, charts, and last the objects
- * that may depend on a chart.
- */
-async function applyDeliveries(
-  deliveries: readonly FollowedObject[],
-  trial: Trial,
-): Promise<StepError[]> {
-  const manifests = inApplyOrder(deliveries.flatMap((it) => it.manifests));
-  const unknownKinds = findUnknownKinds(
-    manifests.map(({ object }) => object),
-    trial.cluster.resources(),
-  );
-  // A chart may bring the CRD of an unknown kind, or the ServiceAccount of a bare Pod. A workload
-  // need not wait for its ServiceAccount, because its controller retries.
-  const mayNeedChart = ({ object }: SourceManifest): boolean =>
-    object.kind === 'Pod' || unknownKinds.some((kind) => isKind(kind, groupKindOf(object)));
-  const early = manifests.filter((it) => !mayNeedChart(it));
-  const { errors } = await applyManifests(trial, early);
-  for (const delivery of deliveries) {
-    if (delivery.release === undefined) continue;
-    const result = await installOrUpgrade(delivery.release, trial);
-    errors.push(...attributeErrors(errorsOf(result), delivery, trial));
-  }
-  const lateResult = await applyManifests(trial, manifests.filter(mayNeedChart));
-  return [...errors, ...lateResult.errors];
+/** Names the Flux or Argo CD object in each error that does not name an object of its own. */
+function listErrors(projectErrors: readonly StepError[], reconciled: Reconciled) {
+  const ofDeliveries = [...reconciled.results]
+    .sort(([a], [b]) => a.key.localeCompare(b.key))
+    .flatMap(([{ key, object }, { errors }]) =>
+      errors.map((error) => ({
+        ...error,
+        delivery: object,
+        message: error.type === 'object' ? error.message : `${key}: ${error.message}`,
+      })),
+    );
+  // The Kustomization of `flux bootstrap` applies the project's own manifests once more.
+  const isRepeated = (error: StepError): boolean =>
+    error.type === 'object' &&
+    projectErrors.some(
+      (it) => it.type === 'object' && equalJson({ ...it.object }, { ...error.object }),
+    );
+  return [...projectErrors, ...ofDeliveries.filter((it) => !isRepeated(it)), ...reconciled.errors];
 }
 
-const errorsOf = (result: StepResult): readonly StepError[] => (result.ok ? [] : result.errors);
+/** Returns the text of an error without what differs between two checkouts: the root, and lines. */
+function signatureOf(error: StepError, { repository }: ProjectContext): string {
+  const text = error.type === 'helm' ? error.fullText : error.message;
+  const root = portablePath('.', repository.root);
+  const relative = root === '' ? text : text.replaceAll(`${root}/`, '');
+  return `${describeObject(error.delivery)} ${relative.replace(/\bline \d+/g, '')}`;
+}
 
-/** Names the GitOps object in the errors of its source. */
-const attributeErrors = (
+/** Returns the errors that fail the step, and problems for those that the old version had too. */
+function selectErrors(
   errors: readonly StepError[],
-  { object }: FollowedObject,
-  trial: Trial,
-): StepError[] =>
-  errors.map((error) => ({
-    ...error,
-    message: `${describeObject(object)}: ${error.message}`,
-    source: error.source ?? trial.origins.sourceOf({ object }),
-  }));
-
-/** The Helm releases of Flux in each run, by namespace and name, in the order of their installation. */
-const releasesByTrial = new WeakMap<Trial, Map<string, Release>>();
-
-function releasesOf(trial: Trial): Map<string, Release> {
-  const releases = releasesByTrial.get(trial) ?? new Map<string, Release>();
-  releasesByTrial.set(trial, releases);
-  return releases;
+  version: Version,
+  previous: Version | undefined,
+  context: GitOpsContext,
+): { errors: readonly StepError[]; problems: RuleProblem[] } {
+  const { toleratesOldFailures, onlyNewFindings = false } = context.trial.settings;
+  if (version.role === 'old') return { errors: toleratesOldFailures ? [] : errors, problems: [] };
+  const isKnown = (it: StepError): boolean =>
+    previous?.signatures.has(signatureOf(it, context)) === true;
+  const others = errors.filter((it) => !isKnown(it));
+  if (previous?.role !== 'old') return { errors: others, problems: [] };
+  const problems = listUncheckedUpgrades(version, previous, onlyNewFindings && others.length === 0);
+  if (!onlyNewFindings) return { errors, problems };
+  for (const { message, source, delivery: object } of errors.filter(isKnown))
+    problems.push({
+      ...problemOf(deliveryFailedRule, { object, message, source }),
+      isInOldVersion: true,
+    });
+  return { errors: others, problems };
 }
 
-async function installOrUpgrade(release: Release, trial: Trial): Promise<StepResult> {
-  const { name, namespace, helm } = release;
-  const key = `${namespace}/${name}`;
-  const releases = releasesOf(trial);
-  // Helm will store the release in a Secret. Passing a Secret like it to `provideStandIns` creates a
-  // stand-in for the release's Namespace, if that is missing.
-  const releaseSecret = { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } };
-  await provideStandIns(trial, [releaseSecret]);
-  const result = await helm.deploy(trial, {
-    ...release,
-    verb: releases.has(key) ? 'upgrade' : 'install',
-  });
-  if (result.ok) releases.set(key, release);
-  return result;
-}
-
-/** `omissions` are the sources that were not rendered. One has a `problem` if a mistake is likely. */
-function problemsOf({ object, problems = [], omissions = [] }: FollowedObject): RuleProblem[] {
-  const ofUnrenderedSources = omissions.flatMap(({ problem }) => problem ?? []);
-  return [...problems, ...ofUnrenderedSources].map((problem) => ({ ...problem, object }));
-}
-
-/** Stores what the report lists under "Checked" and "Not checked" for these objects. */
-function recordCoverage(
-  all: readonly FollowedObject[],
-  applied: readonly FollowedObject[],
-  { trial, repository }: GitOpsContext,
-): void {
-  const { gitOps } = trial;
-  gitOps.checked = applied.flatMap((it) => describeSources(it, repository));
-  gitOps.notRendered = all.flatMap((it) => listUnrenderedSources(it, trial));
-  // `locations` has one item for each rendered source. Only an object's first count is stored, so
-  // that `listUnrenderedSources` can tell whether an upgrade renders fewer.
-  for (const { object, locations } of applied) {
-    const key = describeObject(object);
-    if (!gitOps.installedSourceCounts.has(key))
-      gitOps.installedSourceCounts.set(key, locations.length);
-  }
-  const fields = all.flatMap(({ object, unusedFields }) =>
-    unusedFields.map((field) => `${object.kind}.${field}`),
-  );
-  gitOps.unusedFields = [...new Set(fields)].sort();
-}
-
-function describeSources(
-  { object, locations }: FollowedObject,
-  repository: SourceResolver,
-): string[] {
-  return locations.map(({ path, assumedUrl, pulled }) => {
-    const assumption =
-      assumedUrl === undefined ? '' : `, assuming that ${assumedUrl} is this repository`;
-    return `${describeObject(object)}, with ${pulled?.description ?? repository.describe(path)}${assumption}`;
-  });
-}
-
-function listUnrenderedSources(
-  { object, locations, targetNamespace, omissions = [] }: FollowedObject,
-  { gitOps }: Trial,
-) {
-  // An upgrade deletes nothing here. If it renders fewer sources than the installation did, the
-  // objects of the others stay in the cluster in their old version.
-  const installedSourceCount = gitOps.installedSourceCounts.get(describeObject(object)) ?? 0;
-  const keepsOldVersion = locations.length < installedSourceCount;
-  return omissions.map(({ message, needsDownload }) => ({
-    object,
-    reason: message,
-    needsDownload,
-    ...(keepsOldVersion && { keepsOldVersion }),
-    targetNamespace,
-  }));
+/**
+ * Reports each changed delivery whose old version was not installed.
+ * @param isFailureExcused Whether no error fails the run for what is still held back.
+ */
+function listUncheckedUpgrades(version: Version, old: Version, isFailureExcused: boolean) {
+  const explain = (delivery: FollowedObject): string | undefined => {
+    if (isFailureExcused && !version.reconciled.results.has(delivery))
+      return `it was not applied, because ${version.reconciled.explainHeldBack(delivery)}`;
+    const earlier = old.byKey.get(delivery.key);
+    if (earlier === undefined) return undefined;
+    const result = old.reconciled.results.get(earlier);
+    if (result === undefined)
+      return `its old version was not applied, because ${old.reconciled.explainHeldBack(earlier)}`;
+    // Beside a rejected object, the others of a Kustomization have been applied.
+    const error = result.errors.find(({ type }) => type !== 'object');
+    return error && `its old version cannot be installed: ${error.message.split('\n')[0] ?? ''}`;
+  };
+  return [...version.byKey.values()]
+    .filter((delivery) => delivery.locations.length > 0 && !hasSameDigest(delivery, old))
+    .flatMap((delivery) => {
+      const message = explain(delivery);
+      return message === undefined
+        ? []
+        : problemOf(upgradeNotCheckedRule, { object: delivery.object, message });
+    });
 }
 
 /** Removes the delivered Helm releases, then the project, and then the other delivered objects. */
 async function uninstallAll(trial: Trial, uninstallProject: ProjectStep): Promise<StepResult> {
-  if (!hasDelivered(trial)) return uninstallProject(trial);
-  const errors: StepError[] = [];
-  for (const { helm, name } of [...releasesOf(trial).values()].reverse())
-    errors.push(...errorsOf(await helm.run(trial, ['uninstall', name])));
+  if (!trial.gitOps.hasDeliveries) return uninstallProject(trial);
+  const inventories = versionByTrial.get(trial)?.inventories.all ?? [];
+  const releases = inventories.flatMap(({ release }) => release ?? []).reverse();
+  const errors = await uninstallReleases(releases, trial);
   errors.push(...errorsOf(await uninstallProject(trial)));
   return errors.length > 0 ? resultOf(errors) : deleteObjects(trial);
 }

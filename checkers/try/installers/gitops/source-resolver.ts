@@ -20,6 +20,10 @@ export interface GitSource {
   readonly isBootstrap?: boolean;
   /** Whether the source names a tag or a commit, whose paths may differ from those of the work tree. */
   readonly isPinned: boolean;
+  /** The source's branch. It is empty if the source is known to track the one that deploys the cluster. */
+  readonly branch: string;
+  /** Whether another branch is known to deploy the cluster. The work tree stands for that one. */
+  readonly isOtherBranch: boolean;
 }
 
 export interface Location {
@@ -42,17 +46,19 @@ const ownerAndName = (url: string): string =>
     .slice(-2)
     .join('/');
 
+export const isSameUrl = (a: string, b: string): boolean => ownerAndName(a) === ownerAndName(b);
+
 /**
  * In a linked work tree or a submodule, `.git` is a file that names the git directory, in which
  * `commondir` may name the one with the configuration: https://git-scm.com/docs/gitrepository-layout
  */
-function readGitConfig(root: string): string {
+function readGitFile(root: string, name: string): string {
   const readOrEmpty = (file: string): string =>
     fallBackOnError('', () => readFileSync(file, 'utf8').trim());
   const linkedDirectory = /^gitdir: (.*)/.exec(readOrEmpty(join(root, '.git')))?.[1];
   const gitDirectory = resolve(root, linkedDirectory ?? '.git');
   const commonDirectory = resolve(gitDirectory, readOrEmpty(join(gitDirectory, 'commondir')));
-  return readOrEmpty(join(commonDirectory, 'config'));
+  return readOrEmpty(join(commonDirectory, name));
 }
 
 /** Captures the `url` of a section such as `[remote "origin"]`. */
@@ -62,7 +68,7 @@ const networkUrl = /^(?!file:)[\w@.+-]{2,}:/;
 
 /** Returns the owner and the name of each remote that is not a local path. */
 function readRemotes(root: string): string[] {
-  const urls = [...readGitConfig(root).matchAll(remoteSection)].map(([, url = '']) => url);
+  const urls = [...readGitFile(root, 'config').matchAll(remoteSection)].map(([, url = '']) => url);
   return urls.filter((url) => networkUrl.test(url)).map(ownerAndName);
 }
 
@@ -86,6 +92,7 @@ function findRoot(project: string): string {
 export class SourceResolver {
   readonly root: string;
   readonly #remotes: readonly string[];
+  readonly #defaultBranches: readonly string[];
 
   /**
    * @param project The path of the manifests whose sources are resolved.
@@ -95,6 +102,15 @@ export class SourceResolver {
   constructor(project: string, current = project) {
     this.root = findRoot(project);
     this.#remotes = readRemotes(findRoot(current));
+    const remoteHead = readGitFile(findRoot(current), 'refs/remotes/origin/HEAD');
+    const branch = /^ref: refs\/remotes\/origin\/(.+)/.exec(remoteHead)?.[1];
+    // A checkout in CI often lacks that file.
+    this.#defaultBranches = branch === undefined ? ['main', 'master'] : [branch];
+  }
+
+  /** An empty name stands for the default branch. */
+  isDefaultBranch(branch: string): boolean {
+    return branch === '' || this.#defaultBranches.includes(branch);
   }
 
   /** Names a path in a message. */
@@ -132,11 +148,14 @@ export class SourceResolver {
     const remoteError = new NotRendered(`its source ${url} is remote`);
     const confidence = this.#confidenceIn(source, relativePath);
     if (confidence === 'none') throw remoteError;
+    const branchError = new NotRendered(`its source is on another branch, ${source.branch}`);
+    if (source.isOtherBranch) throw branchError;
 
     const path = this.confine(join(this.root, relativePath));
     const isAssumed = confidence !== 'certain' && url !== '';
     if (existsSync(path)) return { path, assumedUrl: isAssumed ? url : undefined };
 
+    if (!this.isDefaultBranch(source.branch)) throw branchError;
     const intended = this.#correctPath(path);
     const message = `the repository has no ${this.describe(path)}`;
     const isThisWorkTree = confidence === 'certain' && !source.isPinned;

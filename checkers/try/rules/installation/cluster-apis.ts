@@ -2,7 +2,10 @@
 import type { Rule } from '../rule.js';
 
 /** prerequisites/ reports it. */
-export const unknownKindRule: Rule<{ readonly hasStandIn: boolean }> = {
+export const unknownKindRule: Rule<{
+  readonly hasStandIn?: boolean;
+  readonly isOptionalApi?: boolean;
+}> = {
   name: 'unknown-kind',
   severity: 'error',
   summary: 'An object has a kind without a CRD. With a project path, it is a note.',
@@ -13,6 +16,12 @@ export const unknownKindRule: Rule<{ readonly hasStandIn: boolean }> = {
       name: 'crd-is-installed',
       summary: 'Your cluster has the CRD, and it accepts the objects.',
       explain: ({ hasStandIn }) => hasStandIn && 'your cluster has it, and accepts them',
+    },
+    {
+      name: 'api-is-enabled',
+      summary: 'Your cluster has switched on an alpha or beta API that frontdesk lacks.',
+      explain: ({ isOptionalApi }) =>
+        isOptionalApi && 'your cluster serves it, and accepts the object',
     },
   ],
 };

@@ -18,10 +18,17 @@ export const sourceNotRenderedRule: Rule<{ readonly needsDownload: boolean }> = 
       const hasWorkloads = snapshot.entries
         .filter(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs >= projectStartMs)
         .some((entry) => workloadKinds.includes(entry.type) && !isPartOfFlux(entry));
-      for (const { object, reason, needsDownload = false } of notRendered) {
+      for (const { object, reason, needsDownload = false, isUnchanged = false } of notRendered) {
         const message = `it was not rendered, because ${reason}`;
         const severity = needsDownload && !hasWorkloads ? 'error' : 'warning';
-        yield { object, message, severity, needsDownload, group: message };
+        yield {
+          object,
+          message,
+          severity,
+          needsDownload,
+          group: message,
+          isInOldVersion: isUnchanged,
+        };
       }
     },
   },

@@ -59,7 +59,7 @@ const maxDetailLength = 300;
  * No status reason identifies an immutable field, so this matches kube-apiserver's words, such as
  * `field is immutable`.
  */
-const immutableText = /immutable|(may not|cannot) change|updates to .* are forbidden/;
+export const immutableText = /immutable|(may not|cannot) change|updates to .* are forbidden/;
 
 const fieldErrorsOf = (error: ApiError) => error.details?.causes ?? [];
 

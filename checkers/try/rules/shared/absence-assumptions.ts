@@ -130,12 +130,12 @@ export const originAssumptions: readonly RuleAssumption<AbsenceFacts>[] = [
 export const unrenderedSourceProvides: RuleAssumption<AbsenceFacts> = {
   name: 'unrendered-source-provides',
   summary:
-    'A Flux or Argo CD source that was not rendered delivers the missing object to that namespace.',
+    'A Flux or Argo CD source that was not rendered or not applied delivers the missing object to that namespace.',
   explain: ({ absence }, { notRendered }) => {
     const source = findUnrenderedProvider(absence, notRendered);
-    return (
-      source && `${describeObject(source.object)}, which was not rendered, delivers what is missing`
-    );
+    if (source === undefined) return undefined;
+    const state = source.isRenderable === true ? 'applied' : 'rendered';
+    return `${describeObject(source.object)}, which was not ${state}, delivers what is missing`;
   },
 };
 
@@ -155,7 +155,10 @@ function findUnrenderedProvider(
   const hasEverExisted =
     subject.snapshot.named(target.kind, target.namespace, target.name).length > 0;
   const isTypo = findSimilarName(target.name, candidateNames(subject, target)) !== undefined;
-  return hasEverExisted || isTypo ? undefined : findSourceFor(target.namespace, notRendered);
+  const candidates = notRendered.filter(
+    ({ objectNames }) => objectNames?.includes(target.name) ?? true,
+  );
+  return hasEverExisted || isTypo ? undefined : findSourceFor(target.namespace, candidates);
 }
 
 /** Returns a source that may deliver objects to the namespace. */

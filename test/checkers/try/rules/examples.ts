@@ -24,6 +24,7 @@ import {
   usesSecret,
 } from '../objects.js';
 import { refusingRepository, remoteChart } from '../downloads/cached-chart.js';
+import { kustomization, source } from '../gitops/flux-objects.js';
 import * as repository from '../repository/test-repository.js';
 import { fixture, write, writeFiles } from '../run-try.js';
 
@@ -42,6 +43,16 @@ const chart = (...objects) =>
     'Chart.yaml': [{ apiVersion: 'v2', name: 'shop', version: '1.0.0' }],
     'templates/all.yaml': objects.flat(),
   });
+
+function fluxApps(spec: object): string[] {
+  repository.enterRepository({
+    'root.yaml': [source, kustomization('apps', spec)]
+      .map((it) => JSON.stringify(it))
+      .join('\n---\n'),
+    'apps/a.yaml': configMap('a'),
+  });
+  return ['root.yaml', '--phases=install'];
+}
 
 /** For a directory of inputs with bad.yaml and fixed.yaml. */
 const twoFiles =
@@ -163,13 +174,21 @@ export const examples: Record<string, (isWrong: boolean) => string[]> = {
     ...remoteChart({ isCached: true }),
     ...(isWrong ? [`--download-from=${refusingRepository}`] : []),
   ],
+  'misspelled-field': (isWrong) => fluxApps({ [isWrong ? 'prunes' : 'prune']: true }),
+  'impossible-order': (isWrong) => fluxApps({ dependsOn: [{ name: isWrong ? 'apps' : 'base' }] }),
+  'delivery-failed': (isWrong) => [
+    ...fluxApps({ targetNamespace: isWrong ? undefined : 'default' }),
+    '--upgrade-from=root.yaml',
+    '--phases=upgrade',
+    '--only-new-findings',
+  ],
   'missing-path': (isWrong) => {
-    const source = {
+    const gitSource = {
       repoURL: 'https://example.com/fleet',
       path: isWrong ? 'apps/prdo' : 'apps/prod',
     };
     const spec = {
-      source,
+      source: gitSource,
       destination: { server: 'https://kubernetes.default.svc', namespace: 'default' },
     };
     repository.enterRepository({

@@ -1,0 +1,125 @@
+// Finds the files that kustomize reads for a kustomization, and checks that all are in the repository.
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { isAbsolute, join, resolve } from 'node:path';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../../../apiserver/apimachinery/kube-object.js';
+import { fallBackOnError } from '../../../command.js';
+import { findKustomizationFile } from '../../../kustomize.js';
+import { readYamlOrEmpty } from '../../input/chart-dependencies.js';
+import { baseFields } from '../../input/project-inputs.js';
+import { isInside } from '../../input/repository-root.js';
+import { NotRendered } from './not-rendered.js';
+import { withoutCredentials, type SourceResolver } from './source-resolver.js';
+
+/**
+ * Lists the files below a directory, apart from those of git. A directory for which `isLeaf` is true
+ * is listed itself, in place of its files.
+ */
+export function listEntries(path: string, isLeaf: (directory: string) => boolean): string[] {
+  if (!statSync(path).isDirectory() || isLeaf(path)) return [path];
+  return readdirSync(path, { withFileTypes: true })
+    .filter(({ name }) => name !== '.git')
+    .flatMap((entry) => {
+      const child = join(path, entry.name);
+      return entry.isDirectory() ? listEntries(child, isLeaf) : child;
+    })
+    .sort();
+}
+
+/** The fields of a kustomization, at any depth, that name a file by its path or its URL. */
+const fileFields = [
+  'path',
+  'files',
+  'envs',
+  'env',
+  'crds',
+  'configurations',
+  'patchesstrategicmerge',
+];
+const pluginFields = ['generators', 'transformers', 'validators'];
+/** https://github.com/kubernetes-sigs/kustomize/blob/master/examples/remoteBuild.md */
+const remoteBase = /^(git::|[\w+.-]+:\/\/|[\w.-]+@|github\.com[/:])/i;
+
+/**
+ * Collects the strings of the fields, whose case kustomize ignores. For `path`,
+ * `{ patches: [{ path: 'a.yaml' }] }` gives `a.yaml`. `key` is the one under which `value` stands.
+ */
+function listStrings(value: Json | undefined, fields: readonly string[], key = ''): string[] {
+  if (typeof value === 'string')
+    return fields.includes(key.normalize('NFKC').toLowerCase()) ? [value] : [];
+  if (Array.isArray(value)) return value.flatMap((item) => listStrings(item, fields, key));
+  if (!isJsonObject(value)) return [];
+  return Object.entries(value).flatMap(([name, member]) => listStrings(member, fields, name));
+}
+
+export const isFile = (path: string): boolean =>
+  fallBackOnError(false, () => statSync(path).isFile());
+
+export interface BuildInputs {
+  readonly files: ReadonlySet<string>;
+  /** The real path of each base that is reached through a symbolic link. */
+  readonly links: ReadonlyMap<string, string>;
+  /** Whether a kustomization has `transformers` or the like. `files` then has its whole directory. */
+  readonly hasPlugins: boolean;
+}
+
+/**
+ * @param kustomization Takes the place of the directory's own kustomization.yaml.
+ * @param onNeededFile Is called with each file that a kustomization names.
+ * @throws NotRendered if the build needs anything from outside the repository.
+ */
+export function listBuildInputs(
+  directory: string,
+  kustomization: JsonObject,
+  repository: SourceResolver,
+  onNeededFile?: (file: string) => void,
+): BuildInputs {
+  const files = new Set<string>();
+  const links = new Map<string, string>();
+  let hasPlugins = false;
+  const addNeeded = (file: string): void => {
+    repository.confine(file);
+    onNeededFile?.(file);
+    files.add(file);
+  };
+  // The loop also visits the bases that it adds.
+  const contentByDirectory = new Map([[directory, kustomization]]);
+  for (const [current, content] of contentByDirectory) {
+    for (const path of listNamedPaths(current, content, repository)) {
+      const realPath = repository.confine(path);
+      const baseFile = isFile(path) ? undefined : findKustomizationFile(realPath);
+      if (isFile(path)) addNeeded(path);
+      if (baseFile === undefined) continue;
+      if (realPath !== path) links.set(path, realPath);
+      if (contentByDirectory.has(realPath)) continue;
+      addNeeded(baseFile);
+      contentByDirectory.set(realPath, readYamlOrEmpty(baseFile));
+    }
+    if (listStrings(content, pluginFields).length === 0) continue;
+    hasPlugins = true;
+    for (const file of listEntries(current, () => false).filter(isFile))
+      files.add(repository.confine(file));
+  }
+  return { files, links, hasPlugins };
+}
+
+/** Returns the absolute paths of a kustomization's bases and files. @throws NotRendered */
+function listNamedPaths(directory: string, content: JsonObject, repository: SourceResolver) {
+  const bases = listStrings(content, baseFields);
+  // A generator's file may be given as KEY=PATH.
+  const files = listStrings(content, fileFields).flatMap((it) => [it, it.replace(/^[^=]+=/, '')]);
+  const remote =
+    bases.find((it) => remoteBase.test(it)) ?? files.find((it) => /^https?:/i.test(it));
+  if (remote !== undefined)
+    throw new NotRendered(`its resource ${withoutCredentials(remote)} is remote`);
+  // A `path` such as `/spec/selector` may name a field.
+  const names = [...bases, ...files].filter((it) => !isAbsolute(it) || existsSync(it));
+  const paths = names.map((it) => resolve(directory, it));
+  const outside = paths.find((path) => !isInside(repository.root, path));
+  if (outside !== undefined)
+    throw new NotRendered(`${repository.describe(outside)} leads out of the repository`);
+  return paths;
+}

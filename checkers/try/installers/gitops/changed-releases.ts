@@ -1,0 +1,161 @@
+// Decides which HelmReleases --only-changed leaves out, by comparing the deliveries of two versions.
+// In doubt, a release counts as changed.
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
+import { isCrd } from '../../../../cluster/server/initial-objects/apply-order.js';
+import { append } from '../../../append.js';
+import { groupKindOf, isKind } from '../../../recorder.js';
+import type { Trial } from '../../trial/trial.js';
+import type { ProjectStep } from '../step.js';
+import { collectDeliveries, gitOpsKindOf, type FollowedObject } from './collect.js';
+import { closureOf, definedKindOf, DeliveryGraph } from './delivery-graph.js';
+import type { GitOpsContext, ProjectContext } from './delivery.js';
+import { fluxHelmRelease } from './flux-helm-release.js';
+import { withFlux } from './follow.js';
+import { previewRelease } from './releases.js';
+
+/** One version of a project, with its deliveries, of which none has been applied. */
+export interface Survey {
+  readonly context: GitOpsContext;
+  readonly projectObjects: readonly KubeObject[];
+  readonly deliveries: readonly FollowedObject[];
+}
+
+/** `install` applies only the project's own objects. */
+export async function survey(
+  install: ProjectStep,
+  project: ProjectContext,
+  trial: Trial,
+): Promise<Survey> {
+  const firstIndex = trial.origins.count;
+  await install(trial);
+  const projectObjects = trial.origins.listManifests(firstIndex);
+  const context = withFlux({ ...project, trial });
+  const deliveries = await collectDeliveries(context, { firstIndex, previewsReleases: false });
+  return { context, projectObjects, deliveries };
+}
+
+const isRelease = ({ kind }: FollowedObject): boolean => kind === fluxHelmRelease;
+
+interface Declaration {
+  readonly text: string;
+  /** It is undefined for a cluster-scoped object. */
+  readonly namespace: string | undefined;
+  readonly deliveryKey: string | undefined;
+}
+
+/** Without its CRD, a custom resource is taken to be cluster-scoped if its manifest or kind suggests it. */
+function namespaceOf(object: KubeObject, crds: readonly KubeObject[], trial: Trial) {
+  const kind = groupKindOf(object);
+  const crd = crds.find((it) => isKind(definedKindOf(it), kind));
+  const isServed = trial.cluster.resources().some((it) => isKind(it, kind));
+  const isClusterScoped = crd
+    ? getString(crd, 'spec', 'scope') === 'Cluster'
+    : !isServed && (!object.metadata.namespace || /^Cluster[A-Z]|Class$/.test(kind.kind));
+  return isClusterScoped ? undefined : trial.nameOfManifest(object).namespace;
+}
+
+function declare(
+  objects: readonly { readonly object: KubeObject; readonly deliveryKey?: string }[],
+  trial: Trial,
+): Map<string, Declaration> {
+  const crds = objects.map(({ object }) => object).filter(isCrd);
+  return new Map(
+    objects.map(({ object, deliveryKey }) => {
+      const namespace = namespaceOf(object, crds, trial);
+      const key = JSON.stringify([groupKindOf(object), namespace, object.metadata.name]);
+      return [key, { text: stringifyYaml(object), namespace, deliveryKey }];
+    }),
+  );
+}
+
+/** Returns both versions of each object that was added, removed or changed. */
+function compare(a: ReadonlyMap<string, Declaration>, b: ReadonlyMap<string, Declaration>) {
+  const differing = (from: typeof a, other: typeof a): Declaration[] =>
+    [...from].flatMap(([key, it]) => (other.get(key)?.text === it.text ? [] : it));
+  return [...differing(a, b), ...differing(b, a)];
+}
+
+/** Returns the objects outside charts, apart from the HelmReleases. */
+function listManifests({ projectObjects, deliveries, context }: Survey) {
+  const all = [
+    ...projectObjects.map((object) => ({ object })),
+    ...deliveries.flatMap(({ manifests, key }) =>
+      manifests.map(({ object }) => ({ object, deliveryKey: key })),
+    ),
+  ];
+  return declare(
+    all.filter(({ object }) => gitOpsKindOf(object) !== fluxHelmRelease),
+    context.trial,
+  );
+}
+
+/** Labels and annotations are left out, because a chart puts its version into those of every object. */
+async function listChartObjects({ deliveries, context }: Survey, keys: ReadonlySet<string>) {
+  const objects: { object: KubeObject }[] = [];
+  for (const { key, release } of deliveries) {
+    if (release === undefined || !keys.has(key)) continue;
+    for (const { object } of await previewRelease(release, context)) {
+      const { name = '', namespace = release.namespace } = object.metadata;
+      objects.push({ object: { ...object, metadata: { name, namespace } } });
+    }
+  }
+  return declare(objects, context.trial);
+}
+
+/** Returns the keys of the releases that are new or removed, or whose chart, values or options differ. */
+function findChangedReleases(old: Survey, current: Survey): Set<string> {
+  const digestsOf = ({ deliveries }: Survey) =>
+    new Map(deliveries.filter(isRelease).map(({ key, digest }) => [key, digest]));
+  const [before, after] = [digestsOf(old), digestsOf(current)];
+  const keys = [...before.keys(), ...after.keys()];
+  return new Set(
+    keys.filter((key) => after.get(key) === undefined || after.get(key) !== before.get(key)),
+  );
+}
+
+/** Adds the dependents of the deliveries, and then the dependencies of all of them. */
+function withRelatives(keys: ReadonlySet<string>, { deliveries }: Survey): Set<FollowedObject> {
+  const graph = new DeliveryGraph(deliveries);
+  const children = new Map<FollowedObject | undefined, FollowedObject[]>();
+  for (const delivery of deliveries) append(children, delivery.parent, delivery);
+  // A release also depends on the releases in the Kustomizations for which its own ones wait.
+  const dependenciesOf = (delivery: FollowedObject): FollowedObject[] => {
+    const ancestors = closureOf([delivery], ({ parent }) => (parent ? [parent] : []));
+    const direct = [...ancestors].flatMap((it) => graph.dependenciesOf(it));
+    return [...closureOf(direct, (it) => children.get(it) ?? [])];
+  };
+  const dependents = new Map<FollowedObject, FollowedObject[]>();
+  for (const delivery of deliveries)
+    for (const dependency of dependenciesOf(delivery)) append(dependents, dependency, delivery);
+  const changed = deliveries.filter(({ key }) => keys.has(key));
+  const affected = closureOf(changed.filter(isRelease), (it) => dependents.get(it) ?? []);
+  return closureOf([...changed, ...affected], dependenciesOf);
+}
+
+/** Resolves to the keys of the releases that need not be installed. */
+export async function findUnchangedReleases(old: Survey, current: Survey): Promise<Set<string>> {
+  const changedKeys = findChangedReleases(old, current);
+  const changedObjects = compare(listManifests(old), listManifests(current));
+  const isClusterScoped = ({ namespace }: Declaration): boolean => namespace === undefined;
+  if (changedObjects.some(isClusterScoped)) return new Set();
+  const chartObjects = [old, current].map((it) => listChartObjects(it, changedKeys));
+  const [before = new Map<string, Declaration>(), after = before] = await Promise.all(chartObjects);
+  if (compare(before, after).some(isClusterScoped)) return new Set();
+
+  const releases = current.deliveries.filter(isRelease);
+  const namespaces = new Set(changedObjects.map(({ namespace }) => namespace));
+  const selected = new Set([
+    ...changedKeys,
+    // A changed custom resource may need the CRD of a release for which its Kustomization waits.
+    ...changedObjects.flatMap(({ deliveryKey }) => deliveryKey ?? []),
+    ...releases
+      .filter((it) => namespaces.has(it.kind.targetNamespaceOf(it.manifest)))
+      .map(({ key }) => key),
+  ]);
+  const needed = new Set(
+    [old, current].flatMap((it) => [...withRelatives(selected, it)]).map(({ key }) => key),
+  );
+  return new Set(releases.map(({ key }) => key).filter((key) => !needed.has(key)));
+}

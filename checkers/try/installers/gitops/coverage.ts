@@ -1,0 +1,117 @@
+// Records for the report which deliveries were checked, which were not, and their likely mistakes.
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { groupKindOf } from '../../../recorder.js';
+import { describeObject } from '../../../report.js';
+import { hasStandInCrd } from '../../prerequisites/stand-ins.js';
+import { misspelledFieldRule } from '../../rules/installation/deliveries.js';
+import type { Omission } from '../../rules/moments.js';
+import { problemOf, type RuleProblem } from '../../rules/rule.js';
+import type { Trial } from '../../trial/trial.js';
+import type { FollowedObject } from './collect.js';
+import type { GitOpsContext } from './delivery.js';
+import type { Reconciled } from './reconciliation.js';
+import type { SourceResolver } from './source-resolver.js';
+import { listUncheckedFields } from './spec-fields.js';
+
+export function listProblems(
+  all: readonly FollowedObject[],
+  reconciled: Reconciled,
+  trial: Trial,
+): RuleProblem[] {
+  const ofSources = all.flatMap((delivery) => {
+    const { object, problems = [], omissions = [] } = delivery;
+    // A source that was not rendered has a `problem` if a mistake is likely.
+    const own = [...problems, ...omissions.flatMap(({ problem }) => problem ?? [])];
+    return [...own, ...findMisspelledFields(delivery, trial)].map((it) => ({ ...it, object }));
+  });
+  const ofResults = [...reconciled.results.values()].flatMap(({ problems }) => problems);
+  return [...ofSources, ...ofResults, ...reconciled.problems];
+}
+
+/** With the real CRD, the server rejects an unknown field. */
+function findMisspelledFields({ manifest, kind }: FollowedObject, trial: Trial): RuleProblem[] {
+  if (!hasStandInCrd(trial, groupKindOf(manifest))) return [];
+  return listUncheckedFields(manifest, kind.fields)
+    .filter(({ intended }) => intended !== undefined)
+    .map(({ path, intended = '' }) =>
+      problemOf(misspelledFieldRule, {
+        message: `a ${kind.kind} has no field spec.${path}`,
+        advice: `; did you mean "${intended}"?`,
+      }),
+    );
+}
+
+/** `isUnchanged` tells whether a delivery is the same as in the previous step. */
+export function recordCoverage(
+  all: readonly FollowedObject[],
+  { results, explainHeldBack }: Reconciled,
+  isUnchanged: (delivery: FollowedObject) => boolean,
+  { trial, repository }: GitOpsContext,
+): void {
+  const { gitOps, settings } = trial;
+  const rendered = all.filter(({ locations }) => locations.length > 0);
+  const applied = rendered.filter((it) => results.has(it) && it.errors.length === 0);
+  const heldBack = rendered.filter((it) => !results.has(it));
+  const failed = all.filter((it) => ['failed', 'hidden'].includes(results.get(it)?.type ?? ''));
+  const leftOut = all.filter(({ key }) => settings.leftOutReleases?.has(key));
+  gitOps.hasDeliveries ||= rendered.length + leftOut.length > 0;
+  gitOps.checked = applied.flatMap((it) => describeSources(it, repository));
+  gitOps.notRendered = all.flatMap((it) => listUnrenderedSources(it, isUnchanged(it), trial));
+  gitOps.heldBack = heldBack.map((it) => notApplied(it, explainHeldBack(it)));
+  gitOps.failed = failed.map((it) => notApplied(it, 'it has failed'));
+  gitOps.leftOut = leftOut.map((it) => notApplied(it, 'it is unchanged'));
+  gitOps.failedObjects = new Set(
+    failed
+      .flatMap(({ manifest, objects }) => [manifest, ...objects])
+      .map((it) => describeObject(trial.nameOfManifest(it))),
+  );
+  // `locations` has one item for each rendered source. Only an object's first count is stored, so
+  // that `listUnrenderedSources` can tell whether an upgrade renders fewer.
+  for (const { key, locations } of applied)
+    if (!gitOps.installedSourceCounts.has(key))
+      gitOps.installedSourceCounts.set(key, locations.length);
+  const fields = rendered.flatMap(({ manifest, kind }) =>
+    listUncheckedFields(manifest, kind.fields).map(({ path }) => `${kind.kind}.${path}`),
+  );
+  gitOps.unusedFields = [...new Set(fields)].sort();
+}
+
+const omissionOf = ({ object, kind, manifest }: FollowedObject, reason: string): Omission => ({
+  object,
+  reason,
+  targetNamespace: kind.targetNamespaceOf(manifest),
+});
+
+function notApplied(delivery: FollowedObject, reason: string): Omission {
+  const { objects } = delivery;
+  // An operator may create further objects for a custom resource, whose group is not built in.
+  const isBuiltIn = (it: KubeObject): boolean => /^[^.]*$|\.k8s\.io$/.test(groupKindOf(it).group);
+  const isKnown = objects.length > 0 && delivery.errors.length === 0 && objects.every(isBuiltIn);
+  const objectNames = isKnown ? objects.map(({ metadata }) => metadata.name ?? '') : undefined;
+  return { ...omissionOf(delivery, reason), isRenderable: true, objectNames };
+}
+
+function describeSources({ key, locations }: FollowedObject, repository: SourceResolver): string[] {
+  return locations.map(({ path, assumedUrl, pulled }) => {
+    const assumption =
+      assumedUrl === undefined ? '' : `, assuming that ${assumedUrl} is this repository`;
+    return `${key}, with ${pulled?.description ?? repository.describe(path)}${assumption}`;
+  });
+}
+
+function listUnrenderedSources(
+  delivery: FollowedObject,
+  isUnchanged: boolean,
+  { gitOps }: Trial,
+): Omission[] {
+  const { key, locations, omissions = [] } = delivery;
+  // If an upgrade renders fewer sources than the installation did, the objects of the others stay in
+  // the cluster in their old version.
+  const keepsOldVersion = locations.length < (gitOps.installedSourceCounts.get(key) ?? 0);
+  return omissions.map(({ message, needsDownload }) => ({
+    ...omissionOf(delivery, message),
+    needsDownload,
+    isUnchanged,
+    ...(keepsOldVersion && { keepsOldVersion }),
+  }));
+}

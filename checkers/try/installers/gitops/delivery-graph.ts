@@ -1,0 +1,137 @@
+// Works out which deliveries must come before which. A delivery follows the one that has its Flux or
+// Argo CD object, and starts only when those of its `dependsOn` are ready.
+// https://fluxcd.io/flux/components/kustomize/kustomizations/#dependencies
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { isCrd, isNamespace } from '../../../../cluster/server/initial-objects/apply-order.js';
+import { append } from '../../../append.js';
+import { groupKindOf, type GroupKind } from '../../../recorder.js';
+import type { Target } from '../../rules/rule.js';
+import type { FollowedObject } from './collect.js';
+
+/** A CRD or a Namespace that one delivery needs, and another one has. */
+export interface Need {
+  readonly provider: FollowedObject;
+  readonly definition: KubeObject;
+}
+
+export const definedKindOf = (crd: KubeObject): GroupKind => ({
+  group: getString(crd, 'spec', 'group'),
+  kind: getString(crd, 'spec', 'names', 'kind'),
+});
+
+export const namespaceObject = (name: string): KubeObject => ({
+  apiVersion: 'v1',
+  kind: 'Namespace',
+  metadata: { name },
+});
+
+export const targetOfObject = ({ kind, metadata }: KubeObject): Target => ({
+  kind,
+  namespace: metadata.namespace,
+  name: metadata.name ?? '',
+});
+
+const keyOfTarget = ({ kind, namespace = '', name }: Target): string =>
+  `${kind} ${namespace}/${name}`;
+const keyOfKind = ({ group, kind }: GroupKind): string => `${group}/${kind}`;
+
+/** The key of a kind has a slash, which that of a Namespace cannot have. */
+const keyOfDefinition = (object: KubeObject): string =>
+  isCrd(object) ? keyOfKind(definedKindOf(object)) : (object.metadata.name ?? '');
+
+/** Returns what can be reached from `start`, including `start`. */
+export function closureOf<T>(start: Iterable<T>, next: (item: T) => Iterable<T>): Set<T> {
+  // The loop also visits the items that it adds.
+  const reached = new Set(start);
+  for (const item of reached) for (const other of next(item)) reached.add(other);
+  return reached;
+}
+
+export class DeliveryGraph {
+  readonly all: readonly FollowedObject[];
+  readonly #byTarget: ReadonlyMap<string, FollowedObject>;
+  readonly #definitions = new Map<string, Need[]>();
+  readonly #awaited = new Map<FollowedObject, FollowedObject[]>();
+  readonly #predecessors = new Map<FollowedObject, Set<FollowedObject>>();
+
+  constructor(all: readonly FollowedObject[]) {
+    this.all = all;
+    this.#byTarget = new Map(all.map((it) => [keyOfTarget(it.object), it]));
+    const define = (provider: FollowedObject, definition: KubeObject): void => {
+      append(this.#definitions, keyOfDefinition(definition), { provider, definition });
+    };
+    for (const provider of all)
+      for (const object of provider.objects)
+        if (isCrd(object) || isNamespace(object)) define(provider, object);
+    // A Namespace's own manifest comes first, because it may have labels such as those of Pod Security.
+    for (const provider of all) {
+      const name = provider.createdNamespace;
+      if (name !== undefined && !this.#definitions.has(name))
+        define(provider, namespaceObject(name));
+    }
+  }
+
+  /** An object that the project lacks is left out, because the user's cluster may have it. */
+  #find(targets: readonly Target[]): FollowedObject[] {
+    return targets.flatMap((target) => this.#byTarget.get(keyOfTarget(target)) ?? []);
+  }
+
+  dependenciesOf(delivery: FollowedObject): FollowedObject[] {
+    return this.#find(delivery.policy.dependencies);
+  }
+
+  /** Returns the objects that must be healthy before the delivery is ready. */
+  healthChecksOf({ policy: { awaited, ignoresJobs }, objects }: FollowedObject): readonly Target[] {
+    if (awaited !== 'all') return awaited;
+    return objects.filter(({ kind }) => ignoresJobs !== true || kind !== 'Job').map(targetOfObject);
+  }
+
+  /** Returns the delivery's dependencies, and the deliveries for whose health those wait. */
+  awaitedBy(delivery: FollowedObject): readonly FollowedObject[] {
+    // Helm does not wait for the Flux objects in a chart.
+    const next = (it: FollowedObject) => (it.release ? [] : this.#find(this.healthChecksOf(it)));
+    const awaited = this.#awaited.get(delivery) ?? [
+      ...closureOf(this.dependenciesOf(delivery), next),
+    ];
+    this.#awaited.set(delivery, awaited);
+    return awaited;
+  }
+
+  /** Whether `first` must be applied before `second`. In a cycle, a delivery precedes itself. */
+  precedes(first: FollowedObject, second: FollowedObject): boolean {
+    const before = (it: FollowedObject) => [
+      ...this.awaitedBy(it),
+      ...(it.parent ? [it.parent] : []),
+    ];
+    const predecessors = this.#predecessors.get(second) ?? closureOf(before(second), before);
+    this.#predecessors.set(second, predecessors);
+    return predecessors.has(first);
+  }
+
+  /** Returns each group of deliveries that wait for one another. */
+  findCycles(): FollowedObject[][] {
+    const cycles: FollowedObject[][] = [];
+    for (const delivery of this.all) {
+      if (!this.precedes(delivery, delivery)) continue;
+      const cycle = cycles.find(
+        ([first]) => first && this.precedes(first, delivery) && this.precedes(delivery, first),
+      );
+      if (cycle === undefined) cycles.push([delivery]);
+      else cycle.push(delivery);
+    }
+    return cycles;
+  }
+
+  /** Returns, for each CRD and Namespace that the delivery needs from others, those that have it. */
+  needsOf(delivery: FollowedObject): Need[][] {
+    const keys = new Set([
+      ...delivery.objects.map((it) => keyOfKind(groupKindOf(it))),
+      ...delivery.objects.map(({ metadata }) => metadata.namespace ?? ''),
+      delivery.release?.namespace ?? '',
+    ]);
+    return [...keys]
+      .map((key) => this.#definitions.get(key) ?? [])
+      .filter((needs) => needs.length > 0 && needs.every(({ provider }) => provider !== delivery));
+  }
+}

@@ -1,0 +1,151 @@
+// Installs, upgrades and uninstalls the release of a HelmRelease, with the user's Helm in place of
+// helm-controller. https://fluxcd.io/flux/components/helm/helmreleases/#install-configuration
+import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
+import { append } from '../../../append.js';
+import { capabilitiesOfCrd } from '../../prerequisites/capabilities.js';
+import { provideStandIns } from '../../prerequisites/stand-ins.js';
+import { isUnservedApi } from '../../prerequisites/unserved-apis.js';
+import type { UnappliedCrd } from '../../rules/moments.js';
+import { findUnfinishedHooks } from '../../snapshot/waiting-for.js';
+import type { Trial } from '../../trial/trial.js';
+import { listCapabilities, type HelmOperation } from '../helm.js';
+import { applyManifests } from '../manifests.js';
+import type { StepError, StepResult } from '../step.js';
+import { findUnappliedCrds } from '../unapplied-crds.js';
+import { findLive } from './apply-objects.js';
+import type { FluxRelease, GitOpsContext } from './delivery.js';
+import { deployPostRendered } from './post-render.js';
+
+type Verb = HelmOperation['verb'];
+
+export const errorsOf = (result: StepResult): readonly StepError[] =>
+  result.ok ? [] : result.errors;
+
+const operationOf = (release: FluxRelease, verb: Verb): HelmOperation => ({
+  verb,
+  chart: release.chart,
+  values: release.values,
+  digest: release.digest,
+  flags: release[verb].flags,
+});
+
+/**
+ * Renders the chart before anything is installed, to learn what it has and needs. Errors are ignored,
+ * because the chart may need an API that another delivery adds.
+ */
+export async function previewRelease(
+  release: FluxRelease,
+  { trial }: GitOpsContext,
+): Promise<SourceManifest[]> {
+  const capabilities = listCapabilities(trial, { includesCrds: false });
+  return (await release.helm.template(trial, operationOf(release, 'install'), capabilities))
+    .manifests;
+}
+
+/** Flux forces conflicts in a server-side apply, and ignores `force`. Helm 3 has no such apply. */
+async function listDeployFlags(release: FluxRelease, verb: Verb, context: GitOpsContext) {
+  const { isServerSide, isForced, keepsValues } = release[verb];
+  const isHelm3 = (await release.helm.readMajorVersion(context.trial)) === 3;
+  const flags = keepsValues ? ['--reset-then-reuse-values'] : [];
+  // Without any values, Helm would reuse those of the last revision.
+  if (verb === 'upgrade' && !keepsValues) flags.push('--reset-values');
+  if (isHelm3) return isForced && !isServerSide ? [...flags, '--force'] : flags;
+  if (isServerSide) return [...flags, '--server-side=true', '--force-conflicts'];
+  return [...flags, '--server-side=false', ...(isForced ? ['--force-replace'] : [])];
+}
+
+export interface Deployed {
+  readonly errors: readonly StepError[];
+  readonly unappliedCrds: readonly UnappliedCrd[];
+}
+
+/** `objects` are those of the release's preview. */
+export async function deployRelease(
+  release: FluxRelease,
+  verb: Verb,
+  objects: readonly KubeObject[],
+  context: GitOpsContext,
+): Promise<Deployed> {
+  const { trial } = context;
+  const { name, namespace, helm, postRender } = release;
+  // Helm will store the release in a Secret. Passing a Secret like it to `provideStandIns` creates a
+  // stand-in for the release's Namespace, if that is missing.
+  await provideStandIns(trial, [
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace } },
+  ]);
+  const deployFlags = await listDeployFlags(release, verb, context);
+  const operation = { ...operationOf(release, verb), deployFlags };
+  const crdErrors = await applyCrds(release, operation, trial);
+  if (crdErrors.length > 0) return { errors: crdErrors, unappliedCrds: [] };
+  const needsEdits = postRender !== undefined || objects.some((it) => isUnservedApi(it, trial));
+  const ownApis = verb === 'install' ? objects.flatMap(capabilitiesOfCrd) : [];
+  const result = needsEdits
+    ? await deployPostRendered(release, operation, ownApis, context)
+    : await helm.deploy(trial, operation);
+  const unappliedCrds =
+    verb === 'upgrade' ? await findUnappliedCrds(trial, helm.directoryCrds) : [];
+  return { errors: errorsOf(result), unappliedCrds };
+}
+
+/** Does what Flux does beyond Helm, which only creates the missing CRDs of an installation. */
+async function applyCrds(
+  release: FluxRelease,
+  operation: HelmOperation,
+  trial: Trial,
+): Promise<readonly StepError[]> {
+  const { crds: policy } = release[operation.verb];
+  if (policy === 'Skip' || (policy === 'Create' && operation.verb === 'install')) return [];
+  const { manifests, directoryCrds } = await release.helm.template(trial, operation);
+  const wanted = [];
+  for (const manifest of manifests.filter(({ object }) => directoryCrds.includes(object)))
+    if (policy === 'CreateReplace' || (await findLive(trial, manifest.object)) === undefined)
+      wanted.push(manifest);
+  const options = { fieldManager: 'helm-controller', serverSide: true, forceConflicts: true };
+  const { errors } = await applyManifests(trial, wanted, (object, send) => send(object, options));
+  await trial.idle();
+  return errors;
+}
+
+/** Removes the records and the unfinished hooks of a failed installation, so that it can run again. */
+export async function forgetFailedRelease(
+  { name, namespace }: FluxRelease,
+  objects: readonly KubeObject[],
+  trial: Trial,
+): Promise<void> {
+  const { client } = trial;
+  const labelSelector = `owner=helm,name=${name}`;
+  // Helm has stored nothing under a name that is not a valid label.
+  await client
+    .deleteCollection({ apiVersion: 'v1', kind: 'Secret', namespace }, { labelSelector })
+    .catch(() => undefined);
+  for (const { entry } of findUnfinishedHooks(await trial.observe('workloads'))) {
+    const { kind, metadata } = entry.object;
+    const isOwn = objects.some(
+      (it) =>
+        it.kind === kind &&
+        it.metadata.name === metadata.name &&
+        it.metadata.namespace === metadata.namespace,
+    );
+    if (isOwn && !entry.isGone)
+      await client.delete(entry.object, { propagationPolicy: 'Background' });
+  }
+}
+
+/** One command uninstalls all releases of a namespace that have the same options. */
+export async function uninstallReleases(
+  releases: readonly FluxRelease[],
+  trial: Trial,
+): Promise<StepError[]> {
+  const groups = new Map<string, FluxRelease[]>();
+  for (const it of releases) append(groups, [it.namespace, ...it.uninstallFlags].join(), it);
+  const errors: StepError[] = [];
+  for (const [first, ...others] of groups.values()) {
+    if (first === undefined) continue;
+    const names = [first, ...others].map(({ name }) => name);
+    // A release is gone if its Namespace has been deleted.
+    const args = ['uninstall', ...names, '--ignore-not-found', ...first.uninstallFlags];
+    errors.push(...errorsOf(await first.helm.run(trial, args)));
+  }
+  return errors;
+}

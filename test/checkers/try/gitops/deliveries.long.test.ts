@@ -1,0 +1,588 @@
+// Tests the order, pruning and options of deliveries, and the flags that compare two versions.
+import { rmSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { runCli } from '../../../cli/in-process.js';
+import { claim, job } from '../../../support/workloads.js';
+import { account, app, configMap, crd, object, secret, usesSecret } from '../objects.js';
+import { putProgramsOnPath } from '../programs-on-path.js';
+import { enterRepository, writeFiles } from '../repository/test-repository.js';
+import { runTry } from '../run-try.js';
+import {
+  application,
+  helmRelease,
+  kustomization,
+  namesOf,
+  source,
+  sourceRef,
+} from './flux-objects.js';
+
+putProgramsOnPath();
+
+type Files = Record<string, string | object | null>;
+
+const toTexts = (files: Files) =>
+  Object.fromEntries(
+    Object.entries(files)
+      .filter(([, content]) => content !== null)
+      .map(([name, content]) => [
+        name,
+        [content]
+          .flat()
+          .map((it) => (typeof it === 'string' ? it : JSON.stringify(it)))
+          .join('\n---\n'),
+      ]),
+  );
+
+/** Commits `old`, and then changes the work tree. A null deletes a file. */
+function propose(old: Files, change: Files = {}): void {
+  enterRepository(toTexts(old));
+  writeFiles(toTexts(change));
+  for (const [name, content] of Object.entries(change)) if (content === null) rmSync(name);
+}
+
+function install(files: Files, ...flags: string[]) {
+  propose(files);
+  return runTry('cluster.yaml', '--phases=install', ...flags);
+}
+
+function upgrade(old: Files, change: Files, ...flags: string[]) {
+  propose(old, change);
+  return runTry('cluster.yaml', '--upgrade-from-ref=main', '--phases=upgrade', ...flags);
+}
+
+const cluster = (...objects) => ({ 'cluster.yaml': [source, ...objects] });
+const chart = (name: string, ...templates) => ({
+  [`${name}/Chart.yaml`]: { apiVersion: 'v2', name, version: '1.0.0' },
+  [`${name}/templates/all.yaml`]: templates,
+});
+const dependsOn = (...names: string[]) => ({ dependsOn: names.map((name) => ({ name })) });
+const annotated = (manifest, annotations: object) => ({
+  ...manifest,
+  metadata: { ...manifest.metadata, annotations },
+});
+const invalid = (name: string) => app(name, { resources: { limits: { memory: '64MB' } } });
+function selecting(label: string, name = 'web') {
+  const web = app(name);
+  web.spec.selector.matchLabels = web.spec.template.metadata.labels = { app: label };
+  return web;
+}
+const widget = object('example.com/v1', 'Widget');
+const deletedNames = ({ upgrade: { deleted } }) => deleted.map(({ name }) => name).sort();
+const encrypted = (name: string, ...keys: string[]) =>
+  secret(name, {
+    stringData: Object.fromEntries(keys.map((it) => [it, 'ENC[AES256_GCM,data:x]'])),
+    sops: {},
+  });
+
+describe('the order of deliveries', () => {
+  it('holds back only what depends on a failure, and checks the rest in all phases', async () => {
+    propose({
+      ...cluster(
+        kustomization('broken'),
+        kustomization('dependent', dependsOn('broken')),
+        kustomization('unbuilt'),
+        kustomization('other'),
+      ),
+      'broken/all.yaml': [invalid('broken'), helmRelease('child', 'child')],
+      ...chart('child', configMap('child')),
+      'dependent/a.yaml': configMap('dependent'),
+      'unbuilt/kustomization.yaml': { resources: ['absent.yaml'] },
+      'other/a.yaml': app('other', {}, { priorityClassName: 'system-node-critcal' }),
+    });
+    const report = await runTry('cluster.yaml');
+    expect(report.errors).toEqual([
+      expect.stringMatching(/^broken \(Deployment broken\)/),
+      expect.stringMatching(/^Kustomization default\/unbuilt: .*absent\.yaml/),
+    ]);
+    expect(report.lines).toContainEqual(
+      expect.stringMatching(/^workload-not-ready Deployment\/other/),
+    );
+    expect(namesOf(report, 'ConfigMap')).toEqual(['default/child']);
+    expect(report.coverage.notChecked).toContain(
+      'what Kustomization default/dependent delivers, because it depends on Kustomization default/broken, which has failed',
+    );
+    expect(report.phases.map(({ result }) => result)).not.toContain('skipped');
+  });
+
+  it('applies a CRD, a Namespace and a ServiceAccount of other deliveries first', async () => {
+    const pod = object('v1', 'Pod')('a', {
+      spec: app('a', {}, { serviceAccountName: 'late' }).spec.template.spec,
+    });
+    const report = await install({
+      ...cluster(
+        kustomization('a-user', { targetNamespace: 'shop' }),
+        kustomization('b-pod'),
+        helmRelease('operator', 'operator'),
+        kustomization('z-base'),
+      ),
+      'a-user/a.yaml': widget('a'),
+      'b-pod/a.yaml': pod,
+      ...chart('operator', crd('example.com', 'Widget'), account('late')),
+      'z-base/a.yaml': configMap('a'),
+      'z-base/b.yaml': kustomization('namespaces', { targetNamespace: undefined }),
+      'namespaces/a.yaml': object('v1', 'Namespace')('shop'),
+    });
+    expect(report).toMatchObject({ code: 0, errors: [], lines: [] });
+    expect(JSON.stringify(report.notes)).not.toMatch(/Widget|does not create/);
+  });
+
+  it('reports cycles of dependsOn and of wait, and still checks their deliveries', async () => {
+    const report = await install({
+      ...cluster(
+        kustomization('a', dependsOn('b')),
+        kustomization('b', dependsOn('a')),
+        kustomization('parent', { wait: true }),
+      ),
+      'a/a.yaml': configMap('a'),
+      'b/a.yaml': configMap('b'),
+      'parent/a.yaml': kustomization('child', dependsOn('parent')),
+      'child/a.yaml': configMap('child'),
+    });
+    expect(report.lines).toEqual([
+      expect.stringMatching(/^impossible-order Kustomization\/a: .*default\/b wait for each other/),
+      expect.stringMatching(/^impossible-order Kustomization\/child: .*waits for itself/),
+    ]);
+    expect(namesOf(report, 'ConfigMap')).toHaveLength(3);
+  });
+
+  it.each([
+    [{ wait: true }, 1],
+    [{ healthChecks: [{ kind: 'Deployment', name: 'web', namespace: 'default' }] }, 1],
+    [{}, 0],
+  ])('judges a workload that needs an object of a dependent, with %j', async (spec, count) => {
+    const { code, lines } = await install({
+      ...cluster(kustomization('first', spec), kustomization('second', dependsOn('first'))),
+      'first/a.yaml': app('web', {}, { serviceAccountName: 'web' }),
+      'second/a.yaml': account('web'),
+    });
+    expect(lines).toEqual(
+      Array(count).fill(expect.stringMatching(/^impossible-order Deployment\/web/)),
+    );
+    expect(code).toBe(count);
+  });
+
+  it("passes Argo CD's waves and hooks in a correct order, and runs a changed hook again", async () => {
+    const hook = (image: string) =>
+      annotated(
+        job('migrate', {}, { serviceAccountName: 'web', containers: [{ name: 'a', image }] }),
+        {
+          'argocd.argoproj.io/hook': 'PostSync',
+        },
+      );
+    const report = await upgrade(
+      {
+        'cluster.yaml': application('shop', { path: 'shop' }),
+        'shop/a.yaml': [
+          app('web', {}, { serviceAccountName: 'web' }),
+          annotated(account('web'), { 'argocd.argoproj.io/sync-wave': '-1' }),
+        ],
+        'shop/hook.yaml': hook('migrate:1'),
+      },
+      { 'shop/hook.yaml': hook('migrate:2') },
+    );
+    expect(report).toMatchObject({ code: 0, lines: [], errors: [], upgrade: { deleted: [] } });
+  });
+});
+
+describe('pruning', () => {
+  it('honors prune, deletionPolicy and the annotation of an object', async () => {
+    const specs = {
+      pruned: { prune: true },
+      unpruned: { prune: false },
+      orphaned: { prune: true, deletionPolicy: 'Orphan' },
+      deleted: { prune: false, deletionPolicy: 'Delete' },
+    };
+    const all = Object.entries(specs).map(([name, spec]) => kustomization(name, spec));
+    const kept = annotated(configMap('kept'), { 'kustomize.toolkit.fluxcd.io/prune': 'disabled' });
+    const report = await upgrade(
+      {
+        ...cluster(...all),
+        ...Object.fromEntries(
+          Object.keys(specs).map((it) => [`${it}/a.yaml`, configMap(`in-${it}`)]),
+        ),
+        'pruned/b.yaml': [kept, helmRelease('child', 'child')],
+        ...chart('child', configMap('in-child')),
+      },
+      {
+        ...cluster(...all.slice(0, 2)),
+        'pruned/a.yaml': '',
+        'pruned/b.yaml': null,
+        'unpruned/a.yaml': '',
+      },
+    );
+    expect(deletedNames(report).filter((it) => !it.startsWith('sh.helm'))).toEqual([
+      'child',
+      'deleted',
+      'in-child',
+      'in-deleted',
+      'in-pruned',
+      'orphaned',
+    ]);
+    expect(report).toMatchObject({ code: 0, errors: [] });
+  });
+
+  it.each([
+    [{}, [expect.stringMatching(/^data-lost/)]],
+    [dependsOn('new'), []],
+  ])('loses a claim that moves, unless its new owner comes first (%j)', async (spec, lines) => {
+    const report = await upgrade(
+      {
+        ...cluster(
+          kustomization('new', { prune: true }),
+          kustomization('old', { prune: true, ...spec }),
+        ),
+        'new/a.yaml': configMap('a'),
+        'old/claim.yaml': claim('data'),
+        'old/a.yaml': configMap('b'),
+      },
+      { 'old/claim.yaml': null, 'new/claim.yaml': claim('data') },
+    );
+    expect(report.lines).toEqual(lines);
+    expect(namesOf(report, 'PersistentVolumeClaim')).toEqual(['default/data']);
+  });
+
+  it('prunes nothing of a Kustomization that fails or is no longer rendered', async () => {
+    const both = (spec = {}) =>
+      cluster(kustomization('a', { prune: true }), kustomization('b', { prune: true, ...spec }));
+    const report = await upgrade(
+      { ...both(), 'a/a.yaml': claim('a'), 'b/a.yaml': claim('b') },
+      { ...both({ suspend: true }), 'a/a.yaml': invalid('web'), 'b/a.yaml': '' },
+    );
+    expect(report).toMatchObject({ code: 1, upgrade: { deleted: [] } });
+  });
+
+  it("deletes an Application's objects only with its finalizer", async () => {
+    const finalizers = ['resources-finalizer.argocd.argoproj.io'];
+    const report = await upgrade(
+      {
+        'cluster.yaml': [
+          application('a', { path: 'a' }, {}, { finalizers }),
+          application('b', { path: 'b' }),
+        ],
+        'a/a.yaml': configMap('in-a'),
+        'b/a.yaml': configMap('in-b'),
+      },
+      { 'cluster.yaml': configMap('other') },
+    );
+    expect(deletedNames(report)).toEqual(['a', 'b', 'in-a']);
+  });
+});
+
+describe('a HelmRelease', () => {
+  it('applies its post-renderers and commonMetadata, in an upgrade too', async () => {
+    const release = (label: string) =>
+      helmRelease('web', 'web', {
+        commonMetadata: { annotations: { 'frontdesk.test/ignore': 'missing-secret' } },
+        postRenderers: [
+          {
+            kustomize: {
+              patches: [
+                {
+                  target: { kind: 'Deployment' },
+                  patch: '- {op: remove, path: /spec/template/spec/containers/0/resources}',
+                },
+                { patch: JSON.stringify(selecting(label)) },
+              ],
+            },
+          },
+        ],
+      });
+    const web = app('web', { ...usesSecret('absent'), resources: { limits: { memory: '64MB' } } });
+    const literal = configMap('literal', { data: { a: '{{ `{{ kept }}` }}' } });
+    const report = await upgrade(
+      { ...cluster(release('a')), ...chart('web', web, literal) },
+      cluster(release('b')),
+    );
+    expect(report.errors).toEqual([]);
+    expect(report.findings.filter(({ ignored }) => !ignored)).toMatchObject([
+      { rule: 'immutable-field', source: { file: 'web/templates/all.yaml' } },
+    ]);
+  });
+
+  it("gets a targetPath's value with its type, and loses a value that is removed", async () => {
+    const from = (key: string, targetPath: string) => ({
+      kind: 'Secret',
+      name: 'values',
+      valuesKey: key,
+      targetPath,
+    });
+    const values = secret('values', { stringData: { a: '12', b: '"true"', c: '{x,y}' } });
+    const name =
+      '{{ kindOf .Values.a.b }}-{{ kindOf (index .Values.list 1) }}-{{ last (index .Values `c.d`) }}';
+    const valuesFrom = [from('a', 'a.b'), from('b', 'list[1]'), from('c', 'c\\.d')];
+    const typed = helmRelease('typed', 'typed', { valuesFrom, values: { a: { b: 'x' } } });
+    const report = await upgrade(
+      {
+        ...cluster(values, typed, helmRelease('plain', 'plain', { values: { name: 'old' } })),
+        ...chart('typed', configMap(name)),
+        ...chart('plain', configMap('{{ .Values.name | default `new` }}')),
+      },
+      cluster(values, typed, helmRelease('plain', 'plain')),
+    );
+    expect(namesOf(report, 'ConfigMap')).toEqual(['default/float64-string-y', 'default/new']);
+  });
+
+  it('lacks the files that Flux excludes, and values.yaml if valuesFiles does not name it', async () => {
+    const spec = { chart: 'web', sourceRef, valuesFiles: ['web/prod.yaml'] };
+    const report = await install({
+      ...cluster(helmRelease('web', 'web', { chart: { spec } }), helmRelease('gone', 'gone')),
+      ...chart('web', configMap('{{ .Values.a }}-{{ .Values.b | default `unset` }}')),
+      ...chart('gone', configMap('gone')),
+      'web/values.yaml': { a: 'x', b: 'x' },
+      'web/prod.yaml': { a: 'prod' },
+      'web/templates/draft.yaml': '{{ fail "draft" }}',
+      '.sourceignore': 'draft.yaml\n/gone',
+    });
+    expect(namesOf(report, 'ConfigMap')).toEqual(['default/prod-unset']);
+    expect(report.lines).toEqual([
+      expect.stringMatching(/^missing-path HelmRelease\/gone: .*excludes gone/),
+    ]);
+  });
+
+  it('is upgraded if it has changed, so that a random Secret is found', async () => {
+    const password = secret('db', { stringData: { password: '{{ randAlphaNum 16 }}' } });
+    const { lines } = await upgrade(
+      {
+        ...cluster(helmRelease('db', 'db')),
+        ...chart('db', password, app('db', usesSecret('db'))),
+      },
+      cluster(helmRelease('db', 'db', { values: { a: 1 } })),
+    );
+    expect(lines).toEqual([expect.stringMatching(/^secret-replaced/)]);
+  });
+
+  it('lists the fields that are not checked', async () => {
+    const spec = {
+      test: { enable: true },
+      install: { timeout: '1m', remediation: { retries: 3 } },
+    };
+    const { coverage } = await install({
+      ...cluster(helmRelease('web', 'web', spec)),
+      ...chart('web', configMap('a')),
+    });
+    expect(coverage.notChecked).toContain(
+      'the effect of HelmRelease.install.timeout, HelmRelease.test',
+    );
+  });
+});
+
+describe("the user's cluster", () => {
+  const versioned = (version: string) =>
+    configMap(
+      'flux',
+      {},
+      { labels: { 'app.kubernetes.io/part-of': 'flux', 'app.kubernetes.io/version': version } },
+    );
+
+  it.each([
+    ['v2.7.5', [], 'warning'],
+    ['v2.9.0', [expect.stringMatching(/duplicate entries/)], 'error'],
+  ])(
+    'decides with Flux %s about variables and server-side apply',
+    async (version, errors, severity) => {
+      const env = ['a', 'b'].map((value) => ({ name: 'MODE', value }));
+      const report = await install({
+        ...cluster(
+          versioned(version),
+          kustomization('apps', { postBuild: { substitute: { A: 'a' } } }),
+          helmRelease('web', 'web'),
+        ),
+        'apps/a.yaml': configMap('a${B}'),
+        ...chart('web', app('web', { env })),
+      });
+      expect(report.errors).toEqual(errors);
+      expect(report.findings).toContainEqual(
+        expect.objectContaining({ rule: 'variable-not-expanded', severity }),
+      );
+    },
+  );
+
+  it('has values that SOPS hides, so a failure for one is a note', async () => {
+    const web = app('web', usesSecret('${NAME}'));
+    const report = await install({
+      ...cluster(
+        kustomization('secrets', { decryption: { provider: 'sops' } }),
+        kustomization('apps', {
+          postBuild: { substituteFrom: [{ kind: 'Secret', name: 'vars' }] },
+        }),
+      ),
+      'secrets/a.yaml': encrypted('vars', 'COUNT', 'NAME'),
+      'apps/a.yaml': [
+        { ...web, spec: { ...web.spec, replicas: '${COUNT}' } },
+        helmRelease('db', 'db', { values: { size: '${COUNT}' } }),
+      ],
+      ...chart('db', configMap('a')),
+      'db/values.schema.json': { properties: { size: { type: 'integer' } } },
+    });
+    expect(report).toMatchObject({ code: 0, errors: [], lines: [], workloads: [{ ready: true }] });
+    const notes = report.notes.filter(
+      ({ assumption }) => assumption === 'encrypted-value-is-valid',
+    );
+    expect(new Set(notes.map((it) => it.object.name))).toEqual(new Set(['web', 'db']));
+  });
+
+  it('may serve an alpha API, but not one that was removed', async () => {
+    const policy = object('admissionregistration.k8s.io/v1alpha1', 'MutatingAdmissionPolicy');
+    const report = await install({
+      ...cluster(kustomization('apps'), helmRelease('web', 'web')),
+      'apps/a.yaml': [policy('a'), object('policy/v1beta1', 'PodDisruptionBudget')('old')],
+      ...chart('web', policy('b'), configMap('a')),
+    });
+    expect(report.errors).toEqual([expect.stringContaining('PodDisruptionBudget')]);
+    expect(report.notes.filter(({ assumption }) => assumption === 'api-is-enabled')).toHaveLength(
+      2,
+    );
+    expect(namesOf(report, 'ConfigMap')).toEqual(['default/a']);
+  });
+
+  it('has the feature gates of .frontdesk.yaml, and a wrong one is an error with its line', async () => {
+    const config = (gate: string) =>
+      `projects: [{path: a.yaml}]\ncluster:\n  featureGates: [${gate}]\n`;
+    propose({ '.frontdesk.yaml': config('HPAScaleToNone=true'), 'a.yaml': configMap('a') });
+    expect(await runCli(['try'])).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(/line 3.*unrecognized feature gate/),
+    });
+  });
+});
+
+describe('an old version that fails', () => {
+  const old = {
+    ...cluster(helmRelease('broken', 'broken'), kustomization('web'), kustomization('bad')),
+    ...chart('broken', invalid('broken')),
+    'bad/a.yaml': invalid('bad'),
+    'web/a.yaml': [selecting('a'), app('user', usesSecret('absent'))],
+  };
+
+  it('does not hide the upgrade of the other deliveries, and may be repaired', async () => {
+    const report = await upgrade(old, {
+      ...chart('broken', app('broken')),
+      'bad/a.yaml': app('bad'),
+      'web/a.yaml': selecting('b'),
+    });
+    expect(report.errors).toEqual([]);
+    expect(report.lines.toSorted()).toEqual([
+      expect.stringMatching(/^immutable-field Deployment\/web/),
+      expect.stringMatching(/^missing-secret Deployment\/user/),
+      expect.stringMatching(
+        /^upgrade-not-checked HelmRelease\/broken: its old version cannot be installed/,
+      ),
+    ]);
+  });
+
+  it('fails a change elsewhere, with each failure once', async () => {
+    const report = await upgrade(old, { 'web/b.yaml': configMap('b') });
+    const failures = report.findings.filter(({ severity }) => severity === 'error');
+    expect(failures.length + report.errors.length).toBe(2);
+  });
+
+  it('passes that change with --only-new-findings, and lists the failures', async () => {
+    propose(old, { 'web/b.yaml': configMap('b') });
+    const flags = ['--upgrade-from-ref=main', '--only-new-findings', '--fail-on-warning'];
+    const { code, stdout } = await runCli(['try', 'cluster.yaml', ...flags]);
+    expect(stdout).toMatch(/Also in the old version:[^]*\[delivery-failed\][^]*\[missing-secret\]/);
+    expect(stdout).not.toContain('Findings:');
+    expect(code).toBe(0);
+  });
+
+  it('never excuses a new failure, a changed remote chart or an upgrade that did not run', async () => {
+    const repository = object('source.toolkit.fluxcd.io/v1', 'HelmRepository')('charts', {
+      spec: { url: 'https://charts.example.com' },
+    });
+    const remote = (name: string, version: string) =>
+      helmRelease(name, '', {
+        chart: {
+          spec: { chart: 'db', version, sourceRef: { kind: 'HelmRepository', name: 'charts' } },
+        },
+      });
+    const all = (version: string) =>
+      cluster(
+        repository,
+        remote('same', '1.0.0'),
+        remote('changed', version),
+        helmRelease('broken', 'broken', { values: { version } }),
+        kustomization('bad'),
+        kustomization('web'),
+      );
+    const report = await upgrade(
+      { ...old, ...all('1.0.0') },
+      { ...all('2.0.0'), 'bad/b.yaml': invalid('worse') },
+      '--only-new-findings',
+    );
+    const standing = report.findings.filter(({ inOldVersion }) => !inOldVersion);
+    expect(standing.map(({ rule, object: { name } }) => `${rule} ${name}`).sort()).toEqual([
+      'object-rejected worse',
+      'source-not-rendered changed',
+      'upgrade-not-checked broken',
+    ]);
+  });
+});
+
+describe('--only-changed', () => {
+  const release = (name: string, spec: object = {}) =>
+    helmRelease(name, 'web', { targetNamespace: name, releaseName: name, ...spec });
+  const releases = (values: object) =>
+    cluster(
+      kustomization('base', { targetNamespace: undefined }),
+      release('db'),
+      release('api', { ...dependsOn('db'), values }),
+      release('ui', dependsOn('api')),
+      release('other'),
+      helmRelease('own', 'own', { targetNamespace: 'own' }),
+    );
+  const old = {
+    ...releases({}),
+    ...chart('web', configMap('a')),
+    ...chart('own', configMap('a')),
+    'base/a.yaml': configMap('base', {}, { namespace: 'default' }),
+  };
+
+  it.each([
+    ['values', releases({ a: 1 }), ['other', 'own']],
+    ['a chart', chart('own', configMap('b')), ['api', 'db', 'other', 'ui']],
+    [
+      'an object in a namespace',
+      { 'base/b.yaml': configMap('b', {}, { namespace: 'other' }) },
+      ['api', 'db', 'own', 'ui'],
+    ],
+    ['a CRD', { 'base/b.yaml': crd('example.com', 'Widget') }, []],
+    ["a chart's CRD", chart('own', crd('example.com', 'Widget')), []],
+  ])('selects the releases that a change of %s concerns', async (_, change, names) => {
+    propose(old, change);
+    const report = await runTry(
+      'cluster.yaml',
+      '--changed-since=main',
+      '--only-changed',
+      '--phases=install',
+    );
+    expect((report.leftOut ?? []).map(({ name }) => name).sort()).toEqual(names);
+    expect(report.coverage.checked.filter((it) => it.startsWith('HelmRelease'))).toHaveLength(
+      5 - names.length,
+    );
+  });
+
+  it('leaves releases out of both versions, and says how many', async () => {
+    propose(old, releases({ a: 1 }));
+    const { code, stdout } = await runCli([
+      'try',
+      'cluster.yaml',
+      '--changed-since=main',
+      '--only-changed',
+      '--upgrade-from-ref=main',
+    ]);
+    expect(stdout).toContain('The upgrade deleted nothing.');
+    expect(stdout).toContain('Left out 2 unchanged releases.');
+    expect(code).toBe(0);
+  });
+
+  it.each([
+    ['--only-changed', '--only-changed needs --changed-since'],
+    ['--only-new-findings', '--only-new-findings needs an old version'],
+  ])('rejects %s without a version to compare with', async (flag, message) => {
+    propose(old);
+    expect(await runCli(['try', 'cluster.yaml', flag])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(message),
+    });
+  });
+});
