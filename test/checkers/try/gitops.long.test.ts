@@ -116,6 +116,14 @@ describe('try with Flux', () => {
     });
   });
 
+  it('reads a cluster whose gotk-sync.yaml is still empty', async () => {
+    enterRepository({
+      'cluster/flux-system/gotk-sync.yaml': '# flux bootstrap will write this file.',
+      'cluster/a.yaml': configMap('a'),
+    });
+    expect(namesOf(await install('cluster'), 'ConfigMap')).toEqual(['default/a']);
+  });
+
   it('warns about a near miss of a source, and says that the release was not rendered', async () => {
     const { stdout } = await runCli(['try', fixture('inputs/flux-release'), '--phases=install']);
     expect(stdout).toMatch(

@@ -18,6 +18,7 @@ import {
 import {
   ManifestError,
   readDocuments,
+  readManifests,
 } from '../../../../apiserver/apimachinery/manifest-reader.js';
 import { localInputs } from '../../../../cluster/client/local-manifests.js';
 import { readManifestSet } from '../../../../cluster/client/manifests.js';
@@ -47,6 +48,10 @@ export const hasManifests = (file: string): boolean =>
     readDocuments(readFileSync(file)).some(({ value }) => isJsonObject(value) && 'kind' in value),
   );
 
+/** Whether a file has only comments or empty lists. The reader would reject it. */
+const hasNoObjects = (file: string): boolean =>
+  fallBackOnError(false, () => readManifests(readFileSync(file), file).length === 0);
+
 export async function readFiles(
   files: readonly string[],
   repository: SourceResolver,
@@ -54,7 +59,7 @@ export async function readFiles(
   // The reader's warnings are dropped, because they are about encodings that the GitOps tools accept.
   const inputs = { ...localInputs, onWarning: () => undefined };
   const sets = [];
-  for (const file of files.map((it) => repository.confine(it)))
+  for (const file of files.map((it) => repository.confine(it)).filter((it) => !hasNoObjects(it)))
     sets.push(await readManifestSet({ filename: portablePath('.', file) }, inputs));
   const errors = sets
     .flatMap((set) => set.errors)

@@ -3,7 +3,7 @@
 // `postBuild` variables applied. What cannot be reproduced here throws `NotRendered`, and the
 // report lists it as not checked.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -17,12 +17,10 @@ import {
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import {
   ManifestError,
-  readDocuments,
   type SourceManifest,
 } from '../../../../apiserver/apimachinery/manifest-reader.js';
 import type { ManifestSet } from '../../../../cluster/client/manifests.js';
 import { inApplyOrder } from '../../../../cluster/server/initial-objects/apply-order.js';
-import { fallBackOnError } from '../../../command.js';
 import { findKustomization, findKustomizationFile } from '../../../kustomize.js';
 import { portablePath } from '../../input/repository-root.js';
 import { toSource } from '../../trial/origins.js';
@@ -43,11 +41,6 @@ import { describeExclusion, isExcluded, isExcludedByDefault } from './flux-exclu
 import { dependenciesOf, locateInSource, targetOf } from './flux-sources.js';
 import { readVariables, substituteVariables } from './flux-variables.js';
 import { NotRendered } from './not-rendered.js';
-
-const isBlank = (file: string): boolean =>
-  fallBackOnError(false, () =>
-    readDocuments(readFileSync(file)).every(({ value }) => value === null),
-  );
 
 /**
  * Renders the directory's kustomization. If it has none, Flux takes the kustomizations and the YAML
@@ -73,9 +66,8 @@ async function renderDirectory(
   const candidates = listEntries(path, isKustomization).filter(
     (it) => isKustomization(it) || (/\.ya?ml$/.test(it) && !isToolsFile(it)),
   );
-  const included = candidates.filter((it) => isKustomization(it) || isIncluded(it));
-  if (included.length === 0 && candidates.length > 0) throw describeExclusion(path, repository);
-  const entries = included.filter((it) => isKustomization(it) || !isBlank(repository.confine(it)));
+  const entries = candidates.filter((it) => isKustomization(it) || isIncluded(it));
+  if (entries.length === 0 && candidates.length > 0) throw describeExclusion(path, repository);
   const onNeededFile = (file: string): void => {
     if (!isIncluded(file)) throw describeExclusion(file, repository);
   };
