@@ -13,7 +13,7 @@ export function redactReport(report: TryReport, trials: readonly Trial[]): TryRe
     ...item,
     message: redact(item.message),
   });
-  const { command, lowestRelease } = report;
+  const { command, coverage, lowestRelease, notRendered } = report;
   const waitingFor = command?.waitingFor?.map((it) => ({ ...it, reason: redact(it.reason) }));
   return {
     ...report,
@@ -30,6 +30,13 @@ export function redactReport(report: TryReport, trials: readonly Trial[]): TryRe
     })),
     findings: report.findings.map(redactMessage),
     notes: report.notes.map(redactMessage),
+    ...(notRendered && {
+      notRendered: notRendered.map((it) => ({ ...it, reason: redact(it.reason) })),
+    }),
+    coverage: {
+      checked: coverage.checked.map(redact),
+      notChecked: coverage.notChecked.map(redact),
+    },
     lowestRelease: lowestRelease && {
       ...lowestRelease,
       reason: lowestRelease.reason && redact(lowestRelease.reason),

@@ -222,6 +222,22 @@ describe("a Secret's value", () => {
     expect(lines).toEqual([expect.stringContaining('has no key "password"')]);
   });
 
+  it('is not in the reason why a source was not checked', async () => {
+    const spec = { sourceRef: { kind: 'GitRepository', name: 'apps' }, path: './apps' };
+    const file = write(
+      secret('vars', { stringData: { DOMAIN: 'zq7.example' } }),
+      object('source.toolkit.fluxcd.io/v1', 'GitRepository')('apps', {
+        spec: { url: 'https://zq7.example/apps' },
+      }),
+      object('kustomize.toolkit.fluxcd.io/v1', 'Kustomization')('apps', { spec }),
+    );
+    const { stdout } = await runCli(['try', file, '--phases=install', '-o', 'json']);
+    expect(JSON.parse(stdout).notRendered).toMatchObject([
+      { reason: expect.stringContaining('https://[Secret vars/DOMAIN]/apps') },
+    ]);
+    expect(stdout).not.toContain('zq7');
+  });
+
   it('stays in a message if it is the port of a Service', async () => {
     const binding = secret('binding', { stringData: { port: '8080' } });
     const path = input('policy-blocks-one-port.yaml');
