@@ -35,12 +35,8 @@ export const imageNotMatchedRule: Rule<Facts> = {
   ],
 };
 
-/** Splits `example.com:5000/web:2@sha256:…`. A part that the reference lacks is empty. */
-function parseImage(reference: string): { name: string; tag: string; digest: string } {
-  const [, name = '', tag = '', digest = ''] =
-    /^(.*?)(?::([^:/@]*))?(?:@(.*))?$/s.exec(reference) ?? [];
-  return { name, tag, digest };
-}
+/** Returns the `example.com:5000/web` of `example.com:5000/web:2@sha256:…`. */
+const imageNameOf = (reference: string): string => reference.replace(/(?::[^:/@]*)?(?:@.*)?$/s, '');
 
 /**
  * Returns the strings that may be images. With `configurations`, kustomize changes any field, so each
@@ -60,21 +56,18 @@ const matchesName = (pattern: string, name: string): boolean =>
 
 /** Whether the image is what the entry makes of an image that it matches. */
 function isResultOf(entry: JsonObject, image: string): boolean {
-  const { name, tag, digest } = parseImage(image);
-  const newName = getString(entry, 'newName');
-  const hasName =
-    newName === ''
-      ? matchesName(parseImage(getString(entry, 'name')).name, name)
-      : name === parseImage(newName).name;
-  return (
-    hasName &&
-    ['', tag].includes(getString(entry, 'newTag')) &&
-    ['', digest].includes(getString(entry, 'digest'))
-  );
+  const tag = getString(entry, 'newTag');
+  const digest = getString(entry, 'digest');
+  // Kustomize appends both as text, so `newTag` may hold a digest, as in `2@sha256:…`.
+  const suffix = `${tag && `:${tag}`}${digest && `@${digest}`}`;
+  if (!image.endsWith(suffix)) return false;
+  const name = imageNameOf(image.slice(0, image.length - suffix.length));
+  const expected = resultingNameOf(entry);
+  return getString(entry, 'newName') === '' ? matchesName(expected, name) : name === expected;
 }
 
 const resultingNameOf = (entry: JsonObject): string =>
-  parseImage(getString(entry, 'newName') || getString(entry, 'name')).name;
+  imageNameOf(getString(entry, 'newName') || getString(entry, 'name'));
 
 function* checkImages({ files, rendered }: RenderedKustomization): Iterable<Problem<Facts>> {
   const entriesOf = ({ content }: KustomizationFile) => getObjects(content, 'images');
@@ -95,7 +88,7 @@ function* checkImages({ files, rendered }: RenderedKustomization): Iterable<Prob
 
   const containerImages = rendered
     .flatMap((object) => getObjects(podSpecOfManifest(object), 'containers'))
-    .map((container) => parseImage(getString(container, 'image')).name);
+    .map((container) => imageNameOf(getString(container, 'image')));
   for (const [index, file] of files.entries())
     for (const entry of entriesOf(file).filter((it) => !applied.has(it))) {
       const name = getString(entry, 'name');

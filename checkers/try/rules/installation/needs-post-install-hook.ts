@@ -22,6 +22,7 @@ export const needsPostInstallHookRule: Rule = {
 
 function* checkWorkload(subject: Subject): Iterable<Problem> {
   if (!isAwaitedByHelm(subject)) return;
+  const flags = subject.entry.type === 'Job' ? '--wait --wait-for-jobs' : '--wait';
   for (const reference of resolveReferences(subject).filter(isNeededByPod)) {
     const origins = findOrigins(reference);
     const [hook] = origins;
@@ -34,7 +35,7 @@ function* checkWorkload(subject: Subject): Iterable<Problem> {
         : 'is a post-install hook';
     yield {
       target,
-      message: `its Pods need ${needed}, which ${origin}, so helm install --wait hangs, as does Flux by default`,
+      message: `its Pods need ${needed}, which ${origin}, so helm install ${flags} hangs, as does Flux by default`,
       advice:
         '; Helm runs that hook only once the Pods are ready: make it a pre-install hook, or an ordinary object',
       group: `${needed} in ${subject.namespace ?? ''} comes from a post-install hook`,

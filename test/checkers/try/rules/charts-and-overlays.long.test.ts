@@ -174,6 +174,14 @@ describe('needs-post-install-hook', () => {
     ]);
   });
 
+  it('names --wait-for-jobs for a Job, which --wait alone does not wait for', async () => {
+    const pod = template('seed', usesSecret('tls'), { restartPolicy: 'Never' });
+    const path = chart(job('seed', { template: pod }), hook('post-install', secret('tls')));
+    expect((await runTry(path, ...onlyInstall)).lines).toEqual([
+      expect.stringContaining('so helm install --wait --wait-for-jobs hangs'),
+    ]);
+  });
+
   it('passes a hook that also runs before the installation', async () => {
     expect(
       await resultOf(chart(web, hook('pre-install,post-install', secret('tls'))), ...onlyInstall),
@@ -256,6 +264,8 @@ describe('image-not-matched', () => {
       [{ name: 'web', newName: 'shop', digest: `sha256:${'a'.repeat(64)}` }],
       [],
     ],
+    ['a tag with a digest', [], [{ name, newTag: `2@sha256:${'a'.repeat(64)}` }], []],
+    ['a digest as the tag', [], [{ name, newName: 'web@sha256', newTag: 'a'.repeat(64) }], []],
     [
       'a name that the base has replaced',
       [{ name, newName: 'web' }],
