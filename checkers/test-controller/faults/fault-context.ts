@@ -10,13 +10,13 @@ import { describeStep, type Step } from '../model/scenario.js';
 import type { State } from '../model/state.js';
 import type { OnBlocked, Run } from '../run/run.js';
 import { Stopwatch } from '../run/stopwatch.js';
-import type { PlannedRun } from './fault.js';
+import type { PlannedWrite } from './write-points.js';
 
 export interface FaultContext {
   /** The cluster and the controller process that the fault acts on. */
   readonly run: Run;
-  /** Says which fault to inject, in which step, and at which request. */
-  readonly planned: PlannedRun;
+  /** The step that the run's ID names, and the write at which the fault strikes, if any. */
+  readonly planned: { readonly step: Step; readonly write?: PlannedWrite };
   /** The steps that the fault performs. */
   readonly steps: readonly Step[];
   /**

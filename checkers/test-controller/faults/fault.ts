@@ -8,7 +8,7 @@ import type { Difference } from '../model/difference.js';
 import type { Step } from '../model/scenario.js';
 import type { State } from '../model/state.js';
 import type { ActiveFault, FaultContext } from './fault-context.js';
-import type { StepWrites, WritePoint, WriteTarget } from './write-points.js';
+import type { PlannedWrite, StepWrites } from './write-points.js';
 
 /** A value of --faults. */
 export interface FaultChoice {
@@ -70,15 +70,6 @@ export interface PlanContext {
   readonly writes: StepWrites;
   /** Whether the controller lacks something in this step, and so never finishes its work. */
   readonly isBlocked: boolean;
-}
-
-/** The write at which a run's fault strikes. */
-export interface PlannedWrite {
-  readonly point: WritePoint;
-  /** For example `update App default/shop (write 2)`. */
-  readonly label: string;
-  /** Undefined if no request of the clean runs can get the fault. */
-  readonly target: WriteTarget | undefined;
 }
 
 interface RunFields {

@@ -47,6 +47,15 @@ export interface WriteTarget {
   readonly skip: number;
 }
 
+/** The write at which a run's fault strikes. */
+export interface PlannedWrite {
+  readonly point: WritePoint;
+  /** For example `update App default/shop (write 2)`. */
+  readonly label: string;
+  /** Undefined if no request of the clean runs can get the fault. */
+  readonly target: WriteTarget | undefined;
+}
+
 /** Writes whose names differ only in numbers are sampled if there are more than this. */
 const maxNumberedWrites = 4;
 /** Writes with the same `shapeOf` are sampled if there are more than this. */
