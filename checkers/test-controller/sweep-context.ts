@@ -87,6 +87,7 @@ export class SweepContext {
       pool: this.pool,
       isParallel: this.parallel > 1,
       onProgress: this.onProgress,
+      learnSecrets: this.#learnSecrets,
       onInitialRunEnd: async (run) => this.permissions?.readGrants(run),
       onScheduledWork: this.results.addScheduledWork,
     });
@@ -96,13 +97,17 @@ export class SweepContext {
     return Math.round(this.settings.clock.monotonic() - this.#startMs);
   }
 
-  /** A line may quote a run only after that has ended, because only then are its Secrets known. */
+  /** A line may quote a run only after that has ended, or after `#learnSecrets` has seen it. */
   readonly onProgress = (line: string): void => {
     this.hooks.onProgress?.(this.secrets.redact(line));
   };
 
-  readonly #inspectEndedRun = (run: Run, id: string): void => {
+  readonly #learnSecrets = (run: Run): void => {
     this.secrets.addCluster(run.environment.cluster.recorder);
+  };
+
+  readonly #inspectEndedRun = (run: Run, id: string): void => {
+    this.#learnSecrets(run);
     if (this.permissions?.inspect(run, id).hasFinding === true) this.pool.keepFailed(run, id);
   };
 

@@ -31,6 +31,8 @@ export interface CleanRunsDeps {
   readonly pool: RunPool;
   readonly isParallel: boolean;
   readonly onProgress: (line: string) => void;
+  /** Must be called before progress quotes a run that has not ended. */
+  readonly learnSecrets: (run: Run) => void;
   /** Is called when an initial run has finished its steps, while its cluster is still up. */
   readonly onInitialRunEnd: (run: Run) => Promise<void>;
   /** Is called with an object whose name holds the current time, such as the Job of a CronJob. */
@@ -68,6 +70,7 @@ export class CleanRuns {
   /** Those that `addLongRun` has already added to the baseline. */
   readonly #addedLongRuns = new Set<LongRun>();
   #finishedCount = 0;
+  readonly #stepsWithReportedWait = new Set<Step>();
   /** The cause of the first interrupted run's wait, kept for `explainSpentBudget`. */
   #interruptedStep: Explanation | undefined;
 
@@ -139,6 +142,17 @@ export class CleanRuns {
     for (const line of describeSign(sign)) onProgress(`  ${line}`);
     return { step, sign };
   }
+
+  /** Prints the likely cause of an unmet wait at once, since its timeout is over a minute away. */
+  readonly #reportUnmetWait = async (run: Run, step: Step): Promise<void> => {
+    const { onProgress, learnSecrets } = this.#deps;
+    const cause = await findCause(run, step);
+    if (cause === undefined || this.#stepsWithReportedWait.has(step)) return;
+    this.#stepsWithReportedWait.add(step);
+    learnSecrets(run);
+    onProgress(`The wait of ${describeStep(step)} is not met yet.`);
+    for (const line of describeSign(cause)) onProgress(`  ${line}`);
+  };
 
   /** Says why the initial runs have used up the time budget, and what to do about it. */
   explainSpentBudget(): Explanation {
@@ -234,7 +248,8 @@ export class CleanRuns {
     return pool.withRun(withoutFault, async (run) => {
       const checkpoints: Checkpoint[] = [];
       try {
-        for (const step of steps) checkpoints.push(await performCleanStep(run, step));
+        for (const step of steps)
+          checkpoints.push(await performCleanStep(run, step, this.#reportUnmetWait));
         return await atEnd(run, checkpoints);
       } catch (error) {
         const failedStep = steps[checkpoints.length];

@@ -28,15 +28,28 @@ const manyChanges = 4;
 /** A shorter quiet period, for when the controller is expected to have nothing left to do. */
 const shortQuietPeriodMs = (run: Run): number => run.settings.quietMs / 3;
 
+/** Is called once if the controller has become quiet, but a wait condition does not hold. */
+type OnUnmetWait = (run: Run, step: Step) => Promise<void>;
+
 /** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
-export async function performCleanStep(run: Run, step: Step): Promise<Checkpoint> {
+export async function performCleanStep(
+  run: Run,
+  step: Step,
+  onUnmetWait: OnUnmetWait,
+): Promise<Checkpoint> {
   await run.perform(step);
   const stopwatch = new Stopwatch(run);
-  await waitUntilFinished(run, step, stopwatch);
+  await waitUntilFinished(run, step, stopwatch, onUnmetWait);
   return takeCheckpoint(run, stopwatch);
 }
 
-async function waitUntilFinished(run: Run, step: Step, stopwatch: Stopwatch): Promise<void> {
+async function waitUntilFinished(
+  run: Run,
+  step: Step,
+  stopwatch: Stopwatch,
+  onUnmetWait: OnUnmetWait,
+): Promise<void> {
+  let hasReportedWait = false;
   for (;;) {
     await run.tick();
     throwIfControllerCannotRun(run, stopwatch);
@@ -49,6 +62,8 @@ async function waitUntilFinished(run: Run, step: Step, stopwatch: Stopwatch): Pr
       const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) return;
       if (hasTimedOut) throw await diagnoseTimeout(run, unmet);
+      if (!hasReportedWait) await onUnmetWait(run, step);
+      hasReportedWait = true;
     }
     stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
   }

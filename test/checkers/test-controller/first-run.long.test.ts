@@ -40,3 +40,18 @@ it(
   },
   timeoutMs,
 );
+
+it(
+  'the cause of an unmet wait is printed before its timeout, and again in the report',
+  async () => {
+    const scenario = ['-f', 'crd.yaml', '--scenario=wait-for-pod.yaml'];
+    const times = ['--quiet-period=500ms', '--timeout=2s'];
+    const command = [process.execPath, 'stuck-controller.js', 'needs-class'];
+    expect(await startSweep([...scenario, ...times, '--', ...command]).result).toEqual({
+      code: 2,
+      stderr: expect.stringMatching(/is not met yet\.\n {2}Cause: .* StorageClass fast/),
+      stdout: expect.stringMatching(/not met within 2 s\n {2}Cause: .* StorageClass fast/),
+    });
+  },
+  timeoutMs,
+);
