@@ -35,7 +35,7 @@ type OnUnmetWait = (run: Run, step: Step) => Promise<void>;
 export async function performCleanStep(
   run: Run,
   step: Step,
-  onUnmetWait: OnUnmetWait,
+  onUnmetWait?: OnUnmetWait,
 ): Promise<Checkpoint> {
   await run.perform(step);
   const stopwatch = new Stopwatch(run);
@@ -47,7 +47,7 @@ async function waitUntilFinished(
   run: Run,
   step: Step,
   stopwatch: Stopwatch,
-  onUnmetWait: OnUnmetWait,
+  onUnmetWait?: OnUnmetWait,
 ): Promise<void> {
   let hasReportedWait = false;
   for (;;) {
@@ -62,7 +62,7 @@ async function waitUntilFinished(
       const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) return;
       if (hasTimedOut) throw await diagnoseTimeout(run, unmet);
-      if (!hasReportedWait) await onUnmetWait(run, step);
+      if (!hasReportedWait) await onUnmetWait?.(run, step);
       hasReportedWait = true;
     }
     stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
