@@ -8,6 +8,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apiserver/apimachinery/kube-object.js';
+import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
 
 export const hiddenValue = '***';
 
@@ -39,4 +40,17 @@ export function maskSecret(
     data: mask(secret['data'], getObject(other, 'data')),
     stringData: mask(secret['stringData']),
   };
+}
+
+/**
+ * Matches the parts of a manifest that kube-apiserver's messages quote: a value of the wrong type
+ * in a server-side apply, and a value that starts with `*`, which YAML reads as an alias.
+ */
+const quotedValues =
+  /(?<=: expected [\w ()]+, got )&.*\}|(?<=unknown anchor ')\S*(?=' referenced)/g;
+
+/** Hides the values in an error about a Secret, or about a file that may hold one. */
+export function maskError(error: unknown): unknown {
+  if (!(error instanceof ManifestError)) return error;
+  return new ManifestError(error.message.replace(quotedValues, hiddenValue), { line: error.line });
 }

@@ -8,6 +8,7 @@ import { clientFlags, parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
 import { noteNeverAttended } from '../client/missing-controllers.js';
 import { readList } from '../client/objects.js';
+import { maskError } from '../client/secret-mask.js';
 import { createReadPlanner, type Target } from '../client/targets.js';
 import { fileFlags, namespacedFlags } from '../client/write-flags.js';
 import { readObject, Writer } from '../client/writer.js';
@@ -23,7 +24,9 @@ export const describeFlags = {
 
 export async function describe(argv: readonly string[], host: ClientHost): Promise<number> {
   const args = parseKubectlArguments(describeFlags, 'describe', argv);
-  const plan = await createReadPlanner('describe', args, argv, host);
+  const plan = await createReadPlanner('describe', args, argv, host).catch((error: unknown) => {
+    throw maskError(error);
+  });
   const dependentsByNamespace = new Map<string | undefined, Dependents>();
   let separator = '';
   return new Writer('describe', args.flags, host).forEachTarget(plan, async (target, client) => {

@@ -10,7 +10,7 @@ import { printable } from '../../runtime/sanitize.js';
 import { clientFlags, parseKubectlArguments } from '../client/flags.js';
 import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
 import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.js';
-import { isSecret, maskSecret } from '../client/secret-mask.js';
+import { isSecret, maskError, maskSecret } from '../client/secret-mask.js';
 import { fileFlags, namespacedFlags } from '../client/write-flags.js';
 import { colorize } from '../output/colors.js';
 import type { Screen } from '../output/screen.js';
@@ -45,7 +45,7 @@ async function diffManifests(
   host: ClientHost,
 ): Promise<number> {
   const { manifests, errors } = await readManifestSet(flags, host.manifests);
-  for (const error of errors) reportError(host, error);
+  for (const error of errors) reportError(host, maskError(error));
   let exitCode = errors.length === 0 ? exitCodes.same : exitCodes.failed;
   const client = await connect(host, flags);
   const applier = new RecordingApplier(client, {
@@ -64,7 +64,8 @@ async function diffManifests(
       host.stdout(text);
       if (text !== '') exitCode = Math.max(exitCode, exitCodes.different);
     } catch (error) {
-      reportError(host, describeManifestError(error, manifest));
+      const described = describeManifestError(error, manifest);
+      reportError(host, isSecret(manifest.object) ? maskError(described) : described);
       exitCode = exitCodes.failed;
     }
   }

@@ -116,3 +116,12 @@ it("describe and diff print no value of a Secret, not even from an annotation's 
   expect(described.stdout).toContain('password: 7 bytes');
   expect(changed.stdout).toContain('-  password: "*** (before)"\n+  password: "*** (after)"\n');
 });
+
+it.each(['describe', 'diff'])(
+  '%s hides a password that YAML reads as an alias',
+  async (command) => {
+    const text = 'apiVersion: v1\nkind: Secret\nmetadata: { name: a }\nstringData:\n  a: *hunter2';
+    const { stderr } = await cli.run(command, '-f', await cli.write('alias.yaml', text));
+    expect(stderr).toMatch(/document 1, line 5: unknown anchor '\*\*\*' referenced\n$/);
+  },
+);
