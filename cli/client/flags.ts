@@ -56,7 +56,7 @@ export const clientFlags = {
     help: 'Namespace of the objects. Defaults to the kubeconfig\'s namespace, or "default".',
     parse: (value: string) => (value === '' ? undefined : value),
   },
-  'all-namespaces': { ...switchFlag('List objects in all namespaces.'), shorthand: 'A' },
+  'all-namespaces': { ...switchFlag('Select objects in all namespaces.'), shorthand: 'A' },
   selector: {
     ...textFlag('LABELS', 'Label selector to filter by, such as app=web.'),
     shorthand: 'l',
@@ -201,6 +201,7 @@ const flagsByCommand = {
     'selector',
     'field-selector',
     'all',
+    'all-namespaces',
     'cascade',
     'ignore-not-found',
     'wait',

@@ -22,6 +22,8 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
   const { flags } = args;
   if (flags.all === true && selectorQuery(flags).size > 0)
     throw new UsageError('cannot set --all and a selector at the same time');
+  if (flags['all-namespaces'] === true && !isSelection(flags))
+    throw new UsageError('--all-namespaces needs --all or a selector');
   const plan = await createPlanner('delete', args, argv, host);
   // The deletion of one selected object can remove another, as with a ReplicaSet and its Pods.
   const ignoresNotFound = flags['ignore-not-found'] === true || isSelection(flags);

@@ -25,6 +25,8 @@ it.each([
     ['cm', '--field-selector=metadata.name=c', '--field-selector', 'metadata.namespace=default'],
     'only once',
   ],
+  [['cm', 'a', '-A'], '--all-namespaces needs --all or a selector'],
+  [['-f', 'file', '-A'], '--all-namespaces needs --all or a selector'],
   [['-l', 'app'], 'specify the resource to delete'],
   [['cm', 'a', '-f', 'file'], 'either resource names or -f'],
 ])('delete %j is a usage error and deletes nothing', async (args, message) => {
@@ -42,6 +44,16 @@ it.each([
     stdout,
   });
   expect(await remaining()).toEqual(['a', 'b']);
+});
+
+it('delete --all reaches another namespace only with -A', async () => {
+  for (const namespace of ['default', 'kube-public'])
+    await cli.run('create', 'secret', 'generic', namespace, '-n', namespace);
+  expect((await cli.run('delete', 'secrets', '--all')).stdout).toBe('secret/default deleted\n');
+  expect((await cli.run('delete', 'secrets', '--all', '-A')).stdout).toBe(
+    'secret/kube-public deleted\n',
+  );
+  expect((await cli.run('get', 'secrets', '-A', '-o', 'name')).stdout).toBe('');
 });
 
 it('delete continues after an unknown kind or a missing object, and fails', async () => {
