@@ -1,6 +1,6 @@
 /** The editor's text when no link supplies another. */
 export const exampleManifest = `apiVersion: v1
-kind: Pod # It stays Pending, as there is no node.
+kind: Pod # It is Pending until the scheduler runs.
 metadata:
   name: web
   labels: { app: web }

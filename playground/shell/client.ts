@@ -134,7 +134,10 @@ export class ClientProgram {
       connect: (config) => Promise.resolve(this.#connect(config, onAccepted)),
       openEditor: () =>
         Promise.resolve({
-          edit: async (text, title) => Buffer.from(await this.#editText(text, title, signal)),
+          edit: async (text, title) => {
+            stderr(`${title} is open in the editor. Press Save or Cancel there.\n`);
+            return Buffer.from(await this.#editText(text, title, signal));
+          },
           saveDraft: (text) => {
             files.write(draftFile, text);
             return Promise.resolve(draftFile);
@@ -189,6 +192,7 @@ const alternatives: readonly (readonly [pattern: RegExp, advice: string])[] = [
     /^(?:attach|cp|debug|exec|port-forward|proxy|top)\b/,
     "it needs the real kubectl and real containers, and the playground's Pods are simulated",
   ],
+  [/template.*\.nodePort/, "use jsonpath here, as in -o jsonpath='{.spec.ports[0].nodePort}'"],
   [/go-template|--template/, "use jsonpath here, as in -o jsonpath='{.items[*].metadata.name}'"],
   [/^rollout\b.* (?:pause|resume)\b/, 'set spec.paused with kubectl edit or kubectl patch here'],
   [/^set\b(?!.* image\b)/, 'use kubectl edit here'],

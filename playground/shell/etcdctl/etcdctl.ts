@@ -115,7 +115,8 @@ const needsLocalCluster = (subject: string): Error =>
   new Error(`${subject} needs the real etcdctl, and a local cluster from \`frontdesk learn\``);
 
 function findCommand(words: readonly string[]): [name: string, command: EtcdctlCommand] {
-  const [first = ''] = words;
+  // etcdctl accepts a prefix of a command's name, and etcd's documentation uses this one.
+  const [first = ''] = words[0] === 'compact' ? ['compaction'] : words;
   const firstTwo = words.slice(0, 2).join(' ');
   const found = [...commands].find(([name]) => name === first || name === firstTwo);
   if (found !== undefined) return found;

@@ -144,6 +144,7 @@ describeWithEtcd("the page's etcdctl", () => {
     await compare([
       'etcdctl compaction 3 --physical',
       'etcdctl compaction 3',
+      'etcdctl compact 3',
       'etcdctl compaction 999',
       'etcdctl get a --rev=2',
       'etcdctl watch a --rev=2',

@@ -119,6 +119,7 @@ describe('the commands', () => {
     ['kubectl rollout pause deploy/a', 2, /"rollout pause"; set spec.paused with kubectl edit/],
     ['kubectl set resources deploy/a', 2, /"set resources"; use kubectl edit/],
     ['kubectl get pods -o go-template --template a', 2, /use jsonpath here/],
+    ["k get svc/a -o go-template='{{(index .spec.ports 0).nodePort}}'", 2, /ports\[0\]\.nodePort/],
     ['kubectl get pods -L a', 2, /unknown flag: -L; this needs the real kubectl/],
     ['kubectl create deploy a --image=a', 0, /created\nNote: .* frontdesk learn start-controllers/],
     ['kubectl create deploy a --image=a --dry-run=server', 0, /dry run\)\n$/],
@@ -182,7 +183,7 @@ describe('the commands', () => {
     const { run } = openTerminal();
     await run('k create cm a --from-literal=x=old');
     expect((await run('k edit cm a && k get cm a -o jsonpath={.data.x}')).output).toBe(
-      'configmap/a edited\nnew\n',
+      'ConfigMap a is open in the editor. Press Save or Cancel there.\nconfigmap/a edited\nnew\n',
     );
   });
 
