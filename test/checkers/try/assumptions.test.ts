@@ -308,8 +308,8 @@ const unmounted = (annotations) => {
   workload.spec.template.metadata.annotations = annotations;
   return [claim('data'), workload];
 };
-const upgradeHook = (kind) => ({
-  ...object('v1', kind)('db', {}, { annotations: { 'helm.sh/hook': 'pre-upgrade' } }),
+const upgradeHook = (kind, name = 'db') => ({
+  ...object('v1', kind)(name, {}, { annotations: { 'helm.sh/hook': 'pre-upgrade' } }),
   by: { userAgent: 'Helm' },
 });
 
@@ -319,6 +319,18 @@ const cases = [
     'claim-not-mounted',
     unmounted({ 'backup.velero.io/backup-volumes': 'data' }),
     unmounted({ 'backup.velero.io/backup-volumes': 'data-2' }),
+  ],
+  [
+    'hook-name-changes',
+    'uses-hook-config',
+    [
+      upgradeHook('ConfigMap', 'db-1.4.0'),
+      app('web', { envFrom: [{ configMapRef: { name: 'db-1.4.0' } }] }),
+    ],
+    [
+      upgradeHook('ConfigMap', 'db-16'),
+      app('web', { envFrom: [{ configMapRef: { name: 'db-16' } }] }),
+    ],
   ],
   [
     'new-secret-still-fits',

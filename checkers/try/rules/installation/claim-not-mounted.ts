@@ -3,6 +3,7 @@
 // https://kubernetes.io/docs/concepts/storage/persistent-volumes/#claims-as-volumes
 import { getObjects, getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
+import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
 import { allContainersOf } from '../../snapshot/pods.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule } from '../rule.js';
@@ -18,7 +19,12 @@ export const claimNotMountedRule: Rule<Facts> = {
   summary: "No container mounts a Pod's PersistentVolumeClaim.",
   example: 'A StatefulSet has the claim template `data`, and no `volumeMounts`.',
   fix: 'Mount it, or remove it.',
-  checks: { object: checkClaims },
+  checks: {
+    *object(subject) {
+      yield* checkClaims(subject);
+      yield* checkEmptyDirs(subject);
+    },
+  },
   assumptions: [
     {
       name: 'tool-uses-volume',
@@ -57,6 +63,30 @@ function* checkClaims(subject: Subject): Iterable<Problem<Facts>> {
     // Workloads often share one list of volumes, and each mounts only what it needs.
     if ([pod, ...subject.pods(namespace)].some((it) => mountsClaim(it, claimName))) continue;
     yield describeUnmounted(pod, name, `the claim ${claimName} (volume ${name})`);
+  }
+}
+
+/**
+ * Finds an `emptyDir` in the place of the workload's own claim, as when a chart tests one value for
+ * the claim and another for the volume. Any other unused claim may be for Pods that come later.
+ */
+function* checkEmptyDirs(subject: Subject): Iterable<Problem<Facts>> {
+  const { pod, object, namespace } = subject;
+  if (pod === undefined) return;
+  const workloadName = object.metadata.name;
+  const isUnused = (claimName: string): boolean =>
+    subject.find('PersistentVolumeClaim', namespace, claimName) !== undefined &&
+    !subject.pods(namespace).some((it) => claimNamesOf(it).includes(claimName));
+  for (const { name, emptyDir } of pod.spec.volumes ?? []) {
+    if (emptyDir === undefined) continue;
+    const isForData = /data|storage|persist/.test(name);
+    const likelyNames = [`${workloadName}-${name}`, ...(isForData ? [workloadName, name] : [])];
+    const claimName = likelyNames.find(isUnused);
+    if (claimName !== undefined)
+      yield {
+        ...describeUnmounted(pod, name, `the claim ${claimName}`),
+        advice: `; the volume ${name} is an emptyDir, whose data is lost with the Pod`,
+      };
   }
 }
 

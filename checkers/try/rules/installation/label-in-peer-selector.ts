@@ -1,6 +1,6 @@
 // With `commonLabels` or `includeSelectors`, kustomize adds the project's labels to each selector
 // that it knows, even to one for the Pods of another namespace. Those Pods lack the labels, so a
-// NetworkPolicy then no longer allows their traffic.
+// NetworkPolicy then no longer allows their traffic, and a Service for system Pods has no endpoints.
 // https://kubectl.docs.kubernetes.io/references/kustomize/kustomization/labels/
 import {
   getBool,
@@ -16,7 +16,7 @@ import { Subject } from '../../snapshot/subject.js';
 import type { KustomizationFile, Moments } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';
 import { formatLabels, type Labels } from '../shared/labels.js';
-import { peersOf } from '../shared/pod-selectors.js';
+import { peersOf, selectPods } from '../shared/pod-selectors.js';
 
 export const labelInPeerSelectorRule: Rule = {
   name: 'label-in-peer-selector',
@@ -25,7 +25,12 @@ export const labelInPeerSelectorRule: Rule = {
   example:
     '`commonLabels` also changes the `podSelector` with which a NetworkPolicy allows a gateway.',
   fix: 'Use `includeTemplates`, or write that selector with `matchExpressions`.',
-  checks: { kustomization: checkPeerSelectors },
+  checks: {
+    *kustomization(input) {
+      yield* checkPeerSelectors(input);
+      yield* checkSystemServices(input);
+    },
+  },
 };
 
 /** Returns the labels that a kustomization adds to selectors. */
@@ -74,6 +79,30 @@ function* checkPeerSelectors({
           '; they are allowed only if they have that label too: use includeTemplates, or write the selector with matchExpressions',
       };
     }
+  }
+}
+
+/** A project may have a Service in `kube-system` for the cluster's own Pods, to scrape their metrics. */
+function* checkSystemServices({
+  files,
+  rendered,
+  snapshot,
+}: Moments['kustomization']): Iterable<Problem> {
+  const commonLabels = files.flatMap(selectorLabelsOf);
+  for (const service of rendered) {
+    const { name = '', namespace } = service.metadata;
+    if (service['kind'] !== 'Service' || namespace !== 'kube-system') continue;
+    const entry = snapshot.latest('Service', namespace, name);
+    if (entry === undefined) continue;
+    const [selection] = selectPods(new Subject(snapshot, entry));
+    const selector = getStringMap(service, 'spec', 'selector');
+    const added = commonLabels.filter(([key, value]) => selector[key] === value);
+    if (selection?.selected.length !== 0 || added.length === 0) continue;
+    yield {
+      object: nameOf(entry),
+      message: `kustomize has added ${formatLabels(Object.fromEntries(added))} to a selector of system Pods, which is now ${selection.text}`,
+      advice: '; they lack that label, so the Service has no endpoints: use includeTemplates',
+    };
   }
 }
 

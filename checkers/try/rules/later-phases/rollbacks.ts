@@ -4,7 +4,7 @@
 // https://helm.sh/docs/topics/charts_hooks/#hook-resources-are-not-managed-with-corresponding-releases
 import { keyFor } from '../../../../apiserver/kinds/objects.js';
 import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { hookEventsOf } from '../../snapshot/helm.js';
+import { hookEventsOf, latestRevisionOf, releaseOf } from '../../snapshot/helm.js';
 import { isLive, nameOf, type Entry } from '../../snapshot/snapshot.js';
 import { Subject } from '../../snapshot/subject.js';
 import type { Moments } from '../moments.js';
@@ -22,7 +22,12 @@ const newSecretStillFits: RuleAssumption<Facts> = {
   explain: ({ isHookSecret }) => isHookSecret && 'the old version works with the new values',
 };
 
-export const usesHookConfigRule: Rule<Facts> = {
+interface HookFacts extends Facts {
+  /** Whether the hook's name seems to change with each version, so that the old hook stays. */
+  readonly isNameVersioned: boolean;
+}
+
+export const usesHookConfigRule: Rule<HookFacts> = {
   name: 'uses-hook-config',
   severity: 'warning',
   summary:
@@ -30,7 +35,16 @@ export const usesHookConfigRule: Rule<Facts> = {
   example: 'A Deployment shares a `pre-install,pre-upgrade` ConfigMap with a migration Job.',
   fix: 'Give the workload an ordinary copy, or add the event `pre-rollback`.',
   checks: { object: checkHookConfigs },
-  assumptions: [newSecretStillFits],
+  assumptions: [
+    {
+      name: 'hook-name-changes',
+      summary:
+        "A hook whose name has a version, a hash or the release's revision gets a new name whenever its values change.",
+      explain: ({ isNameVersioned }) =>
+        isNameVersioned && 'new values get a new name, so the old object stays',
+    },
+    newSecretStillFits,
+  ],
 };
 
 export const notRolledBackRule: Rule<Facts> = {
@@ -47,21 +61,36 @@ export const notRolledBackRule: Rule<Facts> = {
 const keepsStartingPods = ({ entry, pod }: Subject): boolean =>
   pod !== undefined && !entry.isHook && entry.type !== 'Job';
 
-function* checkHookConfigs(subject: Subject): Iterable<Problem<Facts>> {
+/** Whether a name has a version such as `1.4.0` or `1-4-0`, a hash, or the release's revision. */
+function isVersioned(name: string, { entry, snapshot }: Subject): boolean {
+  const revision = String(latestRevisionOf(releaseOf(entry) ?? '', snapshot));
+  const isHash = (part: string): boolean => /^[\da-f]{6,}$/.test(part) && /\d/.test(part);
+  return (
+    /\d[.-]\d+[.-]\d/.test(name) || name.split('-').some((it) => it === revision || isHash(it))
+  );
+}
+
+function* checkHookConfigs(subject: Subject): Iterable<Problem<HookFacts>> {
   const { snapshot, namespace, pod } = subject;
   if (pod === undefined || !keepsStartingPods(subject)) return;
-  for (const { kind, name } of configUsesOf(pod)) {
+  for (const { kind, name, isReadOnce } of configUsesOf(pod)) {
     const config = snapshot.latest(kind, namespace, name);
     const events = hookEventsOf(config);
-    const runsAt = (action: string): boolean =>
-      events.includes(`pre-${action}`) || events.includes(`post-${action}`);
-    if (!isLive(config) || !runsAt('upgrade') || runsAt('rollback')) continue;
+    const isUpgraded = events.includes('pre-upgrade') || events.includes('post-upgrade');
+    if (!isLive(config) || !isUpgraded || events.includes('pre-rollback')) continue;
+    // A post-rollback hook runs after the old Pods have started, so it restores only mounted files.
+    const isRestoredLate = events.includes('post-rollback');
+    if (isRestoredLate && !isReadOnce) continue;
+    const effect = isRestoredLate
+      ? 'restores that only after the Pods have read it'
+      : 'leaves that at the new version';
     yield {
       target: { kind, namespace, name },
-      message: `it uses ${kind} ${name}, which is a hook, so helm rollback leaves that at the new version`,
+      message: `it uses ${kind} ${name}, which is a hook, so helm rollback ${effect}`,
       advice: '; give the workload an ordinary copy, or add pre-rollback to helm.sh/hook',
       group: `${kind} ${keyFor(namespace, name)} is a hook`,
       isHookSecret: kind === 'Secret',
+      isNameVersioned: isVersioned(name, subject),
     };
   }
 }

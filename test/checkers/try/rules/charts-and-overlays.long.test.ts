@@ -1,7 +1,7 @@
 // Tests the exact results for the mistakes that are specific to Helm and kustomize, and their variants.
 import { describe, expect, it } from '@jest/globals';
 import { runCli } from '../../../cli/in-process.js';
-import { claim, job } from '../../../support/workloads.js';
+import { claim, job, service } from '../../../support/workloads.js';
 import {
   accountWith,
   app,
@@ -189,7 +189,53 @@ describe('needs-post-install-hook', () => {
   });
 });
 
+describe('uses-hook-config', () => {
+  const reads = (name: string) => app('web', { envFrom: [{ configMapRef: { name } }] });
+
+  it.each(['{{ .Release.Revision }}', '{{ sha256sum .Chart.Version | trunc 8 }}'])(
+    'is a note if the name ends with %s',
+    async (suffix) => {
+      const name = `config-${suffix}`;
+      const path = chart(reads(name), hook('pre-install,pre-upgrade', configMap(name)));
+      expect(await resultOf(path, ...onlyInstall)).toEqual(matching(/^hook-name-changes: /));
+    },
+  );
+
+  it('accepts a post-rollback hook for a mounted file, but not for a variable', async () => {
+    const mounts = app(
+      'proxy',
+      { volumeMounts: [{ name: 'v', mountPath: '/config' }] },
+      { volumes: [{ name: 'v', configMap: { name: 'a' } }] },
+    );
+    const config = hook('pre-install,pre-upgrade,post-rollback', configMap('a'));
+    expect(
+      (await runTry(chart(reads('a'), mounts, config), ...onlyInstall)).findings,
+    ).toMatchObject([
+      {
+        object: { name: 'web' },
+        message: expect.stringContaining('only after the Pods have read it'),
+      },
+    ]);
+  });
+});
+
 describe('claim-not-mounted', () => {
+  it("reports an emptyDir in the place of the workload's claim, but not one for scratch files", async () => {
+    const withEmptyDir = (name: string, volume: string) => [
+      claim(name),
+      app(
+        name,
+        { volumeMounts: [{ name: volume, mountPath: '/a' }] },
+        { volumes: [{ name: volume, emptyDir: {} }] },
+      ),
+    ];
+    expect(
+      await resultOf('-f', write(...withEmptyDir('db', 'data'), ...withEmptyDir('ci', 'tmp'))),
+    ).toEqual(
+      matching(/^warning claim-not-mounted: .* the claim db, .* the volume data is an emptyDir/),
+    );
+  });
+
   it('reports a claim among the volumes, unless another workload mounts it', async () => {
     const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }];
     const objects = [
@@ -292,6 +338,22 @@ describe('image-not-matched', () => {
 });
 
 describe('label-in-peer-selector', () => {
+  it("reports a Service for system Pods, but not one for the project's Pods in kube-system", async () => {
+    const path = writeFiles({
+      'app.yaml': [
+        app('web'),
+        service('web'),
+        service('dns', { selector: { 'k8s-app': 'kube-dns' } }),
+      ],
+      'kustomization.yaml': [
+        { resources: ['app.yaml'], namespace: 'kube-system', commonLabels: { team: 'a' } },
+      ],
+    });
+    expect((await runTry(path, '--phases=install')).findings).toMatchObject([
+      { rule: 'label-in-peer-selector', object: { name: 'dns' } },
+    ]);
+  });
+
   it.each([
     ['that has the label in its own file', { app: 'gateway', team: 'a' }],
     ["for the project's own Pods", { app: 'web' }],
