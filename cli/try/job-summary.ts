@@ -13,6 +13,7 @@ import { hasCheckedNothing } from './report.js';
 /** With these limits, the summary stays below the 1 MiB above which GitHub drops it. */
 const maxItems = 60;
 const maxTextLength = 600;
+const maxLines = 10;
 
 export interface JobResult {
   readonly ok: boolean;
@@ -47,7 +48,10 @@ const foldedSection = (title: string, items: readonly string[]): string[] =>
 function formatDiagnostic({ rule, message, source }: Diagnostic): string {
   const line = source?.line === undefined ? '' : `:${source.line}`;
   const place = source === undefined ? '' : ` at ${quote(source.file + line)}`;
-  return `**${rule}**${place}: ${quote(message)}`;
+  const lines = shorten(message, maxTextLength)
+    .split('\n')
+    .filter((it) => it.trim() !== '');
+  return `**${rule}**${place}: ${lines.slice(0, maxLines).map(quote).join('<br>')}`;
 }
 
 /** Lists each text once, with the names of its cases unless all have it. */

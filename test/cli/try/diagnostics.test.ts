@@ -178,7 +178,7 @@ describe('the job summary of -o github', () => {
     ];
     const text = formatJobSummary({ ok: false, verdict: 'Failed.', cases, skipped: [] });
     expect(text).toContain(
-      '- **run-failed**: ``` a `` <img src=x> # @team [b](c) In `one`, two ```\n',
+      '- **run-failed**: ``` a `` <img src=x> ```<br>` # @team [b](c) `<br>`` In `one`, two ``\n',
     );
     expect(text).toContain('#### Deleted by the upgrade (100)\n\n- ` Pod p0 ` in `` `one` ``\n');
     expect(text).toContain('- ` Pod p59 ` in `` `one` ``\n- and 40 more\n');

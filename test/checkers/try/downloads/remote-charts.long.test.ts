@@ -61,7 +61,7 @@ describe('a HelmRelease with a remote chart', () => {
     enterRepository(fluxFiles({ version: '1.x', ...chartSpec }, spec));
     expect(await runTry('apps', allow(), ...install)).toMatchObject({
       code: 1,
-      errors: [expect.stringContaining('quantities must match')],
+      errors: [expect.stringMatching(/quantities must match.*\(in web\/templates\/web\.yaml\)$/)],
       errorSources: [{ file: 'apps/b.yaml', line: 1 }],
     });
   });
