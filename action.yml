@@ -15,6 +15,10 @@ inputs:
     description: The git commit, branch or tag that has the old version of each project.
   changed-since:
     description: Skips the projects that have not changed since this git commit, branch or tag.
+  only-changed:
+    description: Whether to install only the HelmReleases that the change concerns, true or false.
+  only-new-findings:
+    description: Whether to pass despite the findings that the old version has too, true or false.
   download:
     description: Whether to pull remote charts from any URL, true or false. Prefer download-from.
   download-from:
@@ -109,6 +113,8 @@ runs:
         TRY_VALUES: ${{ inputs.values }}
         TRY_UPGRADE_FROM_REF: ${{ inputs.upgrade-from-ref }}
         TRY_CHANGED_SINCE: ${{ inputs.changed-since }}
+        TRY_ONLY_CHANGED: ${{ inputs.only-changed }}
+        TRY_ONLY_NEW_FINDINGS: ${{ inputs.only-new-findings }}
         TRY_DOWNLOAD: ${{ inputs.download }}
         TRY_DOWNLOAD_FROM: ${{ inputs.download-from }}
         TRY_CHART_CACHE: ${{ steps.paths.outputs.charts }}
@@ -134,6 +140,8 @@ runs:
         add --values= "$TRY_VALUES"
         add --upgrade-from-ref= "$TRY_UPGRADE_FROM_REF"
         add --changed-since= "$TRY_CHANGED_SINCE"
+        add --only-changed= "$TRY_ONLY_CHANGED"
+        add --only-new-findings= "$TRY_ONLY_NEW_FINDINGS"
         add --download= "$TRY_DOWNLOAD"
         add --download-from= "$TRY_DOWNLOAD_FROM"
         add --chart-cache= "$TRY_CHART_CACHE"

@@ -58,6 +58,8 @@ describe('action.yml', () => {
       'working-directory': 'k8s',
       path: `${name}\r\n\n`,
       'fail-on-warning': 'true',
+      'only-changed': 'false',
+      'only-new-findings': 'false',
       download: 'false',
       'download-from': 'oci://a.example.com\nhttps://b.example.com\n',
       args: '--phases\n  install\n',
