@@ -78,7 +78,23 @@ function findSource(
   const quoted = findRejectedWrites(snapshot, sinceMs).find((write) =>
     error.fullText.includes(write.error.message.trim()),
   );
-  return quoted && trial.origins.sourceOf(quoted);
+  return quoted && trial.origins.sourceOf({ object: withName(quoted.object, trial, snapshot) });
+}
+
+/**
+ * A create request whose body cannot be decoded has no name. If only one manifest of its kind and
+ * namespace has not been created, that is the one.
+ */
+function withName(object: ObjectName, { origins }: Trial, snapshot: Snapshot): ObjectName {
+  if (object.name !== '') return object;
+  const { kind, namespace } = object;
+  const missingNames = origins
+    .listManifests()
+    .filter((it) => it.kind === kind && it.metadata.namespace === namespace)
+    .map(({ metadata }) => metadata.name ?? '')
+    .filter((name) => snapshot.named(kind, namespace, name).length === 0);
+  const [name = '', ...others] = new Set(missingNames);
+  return others.length === 0 ? { ...object, name } : object;
 }
 
 /**
