@@ -27,9 +27,8 @@ import { hiddenValuePrefix } from '../../rules/shared/hidden-values.js';
 import type { Trial } from '../../trial/trial.js';
 import { applyManifests, type ApplyFunction } from '../manifests.js';
 import type { StepError } from '../step.js';
-import type { FollowedObject } from './collect.js';
 import { definedKindOf } from './delivery-graph.js';
-import type { ApplyOptions, SyncPolicy } from './delivery.js';
+import type { ApplyOptions, FollowedObject, SyncPolicy } from './delivery.js';
 import { isAboutHiddenValue, listHiddenFields, withoutHiddenFields } from './encryption.js';
 import { waitForDeletions, waitForHealth, type UnreadyWorkload } from './waits.js';
 

@@ -9,15 +9,15 @@ import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { inParallel } from '../../../../runtime/in-parallel.js';
 import { groupKindOf, isKind } from '../../../recorder.js';
-import { describeObject, type ObjectName } from '../../../report.js';
+import { describeObject } from '../../../report.js';
 import { digestOf } from '../render-cache.js';
 import { argoApplication, argoApplicationSet } from './argo-application.js';
 import {
   maxParallelPrograms,
   type Delivery,
+  type FollowedObject,
   type GitOpsContext,
   type GitOpsKind,
-  type SyncPolicy,
 } from './delivery.js';
 import { fluxHelmRelease } from './flux-helm-release.js';
 import { fluxKustomization } from './flux-kustomization.js';
@@ -29,24 +29,6 @@ const gitOpsKinds = [fluxKustomization, fluxHelmRelease, argoApplication, argoAp
 
 export const gitOpsKindOf = (object: KubeObject): GitOpsKind | undefined =>
   gitOpsKinds.find((kind) => isKind(kind, groupKindOf(object)));
-
-/** The outcome for one Flux or Argo CD object: what it delivers, or why it was not rendered. */
-export interface FollowedObject extends Delivery {
-  /** For example, `Kustomization flux-system/apps`. */
-  readonly key: string;
-  readonly object: ObjectName;
-  /** The object as it was first found, and as another delivery may have patched it. */
-  readonly declared: KubeObject;
-  readonly manifest: KubeObject;
-  readonly kind: GitOpsKind;
-  readonly policy: SyncPolicy;
-  /** The delivery that has this object. It is undefined if the project itself has it. */
-  readonly parent: FollowedObject | undefined;
-  /** The objects that it delivers, including those of a release's chart, each with a namespace. */
-  readonly objects: readonly KubeObject[];
-  /** Equal digests mean that nothing has changed. It is undefined if that cannot be known. */
-  readonly digest: string | undefined;
-}
 
 export interface CollectOptions {
   /** The index in `trial.origins` of the project's first manifest. */

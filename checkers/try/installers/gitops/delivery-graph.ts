@@ -7,7 +7,7 @@ import { isCrd, isNamespace } from '../../../../cluster/server/initial-objects/a
 import { append } from '../../../append.js';
 import { groupKindOf, type GroupKind } from '../../../recorder.js';
 import type { Target } from '../../rules/rule.js';
-import type { FollowedObject } from './collect.js';
+import type { FollowedObject } from './delivery.js';
 
 /** A CRD or a Namespace that one delivery needs, and another one has. */
 export interface Need {

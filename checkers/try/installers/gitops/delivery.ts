@@ -5,6 +5,7 @@ import { availableParallelism } from 'node:os';
 import { getStringMap } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
+import type { ObjectName } from '../../../report.js';
 import type { ChartStore } from '../../downloads/chart-store.js';
 import type { RuleProblem, Target } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
@@ -144,6 +145,24 @@ export interface GitOpsKind {
     context: GitOpsContext,
   ) => string | undefined;
   readonly fields: FieldTable;
+}
+
+/** The outcome for one Flux or Argo CD object: what it delivers, or why it was not rendered. */
+export interface FollowedObject extends Delivery {
+  /** For example, `Kustomization flux-system/apps`. */
+  readonly key: string;
+  readonly object: ObjectName;
+  /** The object as it was first found, and as another delivery may have patched it. */
+  readonly declared: KubeObject;
+  readonly manifest: KubeObject;
+  readonly kind: GitOpsKind;
+  readonly policy: SyncPolicy;
+  /** The delivery that has this object. It is undefined if the project itself has it. */
+  readonly parent: FollowedObject | undefined;
+  /** The objects that it delivers, including those of a release's chart, each with a namespace. */
+  readonly objects: readonly KubeObject[];
+  /** Equal digests mean that nothing has changed. It is undefined if that cannot be known. */
+  readonly digest: string | undefined;
 }
 
 export function withMetadata(manifest: SourceManifest, fields: JsonObject): SourceManifest {

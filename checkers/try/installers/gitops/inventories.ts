@@ -7,9 +7,9 @@ import { groupKindOf } from '../../../recorder.js';
 import type { Trial } from '../../trial/trial.js';
 import type { StepError } from '../step.js';
 import { deleteObject, findLive } from './apply-objects.js';
-import { gitOpsKindOf, type FollowedObject } from './collect.js';
+import { gitOpsKindOf } from './collect.js';
 import { targetOfObject } from './delivery-graph.js';
-import type { FluxRelease } from './delivery.js';
+import type { FluxRelease, FollowedObject } from './delivery.js';
 import { uninstallReleases } from './releases.js';
 import { waitForDeletions } from './waits.js';
 

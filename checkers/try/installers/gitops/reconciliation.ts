@@ -18,9 +18,13 @@ import { hiddenValuePrefix } from '../../rules/shared/hidden-values.js';
 import type { Trial } from '../../trial/trial.js';
 import type { StepError } from '../step.js';
 import { applyDelivery, findLive, listRecovered, type Outcome } from './apply-objects.js';
-import type { FollowedObject } from './collect.js';
 import { definedKindOf, DeliveryGraph, namespaceObject, type Need } from './delivery-graph.js';
-import { maxParallelPrograms, type FluxRelease, type GitOpsContext } from './delivery.js';
+import {
+  maxParallelPrograms,
+  type FluxRelease,
+  type FollowedObject,
+  type GitOpsContext,
+} from './delivery.js';
 import { isAboutHiddenValue } from './encryption.js';
 import type { AdoptionCheck, Deletions, Inventories } from './inventories.js';
 import { deployRelease, forgetFailedRelease, uninstallReleases } from './releases.js';
