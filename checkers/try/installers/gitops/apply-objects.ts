@@ -40,11 +40,17 @@ export interface Outcome {
 const fieldManagers = { Flux: 'kustomize-controller', 'Argo CD': 'argocd-controller' };
 
 /** Resolves to undefined if the cluster lacks the object or its kind. */
-export const findLive = ({ client }: Trial, object: KubeObject): Promise<KubeObject | undefined> =>
-  client.get<KubeObject>(object).catch((error: unknown) => {
+export async function findLive(
+  { client }: Trial,
+  object: KubeObject,
+): Promise<KubeObject | undefined> {
+  // A manifest may have only `generateName`.
+  if (!object.metadata.name) return undefined;
+  return client.get<KubeObject>(object).catch((error: unknown) => {
     if (!(error instanceof ApiError)) throw error;
     return undefined;
   });
+}
 
 export async function deleteObject({ cluster }: Trial, object: KubeObject): Promise<void> {
   const options = { propagationPolicy: 'Background' } as const;

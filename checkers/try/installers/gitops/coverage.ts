@@ -49,8 +49,10 @@ export function recordCoverage(
 ): void {
   const { gitOps, settings } = trial;
   const rendered = all.filter(({ locations }) => locations.length > 0);
-  const applied = rendered.filter((it) => results.has(it) && it.errors.length === 0);
-  const heldBack = rendered.filter((it) => !results.has(it));
+  const wasTried = (it: FollowedObject): boolean =>
+    (results.get(it)?.type ?? 'absent') !== 'absent';
+  const applied = rendered.filter((it) => wasTried(it) && it.errors.length === 0);
+  const heldBack = rendered.filter((it) => !wasTried(it));
   const failed = all.filter((it) => ['failed', 'hidden'].includes(results.get(it)?.type ?? ''));
   const leftOut = all.filter(({ key }) => settings.leftOutReleases?.has(key));
   gitOps.hasDeliveries ||= rendered.length + leftOut.length > 0;

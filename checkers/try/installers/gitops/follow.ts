@@ -20,7 +20,7 @@ import { Inventories } from './inventories.js';
 import { Reconciliation, type Reconciled } from './reconciliation.js';
 import { errorsOf, uninstallReleases } from './releases.js';
 
-/** What the last step of a trial has delivered. */
+/** What the most recent step of a trial has delivered. */
 interface Version {
   readonly role: Role;
   /** The index in `trial.origins` of its first manifest. */

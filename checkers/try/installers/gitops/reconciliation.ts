@@ -8,8 +8,7 @@ import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.
 import { adminName } from '../../../../apiserver/pki/pki.js';
 import { isCrd } from '../../../../cluster/server/initial-objects/apply-order.js';
 import { inParallel } from '../../../../runtime/in-parallel.js';
-import { append } from '../../../append.js';
-import { describeObject, pluralize } from '../../../report.js';
+import { describeObject } from '../../../report.js';
 import { hasStandInCrd, waitUntilServed } from '../../prerequisites/stand-ins.js';
 import { deliveryFailedRule, impossibleOrderRule } from '../../rules/installation/deliveries.js';
 import type { UnappliedCrd } from '../../rules/moments.js';
@@ -26,7 +25,8 @@ import {
   type GitOpsContext,
 } from './delivery.js';
 import { isAboutHiddenValue } from './encryption.js';
-import type { AdoptionCheck, Deletions, Inventories } from './inventories.js';
+import type { Deletions, Inventories } from './inventories.js';
+import { Pruning } from './pruning.js';
 import { deployRelease, forgetFailedRelease, uninstallReleases } from './releases.js';
 import { waitForDeletions, waitForHealth, type UnreadyWorkload } from './waits.js';
 
@@ -44,8 +44,11 @@ export interface ReconciliationOptions {
 }
 
 export type DeliveryResult = Outcome & {
-  /** `hidden` means that a release has failed for the substitute of an encrypted value. */
-  readonly type: 'applied' | 'unchanged' | 'failed' | 'hidden';
+  /**
+   * `hidden` means that a release has failed for the substitute of an encrypted value, and `absent`
+   * that the cluster lacks the delivery's own object.
+   */
+  readonly type: 'applied' | 'unchanged' | 'failed' | 'hidden' | 'absent';
   readonly unappliedCrds?: readonly UnappliedCrd[];
 };
 
@@ -69,10 +72,7 @@ export class Reconciliation {
   readonly #results = new Map<FollowedObject, DeliveryResult>();
   readonly #errors: StepError[] = [];
   readonly #problems: RuleProblem[] = [];
-  /** The deliveries that have each object in this version, and those that also had it before. */
-  readonly #declarers = new Map<string, FollowedObject[]>();
-  readonly #earlierObjects: ReadonlyMap<FollowedObject, ReadonlySet<string>>;
-  readonly #projectKeys: ReadonlySet<string>;
+  readonly #pruning: Pruning;
   readonly #needs: ReadonlyMap<FollowedObject, Need[][]>;
   /** The deliveries whose health no longer holds their dependents back. */
   readonly #passedHealthChecks = new Set<FollowedObject>();
@@ -93,18 +93,12 @@ export class Reconciliation {
     this.#options = options;
     this.#graph = new DeliveryGraph(all);
     this.#needs = new Map(all.map((it) => [it, this.#graph.needsOf(it)]));
-    this.#projectKeys = new Set(project.objects.map(inventories.keyOf));
-    this.#earlierObjects = new Map(
-      all.map((it) => [it, new Set(inventories.find(it)?.objects.keys())]),
-    );
-    for (const delivery of all)
-      for (const object of delivery.objects)
-        append(this.#declarers, inventories.keyOf(object), delivery);
+    this.#pruning = new Pruning(this.#graph, inventories, project.objects, context.trial);
   }
 
   async run(): Promise<Reconciled> {
     this.#reportCycles();
-    await this.#pruneProject();
+    this.#noteDeletions(await this.#pruning.pruneProject(this.#options.prunesProject));
     while (await this.#advance());
     for (const { object, description, delivery } of await listRecovered(
       this.#blocking,
@@ -177,7 +171,7 @@ export class Reconciliation {
       );
     if (parent === undefined) return !isRejectedBy(this.#options.project.errors);
     const result = this.#results.get(parent);
-    if (result === undefined || result.type === 'hidden') return false;
+    if (result === undefined || result.type === 'hidden' || result.type === 'absent') return false;
     if (result.type !== 'failed') return true;
     return (
       parent.release === undefined && parent.errors.length === 0 && !isRejectedBy(result.errors)
@@ -301,7 +295,7 @@ export class Reconciliation {
     await inParallel(batch, (delivery) => this.#reconcile(delivery), maxParallelPrograms);
     const hasUpgraded = batch.some((it) => this.#results.get(it)?.unappliedCrds !== undefined);
     // A chart may have dropped a Flux object.
-    if (hasUpgraded) await this.#finalize({ keys: [], errors: [] }, undefined);
+    if (hasUpgraded) this.#noteDeletions(await this.#pruning.finalize());
     return true;
   }
 
@@ -318,8 +312,9 @@ export class Reconciliation {
     const trial = this.#trial;
     const { release, createdNamespace } = delivery;
     if (this.#options.knownFailures.has(delivery)) return { ...unchanged, type: 'failed' };
-    // The object is gone if an upgrade has deleted its Namespace, which another rule reports.
-    if ((await findLive(trial, delivery.manifest)) === undefined) return unchanged;
+    // An annotation may have kept the object from being applied, or its Namespace has been deleted.
+    if ((await findLive(trial, delivery.manifest)) === undefined)
+      return { ...unchanged, type: 'absent' };
     const hasWork = this.#hasWork(delivery);
     const inventory = this.#options.inventories.open(delivery);
     if (!hasWork) return unchanged;
@@ -390,84 +385,24 @@ export class Reconciliation {
     // Nothing is pruned after a failure, or if a source that was not rendered may have the object.
     const isComplete = outcome.errors.length === 0 && omissions.length === 0;
     inventory.objects = isComplete ? current : new Map([...inventory.objects, ...current]);
-    if (isComplete && dropped.length > 0) await this.#prune(delivery, dropped);
+    if (isComplete && dropped.length > 0)
+      this.#noteDeletions(await this.#pruning.prune(delivery, dropped));
     return { ...outcome, type: outcome.errors.length > 0 ? 'failed' : 'applied' };
   }
 
-  async #prune(delivery: FollowedObject, dropped: readonly KubeObject[]): Promise<void> {
-    const isAdopted = this.#adoptionCheckFor(delivery);
-    let keptCount = 0;
-    const deletions = await this.#options.inventories.delete(dropped, (live, key) => {
-      if (isAdopted(key)) return false;
-      const isPruned = delivery.policy.prunes(live, delivery.manifests.length);
-      if (!isPruned && !this.#declarers.has(key)) keptCount += 1;
-      return isPruned;
-    });
-    if (keptCount > 0)
-      this.#trial.stepLog.notChecked.push(
-        `the deletion of ${pluralize(keptCount, 'object')} that ${delivery.key} no longer has, and does not prune`,
-      );
-    await this.#finalize(deletions, delivery);
-  }
-
-  /** The project's own manifests are taken to be synchronized with pruning, as after `flux bootstrap`. */
-  async #pruneProject(): Promise<void> {
-    const { inventories, prunesProject } = this.#options;
-    const { all } = inventories;
-    if (all.length === 0) return;
-    const removed = all
-      .filter(({ delivery }) => prunesProject && delivery.parent === undefined)
-      .map(({ delivery }) => delivery.manifest);
-    const isDelivered = (key: string): boolean =>
-      this.#declarers.has(key) || all.some(({ objects }) => objects.has(key));
-    const deletions = await inventories.delete(
-      removed,
-      (live, key) => !this.#projectKeys.has(key) && !isDelivered(key) && !isProtected(live),
-    );
-    await this.#finalize(deletions, undefined);
-  }
-
-  /**
-   * An object that moves to another delivery survives only if that one is certain to apply it first.
-   * Otherwise the two race, and this takes the outcome that loses the object.
-   */
-  #adoptionCheckFor(pruner: FollowedObject | undefined): AdoptionCheck {
-    return (key) =>
-      this.#projectKeys.has(key) ||
-      (this.#declarers.get(key) ?? []).some(
-        (other) =>
-          other === pruner ||
-          this.#earlierObjects.get(other)?.has(key) === true ||
-          (pruner !== undefined &&
-            other.release === undefined &&
-            this.#graph.precedes(other, pruner)),
-      );
-  }
-
-  /** Removes the deliveries of deleted objects. One that still has a deleted object applies it again. */
-  async #finalize(deletions: Deletions, pruner: FollowedObject | undefined): Promise<void> {
+  /** Lets each delivery that still has a deleted object apply it again. */
+  #noteDeletions({ keys, errors }: Deletions): void {
     const { inventories } = this.#options;
-    const further = await inventories.finalize(this.#adoptionCheckFor(pruner));
-    this.#errors.push(...deletions.errors, ...further.errors);
-    const keys = new Set([...deletions.keys, ...further.keys]);
-    if (keys.size === 0) return;
+    this.#errors.push(...errors);
+    if (keys.length === 0) return;
+    const deletedKeys = new Set(keys);
     for (const delivery of this.#graph.all) {
-      const isAffected = [delivery.manifest, ...delivery.objects].some((it) =>
-        keys.has(inventories.keyOf(it)),
-      );
+      const objects = [delivery.manifest, ...delivery.objects];
+      const isAffected = objects.some((it) => deletedKeys.has(inventories.keyOf(it)));
       if (!isAffected || this.#results.get(delivery)?.type === 'failed') continue;
       this.#results.delete(delivery);
       const inventory = inventories.find(delivery);
       if (inventory !== undefined) inventory.appliedDigest = undefined;
     }
   }
-}
-
-/** Whether an annotation or a label keeps Flux or Argo CD from pruning the object. */
-function isProtected({ metadata }: KubeObject): boolean {
-  const settings = { ...metadata.labels, ...metadata.annotations };
-  return (
-    settings['kustomize.toolkit.fluxcd.io/prune'] === 'disabled' ||
-    /\bPrune=(false|confirm)\b/.test(settings['argocd.argoproj.io/sync-options'] ?? '')
-  );
 }

@@ -9,7 +9,7 @@ import type { Problem, Rule } from '../rule.js';
 export const hookFailedRule: Rule = {
   name: 'hook-failed',
   severity: 'error',
-  summary: 'The Job or Pod of a Helm hook does not succeed, in any phase.',
+  summary: 'The Job or Pod of a Helm or Argo CD hook does not succeed, in any phase.',
   example: "A hook's ServiceAccount is created after the hook.",
   fix: 'Make it a hook with a lower weight.',
   checks: { failedStep: checkHooks },

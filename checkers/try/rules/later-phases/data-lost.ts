@@ -34,14 +34,28 @@ export const dataLostRule: Rule<Facts> = {
 
 const moveAdvice =
   '; it has moved from templates/ to crds/, which is not part of a release: first release a version that annotates the template with helm.sh/resource-policy: keep';
-const keepAdvice = '; keep its name, or annotate it with helm.sh/resource-policy: keep';
+
+const keepAnnotationByManager = new Map([
+  ['kustomize-controller', 'kustomize.toolkit.fluxcd.io/prune: disabled'],
+  ['argocd-controller', 'argocd.argoproj.io/sync-options: Prune=false,Delete=false'],
+]);
+
+/** Each tool reads its own annotation, and reads it from the object in the cluster. */
+function adviseOnKeeping({ object }: Entry): string {
+  const [annotation] = (object.metadata.managedFields ?? []).flatMap(
+    ({ manager = '' }) => keepAnnotationByManager.get(manager) ?? [],
+  );
+  return annotation === undefined
+    ? '; keep its name, or annotate it with helm.sh/resource-policy: keep'
+    : `; keep its name, place and immutable fields, or first merge a change that annotates it with ${annotation}`;
+}
 
 function* checkCrds({ before, after, unappliedCrds }: Upgrade): Iterable<Problem<Facts>> {
   for (const crd of before.list('CustomResourceDefinition').filter(isLive)) {
     if (isLive(after.get(crd.object.metadata.uid))) continue;
     const message = 'the upgrade deletes this CRD, and with it every object of its kind';
     const hasMoved = unappliedCrds.some(({ object }) => object.name === crd.object.metadata.name);
-    yield { object: nameOf(crd), message, advice: hasMoved ? moveAdvice : keepAdvice };
+    yield { object: nameOf(crd), message, advice: hasMoved ? moveAdvice : adviseOnKeeping(crd) };
   }
 }
 
@@ -76,7 +90,7 @@ function* checkClaims({ before, after }: Upgrade): Iterable<Problem<Facts>> {
     const problem = { object: nameOf(claim), isScaledDown };
     if (!isLive(after.get(uid))) {
       const message = 'the upgrade deletes this claim, and with it the data';
-      yield { ...problem, message, advice: keepAdvice };
+      yield { ...problem, message, advice: adviseOnKeeping(claim) };
     } else if (workloadBefore !== undefined && !newPodsByClaim.has(key)) {
       const message = `${labelOf(workloadBefore.object)} used this claim, and after the upgrade nothing does`;
       const advice = '; the data is left behind: keep the names of the workload and its claims';

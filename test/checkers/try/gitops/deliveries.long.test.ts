@@ -222,7 +222,7 @@ describe('pruning', () => {
   });
 
   it.each([
-    [{}, [expect.stringMatching(/^data-lost/)]],
+    [{}, [expect.stringMatching(/^data-lost .*kustomize\.toolkit\.fluxcd\.io\/prune: disabled$/)]],
     [dependsOn('new'), []],
   ])('loses a claim that moves, unless its new owner comes first (%j)', async (spec, lines) => {
     const report = await upgrade(
@@ -349,6 +349,17 @@ describe('a HelmRelease', () => {
       cluster(helmRelease('db', 'db', { values: { a: 1 } })),
     );
     expect(lines).toEqual([expect.stringMatching(/^secret-replaced/)]);
+  });
+
+  it('warns about an unknown field, which a client-side apply drops', async () => {
+    const report = await install({
+      ...cluster(helmRelease('web', 'web')),
+      ...chart('web', app('web', { imagePullPolicyy: 'Always' })),
+    });
+    expect([report.code, ...report.errors, ...report.lines]).toEqual([
+      0,
+      expect.stringMatching(/^server-warning .*imagePullPolicyy/),
+    ]);
   });
 
   it('lists the fields that are not checked', async () => {
