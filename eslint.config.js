@@ -69,7 +69,7 @@ export default tseslint.config(
   },
   {
     files: [
-      'runtime/clock.ts',
+      'runtime/{clock,timer}.ts',
       'playground/node/timers.ts',
       'cluster/server/server.ts',
       'cluster/server/time-travel/backup-server.ts',

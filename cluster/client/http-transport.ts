@@ -9,12 +9,12 @@ import {
   type RequestHeaders,
   type ServerEndpoint,
 } from '../../apiserver/kubeconfig/connection.js';
-import { systemClock, type Clock } from '../../runtime/clock.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
+import { systemTimer, type Timer } from '../../runtime/timer.js';
 import { ApiClient } from './api-client.js';
 import { RequestRefusedError, type Connection, type ConnectionRequest } from './connection.js';
 import { dial } from './dial.js';
-import { runExecPlugin, type ExpiringCredentials } from './exec-plugin.js';
+import type { ExpiringCredentials } from './exec-plugin.js';
 import { Http1Connection } from './http1-connection.js';
 import { Http2Connection } from './http2-connection.js';
 import { readClientConfig, type ClientConfig } from './kubeconfig-loader.js';
@@ -41,7 +41,7 @@ interface Session {
 export class HttpTransport implements ClientTransport {
   readonly #config: ClientConfig;
   readonly #server: ServerEndpoint;
-  readonly #clock: Clock;
+  readonly #timer: Timer;
   #session: Session;
   #renewal: Promise<void> | undefined;
 
@@ -49,18 +49,18 @@ export class HttpTransport implements ClientTransport {
     config: ClientConfig,
     server: ServerEndpoint,
     session: Session,
-    clock: Clock,
+    timer: Timer,
   ) {
     this.#config = config;
     this.#server = server;
     this.#session = session;
-    this.#clock = clock;
+    this.#timer = timer;
   }
 
-  /** The clock times the handshakes and the pings. */
-  static async open(config: ClientConfig, clock = systemClock): Promise<HttpTransport> {
+  /** The timer limits the handshakes and schedules the pings. */
+  static async open(config: ClientConfig, timer = systemTimer): Promise<HttpTransport> {
     const server = await readServerEndpoint(config.cluster);
-    return new HttpTransport(config, server, await openSession(config, server), clock);
+    return new HttpTransport(config, server, await openSession(config, server), timer);
   }
 
   async request({ method, path, headers, body, signal }: HttpRequest): Promise<HttpResponse> {
@@ -94,11 +94,11 @@ export class HttpTransport implements ClientTransport {
   }
 
   async #connect({ tls, connections }: Session, signal: AbortSignal): Promise<Connection> {
-    const socket = await dial({ server: this.#server, tls, clock: this.#clock, signal });
+    const socket = await dial({ server: this.#server, tls, timer: this.#timer, signal });
     const { url } = this.#server;
     const connection =
       socket instanceof TLSSocket && socket.alpnProtocol === 'h2'
-        ? new Http2Connection(socket, url, this.#clock)
+        ? new Http2Connection(socket, url, this.#timer)
         : new Http1Connection(socket, url);
     connections.add(connection);
     socket.once('close', () => connections.delete(connection));
@@ -164,6 +164,8 @@ async function obtainCredentials(
 ): Promise<ExpiringCredentials> {
   const credentials = await readCredentials(user);
   if (user.exec === undefined || Object.keys(credentials).length > 0) return credentials;
+  // Most kubeconfigs have no plugin, so their commands start without node:child_process.
+  const { runExecPlugin } = await import('./exec-plugin.js');
   return runExecPlugin(user.exec, cluster, ca);
 }
 

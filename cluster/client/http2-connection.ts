@@ -3,7 +3,7 @@
 import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { clearImmediate, setImmediate } from 'node:timers';
-import type { Clock } from '../../runtime/clock.js';
+import type { Timer } from '../../runtime/timer.js';
 import {
   connectionLostError,
   RequestRefusedError,
@@ -24,17 +24,17 @@ const maxSessionMegabytes = 1024;
 export class Http2Connection implements Connection {
   readonly #socket: Socket;
   readonly #url: URL;
-  readonly #clock: Clock;
+  readonly #timer: Timer;
   readonly #session: ClientHttp2Session;
   #openStreams = 0;
   #cancelHealthCheck: () => void = () => undefined;
   /** Set when a ping was not answered. */
   #pingFailure: Error | undefined;
 
-  constructor(socket: Socket, url: URL, clock: Clock) {
+  constructor(socket: Socket, url: URL, timer: Timer) {
     this.#socket = socket;
     this.#url = url;
-    this.#clock = clock;
+    this.#timer = timer;
     this.#session = connect(url.origin, {
       createConnection: () => socket,
       settings: { enablePush: false, initialWindowSize: streamWindowBytes },
@@ -120,14 +120,14 @@ export class Http2Connection implements Connection {
   #restartHealthCheck(): void {
     this.#cancelHealthCheck();
     if (this.#session.destroyed) return;
-    this.#cancelHealthCheck = this.#clock.after(pingAfterIdleMs, () => {
+    this.#cancelHealthCheck = this.#timer.after(pingAfterIdleMs, () => {
       this.#ping();
     });
   }
 
   #ping(): void {
     if (this.#session.destroyed) return;
-    this.#cancelHealthCheck = this.#clock.after(pingTimeoutMs, () => {
+    this.#cancelHealthCheck = this.#timer.after(pingTimeoutMs, () => {
       // If this process was itself suspended, the answer is waiting, and is read first.
       const immediate = setImmediate(() => {
         const problem = `the server did not answer a ping within ${pingTimeoutMs / 1000}s`;
