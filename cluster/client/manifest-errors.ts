@@ -7,6 +7,7 @@ import {
   ManifestError,
   type SourceManifest,
 } from '../../apiserver/apimachinery/manifest-reader.js';
+import { redactIfSecret } from '../../apiserver/apimachinery/redacted.js';
 import type { FieldPath } from '../../apiserver/apimachinery/yaml/field-line.js';
 import { describeFailure } from '../describe-failure.js';
 import { builtInTypeOf } from '../server/initial-objects/apply-patch.js';
@@ -18,6 +19,8 @@ const decodingError =
 const unknownField = /unknown field "([^"]+)"|: (\.\S+): field not declared/;
 /** The rejection of a patch quotes the whole patch as a Go map. */
 const quotedPatch = / +"" is invalid: patch: Invalid value: "map\[.*\]":/s;
+/** A server-side apply quotes a value of the wrong type. Of several, this spans the first to the last. */
+const quotedValue = /(?<=, got &(?:value\.valueUnstructured\{Value:|\{)).*(?=\})/s;
 
 interface Cause {
   readonly path: FieldPath;
@@ -34,7 +37,9 @@ export function sourceOfError(error: unknown, manifest: SourceManifest): string 
 export function describeManifestError(error: unknown, manifest: SourceManifest): ManifestError {
   const { path, hint } = findCause(error, manifest);
   const { source, line } = manifest.locate?.(path) ?? { source: manifest.source };
-  const reason = describeFailure(error).line.replace(quotedPatch, '');
+  const reason = describeFailure(error)
+    .line.replace(quotedPatch, '')
+    .replace(quotedValue, (value) => redactIfSecret(manifest.object, () => value));
   const message = `${source}: ${reason}${hint === undefined ? '' : `; ${hint}`}`;
   return new ManifestError(message, { cause: error, line });
 }

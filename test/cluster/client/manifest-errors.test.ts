@@ -1,4 +1,6 @@
 import { expect, it } from '@jest/globals';
+import { ServerError } from '../../../cluster/client/api-client.js';
+import { describeManifestError } from '../../../cluster/client/manifest-errors.js';
 import { useCli } from '../../cli/in-process.js';
 
 const cli = useCli();
@@ -73,4 +75,17 @@ it('apply finds the line of a field in an item of a JSON list', async () => {
   const text = JSON.stringify(list, undefined, 2);
   const line = text.split('\n').findIndex((each) => each.includes('"on"')) + 1;
   expect(await apply(text)).toMatch(new RegExp(`line ${line}: .*data.on must be a string`));
+});
+
+// Unlike frontdesk, kube-apiserver 1.34 quotes the values in these errors of a server-side apply.
+it.each([
+  ['.stringData.pin: expected string, got &value.valueUnstructured{Value:', '7654321'],
+  ['.stringData: expected map, got &{', 'pin:7654321'],
+])('redacts the value of a Secret after "%s"', (start, value) => {
+  const error = new ServerError(500, `${start}${value}}`);
+  const messageFor = (kind: string) =>
+    describeManifestError(error, { object: { apiVersion: 'v1', kind, metadata: {} }, source: 'a' })
+      .message;
+  expect(messageFor('Secret')).toBe(`a: ${start}<secret contents redacted>}`);
+  expect(messageFor('ConfigMap')).toBe(`a: ${start}${value}}`);
 });
