@@ -7,9 +7,9 @@ import { dirname, join } from 'node:path';
 import { isWindows } from '../../runtime/programs.js';
 import type { TextEditor } from './host.js';
 
-async function writeTemporary(text: string): Promise<string> {
+async function writeTemporary(content: string | Uint8Array): Promise<string> {
   const path = join(await mkdtemp(join(tmpdir(), 'frontdesk-edit-')), 'object.yaml');
-  await writeFile(path, text, { mode: 0o600 });
+  await writeFile(path, content, { mode: 0o600 });
   return path;
 }
 
@@ -25,9 +25,12 @@ export const localEditor: TextEditor = {
       const env = { ...process.env, FRONTDESK_EDITED_FILE: path };
       const child = spawn(`${command} "${variable}"`, { shell: true, stdio: 'inherit', env });
       await once(child, 'exit');
-      if (child.exitCode !== 0)
-        throw new Error(`the editor "${command}" failed; choose one with $KUBE_EDITOR or $EDITOR`);
-      return await readFile(path);
+      const saved = await readFile(path);
+      if (child.exitCode === 0) return saved;
+      const advice = saved.equals(Buffer.from(text))
+        ? 'choose one with $KUBE_EDITOR or $EDITOR'
+        : `a copy of your changes has been stored to "${await writeTemporary(saved)}"`;
+      throw new Error(`the editor "${command}" failed; ${advice}`);
     } finally {
       await rm(dirname(path), { recursive: true, force: true });
     }

@@ -1,10 +1,7 @@
 // frontdesk edit. It sends only what the user changed, so a concurrent change to another field stays.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import {
-  decodeText,
-  ManifestError,
-  readManifests,
-} from '../../apiserver/apimachinery/manifest-reader.js';
+import { ManifestError, readManifests } from '../../apiserver/apimachinery/manifest-reader.js';
+import { decodeText, findEncodingError } from '../../apiserver/apimachinery/text-encoding.js';
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
 import { ServerError } from '../../cluster/client/api-client.js';
 import type { HttpEndpoint } from '../../cluster/client/object-endpoint.js';
@@ -59,12 +56,17 @@ async function editUntilValid(
       .catch((error: unknown) =>
         problem === undefined ? Promise.reject(error as Error) : giveUp(error),
       );
-    const edited = withoutHeader(decodeText(saved));
+    const text = decodeText(saved);
+    const edited = withoutHeader(text);
     if (edited === body || edited.trim() === '')
       return problem === undefined
         ? undefined
         : giveUp(new Error('Edit cancelled, no valid changes were saved.'));
     body = edited;
+    // Another attempt would show U+FFFD in place of the invalid bytes, and could store it.
+    const invalid = findEncodingError(saved, text);
+    if (invalid !== undefined)
+      return giveUp(new Error(`the edited text, line ${invalid.line}: ${invalid.reason}`));
     try {
       const change = createApplyPatch(live, parseEdited(headerOf() + body, live), live);
       return change && (await endpoint.patch(change.type, change.patch));
