@@ -33,6 +33,12 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
     let exitCode = isComplete ? 0 : 1;
     const deleted: [path: string, uid: string | undefined][] = [];
     if (targets.length === 0 && flags.filename === undefined) host.stdout('No resources found\n');
+    const ignoresNamespace = targets.some(({ resource }) => !resource.namespaced);
+    if (isSelection(flags) && flags.namespace !== undefined && ignoresNamespace)
+      reportWarning(
+        host,
+        'deleting cluster-scoped resources, not scoped to the provided namespace',
+      );
     // Manifests are deleted in the reverse of the apply order, with Namespaces and CRDs last.
     for (const target of flags.filename === undefined ? targets : targets.toReversed()) {
       try {

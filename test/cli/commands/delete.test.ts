@@ -108,3 +108,12 @@ it('delete waits for finalizers only with --wait', async () => {
   expect(await waiting).toEqual({ code: 0, stdout: 'configmap/c deleted\n', stderr: '' });
   expect(await remaining()).toEqual(['a', 'b']);
 });
+
+it('delete --all warns that -n does not limit a cluster-scoped resource', async () => {
+  const deleteAll = (resource: string) =>
+    cli.run('delete', resource, '--all', '-n', 'default', '--dry-run=client');
+  expect((await deleteAll('cm,clusterroles')).stderr).toBe(
+    'Warning: deleting cluster-scoped resources, not scoped to the provided namespace\n',
+  );
+  expect((await deleteAll('cm')).stderr).toBe('');
+});
