@@ -75,14 +75,6 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     load: async () => (await import('./commands/label.js')).label,
     flags: writeFlags('label'),
   },
-  annotate: {
-    group: 'As in kubectl',
-    usage: 'RESOURCE NAME... KEY=VALUE... [KEY-...] [--overwrite]',
-    summary: 'Add, change or remove annotations.',
-    help: helpOf('annotate'),
-    load: async () => (await import('./commands/label.js')).annotate,
-    flags: writeFlags('annotate'),
-  },
   patch: {
     group: 'As in kubectl',
     usage: 'RESOURCE NAME -p PATCH [--type strategic|merge|json]',
@@ -106,6 +98,14 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     help: helpOf('scale'),
     load: async () => (await import('./commands/patch.js')).scale,
     flags: writeFlags('scale'),
+  },
+  annotate: {
+    group: 'As in kubectl',
+    usage: 'RESOURCE NAME... KEY=VALUE... [KEY-...] [--overwrite]',
+    summary: 'Add, change or remove annotations.',
+    help: helpOf('annotate'),
+    load: async () => (await import('./commands/label.js')).annotate,
+    flags: writeFlags('annotate'),
   },
   expose: {
     group: 'As in kubectl',

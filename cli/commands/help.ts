@@ -1,5 +1,4 @@
 // `frontdesk help` lists the commands by group. `help COMMAND` describes one of them.
-import { wrap } from '../../cluster/flags/parser/help.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import type { Command } from '../command.js';
 import { commands } from '../command-table.js';
@@ -35,14 +34,21 @@ function unknownCommandMessage(name: string, args: readonly string[]): string {
   return `${problem}${didYouMean(name, Object.keys(commands)) || '; see frontdesk help'}`;
 }
 
+/**
+ * These verbs are well known, so they are only named, and the overview fits on one screen. The first
+ * line stays as it was released, because a script may match it.
+ */
+function formatVerbs(names: readonly string[]): string {
+  const end = names.indexOf('scale') + 1;
+  return `${names.slice(0, end).join(', ')}\n  and ${names.slice(end).join(', ')}`;
+}
+
 function overview(): string {
   const entries = Object.entries(commands);
   const width = Math.max(...entries.map(([name]) => name.length)) + 3;
   const sections = [...new Set(entries.map(([, { group }]) => group))].map((title) => {
     const members = entries.filter(([, { group }]) => group === title);
-    // These verbs are well known, so they are only named, and the list fits on one screen.
-    const names = members.map(([name]) => name).join(', ');
-    if (title === 'As in kubectl') return wrap(`${title}: ${names}`, maxWidth - 2).join('\n  ');
+    if (title === 'As in kubectl') return `${title}: ${formatVerbs(members.map(([name]) => name))}`;
     const rows = members.map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);
     return [`${title}:`, ...rows].join('\n');
   });

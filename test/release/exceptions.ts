@@ -143,12 +143,6 @@ export const exceptions: Record<string, Exception[]> = {
       message: /\/a b\/config does not exist|unrecognized condition/,
       reason: 'it expects an error for describe, logs, wait, create secret and delete --all',
     },
-    {
-      file: 'test/cli/commands/help.test.ts',
-      title: /lists every command under a heading/,
-      message: /As in kubectl: create, run, label, annotate, /,
-      reason: 'the line lists the new commands too',
-    },
     spiesOnDelete,
   ],
   '6a4228fd': [

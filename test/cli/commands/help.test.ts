@@ -14,7 +14,7 @@ describe('help', () => {
     expect(lines.length).toBeLessThanOrEqual(40);
     expect(stdout).toMatch(/\nFind bugs:\n {2}try .*\n {2}test-controller /);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
-    const named = /\nAs in kubectl: ([^]*?)\n\n/.exec(stdout)?.[1].split(/,\s+/);
+    const named = /\nAs in kubectl: ([^]*?)\n\n/.exec(stdout)?.[1].split(/, |\n {2}and /);
     for (const [name, { group }] of Object.entries(commands))
       if (group === 'As in kubectl') expect(named).toContain(name);
       else expect(stdout).toContain(`\n  ${name} `);
