@@ -13,6 +13,13 @@ export type Permission =
 /** Helm or the server would resolve these parts of a URL, which could then leave the prefix. */
 const ambiguousPart = /[\s\\?#]|\/\.\.?(\/|$)|%2[ef]|%5c/i;
 
+/**
+ * Helm gets the repository's URL with its password, and the prefixes are compared without it. The two
+ * differ in `https://a.example?@b.example`, whose host only looks like a user name.
+ */
+const leadsTo = ({ repository }: RemoteChart, url: UrlPrefix): boolean =>
+  fallBackOnError(false, () => covers(parseUrlPrefix(repository), url));
+
 /** @throws ChartUnavailable if the chart has no valid URL. */
 export function findPermission(
   chart: RemoteChart,
@@ -20,7 +27,7 @@ export function findPermission(
 ): Permission {
   const text = chartUrlOf(chart);
   const url = fallBackOnError(undefined, () => parseUrlPrefix(text));
-  if (url === undefined || chart.name === '' || ambiguousPart.test(text))
+  if (url === undefined || chart.name === '' || ambiguousPart.test(text) || !leadsTo(chart, url))
     throw new ChartUnavailable(`${text} is not the oci://, https:// or http:// URL of a chart`);
   const isListed = (scheme: UrlPrefix['scheme']): boolean =>
     downloadPrefixes.some((prefix) => covers(prefix, { ...url, scheme }));

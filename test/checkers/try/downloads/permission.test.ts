@@ -33,6 +33,19 @@ describe('findPermission', () => {
     expect(() => decide(url, url, { name: '../other/web' })).toThrow('is not the oci://');
   });
 
+  it.each([
+    'https://other.test?@example.com/charts',
+    'https://other.test#@example.com/charts',
+    'https://example.com//other@charts',
+  ])('does not take a host or a path for a password in %s', (repository) => {
+    expect(() => decide('https://example.com/charts', repository)).toThrow('is not the oci://');
+  });
+
+  it('allows a URL with a password or a query', () => {
+    const prefix = 'https://example.com/charts';
+    expect(decide(prefix, 'https://user:p%23ss@example.com/charts/?token=a')).toBe('tls');
+  });
+
   it('rejects a flag without a project, for which it would have no effect', () => {
     expect(() => resolveOptions({ filename: 'a', download: true }, String)).toThrow(
       'download needs path',
