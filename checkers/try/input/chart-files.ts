@@ -2,12 +2,13 @@
 // the raised versions, `frontdesk try` tests an upgrade to a made-up next release of the chart.
 // https://helm.sh/docs/topics/charts/#the-chartyaml-file
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, realpath, rm, unlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { Command } from '../../command.js';
+import { isInside } from './repository-root.js';
 import { isArchive } from './sources.js';
 
 /** Resolves to a new directory below `parent` that has the chart. */
@@ -16,6 +17,7 @@ export async function unpackChart(archive: string, parent: string): Promise<stri
   const args = ['tar', '-xzf', resolve(archive), '--strip-components=1'];
   const end = await new Command(args, { env: process.env, cwd, output: { type: 'capture' } }).ended;
   const isUnpacked = end.type === 'exited' && end.exitCode === 0;
+  if (isUnpacked) await removeOutsideLinks(cwd, await realpath(cwd));
   if (isUnpacked && existsSync(join(cwd, 'Chart.yaml'))) {
     // `helm package` has applied .helmignore already. If it stayed, Helm would also apply it to the
     // files of the unpacked subcharts.
@@ -24,6 +26,17 @@ export async function unpackChart(archive: string, parent: string): Promise<stri
   }
   const reason = isUnpacked ? 'it has no Chart.yaml' : `tar ${end.description}`;
   throw new Error(`${archive} is not a chart archive: ${reason}`);
+}
+
+/** Helm follows the links of a directory, so a template could otherwise read any file of the host. */
+async function removeOutsideLinks(directory: string, root: string): Promise<void> {
+  for (const entry of await readdir(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
+    if (entry.isDirectory()) await removeOutsideLinks(path, root);
+    if (!entry.isSymbolicLink()) continue;
+    const target = await realpath(path).catch(() => undefined);
+    if (target === undefined || !isInside(root, target)) await unlink(path);
+  }
 }
 
 async function readYamlObject(file: string): Promise<JsonObject> {

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, symlinkSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { nextVersion, unpackChart } from '../../../../checkers/try/input/chart-files.js';
 import { writeFiles } from '../../../support/backend-server.js';
@@ -23,4 +23,14 @@ it('unpackChart leaves out .helmignore, which Helm does not apply to an archive'
   const path = await writeFiles({});
   execFileSync('tar', ['-czf', path('shop.tgz'), '.'], { cwd: source('') });
   expect(readdirSync(await unpackChart(path('shop.tgz'), path('')))).toEqual(['Chart.yaml']);
+});
+
+it('unpackChart removes the symbolic links that lead out of the chart', async () => {
+  const source = await writeFiles({ 'Chart.yaml': 'name: shop' });
+  const path = await writeFiles({ 'private.txt': 'password' });
+  symlinkSync(path('private.txt'), source('file'));
+  symlinkSync(path(''), source('directory'));
+  execFileSync('tar', ['-czf', path('shop.tgz'), '.'], { cwd: source('') });
+  expect(readdirSync(await unpackChart(path('shop.tgz'), path('')))).toEqual(['Chart.yaml']);
+  expect(readdirSync(path(''))).toContain('private.txt');
 });
