@@ -7,6 +7,7 @@ import { isCrd } from '../../../../cluster/server/initial-objects/apply-order.js
 import { append } from '../../../append.js';
 import { groupKindOf, isKind } from '../../../recorder.js';
 import type { Trial } from '../../trial/trial.js';
+import { digestOf } from '../render-cache.js';
 import type { ProjectStep } from '../step.js';
 import { collectDeliveries, gitOpsKindOf } from './collect.js';
 import { closureOf, definedKindOf, DeliveryGraph } from './delivery-graph.js';
@@ -38,7 +39,15 @@ export async function survey(
 
 const isRelease = ({ kind }: FollowedObject): boolean => kind === fluxHelmRelease;
 
+/**
+ * Returns the keys of the delivery and of those that deliver it. If these change, as when a
+ * Kustomization is renamed, pruning may delete an object that is itself unchanged.
+ */
+const ancestryOf = (delivery: FollowedObject | undefined): string[] =>
+  delivery === undefined ? [] : [delivery.key, ...ancestryOf(delivery.parent)];
+
 interface Declaration {
+  /** The manifest, and the deliveries that own it. */
   readonly text: string;
   /** It is undefined for a cluster-scoped object. */
   readonly namespace: string | undefined;
@@ -57,15 +66,16 @@ function namespaceOf(object: KubeObject, crds: readonly KubeObject[], trial: Tri
 }
 
 function declare(
-  objects: readonly { readonly object: KubeObject; readonly deliveryKey?: string }[],
+  objects: readonly { readonly object: KubeObject; readonly delivery?: FollowedObject }[],
   trial: Trial,
 ): Map<string, Declaration> {
   const crds = objects.map(({ object }) => object).filter(isCrd);
   return new Map(
-    objects.map(({ object, deliveryKey }) => {
+    objects.map(({ object, delivery }) => {
       const namespace = namespaceOf(object, crds, trial);
       const key = JSON.stringify([groupKindOf(object), namespace, object.metadata.name]);
-      return [key, { text: stringifyYaml(object), namespace, deliveryKey }];
+      const text = stringifyYaml([ancestryOf(delivery), object]);
+      return [key, { text, namespace, deliveryKey: delivery?.key }];
     }),
   );
 }
@@ -81,8 +91,8 @@ function compare(a: ReadonlyMap<string, Declaration>, b: ReadonlyMap<string, Dec
 function listManifests({ projectObjects, deliveries, context }: Survey) {
   const all = [
     ...projectObjects.map((object) => ({ object })),
-    ...deliveries.flatMap(({ manifests, key }) =>
-      manifests.map(({ object }) => ({ object, deliveryKey: key })),
+    ...deliveries.flatMap((delivery) =>
+      delivery.manifests.map(({ object }) => ({ object, delivery })),
     ),
   ];
   return declare(
@@ -104,10 +114,14 @@ async function listChartObjects({ deliveries, context }: Survey, keys: ReadonlyS
   return declare(objects, context.trial);
 }
 
-/** Returns the keys of the releases that are new or removed, or whose chart, values or options differ. */
+/** Returns the keys of the releases that are new, removed or moved, or whose chart, values or options differ. */
 function findChangedReleases(old: Survey, current: Survey): Set<string> {
   const digestsOf = ({ deliveries }: Survey) =>
-    new Map(deliveries.filter(isRelease).map(({ key, digest }) => [key, digest]));
+    new Map(
+      deliveries
+        .filter(isRelease)
+        .map((it) => [it.key, it.digest && digestOf(it.digest, ...ancestryOf(it))]),
+    );
   const [before, after] = [digestsOf(old), digestsOf(current)];
   const keys = [...before.keys(), ...after.keys()];
   return new Set(

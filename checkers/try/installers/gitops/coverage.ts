@@ -40,7 +40,7 @@ function findMisspelledFields({ manifest, kind }: FollowedObject, trial: Trial):
     );
 }
 
-/** `isUnchanged` tells whether a delivery is the same as in the previous step. */
+/** `isUnchanged` tells whether a delivery is the same as in the old version. */
 export function recordCoverage(
   all: readonly FollowedObject[],
   { results, explainHeldBack }: Reconciled,

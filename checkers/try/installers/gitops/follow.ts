@@ -27,6 +27,8 @@ interface Version {
   readonly firstIndex: number;
   readonly inventories: Inventories;
   readonly byKey: ReadonlyMap<string, FollowedObject>;
+  /** The old version, if one was installed. After a repeated upgrade, it is not the previous one. */
+  readonly old: Version | undefined;
   readonly reconciled: Reconciled;
   /** The `signatureOf` each error. */
   readonly signatures: ReadonlySet<string>;
@@ -108,9 +110,10 @@ async function runAndDeliver(
   const errors = listErrors(project.errors, reconciled);
   const signatures = new Set(errors.map((it) => signatureOf(it, context)));
   const byKey = new Map(all.map((it) => [it.key, it]));
-  const version = { role, firstIndex, inventories, byKey, reconciled, signatures };
+  const old = previous?.role === 'old' ? previous : previous?.old;
+  const version = { role, firstIndex, inventories, byKey, old, reconciled, signatures };
   versionByTrial.set(trial, version);
-  recordCoverage(all, reconciled, (it) => hasSameDigest(it, previous), context);
+  recordCoverage(all, reconciled, (it) => hasSameDigest(it, old), context);
   for (const error of project.errors)
     if (error.type === 'object')
       trial.gitOps.failedObjects.add(describeObject({ apiVersion: '', ...error.object }));

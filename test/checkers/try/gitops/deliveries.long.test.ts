@@ -496,16 +496,17 @@ describe('an old version that fails', () => {
     expect(code).toBe(0);
   });
 
-  it('never excuses a new failure, a changed remote chart or an upgrade that did not run', async () => {
-    const repository = object('source.toolkit.fluxcd.io/v1', 'HelmRepository')('charts', {
-      spec: { url: 'https://charts.example.com' },
+  const repository = object('source.toolkit.fluxcd.io/v1', 'HelmRepository')('charts', {
+    spec: { url: 'https://charts.example.com' },
+  });
+  const remote = (name: string, version: string) =>
+    helmRelease(name, '', {
+      chart: {
+        spec: { chart: 'db', version, sourceRef: { kind: 'HelmRepository', name: 'charts' } },
+      },
     });
-    const remote = (name: string, version: string) =>
-      helmRelease(name, '', {
-        chart: {
-          spec: { chart: 'db', version, sourceRef: { kind: 'HelmRepository', name: 'charts' } },
-        },
-      });
+
+  it('never excuses a new failure, a changed remote chart or an upgrade that did not run', async () => {
     const all = (version: string) =>
       cluster(
         repository,
@@ -525,6 +526,27 @@ describe('an old version that fails', () => {
       'object-rejected worse',
       'source-not-rendered changed',
       'upgrade-not-checked broken',
+    ]);
+  });
+
+  it('does not excuse a changed remote chart when a replaced Secret repeats the upgrade', async () => {
+    const files = (version: string) => ({
+      ...cluster(
+        repository,
+        remote('same', '1.0.0'),
+        remote('changed', version),
+        kustomization('web'),
+      ),
+      'web/a.yaml': [
+        app('web', usesSecret('db')),
+        secret('db', { stringData: { password: version } }),
+      ],
+    });
+    const report = await upgrade(files('1.0.0'), files('2.0.0'), '--only-new-findings');
+    const sources = report.findings.filter(({ rule }) => rule === 'source-not-rendered');
+    expect(sources.map((it) => [it.object.name, it.ignored]).sort()).toEqual([
+      ['changed', false],
+      ['same', true],
     ]);
   });
 });
@@ -570,6 +592,35 @@ describe('--only-changed', () => {
     expect(report.coverage.checked.filter((it) => it.startsWith('HelmRelease'))).toHaveLength(
       5 - names.length,
     );
+  });
+
+  it('finds that renaming a Kustomization deletes the claim of an unchanged release', async () => {
+    const named = (name: string) =>
+      cluster(kustomization(name, { path: 'apps', prune: true }), release('other'));
+    const files = {
+      ...named('apps'),
+      'apps/db.yaml': helmRelease('db', 'db', { targetNamespace: 'db' }),
+      ...chart('db', claim('data')),
+      ...chart('web', configMap('a')),
+    };
+    const report = await upgrade(files, named('shop'), '--changed-since=main', '--only-changed');
+    expect(report.lines).toContainEqual(expect.stringMatching(/^data-lost .*data/));
+    expect(report.leftOut.map(({ name }) => name)).toEqual(['other']);
+  });
+
+  it('leaves nothing out if a Namespace moves to another Kustomization', async () => {
+    const namespace = object('v1', 'Namespace')('db');
+    const options = { prune: true, targetNamespace: undefined };
+    const kept = (name: string) => configMap(name, {}, { namespace: 'default' });
+    const files = {
+      ...cluster(kustomization('a', options), kustomization('b', options), release('db')),
+      ...chart('web', claim('data')),
+      'a/all.yaml': [kept('a'), namespace],
+      'b/all.yaml': kept('b'),
+    };
+    propose(files, { 'a/all.yaml': kept('a'), 'b/all.yaml': [kept('b'), namespace] });
+    const flags = ['--changed-since=main', '--only-changed', '--phases=install'];
+    expect((await runTry('cluster.yaml', ...flags)).leftOut).toBeUndefined();
   });
 
   it('leaves releases out of both versions, and says how many', async () => {
