@@ -143,6 +143,12 @@ export const exceptions: Record<string, Exception[]> = {
       message: /\/a b\/config does not exist|unrecognized condition/,
       reason: 'it expects an error for describe, logs, wait, create secret and delete --all',
     },
+    {
+      file: 'test/cli/commands/help.test.ts',
+      title: /shows the description and flags of each command/,
+      message: /\+ +--advertise-address IP .* becomes an endpoint/,
+      reason: "it compares the help with the text of the release's internal flag table",
+    },
     spiesOnDelete,
   ],
   '6a4228fd': [
