@@ -62,7 +62,7 @@ it('try rejects a release outside the table, and gives the range', async () => {
 async function startAs(release) {
   const cluster = await startCheckedCluster(
     { simulatedNodes: 1 },
-    { reportedRelease: reportedRelease(release) },
+    { reportedRelease: reportedRelease({ kubernetesVersion: release, gates: {} }) },
   );
   const api = new ApiClient(cluster.url, cluster.kubeconfigs.forAdmin(undefined));
   onTestFinished(async () => {
@@ -70,7 +70,7 @@ async function startAs(release) {
     await cluster.stop();
   });
   const messages: string[] = [];
-  new VersionCheck(cluster, release, ({ object, message }) => {
+  new VersionCheck(cluster, { kubernetesVersion: release, gates: {} }, ({ object, message }) => {
     messages.push(`${object?.kind} ${object?.name}: ${message}`);
   });
   return { api, cluster, messages };
