@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.
 import { append } from '../../../append.js';
 import { pluralize } from '../../../report.js';
 import type { Trial } from '../../trial/trial.js';
-import type { FollowedObject } from './collect.js';
+import type { FollowedObject } from './delivery.js';
 import type { DeliveryGraph } from './delivery-graph.js';
 import type { AdoptionCheck, Deletions, Inventories } from './inventories.js';
 
