@@ -42,15 +42,11 @@ export function maskSecret(
   };
 }
 
-/**
- * Matches the parts of a manifest that kube-apiserver's messages quote: a value of the wrong type
- * in a server-side apply, and a value that starts with `*`, which YAML reads as an alias.
- */
-const quotedValues =
-  /(?<=: expected [\w ()]+, got )&.*\}|(?<=unknown anchor ')\S*(?=' referenced)/g;
+/** YAML reads an unquoted value that starts with `*` as an alias, which its error then quotes. */
+const quotedAlias = /(?<=unknown anchor ')\S*(?=' referenced)/;
 
-/** Hides the values in an error about a Secret, or about a file that may hold one. */
+/** Hides the value in the syntax error of a file that may hold a Secret. */
 export function maskError(error: unknown): unknown {
   if (!(error instanceof ManifestError)) return error;
-  return new ManifestError(error.message.replace(quotedValues, hiddenValue), { line: error.line });
+  return new ManifestError(error.message.replace(quotedAlias, hiddenValue), { line: error.line });
 }

@@ -64,8 +64,7 @@ async function diffManifests(
       host.stdout(text);
       if (text !== '') exitCode = Math.max(exitCode, exitCodes.different);
     } catch (error) {
-      const described = describeManifestError(error, manifest);
-      reportError(host, isSecret(manifest.object) ? maskError(described) : described);
+      reportError(host, describeManifestError(error, manifest));
       exitCode = exitCodes.failed;
     }
   }

@@ -81,6 +81,7 @@ it('apply finds the line of a field in an item of a JSON list', async () => {
 it.each([
   ['.stringData.pin: expected string, got &value.valueUnstructured{Value:', '7654321'],
   ['.stringData: expected map, got &{', 'pin:7654321'],
+  ['.stringData: expected map, got &{', '[map[pin:7654321]]'],
 ])('redacts the value of a Secret after "%s"', (start, value) => {
   const error = new ServerError(500, `${start}${value}}`);
   const messageFor = (kind: string) =>
