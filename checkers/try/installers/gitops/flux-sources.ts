@@ -19,7 +19,7 @@ import {
 import { problemOf, type Target } from '../../rules/rule.js';
 import { correctTypo } from '../../rules/shared/suggest.js';
 import type { GitOpsContext } from './delivery.js';
-import { NotRendered } from './not-rendered.js';
+import { MissingSource, NotRendered } from './not-rendered.js';
 import { isSameUrl, withoutCredentials, type GitSource, type Location } from './source-resolver.js';
 
 /** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
@@ -60,7 +60,7 @@ function findArtifact(
   // `flux bootstrap` creates this source in the cluster, so the project need not define it.
   const isBootstrap = kind === 'GitRepository' && name === 'flux-system';
   if (source === undefined && !isBootstrap)
-    throw new NotRendered(`its source, ${kind} "${name}", is not in the project`);
+    throw new MissingSource(`its source, ${kind} "${name}", is not in the project`);
   const url = getString(source, 'spec', 'url');
   if (kind !== 'GitRepository')
     throw new NotRendered(`its source ${withoutCredentials(url) || name} is remote`);
@@ -108,7 +108,7 @@ function findGeneratedArtifact(
         it.kind === 'ArtifactGenerator' && it.metadata.namespace === namespace && artifactOf(it),
     );
   if (generator === undefined)
-    throw new NotRendered(`its source, ExternalArtifact "${name}", is not in the project`);
+    throw new MissingSource(`its source, ExternalArtifact "${name}", is not in the project`);
   const root = findCommonRoot(getObjects(artifactOf(generator), 'copy'));
   const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === root?.alias);
   if (root === undefined || source === undefined || source['kind'] === 'ExternalArtifact')

@@ -18,3 +18,6 @@ export class NotRendered extends Error {
 export class NotDownloaded extends NotRendered {
   override readonly needsDownload = true;
 }
+
+/** The project lacks the object that `sourceRef` or `chartRef` names. The user's cluster may have it. */
+export class MissingSource extends NotRendered {}

@@ -551,6 +551,19 @@ describe('an old version that fails', () => {
   });
 });
 
+it('warns if a change removes a source that a delivery still needs', async () => {
+  const outside = kustomization('outside', { sourceRef: { ...sourceRef, name: 'outside' } });
+  const report = await upgrade(
+    { ...cluster(kustomization('web'), outside), 'web/a.yaml': app('web') },
+    { 'cluster.yaml': [kustomization('web'), outside] },
+  );
+  expect(report.lines).toEqual([
+    expect.stringMatching(
+      /^upgrade-not-checked Kustomization\/web: .*"fleet", is not in the project/,
+    ),
+  ]);
+});
+
 describe('--only-changed', () => {
   const release = (name: string, spec: object = {}) =>
     helmRelease(name, 'web', { targetNamespace: name, releaseName: name, ...spec });
