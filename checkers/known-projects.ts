@@ -37,7 +37,7 @@ export interface CustomReference {
   /**
    * Whether the target is often defined outside the checked files, as a Flux GitRepository is. Its
    * absence is then a mistake only if the checked files have an object with a similar name, or with
-   * the same name in another namespace.
+   * the same name in another namespace, or if they describe a whole cluster of Flux.
    */
   readonly isOftenElsewhere?: boolean;
   /** Whether `spec.selector` selects the targets. The path then leads to their port names. */

@@ -1,6 +1,6 @@
 // Runs one case. With `--upgrade-from-ref main`, it upgrades from the copy that old-version.ts has
 // made, or else adds to the report why it could not.
-import { join, relative, sep } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
 import { describeFailure } from '../../../cluster/describe-failure.js';
 import { isRecord, isString } from '../../../runtime/fields.js';
 import type { TrySettings } from '../input/options.js';
@@ -128,8 +128,9 @@ function withGitPaths(report: TryReport, old: FoundVersion, settings: TrySetting
     const file = isRecord(value) ? value['file'] : undefined;
     if (!isString(file) || !isInside(old.root, file)) return value;
     // A finding's `source` cannot point to a temporary file, so it points to that file in the work
-    // tree, where the line may differ, or else to the project as a whole.
-    return toSource({ file: join(locationOf(project), relative(old.path, file)) }) ?? mainFile;
+    // tree, where the line may differ, or else to the kustomization beside it or the whole project.
+    const current = join(locationOf(project), relative(old.path, file));
+    return toSource({ file: current }) ?? mainFileOf(dirname(current)) ?? mainFile;
   };
   // Safe because each value is replaced with one of its own type.
   return JSON.parse(JSON.stringify(report, convert)) as TryReport;

@@ -19,7 +19,7 @@ import {
 import { problemOf, type Target } from '../../rules/rule.js';
 import { correctTypo } from '../../rules/shared/suggest.js';
 import type { GitOpsContext } from './delivery.js';
-import { MissingSource, NotRendered } from './not-rendered.js';
+import { MissingInput, NotRendered } from './not-rendered.js';
 import { isSameUrl, withoutCredentials, type GitSource, type Location } from './source-resolver.js';
 
 /** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
@@ -60,7 +60,7 @@ function findArtifact(
   // `flux bootstrap` creates this source in the cluster, so the project need not define it.
   const isBootstrap = kind === 'GitRepository' && name === 'flux-system';
   if (source === undefined && !isBootstrap)
-    throw new MissingSource(`its source, ${kind} "${name}", is not in the project`);
+    throw new MissingInput(`its source, ${kind} "${name}", is not in the project`);
   const url = getString(source, 'spec', 'url');
   if (kind !== 'GitRepository')
     throw new NotRendered(`its source ${withoutCredentials(url) || name} is remote`);
@@ -108,7 +108,7 @@ function findGeneratedArtifact(
         it.kind === 'ArtifactGenerator' && it.metadata.namespace === namespace && artifactOf(it),
     );
   if (generator === undefined)
-    throw new MissingSource(`its source, ExternalArtifact "${name}", is not in the project`);
+    throw new MissingInput(`its source, ExternalArtifact "${name}", is not in the project`);
   const root = findCommonRoot(getObjects(artifactOf(generator), 'copy'));
   const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === root?.alias);
   if (root === undefined || source === undefined || source['kind'] === 'ExternalArtifact')
@@ -161,9 +161,20 @@ export function locateInSource(
   return { ...context.repository.locate(git, posix.join(prefix, path)), prefix, ignore };
 }
 
+/** A generator of kustomize appends this to a name, and updates only the references that it knows. */
+const generatedSuffix = /-[2456789bcdfghkmt]{10}$/;
+
+function adviseOnName(name: string, names: readonly string[]): string | undefined {
+  const generated = names.find((it) => it.replace(generatedSuffix, '') === name);
+  if (generated !== undefined)
+    return `; kustomize has named it "${generated}": set disableNameSuffixHash, or add a nameReference to its configurations`;
+  const intended = correctTypo(name, names);
+  return intended && `; did you mean "${intended}"?`;
+}
+
 /**
  * Returns the error to throw for a ConfigMap or a Secret that the project lacks. If the name is a
- * likely typo, the error also carries a finding.
+ * likely mistake, the error also carries a finding.
  */
 export function describeMissingData(target: Target, { trial }: GitOpsContext): NotRendered {
   const { kind, namespace, name } = target;
@@ -172,11 +183,10 @@ export function describeMissingData(target: Target, { trial }: GitOpsContext): N
     .listCurrentManifests()
     .filter((it) => it.kind === kind && it.metadata.namespace === namespace)
     .map((it) => getString(it, 'metadata', 'name'));
-  const intended = correctTypo(name, names);
-  if (intended === undefined) return new NotRendered(`${reason}; pass it with -f`);
+  const advice = adviseOnName(name, names);
+  if (advice === undefined) return new MissingInput(`${reason}; pass it with -f`);
   const rule = kind === 'Secret' ? missingSecretRule : missingConfigMapRule;
   const message = `${kind.toLowerCase()} "${name}" not found`;
-  const advice = `; did you mean "${intended}"?`;
   return new NotRendered(reason, problemOf(rule, { target, message, advice }));
 }
 

@@ -18,7 +18,7 @@ import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js
 import { variableNotExpandedRule } from '../../rules/installation/variable-not-expanded.js';
 import { problemOf } from '../../rules/rule.js';
 import { hiddenValueFor } from '../../rules/shared/hidden-values.js';
-import { suggest } from '../../rules/shared/suggest.js';
+import { correctTypo, suggest } from '../../rules/shared/suggest.js';
 import { toSource } from '../../trial/origins.js';
 import type { Delivery, GitOpsContext } from './delivery.js';
 import { isEncrypted } from './encryption.js';
@@ -30,7 +30,7 @@ interface Variables {
   readonly values: ReadonlyMap<string, string>;
   /**
    * Set if the project lacks an optional ConfigMap or Secret of `substituteFrom`. The user's cluster
-   * may have it, so this error is thrown for a variable that would otherwise count as undefined.
+   * may have it, so this error is thrown for an undefined variable, unless it misspells a defined one.
    */
   readonly unknownSource: NotRendered | undefined;
   readonly isStrict: boolean;
@@ -94,7 +94,8 @@ function substituteIn(manifest: SourceManifest, variables: Variables): Substitut
   const undefinedNames = new Set<string>();
   const lookup = (name: string, isNeeded: boolean): string => {
     if (isNeeded && !variables.values.has(name)) {
-      if (variables.unknownSource !== undefined) throw variables.unknownSource;
+      const isTypo = correctTypo(name, [...variables.values.keys()]) !== undefined;
+      if (variables.unknownSource !== undefined && !isTypo) throw variables.unknownSource;
       undefinedNames.add(name);
     }
     return variables.values.get(name) ?? '';

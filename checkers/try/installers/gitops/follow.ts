@@ -17,7 +17,7 @@ import { listProblems, recordCoverage } from './coverage.js';
 import type { FollowedObject, GitOpsContext, ProjectContext } from './delivery.js';
 import { findFluxInstallation } from './flux-installation.js';
 import { Inventories } from './inventories.js';
-import { MissingSource } from './not-rendered.js';
+import { MissingInput } from './not-rendered.js';
 import { Reconciliation, type Reconciled } from './reconciliation.js';
 import { errorsOf, uninstallReleases } from './releases.js';
 
@@ -210,7 +210,7 @@ function selectErrors(
   const others = errors.filter((it) => !isKnown(it));
   if (previous?.role !== 'old') return { errors: others, problems: [] };
   const problems = listUncheckedUpgrades(version, previous, onlyNewFindings && others.length === 0);
-  problems.push(...listLostSources(version, previous));
+  problems.push(...listLostInputs(version, previous));
   if (!onlyNewFindings) return { errors, problems };
   for (const { message, source, delivery: object } of errors.filter(isKnown))
     problems.push({
@@ -247,10 +247,10 @@ function listUncheckedUpgrades(version: Version, old: Version, isFailureExcused:
     });
 }
 
-/** Reports each delivery whose source the change has removed, or has renamed on only one side. */
-function listLostSources(version: Version, old: Version): RuleProblem[] {
+/** Reports each delivery that was rendered in the old version, and now names a missing object. */
+function listLostInputs(version: Version, old: Version): RuleProblem[] {
   return [...version.byKey.values()].flatMap(({ key, object, omissions = [] }) => {
-    const missing = omissions.find((it) => it instanceof MissingSource);
+    const missing = omissions.find((it) => it instanceof MissingInput);
     const wasRendered = (old.byKey.get(key)?.locations.length ?? 0) > 0;
     if (missing === undefined || !wasRendered) return [];
     const message = `its new version was not rendered, because ${missing.message}`;

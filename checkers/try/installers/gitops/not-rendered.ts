@@ -19,5 +19,5 @@ export class NotDownloaded extends NotRendered {
   override readonly needsDownload = true;
 }
 
-/** The project lacks the object that `sourceRef` or `chartRef` names. The user's cluster may have it. */
-export class MissingSource extends NotRendered {}
+/** The project lacks a source, or a ConfigMap or Secret with values. The user's cluster may have it. */
+export class MissingInput extends NotRendered {}

@@ -18,7 +18,7 @@ import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule, Target } from '../rule.js';
 import { unknownValue, type AbsenceFacts, type Diagnosis } from '../shared/absence.js';
-import { absenceAssumptions } from '../shared/absence-assumptions.js';
+import { absenceAssumptions, fluxKinds } from '../shared/absence-assumptions.js';
 import { customReferencesOf } from '../shared/list-references.js';
 import { checkMonitor } from '../shared/monitors.js';
 import { checkKeys, checkTarget, resolveReferences } from '../shared/references.js';
@@ -158,8 +158,8 @@ function diagnoseAbsence(
 
 /**
  * Diagnoses a target that is often defined outside the project, such as a Flux GitRepository. It is
- * a mistake only if the project has an object with almost that name, or with that name in
- * another namespace.
+ * a mistake if the project has an object with almost that name, or with that name in another
+ * namespace.
  */
 function diagnoseExternalTarget(subject: Subject, type: string, target: Target): Diagnosis {
   const others = subject
@@ -177,9 +177,19 @@ function diagnoseExternalTarget(subject: Subject, type: string, target: Target):
   const mayBeMoved = (namespace: string | undefined): boolean =>
     namespace === 'default' && statesOtherNamespace;
   const misplaced = others.find((it) => it.name === target.name && !mayBeMoved(it.namespace));
-  if (misplaced === undefined) return mayExistInCluster();
+  if (misplaced === undefined) return diagnoseAbsentTarget(subject, type, target);
   return {
     advice: `; it is in namespace ${misplaced.namespace ?? ''}, not ${target.namespace ?? ''}`,
+  };
+}
+
+/** A project with the Kustomization of `flux bootstrap` describes all Flux objects of its cluster. */
+function diagnoseAbsentTarget(subject: Subject, type: string, target: Target): Diagnosis {
+  const root = subject.find('Kustomization.kustomize.toolkit.fluxcd.io', undefined, 'flux-system');
+  if (root === undefined || !fluxKinds.includes(target.kind)) return mayExistInCluster();
+  return {
+    advice: suggest(target.name, subject.names(type, target.namespace), 'there are'),
+    absence: { type: 'missing-object', subject, target },
   };
 }
 

@@ -141,6 +141,15 @@ export const unrenderedSourceProvides: RuleAssumption<AbsenceFacts> = {
 
 export const absenceAssumptions = [...originAssumptions, unrenderedSourceProvides];
 
+/** The kinds that `dependsOn` and a source reference name. Git delivers them, and hardly ever a chart. */
+export const fluxKinds = [
+  'Kustomization',
+  'HelmRelease',
+  'GitRepository',
+  'HelmRepository',
+  'OCIRepository',
+];
+
 /** Returns undefined if the reference looks like a mistake, such as a typo. */
 function findUnrenderedProvider(
   absence: AbsenceFacts['absence'],
@@ -155,9 +164,9 @@ function findUnrenderedProvider(
   const hasEverExisted =
     subject.snapshot.named(target.kind, target.namespace, target.name).length > 0;
   const isTypo = findSimilarName(target.name, candidateNames(subject, target)) !== undefined;
-  const candidates = notRendered.filter(
-    ({ objectNames }) => objectNames?.includes(target.name) ?? true,
-  );
+  const candidates = notRendered
+    .filter(({ object }) => object.kind !== 'HelmRelease' || !fluxKinds.includes(target.kind))
+    .filter(({ objectNames }) => objectNames?.includes(target.name) ?? true);
   return hasEverExisted || isTypo ? undefined : findSourceFor(target.namespace, candidates);
 }
 

@@ -184,7 +184,80 @@ describe('the order of deliveries', () => {
   });
 });
 
+describe('a change that breaks a reference', () => {
+  const variables = (...substituteFrom: object[]) => ({ postBuild: { substituteFrom } });
+  const settings = configMap('settings', { data: { DOMAIN: 'example.com' } });
+  const settingsRef = { kind: 'ConfigMap', name: 'settings' };
+
+  it('warns if the ConfigMap with the variables of a delivery is removed', async () => {
+    const delivery = kustomization('a', variables(settingsRef));
+    const old = { ...cluster(settings, delivery), 'a/a.yaml': configMap('a') };
+    const report = await upgrade(
+      old,
+      cluster(delivery),
+      '--only-new-findings',
+      '--fail-on-warning',
+    );
+    expect(report.lines).toEqual([
+      expect.stringMatching(/^upgrade-not-checked Kustomization\/a: .* ConfigMap "settings"/),
+    ]);
+    expect(report.code).toBe(1);
+  });
+
+  it('finds a misspelled variable beside an absent optional source, and a generated name', async () => {
+    const optional = { kind: 'Secret', name: 'site', optional: true };
+    const report = await install({
+      ...cluster(
+        settings,
+        kustomization('a', variables(settingsRef, optional)),
+        configMap('values-g4m5d2mkhg'),
+        helmRelease('web', 'web', { valuesFrom: [{ kind: 'ConfigMap', name: 'values' }] }),
+      ),
+      'a/a.yaml': configMap('a', { data: { host: 'shop.${DOMIAN}' } }),
+      ...chart('web', configMap('web')),
+    });
+    expect(report.lines.sort()).toEqual([
+      expect.stringMatching(/^missing-configmap .* kustomize has named it "values-g4m5d2mkhg"/),
+      expect.stringMatching(/^variable-not-expanded .*did you mean "DOMAIN"/),
+    ]);
+  });
+
+  it('warns about a Flux object that a bootstrapped cluster lacks', async () => {
+    const chartSpec = { chart: 'web', sourceRef: { kind: 'HelmRepository', name: 'web' } };
+    const report = await install({
+      ...cluster(kustomization('flux-system')),
+      'flux-system/all.yaml': [
+        kustomization('apps', dependsOn('infra')),
+        helmRelease('web', 'web', { chart: { spec: chartSpec } }),
+      ],
+      'apps/a.yaml': configMap('a'),
+    });
+    expect(report.lines.sort()).toEqual([
+      expect.stringMatching(/^custom-reference HelmRelease\/web: HelmRepository "web" not found/),
+      expect.stringMatching(/^custom-reference Kustomization\/apps: Kustomization "infra" not/),
+    ]);
+  });
+});
+
 describe('pruning', () => {
+  it('names the nearest kustomization for a pruned claim', async () => {
+    const { findings } = await upgrade(
+      {
+        ...cluster(kustomization('shop', { prune: true })),
+        'shop/kustomization.yaml': { resources: ['a.yaml', 'claim.yaml'] },
+        'shop/a.yaml': configMap('a'),
+        'shop/claim.yaml': claim('data'),
+      },
+      { 'shop/claim.yaml': null, 'shop/kustomization.yaml': { resources: ['a.yaml'] } },
+    );
+    expect(findings).toMatchObject([
+      {
+        rule: 'data-lost',
+        source: { file: 'shop/kustomization.yaml' },
+      },
+    ]);
+  });
+
   it('honors prune, deletionPolicy and the annotation of an object', async () => {
     const specs = {
       pruned: { prune: true },
