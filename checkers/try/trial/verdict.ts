@@ -109,7 +109,11 @@ function toNote(
     object,
     message: `${message}${advice}; assuming that ${reason}`,
     // A note that cannot fail the run needs no excuse.
-    ...commonFieldsOf(causesFailure('note', options) ? problem : { ...problem, isInOldVersion: false }, sharedGroups, options),
+    ...commonFieldsOf(
+      causesFailure('note', options) ? problem : { ...problem, isInOldVersion: false },
+      sharedGroups,
+      options,
+    ),
   };
 }
 
