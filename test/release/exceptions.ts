@@ -167,7 +167,13 @@ export const exceptions: Record<string, Exception[]> = {
       message: /\+ +--advertise-address IP .* becomes an endpoint/,
       reason: "it compares the help with the text of the release's internal flag table",
     },
+    spiesOnApply,
     spiesOnDelete,
+    startsInternalServer('test/checkers/recorder.test.ts'),
+    startsInternalServer('test/checkers/test-controller/pod/stand-in.test.ts'),
+    startsInternalServer('test/checkers/try/origins.long.test.ts'),
+    startsInternalServer('test/checkers/try/versions/version-check.test.ts'),
+    startsInternalServer('test/cli/commands/inspect-selection.test.ts'),
   ],
   '6a4228fd': [
     expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
