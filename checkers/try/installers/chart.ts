@@ -71,13 +71,7 @@ export async function loadChart(
     releaseName,
     isRepeatable: true,
     install: (trial) => release.deploy(trial, { verb: 'install', chart, values: installValues }),
-    upgrade: async (trial) => {
-      const result = await upgrade(trial);
-      return {
-        ...result,
-        input: { unappliedCrds: await findUnappliedCrds(trial, release.directoryCrds) },
-      };
-    },
+    upgrade: withUnappliedCrds(upgrade, release),
     rollBackTo: (revision) => (trial) =>
       release.run(trial, ['rollback', releaseName, String(revision)]),
     upgradeSelf: async (trial) =>
@@ -94,6 +88,15 @@ export async function loadChart(
       release.findReuseError(trial, { verb: 'upgrade', chart, values: upgradeValues }),
     listAbsentApis: () => release.absentApis,
     uninstall: (trial) => release.run(trial, ['uninstall', releaseName]),
+  };
+}
+
+/** Adds to the result of an upgrade what it has not applied from the chart's crds/ directory. */
+function withUnappliedCrds(upgrade: ProjectStep, release: HelmRelease): ProjectStep {
+  return async (trial) => {
+    const result = await upgrade(trial);
+    const unappliedCrds = await findUnappliedCrds(trial, release.directoryCrds);
+    return { ...result, input: { unappliedCrds } };
   };
 }
 
