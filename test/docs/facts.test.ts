@@ -27,6 +27,7 @@ it('each flag that a page mentions exists', () => {
     'all',
     'cases',
     'context',
+    'create-namespace',
     'enable-source-maps',
     'force',
     'grace-period',
