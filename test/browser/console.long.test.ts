@@ -100,9 +100,11 @@ describeWithBrowser('the console', (executablePath) => {
         await learn.run('frontdesk learn hold followers');
         const created = create(`led-by-${leader}`);
         await page.locator('.history .held').nth(1).waitFor();
-        const history = await page
+        const messages = await page
           .locator('.history .message')
           .evaluateAll((all) => all.map((each) => each.ariaLabel.replace(/ \d+ /, ' ')));
+        // While it waits, the leader may repeat the previous commit index after any heartbeat.
+        const history = messages.filter((message) => !message.startsWith('commit '));
         const followers = members.map(([, , name]) => name).filter((name) => name !== leader);
         expect(history.at(-5)).toMatch(new RegExp(`^write from \\S+ to ${leader}: delivered$`));
         expect(history.slice(-4).sort()).toEqual([
