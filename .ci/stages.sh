@@ -27,7 +27,9 @@ run_tests() {
   for path in "$@"; do
     compgen -G "$path*" >/dev/null || { echo "!!! no test matches $path" && return 1; }
   done
-  node scripts/test.mjs unit,integration,smoke,e2e,long "${@/#//dist/}"
+  # Jest takes regular expressions.
+  local patterns=("${@//./\\.}")
+  node scripts/test.mjs unit,integration,smoke,e2e,long "${patterns[@]/#//dist/}"
 }
 
 stage_lint() {
