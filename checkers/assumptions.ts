@@ -18,7 +18,7 @@ export interface Assumption<Finding, Context, Name = string> {
 
 export interface Excuse<Name = string> {
   readonly assumption: Name;
-  /** What `explain` has returned. */
+  /** The result of `explain`. */
   readonly reason: string;
 }
 

@@ -15,7 +15,7 @@ import { UsageError, type Flag, type FlagTable } from '../runtime/flag-parser.js
 import { checkOptionTypes, oneOfTypes, type OptionType } from '../runtime/option-validation.js';
 
 export interface Option {
-  /** What the library accepts. */
+  /** The type that the library accepts. */
   readonly type: OptionType;
   /**
    * Its `parse` turns the argument into a value of `type`, and its `default` is the library's too.

@@ -9,7 +9,7 @@ export interface ConnectionRequest extends Omit<HttpRequest, 'headers'> {
 
 /** A connection keeps the process alive only while it carries a request. */
 export interface Connection {
-  /** Whether it can take another request now. */
+  /** Whether the connection can take another request now. */
   readonly isAvailable: boolean;
   request(request: ConnectionRequest): Promise<HttpResponse>;
   close(): void;

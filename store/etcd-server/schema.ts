@@ -53,7 +53,7 @@ export interface Schema {
   readonly methods: ReadonlyMap<string, RpcMethodDescriptor>;
 }
 
-/** What a type name in the tables stands for. */
+/** The meaning of a type name in the tables. */
 type FieldType = Pick<ProtoFieldDescriptor, 'kind' | 'type' | 'isIdentity'>;
 
 const scalar = (kind: ScalarKind): FieldType => ({ kind, type: '', isIdentity: false });

@@ -77,7 +77,7 @@ const checkStorageLimit: ObjectValidator = (limit, ctx) => {
     );
 };
 
-/** What an error message calls the value of each list. */
+/** The name of each list's value in an error message. */
 const valueNames = {
   min: 'min',
   max: 'max',

@@ -13,7 +13,7 @@ type Harm = Difference | Readonly<{ type?: undefined; object: string }>;
 /** The parts of a finding that decide its group. */
 export interface Symptom {
   readonly type: ControllerFindingType;
-  /** What differs from the runs without a fault. */
+  /** The differences from the runs without a fault. */
   readonly subjects: readonly Harm[];
 }
 

@@ -28,7 +28,7 @@ export type StepError = ToolError & {
       }
   );
 
-/** What a step was given. The rules check it once the cluster has settled. */
+/** The input of a step. The rules check it once the cluster has settled. */
 export interface StepInput {
   readonly manifests?: AppliedManifests;
   readonly kustomization?: RenderedKustomization | undefined;

@@ -12,7 +12,7 @@ import type { Entry, Snapshot } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 
 interface CheckOptions {
-  /** What the steps were given that have led to this state. */
+  /** The inputs of the steps that have led to this state. */
   readonly inputs: readonly StepInput[];
   /** Objects that were deleted before this time are not checked again. */
   readonly sinceMs?: number;

@@ -1,4 +1,4 @@
-// What a phase gets, and what it returns.
+// The input and the result of a phase.
 import type { ObjectName } from '../../report.js';
 import type { Plan } from '../installers/plan.js';
 import type { StepInput } from '../installers/step.js';
@@ -9,7 +9,7 @@ import type { RunError } from '../trial/step-log.js';
 import type { Trial } from '../trial/trial.js';
 import type { TryChanges, TryCommand } from '../types.js';
 
-/** What one or more phases have found. */
+/** The results of one or more phases. */
 export interface Results {
   readonly problems: readonly RuleProblem[];
   readonly errors: readonly RunError[];

@@ -73,7 +73,7 @@ async function runPhase(
   const isStopped = next === 'stopped' || steps.errors.some(({ isPartial }) => isPartial !== true);
   const ownEnd = steps.errors.length > 0 ? 'partial' : 'completed';
   const end = isStopped ? 'stopped' : ownEnd;
-  // What the steps meet while they install the old version is not new.
+  // A problem that a step meets while it installs the old version is not new.
   const stepProblems = steps.problems.map((it) =>
     others.oldVersion !== undefined && it.rule !== upgradeNotCheckedRule
       ? { ...it, isInOldVersion: true }

@@ -176,7 +176,7 @@ export interface Omission extends UnrenderedSource {
   readonly needsDownload?: boolean;
   /** Whether the old version is known to have the same source. */
   readonly isUnchanged?: boolean;
-  /** Whether it could be rendered, but has failed, was held back or was left out. */
+  /** Whether the delivery could be rendered, but has failed, was held back or was left out. */
   readonly isRenderable?: boolean;
   /** The names of all objects that it would create, if they are known. */
   readonly objectNames?: readonly string[] | undefined;

@@ -1,4 +1,4 @@
-// What a rule is, and what it finds. README.md has a complete example.
+// The types of a rule and of its problems. README.md has a complete example.
 import type { Assumption } from '../../assumptions.js';
 import type { ObjectName, Source } from '../../report.js';
 import type { Subject } from '../snapshot/subject.js';

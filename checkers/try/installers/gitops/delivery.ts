@@ -20,7 +20,7 @@ import type { FieldTable } from './spec-fields.js';
 /** How many Helm or kustomize processes run at a time. One may only be waiting for a hook. */
 export const maxParallelPrograms = Math.min(availableParallelism() + 1, 8);
 
-/** What is known about one version of a project before a cluster runs. */
+/** The facts about one version of a project that are known before a cluster runs. */
 export interface ProjectContext {
   /** Finds the files of an object's source in the user's repository. */
   readonly repository: SourceResolver;

@@ -21,7 +21,7 @@ import { MissingInput } from './not-rendered.js';
 import { Reconciliation, type Reconciled } from './reconciliation.js';
 import { errorsOf, uninstallReleases } from './releases.js';
 
-/** What the most recent step of a trial has delivered. */
+/** The deliveries of a trial's most recent step. */
 interface Version {
   readonly role: Role;
   /** The index in `trial.origins` of its first manifest. */
