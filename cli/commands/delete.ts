@@ -24,6 +24,9 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
     throw new UsageError('cannot set --all and a selector at the same time');
   if (flags['all-namespaces'] === true && !isSelection(flags))
     throw new UsageError('--all-namespaces needs --all or a selector');
+  // kubectl ignores the namespace, and deletes far more than the command line suggests.
+  if (flags['all-namespaces'] === true && flags.namespace !== undefined)
+    throw new UsageError('cannot set --all-namespaces and --namespace at the same time');
   const plan = await createPlanner('delete', args, argv, host);
   // The deletion of one selected object can remove another, as with a ReplicaSet and its Pods.
   const ignoresNotFound = flags['ignore-not-found'] === true || isSelection(flags);

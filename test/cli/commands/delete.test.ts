@@ -26,6 +26,10 @@ it.each([
     'only once',
   ],
   [['cm', 'a', '-A'], '--all-namespaces needs --all or a selector'],
+  [
+    ['cm', '--all', '-A', '-n', 'a'],
+    'cannot set --all-namespaces and --namespace at the same time',
+  ],
   [['-f', 'file', '-A'], '--all-namespaces needs --all or a selector'],
   [['-l', 'app'], 'specify the resource to delete'],
   [['cm', 'a', '-f', 'file'], 'either resource names or -f'],
