@@ -1,74 +1,75 @@
-// Adapts a grpc-js call to the Call interface. Metadata is checked in the same order as in etcd,
-// and the caller is resolved on demand.
-import type { Metadata, ServerUnaryCall } from '@grpc/grpc-js';
+// What unary and streaming gRPC calls share: their metadata, the checks before a handler runs, which
+// follow etcd's order, and the conversion of messages and errors.
+import { WireError } from '../../runtime/protobuf/wire-reader.js';
 import { StoreError } from '../errors.js';
 import type { Caller, MemberApi } from '../member-api.js';
-import { CallError, statusCode, type Call } from './handler-types.js';
 import { resolveCaller, anonymousCaller } from './caller-identity.js';
+import type { MethodType } from './codec.js';
+import { CallError, statusCode, type Call } from './handler-types.js';
 import type { RangeRequest } from './messages.js';
-import { WireError } from '../../runtime/protobuf/wire-reader.js';
+import type { EtcdMetrics } from './metrics.js';
 
-/** The members that all grpc-js call types share. */
-export type RawCall = Pick<
-  ServerUnaryCall<unknown, unknown>,
-  'metadata' | 'getAuthContext' | 'cancelled'
-> & { once(event: 'cancelled', listener: () => void): unknown };
-
-/** Takes the place of a request that could not be decoded. */
-export class InvalidRequest {
-  readonly error: CallError;
-
-  constructor(error: CallError) {
-    this.error = error;
-  }
+export interface GrpcCallOptions {
+  readonly node: MemberApi;
+  readonly metrics: EtcdMetrics;
+  /** The maximum size of a gRPC message, which is the request limit plus 512 KiB. */
+  readonly maxReceiveBytes: number;
+  /** A stream is reset if the client reads nothing of a response for this long. */
+  readonly slowReaderTimeoutMs: number;
+  /** If true, the CN of a verified client certificate is the user. */
+  readonly usesCommonName: boolean;
+  /** Called with unexpected errors. */
+  readonly report: (error: unknown) => void;
 }
 
-export class GrpcCall implements Call {
-  readonly #raw: RawCall;
-  readonly #node: MemberApi;
-  readonly #usesCommonName: boolean;
+export interface GrpcStatus {
+  readonly code: number;
+  readonly details: string;
+}
+
+/**
+ * etcd's error for an oversized message includes its size. To learn the size, the server reads a
+ * streamed message, or decompresses any message, up to this multiple of the limit.
+ */
+export const hardLimitFactor = 4;
+
+/** The caller is resolved on demand, and so is the signal, because most handlers need none. */
+export abstract class GrpcCall implements Call {
+  protected readonly options: GrpcCallOptions;
   #abort: AbortController | undefined;
 
-  /** If `usesCommonName` is true, the CN of a verified client certificate is the user. */
-  constructor(raw: RawCall, node: MemberApi, usesCommonName: boolean) {
-    this.#raw = raw;
-    this.#node = node;
-    this.#usesCommonName = usesCommonName;
+  constructor(options: GrpcCallOptions) {
+    this.options = options;
   }
+
+  abstract readonly isOver: boolean;
+
+  protected abstract getMetadata(key: string): string | undefined;
+
+  /** Returns the CN of the connection's client certificate, if that was verified. */
+  protected abstract getCommonName(): string | undefined;
 
   get needsLeader(): boolean {
-    return getMetadataString(this.#raw.metadata, 'hasleader') === 'true';
-  }
-
-  get isOver(): boolean {
-    return this.#raw.cancelled;
+    return this.getMetadata('hasleader') === 'true';
   }
 
   get signal(): AbortSignal {
-    if (!this.#abort) {
-      const abort = (this.#abort = new AbortController());
-      if (this.#raw.cancelled) abort.abort();
-      else
-        this.#raw.once('cancelled', () => {
-          abort.abort();
-        });
-    }
+    this.#abort ??= new AbortController();
+    if (this.isOver) this.#abort.abort();
     return this.#abort.signal;
   }
 
-  async caller(): Promise<Caller> {
-    const { metadata } = this.#raw;
-    const token =
-      getMetadataString(metadata, 'token') ?? getMetadataString(metadata, 'authorization');
-    if (token !== undefined) return resolveCaller(this.#node, token.replace(/^Bearer /, ''));
-    const name = this.#commonName();
-    return name === undefined ? anonymousCaller : { user: name, authRevision: 0 };
+  /** A subclass calls this when `isOver` has become true. */
+  protected abortSignal(): void {
+    this.#abort?.abort();
   }
 
-  #commonName(): string | undefined {
-    if (!this.#usesCommonName) return undefined;
-    const name: unknown = this.#raw.getAuthContext().sslPeerCertificate?.subject.CN;
-    return typeof name === 'string' ? name : undefined;
+  async caller(): Promise<Caller> {
+    const { node, usesCommonName } = this.options;
+    const token = this.getMetadata('token') ?? this.getMetadata('authorization');
+    if (token !== undefined) return resolveCaller(node, token.replace(/^Bearer /, ''));
+    const name = usesCommonName ? this.getCommonName() : undefined;
+    return name === undefined ? anonymousCaller : { user: name, authRevision: 0 };
   }
 }
 
@@ -76,20 +77,16 @@ const statusPath = '/etcdserverpb.Maintenance/Status';
 const snapshotPath = '/etcdserverpb.Maintenance/Snapshot';
 const rangePath = '/etcdserverpb.KV/Range';
 
-/**
- * Returns the error that rejects a call before its handler runs, if any. For a stream, `request` is
- * undefined.
- */
+/** Returns the error that rejects a call before its handler runs. A stream has no `request` yet. */
 export function checkCall(
   node: MemberApi,
   path: string,
-  metadata: Metadata,
-  request: unknown,
+  call: Call,
+  request?: unknown,
 ): StoreError | undefined {
   if (node.isLearner && !isAllowedOnLearner(path, request))
     return new StoreError('learner-unsupported');
-  if (getMetadataString(metadata, 'hasleader') === 'true' && !node.hasLeader)
-    return new StoreError('no-leader');
+  if (call.needsLeader && !node.hasLeader) return new StoreError('no-leader');
   return undefined;
 }
 
@@ -99,39 +96,47 @@ function isAllowedOnLearner(path: string, request: unknown): boolean {
   return path === rangePath && (request as RangeRequest).serializable;
 }
 
-function getMetadataString(metadata: Metadata, key: string): string | undefined {
-  const [value] = metadata.get(key);
-  return typeof value === 'string' ? value : undefined;
-}
-
 /** Converts an error to a gRPC status. Unexpected errors are passed to `report`. */
-export function toGrpcStatus(
-  error: unknown,
-  report: (error: unknown) => void,
-): { readonly code: number; readonly details: string } {
+export function toGrpcStatus(error: unknown, report: (error: unknown) => void): GrpcStatus {
   if (error instanceof StoreError) return { code: error.grpcStatus, details: error.message };
   if (error instanceof CallError) return { code: error.status, details: error.message };
   report(error);
   return { code: statusCode.internal, details: 'internal error' };
 }
 
-/**
- * Decodes a request. Errors are returned, because grpc-js would replace a thrown error's message.
- */
-export function readRequest(
-  type: { decode(bytes: Uint8Array): unknown },
+export const messageTooLarge = (bytes: number, maxBytes: number): CallError =>
+  new CallError(
+    statusCode.resourceExhausted,
+    `grpc: received message larger than max (${bytes} vs. ${maxBytes})`,
+  );
+
+/** @throws CallError if the message is too large or malformed. */
+export function decodeRequest(
+  method: MethodType<unknown, unknown>,
   bytes: Buffer,
-  maxBytes: number,
+  { metrics, maxReceiveBytes }: GrpcCallOptions,
 ): unknown {
-  if (bytes.length > maxBytes) {
-    const message = `grpc: received message larger than max (${bytes.length} vs. ${maxBytes})`;
-    return new InvalidRequest(new CallError(statusCode.resourceExhausted, message));
-  }
+  metrics.receivedBytes += bytes.length;
+  if (bytes.length > maxReceiveBytes) throw messageTooLarge(bytes.length, maxReceiveBytes);
   try {
-    return type.decode(bytes);
+    return method.request.decode(bytes);
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
     const message = `grpc: failed to unmarshal the received message: ${error.message}`;
-    return new InvalidRequest(new CallError(statusCode.internal, message));
+    throw new CallError(statusCode.internal, message);
   }
+}
+
+/** Encodes a handler's response, unless the handler has done so. */
+export function encodeResponse(
+  method: MethodType<unknown, unknown>,
+  response: unknown,
+  { metrics }: GrpcCallOptions,
+): Buffer {
+  const bytes = Buffer.isBuffer(response)
+    ? response
+    : // Safe because handlers return the method's response type.
+      method.response.encode(response as Record<string, never>);
+  metrics.sentBytes += bytes.length;
+  return bytes;
 }

@@ -16,14 +16,24 @@ const unitMs: Readonly<Record<string, number>> = {
   n: 1e-6,
 };
 
-/** Moves the server's deadline after the client's. One above 27 hours is left to the client. */
+/**
+ * Converts a `grpc-timeout` to the server's timeout, which ends after the client's. One above 27
+ * hours is left to the client, and becomes Infinity. Returns undefined for a malformed value.
+ */
+export function parseServerTimeoutMs(timeout: string): number | undefined {
+  const [, amount, unit = ''] = /^(\d{1,8})\s*([HMSmun])$/.exec(timeout) ?? [];
+  if (amount === undefined) return undefined;
+  const timeoutMs = Math.ceil(Number(amount) * (unitMs[unit] ?? 0)) + graceMs;
+  return timeoutMs > maxTimeoutMs ? Infinity : timeoutMs;
+}
+
+/** Rewrites the header of a streaming call, so that grpc-js uses the server's timeout. */
 export function extendDeadline(headers: IncomingHttpHeaders): void {
   const timeout = headers['grpc-timeout'];
   if (typeof timeout !== 'string') return;
-  const [, amount, unit = ''] = /^(\d{1,8})\s*([HMSmun])$/.exec(timeout) ?? [];
+  const timeoutMs = parseServerTimeoutMs(timeout);
   // grpc-js rejects a malformed value.
-  if (amount === undefined) return;
-  const timeoutMs = Math.ceil(Number(amount) * (unitMs[unit] ?? 0)) + graceMs;
-  if (timeoutMs > maxTimeoutMs) delete headers['grpc-timeout'];
+  if (timeoutMs === undefined) return;
+  if (timeoutMs === Infinity) delete headers['grpc-timeout'];
   else headers['grpc-timeout'] = `${timeoutMs}m`;
 }

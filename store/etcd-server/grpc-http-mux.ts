@@ -1,6 +1,7 @@
 // Routes each HTTP/2 stream by content type, as etcd does. One connection can carry both gRPC and
 // plain HTTP: curl negotiates HTTP/2 over TLS, and proxies share connections. grpc-js responds with
-// 415 to other requests and has no hook for them, so this module wraps its stream listener.
+// 415 to other requests and has no hook for them, so this module wraps its stream listener. The
+// wrapper also takes the unary calls away from grpc-js.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { constants, createServer, type Http2Server, type IncomingHttpHeaders } from 'node:http2';
 import type { Server } from '@grpc/grpc-js';
@@ -9,6 +10,7 @@ import { coalesceChunks } from '../../runtime/net/coalesce-chunks.js';
 import { StreamGate } from './stream-gate.js';
 import { abortOnSlowReader } from './slow-reader-timeout.js';
 import { extendDeadline } from './grpc-deadline.js';
+import type { UnaryRoute } from './unary-call.js';
 
 export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
@@ -23,8 +25,17 @@ export const createPlainHttp2Server = (handler: HttpHandler): Http2Server =>
     }),
   );
 
-/** Routes the non-gRPC streams of `grpc` to `plain`. */
-export function routeStreams(grpc: Server, plain: Http2Server, slowReaderTimeoutMs: number): void {
+export interface RouteOptions {
+  /** Serves unary calls, by path. */
+  readonly unary: ReadonlyMap<string, UnaryRoute>;
+  /** Serves requests that are not gRPC. */
+  readonly plain: Http2Server;
+  readonly slowReaderTimeoutMs: number;
+}
+
+/** Routes the streams of `grpc`, which keeps only its streaming calls and unknown services. */
+export function routeStreams(grpc: Server, options: RouteOptions): void {
+  const { unary, plain, slowReaderTimeoutMs } = options;
   const gate = new StreamGate();
   for (const server of http2ServersOf(grpc)) {
     const listeners = ignoreAbortedStreams(server).listeners('stream');
@@ -36,10 +47,13 @@ export function routeStreams(grpc: Server, plain: Http2Server, slowReaderTimeout
           plain.emit('stream', stream, headers, ...more);
           return;
         }
+        const route = unary.get(headers[':path'] ?? '');
+        if (route) {
+          route(stream, headers);
+          return;
+        }
         abortOnSlowReader(stream, slowReaderTimeoutMs, () => {
-          // etcd's Go client repeats a canceled call, which must not happen to an applied write.
-          const isWrite = /\.KV\/(Put|DeleteRange|Txn)$/.test(headers[':path'] ?? '');
-          stream.close(isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL);
+          stream.close(constants.NGHTTP2_CANCEL);
         });
         extendDeadline(headers);
         for (const listener of listeners) listener.call(server, stream, headers, ...more);

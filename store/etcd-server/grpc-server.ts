@@ -1,60 +1,75 @@
-// Serves the method handlers with grpc-js. One server takes the connections of all listeners.
+// Serves the method handlers over gRPC. One grpc-js server takes the connections of all listeners
+// and serves the streaming calls. Unary calls bypass it (see unary-call.ts).
 import type { Http2Server } from 'node:http2';
 import type { Socket } from 'node:net';
-import { Server, ServerCredentials, status as grpcStatus } from '@grpc/grpc-js';
-import type {
-  sendUnaryData,
-  ServerDuplexStream,
-  ServerUnaryCall,
-  ServerWritableStream,
-} from '@grpc/grpc-js';
+import { Server, ServerCredentials } from '@grpc/grpc-js';
+import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
 import type { Clock } from '../../runtime/clock.js';
 import { StoreError } from '../errors.js';
-import type { MemberApi } from '../member-api.js';
 import {
+  CallError,
   statusCode,
   type StreamListener,
   type ResponseStream,
   type MethodHandler,
 } from './handler-types.js';
-import { checkCall, GrpcCall, readRequest, toGrpcStatus, InvalidRequest } from './grpc-call.js';
+import {
+  checkCall,
+  decodeRequest,
+  encodeResponse,
+  GrpcCall,
+  hardLimitFactor,
+  toGrpcStatus,
+  type GrpcCallOptions,
+} from './grpc-call.js';
 import { LeaderGuard } from './require-leader.js';
-import { countHandled, type EtcdMetrics } from './metrics.js';
-import { schema, type RpcMethodDescriptor } from './schema.js';
+import { countHandled } from './metrics.js';
 import { routeStreams } from './grpc-http-mux.js';
+import { createUnaryRoutes } from './unary-call.js';
 
-export interface GrpcOptions {
-  readonly node: MemberApi;
+export interface GrpcOptions extends GrpcCallOptions {
   readonly clock: Clock;
-  readonly metrics: EtcdMetrics;
   readonly electionMs: number;
-  /** The maximum size of a gRPC message, which is the request limit plus 512 KiB. */
-  readonly maxReceiveBytes: number;
   /** The maximum number of concurrent streams per connection. */
   readonly maxStreams: number;
-  /** A stream is canceled if the client reads nothing of a response for this long. */
-  readonly slowReaderTimeoutMs: number;
-  /** If true, the CN of the client certificate is the user. */
-  readonly usesCommonName: boolean;
   /** Serves requests that are not gRPC. */
   readonly plain: Http2Server;
-  /** Called with unexpected errors. */
-  readonly report: (error: unknown) => void;
 }
 
-/**
- * Above this multiple of the limit, grpc-js rejects a message without reading it. Smaller oversized
- * messages get etcd's error message.
- */
-const hardLimitFactor = 4;
 /** The server pings after two idle hours and expects an acknowledgment within 20 s. */
 const keepaliveTimeMs = 2 * 60 * 60 * 1000;
 const keepaliveTimeoutMs = 20_000;
 /** Only one message of this size is buffered per stream. grpc-js would buffer 16 of any size. */
 const largeMessageBytes = 64 * 1024;
 
-type Send = sendUnaryData<unknown>;
 type Stream = ServerDuplexStream<unknown, unknown>;
+type RawCall = Stream | ServerWritableStream<unknown, unknown>;
+
+class StreamingCall extends GrpcCall {
+  readonly #raw: RawCall;
+
+  constructor(raw: RawCall, options: GrpcCallOptions) {
+    super(options);
+    this.#raw = raw;
+    raw.once('cancelled', () => {
+      this.abortSignal();
+    });
+  }
+
+  get isOver(): boolean {
+    return this.#raw.cancelled;
+  }
+
+  protected getMetadata(key: string): string | undefined {
+    const [value] = this.#raw.metadata.get(key);
+    return typeof value === 'string' ? value : undefined;
+  }
+
+  protected getCommonName(): string | undefined {
+    const name: unknown = this.#raw.getAuthContext().sslPeerCertificate?.subject.CN;
+    return typeof name === 'string' ? name : undefined;
+  }
+}
 
 export class GrpcServer {
   readonly #options: GrpcOptions;
@@ -75,12 +90,11 @@ export class GrpcServer {
       'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
       'grpc.enable_channelz': 0,
     });
-    const paths = new Set(handlers.map(({ method }) => method.path));
-    for (const entry of handlers) this.#register(entry);
-    for (const entry of schema.methods.values())
-      if (!paths.has(entry.path)) this.#registerUnknown(entry);
+    for (const entry of handlers) if (entry.type === 'stream') this.#register(entry);
     const injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
-    routeStreams(this.#server, options.plain, options.slowReaderTimeoutMs);
+    const { plain, slowReaderTimeoutMs } = options;
+    const unary = createUnaryRoutes(handlers, options);
+    routeStreams(this.#server, { unary, plain, slowReaderTimeoutMs });
     this.#inject = (socket) => {
       injector.injectConnection(socket);
     };
@@ -107,24 +121,19 @@ export class GrpcServer {
     this.#server.forceShutdown();
   }
 
-  #register(entry: MethodHandler): void {
+  #register(entry: MethodHandler & { type: 'stream' }): void {
     const { method } = entry;
-    const { metrics, maxReceiveBytes } = this.#options;
     const decode = (bytes: Buffer): unknown => {
-      metrics.receivedBytes += bytes.length;
-      return readRequest(method.request, bytes, maxReceiveBytes);
+      try {
+        return decodeRequest(method, bytes, this.#options);
+      } catch (error) {
+        if (!(error instanceof CallError)) throw error;
+        // The error takes the place of the request, because grpc-js would replace a thrown one.
+        return error;
+      }
     };
-    const encode = (message: unknown): Buffer => {
-      const bytes = Buffer.isBuffer(message)
-        ? message
-        : // Safe because handlers return the method's response type.
-          method.response.encode(message as Record<string, never>);
-      metrics.sentBytes += bytes.length;
-      return bytes;
-    };
-    if (entry.type === 'unary') {
-      this.#server.register(method.path, this.#unary(entry), encode, decode, 'unary');
-    } else if (method.requestStream) {
+    const encode = (message: unknown): Buffer => encodeResponse(method, message, this.#options);
+    if (method.requestStream) {
       const bidi = (raw: Stream): void => {
         this.#runBidi(entry, raw);
       };
@@ -137,53 +146,13 @@ export class GrpcServer {
     }
   }
 
-  /** Responds with the message that clients match on when they probe for newer methods. */
-  #registerUnknown({ path, name, service }: RpcMethodDescriptor): void {
-    const none = (): Buffer => Buffer.alloc(0);
-    const details = `unknown method ${name} for service ${service}`;
-    const reply = (_: unknown, send: Send): void => {
-      send({ code: grpcStatus.UNIMPLEMENTED, details });
-    };
-    this.#server.register(path, reply, none, none, 'unary');
-  }
-
-  #unary(entry: MethodHandler & { type: 'unary' }) {
-    const { node, metrics, usesCommonName, report } = this.#options;
-    const { path } = entry.method;
-    const counts = metrics.of(entry.method);
-    return (raw: ServerUnaryCall<unknown, unknown>, send: Send): void => {
-      counts.started++;
-      counts.received++;
-      const fail = (error: unknown): void => {
-        const status = toGrpcStatus(error, report);
-        countHandled(counts, status.code);
-        send(status);
-      };
-      const { request, metadata } = raw;
-      if (request instanceof InvalidRequest) {
-        fail(request.error);
-        return;
-      }
-      const rejection = checkCall(node, path, metadata, request);
-      if (rejection) {
-        fail(rejection);
-        return;
-      }
-      entry.handle(request, new GrpcCall(raw, node, usesCommonName)).then((reply) => {
-        counts.sent++;
-        countHandled(counts, statusCode.ok);
-        send(null, reply);
-      }, fail);
-    };
-  }
-
   #runBidi(entry: MethodHandler & { type: 'stream' }, raw: Stream): void {
     const stream = this.#openStream(entry, raw);
     if (!stream) return;
     const { incoming, fail, count } = stream;
     raw.on('data', (request: unknown) => {
-      if (request instanceof InvalidRequest) {
-        fail(request.error);
+      if (request instanceof CallError) {
+        fail(request);
         return;
       }
       count();
@@ -210,8 +179,8 @@ export class GrpcServer {
     if (!stream) return;
     const { incoming, fail, count } = stream;
     const { request } = raw;
-    if (request instanceof InvalidRequest) {
-      fail(request.error);
+    if (request instanceof CallError) {
+      fail(request);
       return;
     }
     count();
@@ -220,11 +189,8 @@ export class GrpcServer {
   }
 
   /** Connects a stream to its handler. Returns undefined if the call was rejected. */
-  #openStream(
-    entry: MethodHandler & { type: 'stream' },
-    raw: Stream | ServerWritableStream<unknown, unknown>,
-  ): OpenStream | undefined {
-    const { node, metrics, usesCommonName, report } = this.#options;
+  #openStream(entry: MethodHandler & { type: 'stream' }, raw: RawCall): OpenStream | undefined {
+    const { node, metrics, report } = this.#options;
     const counts = metrics.of(entry.method);
     counts.started++;
     let isEnded = false;
@@ -236,7 +202,8 @@ export class GrpcServer {
       if (status) raw.emit('error', status);
       else raw.end();
     };
-    const rejection = checkCall(node, entry.method.path, raw.metadata, undefined);
+    const call = new StreamingCall(raw, this.#options);
+    const rejection = checkCall(node, entry.method.path, call);
     if (rejection) {
       end(rejection);
       return undefined;
@@ -260,7 +227,6 @@ export class GrpcServer {
       },
       end,
     };
-    const call = new GrpcCall(raw, node, usesCommonName);
     const incoming = entry.handle(call, out);
     const unregister = call.needsLeader ? this.#guard.add(end) : () => undefined;
     this.#open.add(end);

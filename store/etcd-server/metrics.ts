@@ -8,7 +8,7 @@ type Method = Pick<
 >;
 
 /** The counters of one gRPC method. */
-interface MethodCounts {
+export interface MethodCounts {
   readonly method: Method;
   started: number;
   received: number;

@@ -2,7 +2,6 @@
 // JSON object per line: {"result": …}, or a final {"error": …}. As in etcd, only a token identifies
 // the user. A client certificate authenticates only the connection.
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { Metadata } from '@grpc/grpc-js';
 import type { Caller, MemberApi } from '../../member-api.js';
 import { CallError, statusCode, type Call, type MethodHandler } from '../handler-types.js';
 import { resolveCaller } from '../caller-identity.js';
@@ -211,9 +210,7 @@ class GatewayCall implements Call {
 
   /** Throws a StoreError if the call must be rejected before its handler runs. */
   check(path: string, message: unknown): void {
-    const metadata = new Metadata();
-    if (this.needsLeader) metadata.set('hasleader', 'true');
-    const rejection = checkCall(this.#node, path, metadata, message);
+    const rejection = checkCall(this.#node, path, this, message);
     if (rejection) throw rejection;
   }
 }
