@@ -1,5 +1,5 @@
-// What unary and streaming gRPC calls share: their metadata, the checks before a handler runs, which
-// follow etcd's order, and the conversion of messages and errors.
+// The parts that unary and streaming gRPC calls share: their metadata, the checks before a handler
+// runs, which follow etcd's order, and the conversion of messages and errors.
 import { WireError } from '../../runtime/protobuf/wire-reader.js';
 import { StoreError } from '../errors.js';
 import type { Caller, MemberApi } from '../member-api.js';

@@ -48,7 +48,7 @@ interface LongRun {
   /** The longest idle time that was followed by a change. */
   readonly longestPauseMs: number;
   readonly evidence: Evidence;
-  /** What the controller lacks at the end of the wait, if anything. More time would not help it. */
+  /** The cause of an unmet wait, if there is one that more time would not remove. */
   readonly cause: Sign | undefined;
 }
 

@@ -93,7 +93,7 @@ function withoutChartOptions(options: TryOptions): TryOptions {
   const others = Object.fromEntries(
     Object.entries(options).filter(([name]) => !isChartOption(name)),
   );
-  // Of the phase `rollback`, only the upgrade that it implies applies to another project.
+  // Only a chart can be rolled back. Another project gets the upgrade that this phase implies.
   return {
     ...others,
     phases: options.phases?.map((name) => (name === 'rollback' ? 'upgrade' : name)),

@@ -48,7 +48,7 @@ interface Origin {
   /** Its namespace is always filled in, even if its kind is cluster-scoped. */
   readonly manifest: KubeObject;
   readonly position: Position | undefined;
-  /** Whether it belongs to an earlier version of the project. */
+  /** True if this origin belongs to an earlier version of the project. */
   isSuperseded?: boolean;
 }
 

@@ -1,5 +1,5 @@
-// What the steps of one phase meet while they act, such as a missing CRD for which they create a
-// stand-in. It becomes a part of that phase's result.
+// Collects the observations of one phase's steps, such as a missing CRD for which they create a
+// stand-in. The log becomes a part of that phase's result.
 import type { ToolError } from '../rules/moments.js';
 import type { RuleProblem } from '../rules/rule.js';
 import type { TryCommand } from '../types.js';
@@ -8,7 +8,7 @@ import type { TryCommand } from '../types.js';
 export interface RunError extends ToolError {
   /** The tool's own error, if it comes from a step. */
   readonly cause?: ToolError;
-  /** Whether it concerns only some deliveries, so that the later phases can still run. */
+  /** True if only some deliveries failed, so that the later phases can still run. */
   readonly isPartial?: boolean;
 }
 

@@ -271,7 +271,7 @@ export const fluxHelmRelease: GitOpsKind = {
       upgrade.{crds,disableHooks,disableOpenAPIValidation,disableSchemaValidation,disableTakeOwnership}
       upgrade.{disableWait,disableWaitForJobs,force,preserveValues,serverSideApply}
       uninstall.{deletionPropagation,disableHooks}`,
-    // What Flux does after a failure does not matter, because the failure is reported.
+    // Remediation after a failure does not matter, because the failure is reported.
     withoutEffect: `chart.metadata chart.spec.interval interval maxHistory persistentClient rollback
       install.{remediation,replace,strategy} upgrade.{cleanupOnFail,remediation,strategy}
       uninstall.{disableWait,keepHistory}`,

@@ -97,7 +97,7 @@ const cases: [string, number, ...RegExp[]][] = [
   ['variable-forms/always', 0],
 ];
 
-/** What a case must show beyond its findings. */
+/** The expected parts of each case's report, other than its findings. */
 const details: Record<string, object> = {
   'cluster-features/device': {
     notes: expect.arrayContaining([
