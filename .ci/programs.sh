@@ -31,6 +31,7 @@ package_of() {
     etcd) echo etcd-server ;;
     etcdctl) echo etcd-client ;;
     bwrap) echo bubblewrap ;;
+    ip) echo iproute2 ;;
     *) echo "$1" ;;
   esac
 }

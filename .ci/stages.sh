@@ -58,18 +58,18 @@ stage_data-safety() {
 
 # Real clients and processes: all short tests, and a long one of each kind.
 stage_end-to-end() {
-  need_packages etcd etcdctl bwrap openssl docker-registry
+  need_packages etcd etcdctl bwrap ip openssl docker-registry
   npm run --silent test:e2e -- --testPathIgnorePatterns=/dist/test/store/upgrade/
   run_tests \
     test/e2e/{real-etcd-apiserver,etcdctl/etcdctl,kubectl-nodes}. \
     test/store/etcd-server/differential. \
     test/differential/{validation,responses}. \
     test/checkers/try/{charts,downloads/chart-store}. \
-    test/checkers/test-controller/verdicts.
+    test/checkers/test-controller/{verdicts,programs/pod-programs}.
 }
 
 stage_all-tests() {
-  need_packages etcd etcdctl haproxy bwrap openssl docker-registry
+  need_packages etcd etcdctl haproxy bwrap ip openssl docker-registry
   need_kubernetes
   need_flux
   export PROPERTY_SEED=${PROPERTY_SEED:-$RANDOM}
@@ -107,7 +107,7 @@ stage_node-versions() {
 
 # Programs that were written against a release must keep working.
 stage_release() {
-  need_packages etcd etcdctl haproxy bwrap openssl docker-registry
+  need_packages etcd etcdctl haproxy bwrap ip openssl docker-registry
   npm run --silent test:release -- --all-releases
 }
 

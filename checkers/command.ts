@@ -158,6 +158,11 @@ export class Command {
     return this.ended;
   }
 
+  /** Undefined if the program could not be started. */
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
   /** Whether the program or a descendant is busy: running, or waiting for a core or the disk. */
   get isRunnable(): boolean {
     const { pid } = this.#child;

@@ -26,11 +26,16 @@ const yamlWorker = writeBundle({
   format: 'esm',
 });
 
-// The first program in a controller's sandbox. The standalone executable can only require() it.
+// The first programs in a controller's sandbox and in a run's Pod network. The standalone executable
+// can only require() them.
 writeBundle({
   ...nodeOptions,
-  entryPoints: ['checkers/test-controller/pod/sandbox-main.ts'],
-  outfile: 'dist/bundle/sandbox-main.cjs',
+  entryPoints: {
+    'sandbox-main': 'checkers/test-controller/pod/sandbox-main.ts',
+    'network-main': 'checkers/test-controller/programs/network-main.ts',
+  },
+  outdir: 'dist/bundle',
+  outExtension: { '.js': '.cjs' },
   format: 'cjs',
 });
 

@@ -87,6 +87,12 @@ export class ControllerManager {
       await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
   }
 
+  /** Reconciles a Pod again although it has not changed. */
+  resyncPod(namespace: string | undefined, name: string): void {
+    const pod = this.cache.get('Pod', namespace, name);
+    if (pod !== undefined) this.#dispatch('Pod', pod, pod);
+  }
+
   get #hasQueuedKeys(): boolean {
     return this.#controllers.some(({ runner }) => !runner.isIdle);
   }

@@ -92,6 +92,11 @@ export class Simulation {
     return connectToPod({ api, clock, cluster, execScripts, behaviors, podMemories }, request, pod);
   }
 
+  /** Makes the kubelet look at a Pod again, because one of its real containers has changed. */
+  resyncPod(namespace: string | undefined, name: string): void {
+    this.#manager?.resyncPod(namespace, name);
+  }
+
   /** Answers a get or a list in the group metrics.k8s.io. */
   readMetrics(api: ControllerApi, request: RestRequest, read: ReadObjects): Promise<RestReply> {
     return readMetrics(api, request, read, this.settings.podUsage);

@@ -108,6 +108,8 @@ export class SweepContext {
 
   readonly #inspectEndedRun = (run: Run, id: string): void => {
     this.#learnSecrets(run);
+    for (const message of run.environment.programs?.limits ?? [])
+      this.results.addNote({ assumption: 'partly-simulated-pod', message });
     if (this.permissions?.inspect(run, id).hasFinding === true) this.pool.keepFailed(run, id);
   };
 

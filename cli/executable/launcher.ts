@@ -32,11 +32,12 @@ function unpack(): string {
 }
 
 process.argv[1] = process.execPath;
-// The sandbox of `test-controller` and the workers of `try` start this executable in place of
-// `node SCRIPT`.
+// The sandbox and the Pod network of `test-controller`, and the workers of `try`, start this
+// executable in place of `node SCRIPT`.
 const [, , script = ''] = process.argv;
-const isOwnScript = /\/dist\/bundle\/(sandbox-main\.cjs|commonjs\/case-worker\.js)$/.test(
-  script.replaceAll('\\', '/'),
-);
+const isOwnScript =
+  /\/dist\/bundle\/((?:sandbox|network)-main\.cjs|commonjs\/case-worker\.js)$/.test(
+    script.replaceAll('\\', '/'),
+  );
 // The main script of an executable cannot use import(), but a file that it loads can.
 createRequire(process.execPath)(isOwnScript ? script : join(unpack(), 'start.cjs'));

@@ -96,6 +96,7 @@ export function findingLines({ first, otherRuns }: FindingGroup, limits = textLi
     ...withLabel('Difference', truncateLines(first.differences, limits.maxItems)),
     ...withLabel('Requests', shorten(first.requests)),
     ...withLabel('Log', excerptLog(shorten(first.log), limits.maxLogLines)),
+    ...withLabel('Pods', first.podLog ?? []),
     ...withLabel('Hint', first.hint === undefined ? [] : [first.hint]),
     ...withLabel('Replay', [first.replay]),
     ...withLabel('Also in', truncateLines(otherRuns, limits.maxOtherRuns)),
@@ -110,6 +111,7 @@ export const diagnosisLines = (diagnosis: Diagnosis, limits = textLimits): strin
     limits.groupsRepeats ? groupRepeats(diagnosis.requests) : diagnosis.requests,
   ),
   ...withLabel('Log', diagnosis.log),
+  ...withLabel('Pods', diagnosis.podLog ?? []),
 ];
 
 export const inconclusiveLines = (run: RunResult, limits = textLimits): string[] => [

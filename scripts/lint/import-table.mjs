@@ -40,6 +40,7 @@ const tryPublicTypes = ['types', 'rule-names', 'repository/types'].map(
 const controllerStages = [
   'model',
   'pod',
+  'programs',
   'normalize',
   'compare',
   'run',

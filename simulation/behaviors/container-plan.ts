@@ -24,6 +24,21 @@ export interface Run {
   readonly events?: readonly RunEvent[];
 }
 
+export interface TimedLine {
+  /** The simulated time, in milliseconds since the Unix epoch. */
+  readonly atMs: number;
+  readonly text: string;
+}
+
+/** The processes of a container that is not simulated. Each has the `containerID` of one run. */
+export interface RealContainer {
+  /** Returns what the process has done so far. Each time in the result is 0 or Infinity. */
+  runOf(containerID: string | undefined): Run;
+  logOf(containerID: string | undefined): readonly TimedLine[];
+  /** Calls `onLine` with each further line. Returns a function that stops that. */
+  followLog(containerID: string | undefined, onLine: (line: TimedLine) => void): () => void;
+}
+
 export interface ContainerPlan {
   readonly container: Container;
   readonly role: Role;
@@ -40,6 +55,8 @@ export interface ContainerPlan {
   readonly failures: number;
   readonly failedRun: Run;
   readonly run: Run;
+  /** If defined, it replaces `failedRun`, `run` and `logs`. */
+  readonly real?: RealContainer;
   readonly preStopMs: number;
   readonly failsPreStop?: boolean;
   /** The time that the container takes to stop after SIGTERM, and its exit code then. */

@@ -15,6 +15,7 @@ import {
   type Behavior,
   type Rule,
 } from './parse.js';
+import { withRealContainer, type RealContainerFinder } from './real-container.js';
 import {
   checkAdmission,
   checkConfig,
@@ -32,6 +33,8 @@ export const overrideAnnotation = 'frontdesk.test/behavior-override';
 export interface BehaviorSources {
   readonly podBehavior?: PodBehaviorFunction | undefined;
   readonly rules: readonly Rule[];
+  /** `test-controller --pod-program` sets it before the first Pod is created. */
+  findRealContainer?: RealContainerFinder;
 }
 
 export interface PlanOptions {
@@ -73,7 +76,8 @@ export function planPod(pod: Pod, sources: BehaviorSources, options: PlanOptions
     const instant = planContainer(pod, { container, role, behavior }, options);
     const plan = isRealistic ? withLifecycleDelays(instant) : instant;
     if (configError !== undefined) return { ...plan, configError };
-    return hasBehavior(container) ? plan : withSpecRules(pod, plan, options);
+    const simulated = hasBehavior(container) ? plan : withSpecRules(pod, plan, options);
+    return withRealContainer(pod, simulated, sources.findRealContainer);
   });
   // An explicit behavior overrides the failures that the spec alone would cause.
   const followsSpec = !pod.spec.containers.some(hasBehavior);

@@ -70,7 +70,8 @@ export function actionAfter(
 }
 
 export const currentRun = (sync: SyncContext, plan: ContainerPlan, status: ContainerStatus): Run =>
-  sync.earlierFailures + status.restartCount < plan.failures ? plan.failedRun : plan.run;
+  plan.real?.runOf(status.containerID) ??
+  (sync.earlierFailures + status.restartCount < plan.failures ? plan.failedRun : plan.run);
 
 export const startedMsOf = (sync: SyncContext, { name, state }: ContainerStatus): number =>
   recallTime(sync, `${name}/started`, timeOf(state?.running?.startedAt));

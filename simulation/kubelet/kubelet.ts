@@ -68,7 +68,11 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
         const isAwaited = attachment.isExclusive && before !== undefined && hasReleased;
         return isAwaited ? podsSharingClaims(before, cluster).map(keyOf) : [];
       }),
-      ...(isStrict ? awaitedKinds.map((kind) => watch(kind, podsAwaiting)) : []),
+      ...awaitedKinds.map((kind) =>
+        watch(kind, (object, cluster) =>
+          isStrict || behaviors.findRealContainer ? podsAwaiting(object, cluster) : [],
+        ),
+      ),
       watchChanges('Pod', (before, after) => {
         const uid = before?.metadata.uid;
         if (uid === undefined || uid === after?.metadata.uid) return [];
@@ -89,7 +93,16 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
       const isWaiting = attachment.isExclusive && pod.status.phase === 'Pending';
       const attachErrors = isWaiting ? findAttachErrors(pod, cluster, attachedUids) : [];
       if (isWaiting && attachErrors.length === 0) attachedUids.add(uid);
-      const options = { plan, isStrict, attachErrors, hostIp: addressOf(node), memory, allocateIp };
+      // A real process cannot start without its Secrets and ConfigMaps.
+      const hasRealContainer = plan.containers.some(({ real }) => real !== undefined);
+      const options = {
+        plan,
+        isStrict: isStrict || hasRealContainer,
+        attachErrors,
+        hostIp: addressOf(node),
+        memory,
+        allocateIp,
+      };
       // The memory must describe the stored status, so the copy is kept only if the write succeeds.
       const andThen = (error: unknown) => {
         const exists = cluster.get('Pod', namespace, name)?.metadata.uid === uid;

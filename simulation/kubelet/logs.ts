@@ -1,4 +1,5 @@
-// Serves pods/log. Lines are derived from the container's plan and status, so none are stored.
+// Serves pods/log. A simulated container's lines are derived from its plan and status, so none are
+// stored.
 import { badRequest } from '../../apiserver/apimachinery/api-error.js';
 import { formatMicroTime } from '../../apiserver/apimachinery/time.js';
 import type { ClusterView } from '../../controllers/framework/reconcile/object-cache.js';
@@ -46,9 +47,13 @@ export function openLog(pod: Pod, query: URLSearchParams, deps: LogDeps): (sink:
     ? timeOf(run.startedAt)
     : recallTime({ memory, nowMs: clock.now() }, `${name}/started`, timeOf(run.startedAt));
   const note = `frontdesk: this container is simulated, and ${plan?.container.image ?? ''} is not running`;
-  const lines = (plan?.logs ?? [{ afterMs: 0, text: note }])
-    .map(({ afterMs, text }) => ({ atMs: startedMs + afterMs, text }))
-    .filter(({ atMs }) => atMs >= sinceMs);
+  const allLines =
+    plan?.real?.logOf(run.containerID) ??
+    (plan?.logs ?? [{ afterMs: 0, text: note }]).map(({ afterMs, text }) => ({
+      atMs: startedMs + afterMs,
+      text,
+    }));
+  const lines = allLines.filter(({ atMs }) => atMs >= sinceMs);
   /** `finishedAt` is rounded down, so the lines of its whole second belong to the run. */
   const countLogged = ({ finishedAt }: LoggedRun): number =>
     lines.filter(({ atMs }) => atMs <= (finishedAt ? timeOf(finishedAt) + 999 : clock.now()))
@@ -80,8 +85,16 @@ export function openLog(pod: Pod, query: URLSearchParams, deps: LogDeps): (sink:
       return true;
     };
     if (!flush(run)) return;
-    const stop = onRunEnd({ pod, name, run }, deps, flush);
+    const stopFollowing = plan?.real?.followLog(run.containerID, (line) => {
+      lines.push(line);
+      if (!flush(run)) stopFollowing?.();
+    });
+    const stop = onRunEnd({ pod, name, run }, deps, (endedRun) => {
+      stopFollowing?.();
+      flush(endedRun);
+    });
     sink.onClose(() => {
+      stopFollowing?.();
       cancelTimer();
       stop();
     });

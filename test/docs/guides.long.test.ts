@@ -1,11 +1,14 @@
 import { describe, it } from '@jest/globals';
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
+import { describeWithPodNetwork } from '../support/describe-with-pod-network.js';
 import { blocksOf, handwrittenPages, isCommandBlock } from './pages.js';
 import { pageTimeoutMs, runPage } from './run-page.js';
 
 const commandsOf = (path: string) => blocksOf(path).filter(isCommandBlock);
 const usesEtcd = (path: string) => commandsOf(path).some(({ code }) => code.includes('etcdctl'));
 const usesHaproxy = (path: string) => commandsOf(path).some(({ code }) => code.includes('haproxy'));
+const usesPodPrograms = (path: string) =>
+  commandsOf(path).some(({ code }) => code.includes('--pod-program'));
 
 // test/e2e/readme.test.ts runs the README.
 const guides = handwrittenPages.filter(
@@ -13,7 +16,12 @@ const guides = handwrittenPages.filter(
 );
 
 describe('guides', () => {
-  it.each(guides.filter((path) => !usesEtcd(path)))('%s works as written', runPage, pageTimeoutMs);
+  const paths = guides.filter((path) => !usesEtcd(path) && !usesPodPrograms(path));
+  it.each(paths)('%s works as written', runPage, pageTimeoutMs);
+});
+
+describeWithPodNetwork('guides that run programs in Pods', () => {
+  it.each(guides.filter(usesPodPrograms))('%s works as written', runPage, pageTimeoutMs);
 });
 
 describeWithEtcd('guides that use etcd', () => {

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { sleep } from '../../../runtime/clock.js';
 import { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
-import { DiagnosisError, InconclusiveError, SetupError } from '../model/errors.js';
+import { DiagnosisError, InconclusiveError, OptionError, SetupError } from '../model/errors.js';
 import { ignoreFlagFor } from '../model/rule-flags.js';
-import { describeStep, type Step } from '../model/scenario.js';
+import { describeStep, type Scenario, type Step } from '../model/scenario.js';
 import { groupOf, type State } from '../model/state.js';
 import type { Evidence, SweepDiagnosis } from '../model/types.js';
 import { collectEvidence } from '../run/evidence.js';
@@ -58,8 +58,18 @@ type Explanation = Omit<SweepDiagnosis, 'message'>;
 const initialRunCount = 3;
 /** The last initial run starts later, so that a value based on the current second is seen to vary. */
 const lateStartMs = 1100;
+/**
+ * Real programs derive values from the time, as etcd does its member IDs. So with --pod-program, all
+ * initial runs start in different seconds, with a margin for a busy machine.
+ */
+const programStartIntervalMs = 2100;
 /** Clients commonly give up a connection after 30 s, and only then log an error. */
 const maxConnectionWaitMs = 40_000;
+
+function startDelayMsOf(position: number, { podPrograms }: Scenario): number {
+  if (podPrograms.length > 0) return position * programStartIntervalMs;
+  return position === initialRunCount - 1 ? lateStartMs : 0;
+}
 
 export class CleanRuns {
   /** The steps that look stuck in all initial runs. It is empty until those have finished. */
@@ -89,10 +99,12 @@ export class CleanRuns {
     const runs: Checkpoint[][] = [];
     let lateCause: Promise<StuckStep | undefined> | undefined;
     const performInitialRun = async (position: number): Promise<void> => {
-      if (isParallel && position === initialRunCount - 1)
-        await sleep(settings.clock, lateStartMs, settings.signal);
+      const delayMs = isParallel ? startDelayMsOf(position, settings.scenario) : 0;
+      if (delayMs > 0) await sleep(settings.clock, delayMs, settings.signal);
       const finished = await this.#performSteps(steps, async (run, checkpoints) => {
         throwIfNothingToTest(run, checkpoints);
+        const [unusedRule] = run.environment.programs?.describeUnusedRules() ?? [];
+        if (unusedRule !== undefined) throw new OptionError('podProgram', unusedRule);
         await this.#deps.onInitialRunEnd(run);
         return checkpoints;
       });

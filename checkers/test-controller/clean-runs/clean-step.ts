@@ -95,6 +95,7 @@ async function takeCheckpoint(run: Run, { idleMs, writeCount }: Stopwatch): Prom
     changesByRequest: new Map(effectiveWrites.map((it) => [it.id, describeWrite(it, recorder)])),
     streamedResources: run.tracker.streamedResources,
     log: [...run.controller.log],
+    programs: run.programEvidence,
     idleMs,
     writeCount,
   };
@@ -237,6 +238,7 @@ export async function findCause(run: Run, step: Step): Promise<Sign | undefined>
     snapshot: await run.snapshot(),
     requests: run.requests(run.stepStartId),
     log: run.controller.log,
+    programs: run.programEvidence,
     hasMetWait: false,
     harmlessLog: [],
   });

@@ -31,7 +31,7 @@ export interface Sign {
 }
 
 /** The end of one step of a run without a fault. */
-export interface StepEnd extends Pick<Checkpoint, 'snapshot' | 'requests' | 'log'> {
+export interface StepEnd extends Pick<Checkpoint, 'snapshot' | 'requests' | 'log' | 'programs'> {
   readonly step: Step;
   readonly scenario: Pick<Scenario, 'steps' | 'optionalPermissions'>;
   /** Whether the step has wait conditions, and they hold. */
@@ -47,6 +47,7 @@ export const findSigns = (end: StepEnd): Sign[] => [
   // A scenario may wait for exactly such a result, as when it tests the handling of a bad spec.
   ...(end.hasMetWait ? [] : [...findDeniedReads(end), ...findMissingObjects(end)]),
   ...(end.hasMetWait ? [] : findPendingPods(end)),
+  ...(end.hasMetWait ? [] : findCrashedPrograms(end)),
   ...findUnreachablePods(end),
   ...findRepeatedError(end),
   ...findFailingConditions(end),
@@ -225,7 +226,35 @@ const connectionFailure =
 
 const wordsOf = (text: string): string[] => text.match(/[\w.-]+/g) ?? [];
 
-function findUnreachablePods({ log, snapshot }: StepEnd): Sign[] {
+const findCrashedPrograms = ({ programs }: StepEnd): Sign[] =>
+  (programs?.crashes ?? []).map((evidence) => ({
+    type: 'blocked',
+    reason: "a Pod's program has crashed",
+    evidence,
+    advice:
+      'Check that the program of --pod-program accepts the arguments of the container, or give the rule a command.',
+  }));
+
+/**
+ * A real program refuses connections while it starts. So with --pod-program, a failed connection
+ * counts only if the controller has changed no object after it, and the step deletes nothing.
+ */
+function withoutPassedFailures({ log, programs, step }: StepEnd): readonly string[] {
+  if (programs === undefined) return log;
+  const lasting = step.action.type === 'delete' ? [] : programs.quietLog;
+  return log.filter((line) => !connectionFailure.test(line) || lasting.includes(line));
+}
+
+function adviseOnUnreachablePods({ programs }: StepEnd): string {
+  if (programs === undefined)
+    return "Run the application, or a stand-in, in the Pods with --pod-program '{match: {image: IMAGE}, program: PROGRAM}'. Otherwise only the work before the connection is tested, which --accept clean-runs-stuck acknowledges.";
+  const [unusedRule] = programs.unusedRules;
+  if (unusedRule !== undefined) return `Correct --pod-program: ${unusedRule}.`;
+  return "Check that a rule of --pod-program matches the Pod, and that its program listens on that port of the Pod's address. If it only needs more time, add a wait step.";
+}
+
+function findUnreachablePods(end: StepEnd): Sign[] {
+  const { snapshot, programs } = end;
   const services = snapshot.histories
     .filter(({ group, kind }) => group === '' && kind === 'Service')
     .map(({ latest: { metadata } }) => `${metadata.name ?? ''}.${metadata.namespace ?? ''}`);
@@ -236,7 +265,7 @@ function findUnreachablePods({ log, snapshot }: StepEnd): Sign[] {
     isAssignedIp(host) ||
     /\.(?:svc|pod)\b/.test(host) ||
     services.some((name) => host.endsWith(name));
-  const line = log.findLast(
+  const line = withoutPassedFailures(end).findLast(
     (text) => connectionFailure.test(text) && wordsOf(text).some(isInCluster),
   );
   if (line === undefined) return [];
@@ -249,9 +278,8 @@ function findUnreachablePods({ log, snapshot }: StepEnd): Sign[] {
     {
       type: 'blocked',
       reason,
-      evidence: `${reason}, in which no container runs (${detail})`,
-      advice:
-        'If the controller can do without the connection, turn it off. Otherwise only the work before it is tested, which --accept clean-runs-stuck acknowledges.',
+      evidence: `${reason}${programs ? '' : ', in which no container runs'} (${detail})`,
+      advice: adviseOnUnreachablePods(end),
     },
   ];
 }
@@ -259,10 +287,10 @@ function findUnreachablePods({ log, snapshot }: StepEnd): Sign[] {
 const minRepeatedErrors = 3;
 
 /** Returns the last line of each error that keeps recurring. */
-function findRepeatedErrorLines({ log, harmlessLog }: StepEnd): string[] {
-  const harmlessShapes = new Set(harmlessLog.map(shapeOfLine));
+function findRepeatedErrorLines(end: StepEnd): string[] {
+  const harmlessShapes = new Set(end.harmlessLog.map(shapeOfLine));
   // Conflicts are part of normal work, and a controller retries them.
-  const errors = log.filter(
+  const errors = withoutPassedFailures(end).filter(
     (line) => isErrorLine(line) && !/has been modified|already exists/.test(line),
   );
   return [...groupBy(errors, shapeOfLine)]

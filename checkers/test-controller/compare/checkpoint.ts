@@ -2,6 +2,16 @@
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Snapshot } from '../model/snapshot.js';
 
+/** What --pod-program adds to the evidence at the end of a step. */
+export interface ProgramEvidence {
+  /** The controller's output since its last change to an object. */
+  readonly quietLog: readonly string[];
+  /** A sentence for each program that has crashed, and has not been restarted yet. */
+  readonly crashes: readonly string[];
+  /** A sentence for each rule that no container has used. */
+  readonly unusedRules: readonly string[];
+}
+
 export interface Checkpoint {
   readonly snapshot: Snapshot;
   /** The controller's requests during the step. */
@@ -12,6 +22,7 @@ export interface Checkpoint {
   readonly streamedResources: readonly string[];
   /** The controller's latest output. */
   readonly log: readonly string[];
+  readonly programs?: ProgramEvidence | undefined;
   /** The idle time that the step took, and the number of the controller's writes in it. */
   readonly idleMs: number;
   readonly writeCount: number;

@@ -31,7 +31,7 @@ import {
 } from '../../option-table.js';
 import { faultChoices } from '../faults/catalog.js';
 import { parseFaults, selectFaults, type FaultSelection } from '../faults/selection.js';
-import { parseExecRule, parseIgnoreRule } from '../model/rule-flags.js';
+import { parseExecRule, parseIgnoreRule, parsePodProgramRule } from '../model/rule-flags.js';
 import type { TestControllerOptions } from '../model/types.js';
 import { parseAcceptRules } from './accept-rules.js';
 
@@ -192,6 +192,17 @@ export const optionTable = {
     },
     parseEach: parseExecRule,
   },
+  podProgram: {
+    type: stringOrStrings,
+    flag: {
+      ...rawFlag(
+        'RULE',
+        'Local program to run in place of each matching container, as in \'{match: {image: "*etcd*"}, program: etcd}\'. Needs Linux. Repeatable.',
+      ),
+      ...separateValues,
+    },
+    parseEach: parsePodProgramRule,
+  },
   optionalPermission: {
     type: stringOrStrings,
     flag: {
@@ -217,7 +228,7 @@ export const optionTable = {
     type: aCount,
     flag: rawFlag(
       'COUNT',
-      'Number of active runs; above 1, runs that only wait do not count. Defaults to 1, to 8 in the sandbox of --as-pod, and to twice the number of cores (at most 8) with a {port} placeholder.',
+      'Number of active runs; above 1, runs that only wait do not count. Defaults to 1, to 8 in the sandbox of --as-pod, and to twice the number of cores (at most 8) with a {port} placeholder or --pod-program.',
     ),
     parse: integerIn(1, 64),
   },

@@ -38,6 +38,10 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
     signal,
   });
   requireProgram(command);
+  if (scenario.podPrograms.length > 0) {
+    const { requirePodPrograms } = await import('../programs/requirements.js');
+    await requirePodPrograms(scenario.podPrograms);
+  }
   return {
     command,
     upgradeFrom,
@@ -63,11 +67,12 @@ export async function readInputs(options: ResolvedOptions, signal?: AbortSignal)
 const pathsIn = (values: readonly string[]): string[] =>
   values.length === 0 ? [] : splitPaths(values.join(','));
 
-/** The first exec rule that matches wins, so those of the options come first. */
+/** The first exec or program rule that matches wins, so those of the options come first. */
 const withRulesOf = (options: ResolvedOptions, scenario: Scenario): Scenario => ({
   ...scenario,
   ignore: [...options.ignore, ...scenario.ignore],
   exec: [...options.exec, ...scenario.exec],
+  podPrograms: [...options.podProgram, ...scenario.podPrograms],
   optionalPermissions: [...options.optionalPermission, ...scenario.optionalPermissions],
 });
 
@@ -145,15 +150,18 @@ function readUpgradeCommand(options: ResolvedOptions): string[] | undefined {
 
 /**
  * Returns how many runs may be active at once. Concurrent controllers would compete for a fixed
- * port, so the default is 1 unless each has its own network (the sandbox of --as-pod) or the
+ * port, so the default is 1 unless each has its own network (--as-pod or --pod-program) or the
  * command has a placeholder such as `{port}`.
  * @throws UsageError if the webhook settings conflict with the placeholders or with --parallel.
  */
 export function chooseParallelism(
   { parallel, nameOf }: ResolvedOptions,
-  { command, pod, scenario: { webhooks } }: Inputs,
+  { command, pod, scenario: { webhooks, podPrograms } }: Inputs,
 ): number {
-  if (pod?.sandbox.isAvailable === true) return parallel ?? maxDefaultParallelism;
+  const hasPrograms = podPrograms.length > 0;
+  const machineLimit = Math.min(maxDefaultParallelism, 2 * availableParallelism());
+  if (pod?.sandbox.isAvailable === true)
+    return parallel ?? (hasPrograms ? machineLimit : maxDefaultParallelism);
   const uses = (placeholder: string): boolean => command.some((word) => word.includes(placeholder));
   if (webhooks === undefined && uses('{cert-dir}'))
     throw new UsageError(
@@ -162,6 +170,7 @@ export function chooseParallelism(
     );
   if (webhooks?.port !== undefined && uses(webhookPortPlaceholder))
     throw new UsageError(`webhooks.port and ${webhookPortPlaceholder} cannot be combined`);
+  if (hasPrograms) return parallel ?? machineLimit;
 
   const hasWebhooks = webhooks !== undefined || Object.keys(pod?.webhookPorts ?? {}).length > 0;
   const hasFixedWebhookPort = hasWebhooks && !uses(webhookPortPlaceholder);
@@ -172,6 +181,5 @@ export function chooseParallelism(
       'parallel',
     );
   }
-  const machineLimit = Math.min(maxDefaultParallelism, 2 * availableParallelism());
   return parallel ?? (hasPortPlaceholder(command) ? machineLimit : 1);
 }

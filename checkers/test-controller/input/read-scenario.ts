@@ -17,6 +17,7 @@ import { inApplyOrder } from '../../../cluster/server/initial-objects/apply-orde
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
 import { InputError, isString } from '../../../runtime/fields.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { toPodProgramRule, type PodProgramEntry } from '../model/rule-flags.js';
 import type { Action, Scenario, Step } from '../model/scenario.js';
 import type { Sample } from './samples.js';
 import { inShell } from './shell-commands.js';
@@ -34,6 +35,7 @@ const defaults: Omit<Scenario, 'steps'> = {
   optionalPermissions: [],
   webhooks: undefined,
   exec: [],
+  podPrograms: [],
 };
 
 /** Splits `a.yaml,b.yaml` into its paths, unless a file has that very name. */
@@ -101,7 +103,8 @@ export async function loadScenario(path: string): Promise<Scenario> {
 }
 
 /** The content of a file, as schemas/scenario.schema.json describes it. */
-interface ScenarioFile extends Partial<Omit<Scenario, 'steps'>> {
+interface ScenarioFile extends Partial<Omit<Scenario, 'steps' | 'podPrograms'>> {
+  readonly podPrograms?: readonly PodProgramEntry[];
   readonly steps: readonly StepEntry[];
 }
 
@@ -119,7 +122,8 @@ async function parseScenario(document: Json | undefined, directory: string): Pro
       throw new InputError(`steps[${index}]: ${describeFailure(error).line}`);
     });
   if (steps.length === 1) throw new InputError('steps: expected a step other than a wait');
-  return { ...defaults, ...file, steps };
+  const podPrograms = (file.podPrograms ?? []).map((entry) => toPodProgramRule(entry, directory));
+  return { ...defaults, ...file, steps, podPrograms };
 }
 
 const cutAfterFirstLine = (text: string): string => text.trim().replace(/\n.*/s, ' …');

@@ -23,6 +23,8 @@ export const limitNoteTypes = {
   'sample-already-installed': '`-f` has already created the Database.',
   'webhook-not-called': 'The manifests have a webhook that does not reach the controller.',
   'not-as-in-pod': "With `--as-pod`, the Deployment's init container did not run.",
+  'partly-simulated-pod':
+    'With `--pod-program`, the `exec` probe of a matching container did not run.',
 };
 
 /** These notes name an event that is assumed to be harmless. */

@@ -1,14 +1,17 @@
-// Parses and formats the values of two flags of test-controller. --ignore keeps an object or a
-// field out of the comparison between runs, and --exec gives the result of a command that the
-// controller runs in a simulated Pod. A scenario file can hold the same rules.
+// Parses and formats the values of three flags of test-controller. --ignore keeps an object or a
+// field out of the comparison between runs, --exec gives the result of a command that the controller
+// runs in a simulated Pod, and --pod-program runs a local program in place of a container. A scenario
+// file can hold the same rules.
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { ExecRule } from '../../../apiserver/apimachinery/test-control-types.js';
 import { validateInput } from '../../../apiserver/schema/validate-input.js';
 import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { InputError } from '../../../runtime/fields.js';
 import type { Subject } from './difference.js';
 import { listOf } from './field-path.js';
 import { kindInKey, nameInKey } from './object-key.js';
-import type { IgnoreRule } from './scenario.js';
+import type { IgnoreRule, PodProgramRule } from './scenario.js';
 
 /** Parses `KIND[/NAME][:FIELD]`, such as `Secret/stamp:data.at`. */
 export function parseIgnoreRule(text: string): IgnoreRule {
@@ -36,10 +39,29 @@ export function ignoreFlagFor({ object, field }: Subject): string {
 }
 
 /** Parses one rule in YAML or JSON, such as `{match: {command: "pg_isready*"}, stdout: ok}`. */
-export function parseExecRule(text: string): ExecRule {
+export const parseExecRule = (text: string): ExecRule =>
+  validateInput<ExecRule>('test-rules#execRule', readRule(text, '{stdout: ok}'));
+
+/** A rule as the user writes it. */
+export type PodProgramEntry = Omit<PodProgramRule, 'directory'>;
+
+/** Parses one rule in YAML or JSON, whose paths are relative to the working directory. */
+export function parsePodProgramRule(text: string): PodProgramRule {
+  const rule = readRule(text, '{match: {image: "*etcd*"}, program: etcd}');
+  return toPodProgramRule(validateInput<PodProgramEntry>('scenario#podProgram', rule), '.');
+}
+
+/** @throws InputError unless the entry names what to run in exactly one way. */
+export function toPodProgramRule(entry: PodProgramEntry, directory: string): PodProgramRule {
+  if ((entry.program === undefined) === (entry.command === undefined))
+    throw new InputError('a Pod program needs either "program" or "command"');
+  return { ...entry, directory };
+}
+
+function readRule(text: string, example: string): Json | undefined {
   const sourceName = 'the rule';
   const ignoreWarning = (): void => undefined;
   const documents = readDocuments(Buffer.from(text), sourceName, ignoreWarning);
-  if (documents.length !== 1) throw new Error('expected one rule, such as {stdout: ok}');
-  return validateInput<ExecRule>('test-rules#execRule', documents[0]?.value);
+  if (documents.length !== 1) throw new Error(`expected one rule, such as ${example}`);
+  return documents[0]?.value;
 }

@@ -39,6 +39,18 @@ export interface IgnoreRule {
   readonly field?: string | undefined;
 }
 
+/** Selects the containers in whose place a local program runs. */
+export interface PodProgramRule {
+  /** Each member is a pattern with `*`, and an undefined one matches everything. */
+  readonly match: Readonly<Partial<Record<'image' | 'namespace' | 'pod' | 'container', string>>>;
+  /** Replaces the container's program, and gets its arguments. A rule has this or `command`. */
+  readonly program?: string;
+  /** Replaces the container's whole command line. */
+  readonly command?: readonly string[];
+  /** The directory to which the rule's paths are relative. */
+  readonly directory: string;
+}
+
 export interface Scenario {
   readonly steps: readonly Step[];
   readonly ignore: readonly IgnoreRule[];
@@ -50,6 +62,7 @@ export interface Scenario {
   readonly webhooks: { readonly port?: number | undefined } | undefined;
   /** The simulated results of the commands that the controller runs in Pods. */
   readonly exec: readonly ExecRule[];
+  readonly podPrograms: readonly PodProgramRule[];
   /**
    * The files in a --sample directory that no step applies, because its kustomization omits them.
    */

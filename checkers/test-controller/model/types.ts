@@ -48,6 +48,11 @@ export interface TestControllerOptions extends FailOptions {
   readonly ignore?: string | readonly string[] | undefined;
   /** The results of commands in Pods, each a rule in YAML or JSON, such as `{stdout: ok}`. */
   readonly exec?: string | readonly string[] | undefined;
+  /**
+   * The local programs that run in place of containers, each a rule in YAML or JSON, such as
+   * `{match: {image: "*etcd*"}, program: etcd}`. It needs Linux.
+   */
+  readonly podProgram?: string | readonly string[] | undefined;
   /** The requests that RBAC may deny without a finding, such as `list namespaces`. */
   readonly optionalPermission?: string | readonly string[] | undefined;
   /** The number of active runs. Default: 1, unless each run can have its own ports. */
@@ -86,6 +91,8 @@ export interface Evidence {
   readonly requests: readonly string[];
   /** An excerpt of the controller's output. In a finding, it starts at the time of the fault. */
   readonly log: readonly string[];
+  /** With `podProgram`, the last output of the Pods' programs. Each line names its Pod. */
+  readonly podLog?: readonly string[];
 }
 
 export interface ControllerFinding extends Evidence {

@@ -8,6 +8,7 @@ import { controllerOf, type Objects, type Pod } from '../../../apiserver/kinds/o
 import { OptionError } from '../model/errors.js';
 import type { DataReader } from './container.js';
 import type { PodPlan } from './plan.js';
+import type { Address } from './relay.js';
 
 /** About 68 years. */
 const tokenLifetimeSeconds = 2 ** 31 - 1;
@@ -57,7 +58,7 @@ export const createDataReader =
  */
 export function createTokenIssuer(
   client: LocalClient,
-  { namespace, serviceAccount: name }: PodPlan,
+  { namespace, serviceAccount: name }: Pick<PodPlan, 'namespace' | 'serviceAccount'>,
 ): (audience: string | undefined) => Promise<string> {
   const tokens = new Map<string | undefined, string>();
   const tokenEndpoint = client.subresource(
@@ -87,8 +88,8 @@ export function createTokenIssuer(
  */
 export async function readServiceVariables(
   client: LocalClient,
-  { namespace }: PodPlan,
-  { apiPort, withLinks }: { readonly apiPort: number; readonly withLinks: boolean },
+  namespace: string,
+  { api, withLinks }: { readonly api: Address; readonly withLinks: boolean },
 ): Promise<Map<string, string>> {
   const type = { apiVersion: 'v1', kind: 'Service', namespace };
   const services = withLinks ? (await client.list<Objects['Service']>(type)).items : [];
@@ -98,8 +99,7 @@ export async function readServiceVariables(
         ? []
         : variablesOfService(metadata.name, clusterIP, ports),
     ),
-    // The command reaches the API server here, and not at its Service's simulated address.
-    ...variablesOfService('kubernetes', '127.0.0.1', [{ name: 'https', port: apiPort }]),
+    ...variablesOfService('kubernetes', api.host, [{ name: 'https', port: api.port }]),
   ]);
 }
 

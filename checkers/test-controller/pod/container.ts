@@ -18,6 +18,8 @@ export interface PodContext {
   readonly pod: Pod;
   readonly container: Container;
   readonly readData: DataReader;
+  /** Whether the process has the Pod's IP address, as a program of --pod-program does. */
+  readonly hasPodIp?: boolean;
 }
 
 interface DataSource {
@@ -59,9 +61,11 @@ export function readDownward(context: PodContext, source: DownwardSource): strin
   if (source.resourceFieldRef) return readResource(context, source.resourceFieldRef);
   const { pod } = context;
   const path = source.fieldRef?.fieldPath ?? '';
-  // The downward API's status fields are all IP addresses. Those are simulated, so the command could
-  // not listen on them.
-  if (path.startsWith('status.')) return '127.0.0.1';
+  // The downward API's status fields are all IP addresses. A process could not listen on a
+  // simulated one.
+  if (path.startsWith('status.') && context.hasPodIp !== true) return '127.0.0.1';
+  if (path.startsWith('status.podIP')) return pod.status.podIP ?? '';
+  if (path.startsWith('status.hostIP')) return pod.status.hostIP ?? '';
   if (path === 'metadata.labels') return formatMap(pod.metadata.labels);
   if (path === 'metadata.annotations') return formatMap(pod.metadata.annotations);
   return readField(pod, path) ?? '';

@@ -5,10 +5,9 @@
 // Where bubblewrap works, the command runs in a sandbox with real mounts and its own network, and
 // relays carry its connections over Unix sockets. Otherwise it runs directly on the host, and the
 // paths in its arguments and variables are changed to where the volumes' files are.
-import { closeSync, mkdirSync, openSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { bundlePath } from '../../../apiserver/paths.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
 import {
   createDataReader,
@@ -19,13 +18,12 @@ import {
 import { containerArguments, resolveVariables, withoutFlags } from './container.js';
 import type { PodPlan } from './plan.js';
 import type { Container } from './pod-spec.js';
-import { startRelay, type Relay } from './relay.js';
-import type { SandboxInput } from './sandbox-main.js';
-import { findMountObstacle, sandboxCommand, type Mount } from './sandbox.js';
+import type { ControllerSandbox } from './controller-sandbox.js';
+import { findMountObstacle, type Mount } from './sandbox.js';
 import { rootOf, Volumes } from './volumes.js';
 
 /** The variables and arguments that the manifest gives the command. */
-interface ContainerInput {
+export interface ContainerInput {
   readonly env: Readonly<Record<string, string>>;
   readonly argumentsFor: (command: readonly string[]) => string[];
 }
@@ -38,8 +36,6 @@ export interface Launch {
   readonly wrap: (command: readonly string[]) => string[];
 }
 
-/** The path of the relays' sockets inside the sandbox. */
-const socketDirectory = '/run/frontdesk';
 const leaderElectionFlags = ['leader-elect', 'enable-leader-election', 'leader-election'];
 const maxPodStartMs = 60_000;
 
@@ -49,7 +45,7 @@ const tempDirectoryOf = (directory: string): string => join(rootOf(directory), '
  * The sandbox refuses a mount that could change which code runs: one that overlaps the command's
  * program, or a path that any command uses, such as /usr or a directory of PATH.
  */
-const canMount = ({ target }: Mount, command: readonly string[]): boolean =>
+export const canMount = ({ target }: Mount, command: readonly string[]): boolean =>
   findMountObstacle(target, command) === undefined;
 
 /** An empty command has no program, so only the paths that any command uses are checked. */
@@ -59,36 +55,18 @@ export class PodLauncher {
   /** Names the Deployment and its container, and says whether a sandbox is available. */
   readonly #plan: PodPlan;
   readonly #directory: string;
-  readonly #relays: Relay[] = [];
-  readonly #exposedPorts = new Set<number>();
-  /**
-   * The open directory of the relays' sockets, or undefined without a sandbox. The path of a Unix
-   * socket has at most 107 bytes, so it is given as /proc/self/fd/FD/NAME.
-   */
-  readonly #socketsFd: number | undefined;
+  /** Undefined if this machine has no sandbox. */
+  readonly #sandbox: ControllerSandbox | undefined;
   /** The last of the queued updates of the volumes' files, which run one at a time. */
   #syncing = Promise.resolve();
   #isClosed = false;
 
   /** @param directory The run's own directory. */
-  constructor(plan: PodPlan, directory: string) {
+  constructor(plan: PodPlan, directory: string, sandbox: ControllerSandbox | undefined) {
     this.#plan = plan;
     this.#directory = directory;
-    for (const path of [join(directory, 'sockets'), tempDirectoryOf(directory)])
-      mkdirSync(path, { recursive: true });
-    if (plan.sandbox.isAvailable) this.#socketsFd = openSync(join(directory, 'sockets'), 'r');
-  }
-
-  /** Returns the port on this machine's loopback interface that leads to a port of the container. */
-  async expose(port: number): Promise<number> {
-    if (this.#socketsFd === undefined) return port;
-    this.#exposedPorts.add(port);
-    const relay = await startRelay(
-      { host: '127.0.0.1', port: 0 },
-      { path: this.#socketPath(port) },
-    );
-    this.#relays.push(relay);
-    return relay.port;
+    this.#sandbox = sandbox;
+    mkdirSync(tempDirectoryOf(directory), { recursive: true });
   }
 
   /**
@@ -98,12 +76,17 @@ export class PodLauncher {
    */
   async prepare(cluster: CheckedCluster, client: LocalClient): Promise<Launch> {
     const { pod, container } = await this.#waitForPod(cluster, client);
-    const isSandboxed = this.#plan.sandbox.isAvailable;
-    const apiPort = Number(new URL(cluster.url).port);
+    const sandbox = this.#sandbox;
+    const isSandboxed = sandbox !== undefined;
+    // The command reaches the API server here, and not at its Service's simulated address.
+    const api = { host: '127.0.0.1', port: Number(new URL(cluster.url).port) };
     // Service links are variables such as DB_SERVICE_HOST. They are left out without a sandbox,
     // where the simulated address of a Service could belong to a real host.
     const withLinks = isSandboxed && pod.spec.enableServiceLinks !== false;
-    const serviceVariables = await readServiceVariables(client, this.#plan, { apiPort, withLinks });
+    const serviceVariables = await readServiceVariables(client, this.#plan.namespace, {
+      api,
+      withLinks,
+    });
     const context = { pod, container, readData: createDataReader(client, this.#plan.namespace) };
     // `expand` replaces each `$(NAME)` in a text with the variable's value.
     const { env, expand } = await resolveVariables(context, serviceVariables);
@@ -126,7 +109,7 @@ export class PodLauncher {
     // The sandbox refuses a volume at a path such as /usr/share/app, so the controller would find the
     // host's files there. Arguments and variables must name the volume's real directory instead.
     const refusedMounts = mounts.filter(isRefusedForEveryCommand);
-    return this.#launchInSandbox(relocate(input, refusedMounts), apiPort, mounts);
+    return this.#launchInSandbox(sandbox, relocate(input, refusedMounts), mounts);
   }
 
   async #waitForPod(cluster: CheckedCluster, client: LocalClient) {
@@ -148,64 +131,23 @@ export class PodLauncher {
     });
   }
 
-  /** Wraps a command as `bwrap OPTIONS -- node sandbox-main.cjs COMMAND_AS_JSON`. */
-  async #launchInSandbox(
+  #launchInSandbox(
+    sandbox: ControllerSandbox,
     { env, argumentsFor }: ContainerInput,
-    apiPort: number,
     volumeMounts: readonly Mount[],
-  ): Promise<Launch> {
-    const relay = await startRelay(
-      { path: this.#socketPath('api') },
-      { host: '127.0.0.1', port: apiPort },
-    );
-    this.#relays.push(relay);
-    const wrap = (command: readonly string[]): string[] => {
-      const input: SandboxInput = {
-        api: { port: apiPort, socket: `${socketDirectory}/api` },
-        exposed: [...this.#exposedPorts].map((port) => ({
-          port,
-          socket: `${socketDirectory}/${port}`,
-        })),
-        command: [...command, ...argumentsFor(command)],
-      };
-      const main = [process.execPath, bundlePath('sandbox-main.cjs')];
-      const mounts = this.#sandboxMounts(volumeMounts, command);
-      const mentions = this.#textsWithNeededPaths(main, command);
-      return [...sandboxCommand({ mounts, mentions }), ...main, JSON.stringify(input)];
-    };
+  ): Launch {
+    const wrap = (command: readonly string[]): string[] =>
+      sandbox.wrap(command, argumentsFor(command), [
+        ...volumeMounts.filter((mount) => canMount(mount, command)),
+        // A volume at /tmp takes precedence over this one.
+        { source: tempDirectoryOf(this.#directory), target: '/tmp', isReadOnly: false },
+      ]);
     return { env: { ...env, TMPDIR: '/tmp' }, wrap };
   }
 
-  /**
-   * In the sandbox, /tmp and /run start empty. A host's entry in them is visible only if one of the
-   * returned texts mentions it. For example, `--config=/tmp/build/a.yaml` keeps /tmp/build visible.
-   */
-  #textsWithNeededPaths(main: readonly string[], command: readonly string[]): string[] {
-    // A relative path, such as `bin/manager`, may also lead into /tmp.
-    const absolutePaths = [...main, this.#directory, '.', ...command].map((word) => resolve(word));
-    const variableValues = Object.values(process.env).map(String);
-    return [...absolutePaths, ...command, ...variableValues];
-  }
-
-  #sandboxMounts(volumeMounts: readonly Mount[], command: readonly string[]): Mount[] {
-    return [
-      ...volumeMounts.filter((mount) => canMount(mount, command)),
-      // A volume at /tmp takes precedence over this one.
-      { source: tempDirectoryOf(this.#directory), target: '/tmp', isReadOnly: false },
-      { source: join(this.#directory, 'sockets'), target: socketDirectory, isReadOnly: false },
-    ];
-  }
-
-  #socketPath(name: string | number): string {
-    return `/proc/self/fd/${this.#socketsFd ?? ''}/${name}`;
-  }
-
   async close(): Promise<void> {
-    if (this.#isClosed) return;
     this.#isClosed = true;
-    for (const relay of this.#relays) relay.close();
     await this.#syncing;
-    if (this.#socketsFd !== undefined) closeSync(this.#socketsFd);
   }
 }
 
@@ -213,7 +155,10 @@ export class PodLauncher {
  * Lets arguments and variables name the files of volumes that are not mounted. For example,
  * `--config=/etc/app/a.yaml` then names `a.yaml` in the run's directory for the volume at /etc/app.
  */
-function relocate({ env, argumentsFor }: ContainerInput, mounts: readonly Mount[]): ContainerInput {
+export function relocate(
+  { env, argumentsFor }: ContainerInput,
+  mounts: readonly Mount[],
+): ContainerInput {
   const relocatePath = (path: string): string => {
     // The innermost mount comes last.
     const mount = mounts.findLast(({ target }) => `${path}/`.startsWith(`${target}/`));

@@ -4,18 +4,33 @@
 import { once, setMaxListeners } from 'node:events';
 import { connect, createServer, type ListenOptions, type NetConnectOpts } from 'node:net';
 
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
 export interface Relay {
   /** The TCP port on which it listens, or 0 if it listens on a Unix socket. */
   readonly port: number;
+  /** Refuses new connections, and leaves the open ones alone. */
+  stopListening(): void;
   close(): void;
 }
 
-export async function startRelay(from: ListenOptions, to: NetConnectOpts): Promise<Relay> {
+/** @param to The destination, or a function that chooses one for each connection. */
+export async function startRelay(
+  from: ListenOptions,
+  to: NetConnectOpts | (() => NetConnectOpts),
+): Promise<Relay> {
   const closed = new AbortController();
   // Each open connection adds a listener, so their number has no limit.
   setMaxListeners(0, closed.signal);
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
-    const upstream = connect({ ...to, allowHalfOpen: true, noDelay: true });
+    const upstream = connect({
+      ...(typeof to === 'function' ? to() : to),
+      allowHalfOpen: true,
+      noDelay: true,
+    });
     const destroy = (): void => {
       closed.signal.removeEventListener('abort', destroy);
       client.destroy();
@@ -29,6 +44,7 @@ export async function startRelay(from: ListenOptions, to: NetConnectOpts): Promi
   const address = server.address();
   return {
     port: typeof address === 'object' && address !== null ? address.port : 0,
+    stopListening: () => server.close(),
     close: () => {
       server.close();
       closed.abort();

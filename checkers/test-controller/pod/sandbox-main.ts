@@ -1,4 +1,4 @@
-// The first program inside the sandbox in which --as-pod runs a controller. The sandbox has its own
+// The first program inside the sandbox of a controller. The sandbox has its own
 // network, so this program relays TCP ports through Unix sockets: outwards to the API server, and
 // inwards to the controller's webhooks. It then runs the controller and exits as it does.
 //
@@ -38,5 +38,5 @@ async function main({ api, exposed, command }: SandboxInput): Promise<void> {
     .on('exit', (code, signal) => process.exit(code ?? exitCodeOfSignal(signal ?? 'SIGKILL')));
 }
 
-// Safe because pod-launcher.ts writes the argument.
+// Safe because controller-sandbox.ts writes the argument.
 void main(JSON.parse(process.argv.at(-1) ?? '') as SandboxInput);

@@ -1,6 +1,7 @@
 // Builds the bubblewrap command that gives a controller a Pod's surroundings: its own mounts,
-// processes and loopback interface. The rest of the host's files stay visible and writable, so this
-// protects against accidents, and not against a hostile program.
+// processes and loopback interface. The rest of the host's files stay visible, and by default
+// writable, so this protects against accidents, and not against a hostile program. The programs of
+// --pod-program get the same sandbox.
 //
 // A sandbox starts with an empty root directory, which bubblewrap's arguments fill in order:
 // `--dir PATH` creates a directory, and `--bind SOURCE PATH` shows a path of the host there.
@@ -25,7 +26,7 @@ export interface Mount {
  * --unshare-pid then ends everything in the sandbox.
  */
 const baseCommand = [
-  ...['bwrap', '--unshare-user', '--unshare-net', '--unshare-pid', '--die-with-parent'],
+  ...['bwrap', '--unshare-user', '--unshare-pid', '--die-with-parent'],
   ...['--cap-drop', 'ALL', '--cap-add', 'CAP_NET_BIND_SERVICE'],
 ];
 /** These start empty, as in a container. They also hold the sockets of the host's services. */
@@ -39,7 +40,17 @@ const systemPaths = /^\/(?:(?:usr|s?bin|lib\w*|proc|sys|dev)(?:\/|$)|etc(?:$|\/l
 export async function probeSandbox(): Promise<Sandbox> {
   const unavailable = (reason: string): Sandbox => ({ isAvailable: false, reason });
   if (process.platform !== 'linux') return unavailable('the sandbox needs Linux');
-  const probe = [...baseCommand, '--dev-bind', '/', '/', '--proc', '/proc', 'bwrap', '--version'];
+  const probe = [
+    ...baseCommand,
+    '--unshare-net',
+    '--dev-bind',
+    '/',
+    '/',
+    '--proc',
+    '/proc',
+    'bwrap',
+    '--version',
+  ];
   const end = await new Command(probe, { env: process.env, output: { type: 'capture' } }).ended;
   if (end.type === 'not-started')
     return unavailable('bubblewrap is not installed (apt-get install bubblewrap)');
@@ -50,7 +61,7 @@ export async function probeSandbox(): Promise<Sandbox> {
 }
 
 /** Whether the path is the directory itself, or is below it. */
-const contains = (directory: string, path: string): boolean =>
+export const contains = (directory: string, path: string): boolean =>
   `${path}/`.startsWith(posix.join(directory, '/'));
 
 /** Follows the links in the part of the path that exists, such as /var/run. */
@@ -89,6 +100,15 @@ function isAffectedByVolume(usedPath: string, volumePath: string): boolean {
   return contains(usedPath, volumePath);
 }
 
+/** A network namespace that exists already, in which a sandbox can start. */
+export interface SandboxNetwork {
+  /** The words that run a command in the namespace, as root of the user namespace that owns it. */
+  readonly enter: readonly string[];
+  readonly hostname: string;
+  /** The files that configure name resolution, such as /etc/resolv.conf. */
+  readonly files: readonly Mount[];
+}
+
 export interface SandboxOptions {
   /** In the order in which to mount them. */
   readonly mounts: readonly Mount[];
@@ -98,26 +118,42 @@ export interface SandboxOptions {
    * `/tmp/build/manager`, for example, keeps /tmp/build visible.
    */
   readonly mentions: readonly string[];
+  /** Default: a new network with only the loopback interface. */
+  readonly network?: SandboxNetwork | undefined;
+  /** Whether only `mounts` and the directories that the sandbox creates are writable. */
+  readonly isHostReadOnly?: boolean;
+  /** Default: that of this process. */
+  readonly workingDirectory?: string;
 }
 
 /** Returns the words that precede a command. Nothing is created or changed outside `mounts`. */
-export function sandboxCommand({ mounts, mentions }: SandboxOptions): string[] {
+export function sandboxCommand(options: SandboxOptions): string[] {
+  const { network, workingDirectory = process.cwd() } = options;
+  const mounts = [...options.mounts, ...(network?.files ?? [])];
   const resolved = mounts.map((mount) => ({ ...mount, target: resolveLinks(mount.target) }));
   // A volume at /tmp or /run is mounted earlier, within `rebuildDirectory`. Mounting it with the
   // others would cover the host's entries that must stay visible there, such as /tmp/build.
   const volumes = resolved.filter(({ target }) => !privateDirectories.includes(target));
   return [
-    ...baseCommand,
-    ...rebuildDirectory('/', { mounts: resolved, mentions }),
+    ...(network === undefined ? [...baseCommand, '--unshare-net'] : baseCommandIn(network)),
+    ...rebuildDirectory('/', { ...options, mounts: resolved }),
     ...['--proc', '/proc'],
     ...hideKubeconfigs(),
     ...volumes.flatMap(bind),
     // Volumes become read-only last, because a nested volume needs its mount point to be created in
     // the outer one.
     ...volumes.filter(({ isReadOnly }) => isReadOnly).flatMap((it) => ['--remount-ro', it.target]),
-    ...['--chdir', process.cwd(), '--'],
+    ...['--chdir', workingDirectory, '--'],
   ];
 }
+
+/** The command gets this process's user again, in place of the root user of `enter`. */
+const baseCommandIn = ({ enter, hostname }: SandboxNetwork): string[] => [
+  ...enter,
+  ...baseCommand,
+  ...['--uid', String(process.getuid?.()), '--gid', String(process.getgid?.())],
+  ...['--unshare-uts', '--hostname', hostname],
+];
 
 const bind = ({ source, target }: Mount): string[] => ['--bind', source, target];
 
@@ -147,6 +183,8 @@ function showEntry(directory: string, entry: Dirent, options: SandboxOptions): s
   const path = join(directory, entry.name);
   // The sandbox has its own /proc.
   if (path === '/proc') return [];
+  // The host's /dev has writable directories, such as /dev/shm.
+  if (path === '/dev' && options.isHostReadOnly === true) return ['--dev', path];
   // A link is created again, except in /tmp. The sandbox's /tmp is kept when the controller restarts,
   // so `--symlink` would find the link of the previous start. There, a link is bound like a file.
   if (entry.isSymbolicLink() && directory !== '/tmp')
@@ -161,7 +199,7 @@ function showEntry(directory: string, entry: Dirent, options: SandboxOptions): s
   if (mount !== undefined) return [];
   const hasMountBelow = options.mounts.some(({ target }) => contains(path, target));
   if (hasMountBelow) return ['--dir', path, ...rebuildDirectory(path, options)];
-  return ['--dev-bind-try', path, path];
+  return [options.isHostReadOnly === true ? '--ro-bind-try' : '--dev-bind-try', path, path];
 }
 
 /** The command could not read an unreadable directory either, so it counts as empty. */

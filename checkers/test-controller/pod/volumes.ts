@@ -1,5 +1,5 @@
 // Writes the files of a container's volumes, as a kubelet does, for a command that runs in place of
-// the container (--as-pod). They go into a temporary directory:
+// the container (--as-pod and --pod-program). They go into a temporary directory:
 //
 // - The files of a Secret, ConfigMap, projected or downward API volume come from the API
 //   (`isFromApi`). A mount at /etc/app is written to root/etc/app, and is updated by `sync`.
@@ -46,10 +46,12 @@ interface Item {
 type Files = Map<string, File>;
 
 export interface VolumeContext extends PodContext {
-  /** The run's own directory. */
+  /** A directory that no other container uses. */
   readonly directory: string;
   /** The directories of `--fill-volume`, by the name of their volume. */
   readonly initialContents: Readonly<Record<string, string>>;
+  /** The directories of volumes that are shared with other containers or Pods, by volume name. */
+  readonly sharedDirectories?: ReadonlyMap<string, string>;
   /** Replaces each `$(NAME)` with the value of the container's environment variable. */
   readonly expand: (text: string) => string;
   /** Returns a ServiceAccount token, which is the same at each call with that audience. */
@@ -87,7 +89,7 @@ export class Volumes {
   }
 
   #resolve({ name, mountPath, readOnly, subPathExpr, ...mount }: VolumeMount): MountedVolume {
-    const { pod, directory, expand } = this.#context;
+    const { pod, directory, sharedDirectories, expand } = this.#context;
     const volume = pod.spec.volumes?.find((it) => it.name === name) ?? { name };
     const target = posix.resolve('/', mountPath);
     const subPath = subPathExpr ? expand(subPathExpr) : (mount.subPath ?? '');
@@ -97,7 +99,7 @@ export class Volumes {
     if (isFromApi(volume))
       return { volume, subPath, target, source: join(rootOf(directory), target), isReadOnly: true };
     // All mounts of a writable volume share one directory.
-    const source = join(directory, 'volumes', name, subPath);
+    const source = join(sharedDirectories?.get(name) ?? join(directory, 'volumes', name), subPath);
     return { volume, subPath, target, source, isReadOnly: readOnly === true };
   }
 

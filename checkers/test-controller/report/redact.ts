@@ -20,7 +20,7 @@ export function redactReport(
       // A warning's `runs` are IDs.
       if (field === 'runs' && value.every(isString)) return value;
       // A private key spans several lines of a log, so they are first redacted as one text.
-      const isLog = field === 'log' && value.length > 0;
+      const isLog = (field === 'log' || field === 'podLog') && value.length > 0;
       const items: unknown[] = isLog ? redact(value.join('\n')).split('\n') : value;
       return items.map((item) => visit(item));
     }

@@ -95,7 +95,7 @@ export class Results {
   addRunResult(id: string, { deviation, ...result }: RunResult, durationMs: number): void {
     this.#runs.set(id, { ...result, durationMs });
     if (deviation === undefined) return;
-    const { type, summary, subjects, differences, faultDetails, requests, log } = deviation;
+    const { type, summary, subjects, differences, faultDetails, requests, log, podLog } = deviation;
     if (type === 'warning') {
       this.addRemarks(id, deviation.warnings);
       return;
@@ -103,7 +103,16 @@ export class Results {
     // A controller that is `never-at-rest` is still active, so it is not waiting.
     const mayBeWaiting =
       this.#options.hasShortTimeout && hasTimedOut(deviation) && type !== 'never-at-rest';
-    const content = { type, summary, subjects, differences, faultDetails, requests, log };
+    const content = {
+      type,
+      summary,
+      subjects,
+      differences,
+      faultDetails,
+      requests,
+      log,
+      ...(podLog && { podLog }),
+    };
     this.addFinding(
       id,
       mayBeWaiting ? { ...content, hint: this.#adviseDefaultTimeout(id) } : content,
@@ -183,7 +192,16 @@ export class Results {
       members.map((member) => ({ ...member, group: index + 1 })),
     );
     return numbered.map(({ planned, group, ...content }) => {
-      const { type, summary, faultDetails = [], differences, requests, log, hint } = content;
+      const {
+        type,
+        summary,
+        faultDetails = [],
+        differences,
+        requests,
+        log,
+        podLog,
+        hint,
+      } = content;
       const run = planned?.id ?? cleanRunId;
       return {
         type,
@@ -194,6 +212,7 @@ export class Results {
         differences,
         requests,
         log,
+        ...(podLog && { podLog }),
         ...(hint !== undefined && { hint }),
         replay: this.#options.replayCommand(run),
         group,

@@ -19,7 +19,9 @@ import { inNamespace, stepUser } from '../model/scenario.js';
 import type { ServiceAccountRef, Settings } from './settings.js';
 import { clientConfigsOf, serviceOf } from '../model/webhooks.js';
 import { randomInitialRevision } from '../normalize/recorded-versions.js';
-import { PodLauncher } from '../pod/pod-launcher.js';
+import { ControllerSandbox } from '../pod/controller-sandbox.js';
+import { PodLauncher, type Launch } from '../pod/pod-launcher.js';
+import type { PodPrograms } from '../programs/pod-programs.js';
 import { installSetup } from './install-setup.js';
 import { fillPaths, reservePorts, type Ports } from './placeholders.js';
 
@@ -39,6 +41,8 @@ export interface Environment {
   readonly controllerEnv: NodeJS.ProcessEnv;
   /** The path of an administrator's kubeconfig, which the commands of `run` steps get. */
   readonly kubeconfigPath: string;
+  /** Defined with --pod-program. */
+  readonly programs: PodPrograms | undefined;
   close(): Promise<void>;
 }
 
@@ -54,26 +58,37 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
   // filled in, so that one such as `{port:metrics}` gets the same port in both.
   const joinedCommands = [...settings.command, ...(settings.upgradeFrom ?? [])];
   const ports = await reservePorts(joinedCommands);
-  const launcher = settings.pod && new PodLauncher(settings.pod, directory);
+  let programs: PodPrograms | undefined;
+  let sandbox: ControllerSandbox | undefined;
+  let launcher: PodLauncher | undefined;
   let cluster: CheckedCluster | undefined;
   const close = async (): Promise<void> => {
+    await programs?.close();
+    sandbox?.close();
     await launcher?.close();
     await cluster?.stop();
     ports.release();
     await rm(directory, { recursive: true, force: true });
   };
   try {
+    programs = await openPrograms(settings, directory);
+    if (programs !== undefined || settings.pod?.sandbox.isAvailable === true)
+      sandbox = new ControllerSandbox(directory, programs?.controllerNetwork);
+    launcher = settings.pod && new PodLauncher(settings.pod, directory, sandbox);
     const objects = settings.setup.map(({ object }) =>
       inNamespace(cloneJson(object), settings.namespace),
     );
-    const webhookUrls = await routeWebhooks(settings, objects, ports, launcher);
+    const webhookUrls = await routeWebhooks(settings, objects, ports, sandbox);
     cluster = await startCluster(settings, webhookUrls);
+    await sandbox?.relayApi(cluster.url);
+    programs?.attach(cluster);
     const controls = cluster.testControls;
     assert(controls);
     for (const rule of scenario.exec) controls.scriptExec(rule);
     // With --as-pod, the manifests create the controller's Pod. `launch` adds that Pod's arguments
     // and variables to a command.
-    const launch = await installSetup(cluster, settings, objects, launcher);
+    const launch =
+      (await installSetup(cluster, settings, objects, launcher)) ?? launchWithoutPod(sandbox);
     const { user, kubeconfig, stepKubeconfig, certDir } = await saveCredentials(
       cluster,
       settings,
@@ -89,8 +104,13 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
       user,
       command: launch.wrap(command),
       previousCommand: settings.upgradeFrom ? launch.wrap(previousCommand) : [],
-      controllerEnv: { ...defaultVariables(kubeconfig, directory), ...launch.env },
+      controllerEnv: {
+        ...defaultVariables(kubeconfig, directory),
+        ...(programs && withoutProxy),
+        ...launch.env,
+      },
       kubeconfigPath: stepKubeconfig,
+      programs,
       close,
     };
   } catch (error) {
@@ -98,6 +118,27 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     throw error;
   }
 }
+
+/** The code for --pod-program is loaded only if the scenario has a rule. */
+async function openPrograms(
+  { scenario, pod, namespace, clock }: Settings,
+  directory: string,
+): Promise<PodPrograms | undefined> {
+  if (scenario.podPrograms.length === 0) return undefined;
+  const { PodPrograms } = await import('../programs/pod-programs.js');
+  return PodPrograms.open({
+    rules: scenario.podPrograms,
+    controllerNamespace: pod?.namespace ?? namespace,
+    directory,
+    clock,
+  });
+}
+
+/** Without --as-pod, the command gets no further variables or arguments. */
+const launchWithoutPod = (sandbox: ControllerSandbox | undefined): Launch => ({
+  env: {},
+  wrap: (command) => sandbox?.wrap(command) ?? [...command],
+});
 
 /**
  * `ports.command` holds the two joined commands, with their ports filled in. This fills in the paths,
@@ -110,6 +151,9 @@ function completeCommands(settings: Settings, ports: Ports, paths: Record<string
     previousCommand: words.slice(settings.command.length),
   };
 }
+
+/** The network of --pod-program has no route to a proxy, so Pods must be dialed directly. */
+const withoutProxy = { NO_PROXY: '*', no_proxy: '*' };
 
 const defaultVariables = (kubeconfig: string, directory: string): NodeJS.ProcessEnv => ({
   ...isolatedEnvironment(kubeconfig),
@@ -182,28 +226,20 @@ async function routeWebhooks(
   { pod, scenario: { webhooks } }: Settings,
   objects: readonly KubeObject[],
   ports: Ports,
-  launcher: PodLauncher | undefined,
+  sandbox: ControllerSandbox | undefined,
 ): Promise<string[]> {
   // The user can choose the port with `{port:webhook}` in the command, or in the scenario.
   const chosenPort = ports.webhook ?? webhooks?.port;
-  if (pod !== undefined && launcher !== undefined)
-    return routeWebhooksToPod(pod.webhookPorts, launcher, chosenPort);
+  // A sandbox has its own network, into which `expose` forwards a port.
+  const expose = async (port: number): Promise<number> => (await sandbox?.expose(port)) ?? port;
+  if (pod !== undefined)
+    return Promise.all(
+      Object.entries(pod.webhookPorts).map(async ([service, containerPort]) =>
+        formatServiceUrl(service, await expose(chosenPort ?? containerPort)),
+      ),
+    );
   if (webhooks === undefined) return [];
-  return routeWebhooksToHost(objects, chosenPort ?? defaultWebhookPort);
-}
-
-/** With --as-pod, the controller may have its own network, into which `expose` forwards a port. */
-function routeWebhooksToPod(
-  containerPortByService: Readonly<Record<string, number>>,
-  launcher: PodLauncher,
-  chosenPort: number | undefined,
-): Promise<string[]> {
-  return Promise.all(
-    Object.entries(containerPortByService).map(async ([service, containerPort]) => {
-      const hostPort = await launcher.expose(chosenPort ?? containerPort);
-      return formatServiceUrl(service, hostPort);
-    }),
-  );
+  return routeWebhooksToHost(objects, await expose(chosenPort ?? defaultWebhookPort));
 }
 
 /** Without --as-pod, the Services of all webhooks lead to one port of this machine. */

@@ -236,6 +236,7 @@ export const collectEvidence = (
 ): Evidence => ({
   requests: excerptRequests(run.requests(afterId), run.crashRuleId, objects),
   log: excerptFaultLog(run.controller.logSince(earlierLines), cleanLogs),
+  ...(run.environment.programs && { podLog: run.environment.programs.excerptLogs() }),
 });
 
 /** Returns the last error in a log, such as a panic, or else its last line. */

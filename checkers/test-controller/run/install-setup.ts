@@ -16,11 +16,8 @@ import type { PodPlan } from '../pod/plan.js';
 import type { Launch, PodLauncher } from '../pod/pod-launcher.js';
 import type { ServiceAccountRef, Settings } from './settings.js';
 
-/** Without --as-pod, the command gets no further variables or arguments. */
-const plainLaunch: Launch = { env: {}, wrap: (command) => [...command] };
-
 /**
- * Installs the manifests, and returns how to start the controller's command in that cluster.
+ * Installs the manifests. With --as-pod, it returns how to start the command in its Pod's place.
  * @param objects This run's own copies of the objects of `settings.setup`, in the same order. With
  *   --as-pod, this function changes the Deployment among them.
  * @throws UsageError if the cluster rejects a manifest.
@@ -30,7 +27,7 @@ export async function installSetup(
   settings: Settings,
   objects: readonly KubeObject[],
   launcher: PodLauncher | undefined,
-): Promise<Launch> {
+): Promise<Launch | undefined> {
   const { setup, serviceAccount, pod } = settings;
   const client = cluster.adminClient('frontdesk-setup');
   const manifests = [
@@ -40,7 +37,7 @@ export async function installSetup(
   if (pod === undefined || launcher === undefined) {
     await install(client, manifests);
     if (serviceAccount !== undefined) await requireServiceAccount(client, serviceAccount);
-    return plainLaunch;
+    return undefined;
   }
 
   // cert-manager does not run in the test cluster, so the Secrets of Certificates are created here.

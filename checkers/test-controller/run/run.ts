@@ -7,6 +7,7 @@ import type {
 } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isRejected } from '../../../cluster/test-controls/match.js';
 import { sleep } from '../../../runtime/clock.js';
+import type { ProgramEvidence } from '../compare/checkpoint.js';
 import { InconclusiveError } from '../model/errors.js';
 import { formatCommandKey, type ObjectKey } from '../model/object-key.js';
 import type { Step } from '../model/scenario.js';
@@ -76,6 +77,8 @@ export class Run {
   onWaiting: (() => void) | undefined;
 
   #crashRuleId: number | undefined;
+  /** The length of the controller's log when it last changed an object. */
+  #lineCountAtLastChange = 0;
   #usesPreviousVersion = false;
   /** The ID of the old version's last request, or 0 if there has been no upgrade. */
   #lastIdBeforeUpgrade = 0;
@@ -115,7 +118,9 @@ export class Run {
     environment.cluster.recorder.onWrite((record, write) => {
       if (!isChange(record, write, settings.scenario.ignore)) return;
       this.changeCount += 1;
-      if (write.request.user === environment.user) this.controllerChangeCount += 1;
+      if (write.request.user !== environment.user) return;
+      this.controllerChangeCount += 1;
+      this.#lineCountAtLastChange = this.controller.lineCount;
     });
   }
 
@@ -146,6 +151,17 @@ export class Run {
   /** The ID of the controller's last request before the current step. */
   get stepStartId(): number {
     return this.#stepStart.afterId;
+  }
+
+  /** Undefined without --pod-program. */
+  get programEvidence(): ProgramEvidence | undefined {
+    const { programs } = this.environment;
+    if (programs === undefined) return undefined;
+    return {
+      quietLog: this.controller.logSince(this.#lineCountAtLastChange),
+      crashes: programs.describeCrashes(),
+      unusedRules: programs.describeUnusedRules(),
+    };
   }
 
   /** Returns the controller's requests, without leader election and Events. */
@@ -186,6 +202,7 @@ export class Run {
     await sleep(clock, nextTickMs(this.#time));
     signal.throwIfAborted();
     this.#throwIfOverloaded();
+    this.environment.programs?.throwIfFailed();
     await this.#onTick?.();
     await this.controller.restartIfDue();
 
@@ -204,10 +221,13 @@ export class Run {
     // `isRunnable` asks the operating system whether a thread of the controller wants the CPU. That is
     // costly, so it is skipped if the tick adds no idle time anyway.
     const canCountAsIdle = maxIdleMsOfTick(this.#time, hadSpareTime) > 0;
-    const isBusy =
-      hadRequest || this.#isClusterBusy() || (canCountAsIdle && this.controller.isRunnable);
+    const isBusy = hadRequest || this.#isClusterBusy() || (canCountAsIdle && this.#isRunnable());
     const elapsedMs = this.settings.clock.monotonic() - tickStartMs;
     this.#time = addTick(this.#time, { elapsedMs, hadSpareTime, isBusy, hadActivity, hadRequest });
+  }
+
+  #isRunnable(): boolean {
+    return this.controller.isRunnable || this.environment.programs?.isRunnable === true;
   }
 
   /**
@@ -219,6 +239,8 @@ export class Run {
     if (this.#stepHasWait || this.quietForMs <= this.settings.quietMs) return;
     // A timer that is nearly due counts as work, so postponing it would stop the idle time for good.
     if (this.#isClusterBusy()) return;
+    // A fault can make a real program exit, and the controller cannot recover until that restarts.
+    if (this.environment.programs?.isWaitingForKubelet === true) return;
     this.environment.cluster.simulation?.clock.postponeTimers(elapsedMs);
   }
 
@@ -229,6 +251,7 @@ export class Run {
   }
 
   #isClusterBusy(): boolean {
+    if (this.environment.programs?.isSyncing === true) return true;
     const { simulation } = this.environment.cluster;
     const { busy = [], timers = [] } = simulation?.pendingWork(timerHorizonMs) ?? {};
     return busy.length > 0 || timers.length > 0 || this.tracker.isBeingServed;

@@ -1,0 +1,211 @@
+// Implements --pod-program for one run. It is the container runtime of the simulated kubelet: after
+// each write that concerns it, it brings the network and the processes in line with the API objects.
+import assert from 'node:assert/strict';
+import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
+import type { Clock } from '../../../runtime/clock.js';
+import type { RealContainer } from '../../../simulation/behaviors/container-plan.js';
+import type { CheckedCluster } from '../../checked-cluster.js';
+import type { PodProgramRule } from '../model/scenario.js';
+import type { Container } from '../pod/pod-spec.js';
+import { pendingRun, type ContainerProcess } from './container-process.js';
+import { describeCrashes, excerptLogs } from './describe-processes.js';
+import { findProgramLimits } from './limits.js';
+import { controllerIp } from './network-protocol.js';
+import { PodNetwork, type Host } from './pod-network.js';
+import { matchesContainer } from './rules.js';
+import { RunningPod, type MatchedContainer, type RunningPodDeps } from './running-pod.js';
+import { buildServiceTable, isApiService } from './service-table.js';
+
+export interface PodProgramsOptions {
+  readonly rules: readonly PodProgramRule[];
+  /** The namespace with which the controller's DNS search path starts. */
+  readonly controllerNamespace: string;
+  /** The run's own directory. */
+  readonly directory: string;
+  readonly clock: Clock;
+}
+
+const volumeKinds = ['Secret', 'ConfigMap'];
+const watchedKinds = ['Pod', 'Service', 'EndpointSlice', 'ServiceAccount', ...volumeKinds];
+
+export class PodPrograms {
+  /** The controller's place in the network, which outlives its restarts. */
+  readonly controllerNetwork: Host;
+  /** What stays simulated in the matching Pods so far. */
+  readonly limits = new Set<string>();
+  readonly #options: PodProgramsOptions;
+  readonly #network: PodNetwork;
+  /** The existing Pods that have matched a rule, by UID. */
+  readonly #pods = new Map<string, RunningPod>();
+  readonly #usedRules = new Set<PodProgramRule>();
+  readonly #seenImages = new Set<string>();
+  /** The kinds that have been written since the last pass began. */
+  readonly #changedKinds = new Set<string>();
+  #syncing: Promise<void> | undefined;
+  #failure: Error | undefined;
+  #isClosed = false;
+
+  /** The caller must call `attach` before the first Pod is created, and `close` at the end. */
+  static async open(options: PodProgramsOptions): Promise<PodPrograms> {
+    const network = await PodNetwork.open(options.directory);
+    try {
+      const host = {
+        ip: controllerIp,
+        hostname: 'controller',
+        namespace: options.controllerNamespace,
+      };
+      return new PodPrograms(options, network, await network.join(host));
+    } catch (error) {
+      await network.close();
+      throw error;
+    }
+  }
+
+  private constructor(options: PodProgramsOptions, network: PodNetwork, controllerNetwork: Host) {
+    this.#options = options;
+    this.#network = network;
+    this.controllerNetwork = controllerNetwork;
+  }
+
+  attach(cluster: CheckedCluster): void {
+    const { simulation } = cluster;
+    assert(simulation);
+    simulation.settings.behaviors.findRealContainer = this.#findRealContainer;
+    const client = cluster.adminClient('frontdesk-pod-programs');
+    const deps = { ...this.#options, network: this.#network, client, simulation };
+    const requestSync = (kind: string): void => {
+      if (!watchedKinds.includes(kind) || this.#isClosed) return;
+      this.#changedKinds.add(kind);
+      this.#syncing ??= this.#syncWhileChanged(deps);
+    };
+    cluster.recorder.onWrite(({ kind }) => {
+      requestSync(kind);
+    });
+    requestSync('Service');
+  }
+
+  #findRule(pod: Pod, container: Container): PodProgramRule | undefined {
+    return this.#options.rules.find((rule) => matchesContainer(rule, pod, container));
+  }
+
+  readonly #findRealContainer = (pod: Pod, container: Container): RealContainer | undefined => {
+    if (this.#findRule(pod, container) === undefined) return undefined;
+    const processOf = (id = ''): ContainerProcess | undefined =>
+      this.#pods.get(pod.metadata.uid)?.processes.get(id);
+    return {
+      runOf: (id) => processOf(id)?.run ?? pendingRun,
+      logOf: (id) => processOf(id)?.log ?? [],
+      followLog: (id, onLine) => {
+        const listeners = processOf(id)?.logListeners.add(onLine);
+        return () => listeners?.delete(onLine);
+      },
+    };
+  };
+
+  /** Runs one pass at a time. Writes that arrive during a pass share the next one. */
+  async #syncWhileChanged(deps: RunningPodDeps): Promise<void> {
+    try {
+      while (this.#changedKinds.size > 0 && !this.#isClosed) {
+        const haveVolumesChanged = volumeKinds.some((kind) => this.#changedKinds.has(kind));
+        this.#changedKinds.clear();
+        await this.#sync(deps);
+        if (haveVolumesChanged) for (const pod of this.#pods.values()) await pod.syncVolumes();
+      }
+    } catch (error) {
+      this.#failure ??= new Error('the programs in Pods cannot go on', { cause: error });
+    }
+    this.#syncing = undefined;
+  }
+
+  async #sync(deps: RunningPodDeps): Promise<void> {
+    const list = async <T>(apiVersion: string, kind: string): Promise<readonly T[]> =>
+      (await deps.client.list<T>({ apiVersion, kind })).items;
+    const pods = await list<Pod>('v1', 'Pod');
+    const services = await list<Objects['Service']>('v1', 'Service');
+    const slices = await list<Objects['EndpointSlice']>('discovery.k8s.io/v1', 'EndpointSlice');
+    await this.#network.serve(buildServiceTable({ services, slices, pods }));
+    for (const [uid, running] of this.#pods) {
+      if (pods.some(({ metadata }) => metadata.uid === uid)) continue;
+      await running.remove();
+      this.#pods.delete(uid);
+    }
+    const api = { host: services.find(isApiService)?.spec.clusterIP ?? '', port: 443 };
+    await Promise.all(
+      pods.map(async (pod) => {
+        const { uid } = pod.metadata;
+        const matches = this.#match(pod);
+        if (matches.length > 0 && !this.#pods.has(uid))
+          this.#pods.set(uid, new RunningPod(pod, deps));
+        await this.#pods.get(uid)?.sync(pod, matches, api);
+      }),
+    );
+  }
+
+  /** Returns the containers that have a rule, and records what the report says about them. */
+  #match(pod: Pod): MatchedContainer[] {
+    const matches: MatchedContainer[] = [];
+    for (const container of pod.spec.containers) {
+      this.#seenImages.add(container.image ?? '');
+      const rule = this.#findRule(pod, container);
+      if (rule === undefined) continue;
+      this.#usedRules.add(rule);
+      matches.push({ container, rule });
+    }
+    if (matches.length > 0 && !this.#pods.has(pod.metadata.uid)) {
+      const containers = matches.map(({ container }) => container);
+      for (const limit of findProgramLimits(pod, containers)) this.limits.add(limit);
+    }
+    return matches;
+  }
+
+  /** Throws if the network has broken down, after which the run's result would mean nothing. */
+  throwIfFailed(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  /** Whether the network or a process is about to change. */
+  get isSyncing(): boolean {
+    return this.#syncing !== undefined;
+  }
+
+  get #processes(): ContainerProcess[] {
+    return [...this.#pods.values()].flatMap(({ latest }) => [...latest.values()]);
+  }
+
+  /** Whether a program is computing, or waiting for a core or the disk. */
+  get isRunnable(): boolean {
+    return this.#processes.some(({ isRunnable }) => isRunnable);
+  }
+
+  /** Whether a program depends on a timer of the kubelet: a restart's back-off, or a grace period. */
+  get isWaitingForKubelet(): boolean {
+    return this.#processes.some(({ hasExited, isStopping }) => hasExited || isStopping);
+  }
+
+  /** Returns a sentence for each rule that no container has used so far. */
+  describeUnusedRules(): string[] {
+    const images = [...this.#seenImages].sort().join(', ');
+    const hint = images === '' ? 'the run had no Pods' : `the Pods' images are ${images}`;
+    return this.#options.rules
+      .filter((rule) => !this.#usedRules.has(rule))
+      .map(
+        ({ match }) => `no container uses the rule that matches ${JSON.stringify(match)}; ${hint}`,
+      );
+  }
+
+  describeCrashes(): string[] {
+    return describeCrashes([...this.#pods.values()]);
+  }
+
+  excerptLogs(): string[] {
+    return excerptLogs([...this.#pods.values()]);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#syncing;
+    await Promise.all([...this.#pods.values()].map((pod) => pod.remove()));
+    await this.controllerNetwork.leave();
+    await this.#network.close();
+  }
+}

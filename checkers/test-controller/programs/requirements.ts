@@ -1,0 +1,59 @@
+// Checks before the first run that this machine can run the programs of --pod-program.
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { findProgram } from '../../../runtime/programs.js';
+import { Command } from '../../command.js';
+import { OptionError } from '../model/errors.js';
+import type { PodProgramRule } from '../model/scenario.js';
+import { probeSandbox } from '../pod/sandbox.js';
+import { bridgeScript, networkToolsEnv, unshareCommand } from './pod-network.js';
+import { locateProgram, programNameOf } from './rules.js';
+
+/** The Debian package of each program that the network and the sandboxes need. */
+const packages = {
+  bwrap: 'bubblewrap',
+  ip: 'iproute2',
+  unshare: 'util-linux',
+  nsenter: 'util-linux',
+};
+
+/** @throws OptionError that says what is missing. */
+export async function requirePodPrograms(rules: readonly PodProgramRule[]): Promise<void> {
+  const problem = (await findMachineProblem()) ?? rules.flatMap(findRuleProblems)[0];
+  if (problem !== undefined) throw new OptionError('podProgram', problem);
+}
+
+async function findMachineProblem(): Promise<string | undefined> {
+  if (process.platform !== 'linux')
+    return 'programs in Pods need Linux; run frontdesk in a Linux VM or container';
+  const env = networkToolsEnv();
+  const missing = Object.entries(packages).filter(
+    ([name]) => findProgram(name, { env }) === undefined,
+  );
+  const names = [...new Set(missing.map(([, name]) => name))];
+  if (names.length > 0)
+    return `programs in Pods need ${names.join(' and ')} (apt-get install ${names.join(' ')})`;
+  const sandbox = await probeSandbox();
+  if (!sandbox.isAvailable) return sandbox.reason;
+  const script = `${bridgeScript} ip link add type veth`;
+  const end = await new Command([...unshareCommand, 'sh', '-ec', script], {
+    env,
+    output: { type: 'capture' },
+  }).ended;
+  if (end.type === 'exited' && end.exitCode === 0) return undefined;
+  const cause = end.type === 'exited' ? end.stderr.trim().replaceAll('\n', '; ') : end.description;
+  return `this system does not let your user create a network namespace with a bridge (${cause})`;
+}
+
+function findRuleProblems(rule: PodProgramRule): string[] {
+  if (locateProgram(rule) !== undefined) return [];
+  const name = programNameOf(rule);
+  if (!name.includes('/')) {
+    const hint = /\s/.test(name) ? '; to pass arguments, use "command" with a list of words' : '';
+    return [`${JSON.stringify(name)} not found in PATH${hint}`];
+  }
+  const path = resolve(rule.directory, name);
+  return [
+    `${JSON.stringify(path)} ${existsSync(path) ? 'is not an executable file' : 'not found'}`,
+  ];
+}

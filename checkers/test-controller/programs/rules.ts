@@ -1,0 +1,36 @@
+// Applies the rules of --pod-program: which one a container matches, and what it then runs.
+import { posix } from 'node:path';
+import type { Pod } from '../../../apiserver/kinds/objects.js';
+import { findProgram } from '../../../runtime/programs.js';
+import { matchesPattern } from '../../../runtime/wildcard.js';
+import type { PodProgramRule } from '../model/scenario.js';
+import type { Container } from '../pod/pod-spec.js';
+
+export const matchesContainer = (
+  { match }: PodProgramRule,
+  { metadata }: Pod,
+  container: Container,
+): boolean =>
+  matchesPattern(match.image, container.image ?? '') &&
+  matchesPattern(match.namespace, metadata.namespace ?? '') &&
+  matchesPattern(match.pod, metadata.name) &&
+  matchesPattern(match.container, container.name);
+
+export const programNameOf = ({ program, command }: PodProgramRule): string =>
+  program ?? command?.[0] ?? '';
+
+/** Returns the absolute path of the rule's program, or undefined if there is no such executable. */
+export const locateProgram = (rule: PodProgramRule): string | undefined =>
+  findProgram(programNameOf(rule), { cwd: rule.directory });
+
+/** Returns the words after the program, in which `$(NAME)` has not been expanded yet. */
+export function argumentsOf(
+  rule: PodProgramRule,
+  { command = [], args = [] }: Pick<Container, 'command' | 'args'>,
+): string[] {
+  if (rule.command !== undefined) return rule.command.slice(1);
+  if (command.length > 0) return [...command.slice(1), ...args];
+  // Many images have an entrypoint that runs its arguments, as in `args: [redis-server, --port, 1]`.
+  const startsWithProgram = posix.basename(args[0] ?? '') === posix.basename(programNameOf(rule));
+  return args.slice(startsWithProgram ? 1 : 0);
+}

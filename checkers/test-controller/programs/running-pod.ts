@@ -1,0 +1,140 @@
+// The network namespace and the processes of one Pod. It follows the status that the simulated
+// kubelet has written: each container that is running there, and has a rule, gets one process.
+import { join } from 'node:path';
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import { isTerminating, type Pod } from '../../../apiserver/kinds/objects.js';
+import type { Clock } from '../../../runtime/clock.js';
+import { errorMessage } from '../../../runtime/error-message.js';
+import type { Simulation } from '../../../simulation/simulation.js';
+import { OptionError } from '../model/errors.js';
+import type { PodProgramRule } from '../model/scenario.js';
+import type { Container } from '../pod/pod-spec.js';
+import type { Address } from '../pod/relay.js';
+import { ContainerProcess } from './container-process.js';
+import { prepareLaunch } from './launch.js';
+import type { Host, PodNetwork } from './pod-network.js';
+
+export interface RunningPodDeps {
+  readonly network: PodNetwork;
+  readonly client: LocalClient;
+  readonly simulation: Simulation;
+  readonly clock: Clock;
+  /** The run's own directory. */
+  readonly directory: string;
+}
+
+export interface MatchedContainer {
+  readonly container: Container;
+  readonly rule: PodProgramRule;
+}
+
+/** Linux limits a hostname to this length, and so does a kubelet. */
+const maxHostnameLength = 63;
+
+export class RunningPod {
+  /** The Pod's namespace and name, such as `default/db-0`. */
+  readonly name: string;
+  /** The processes of all starts, oldest first, by `containerID`. */
+  readonly processes = new Map<string, ContainerProcess>();
+  /** The last process of each container, by the container's name. */
+  readonly latest = new Map<string, ContainerProcess>();
+  readonly #deps: RunningPodDeps;
+  #host: Host | undefined;
+
+  constructor({ metadata: { namespace = '', name } }: Pod, deps: RunningPodDeps) {
+    this.name = `${namespace}/${name}`;
+    this.#deps = deps;
+  }
+
+  /** @param api The address of the Service `kubernetes`. */
+  async sync(pod: Pod, matches: readonly MatchedContainer[], api: Address): Promise<void> {
+    const wanted = new Map<string, MatchedContainer>();
+    for (const match of matches) {
+      const status = pod.status.containerStatuses?.find(
+        ({ name }) => name === match.container.name,
+      );
+      if (status?.state?.running && status.containerID) wanted.set(status.containerID, match);
+    }
+    // The kubelet has given up on these, as at the end of a grace period or after a new image.
+    for (const [id, process] of this.processes) if (!wanted.has(id)) await process.kill();
+    for (const [id, match] of wanted) {
+      const process = this.processes.get(id) ?? this.#addProcess(id, pod, match.container);
+      if (process.hasExited) continue;
+      if (isTerminating(pod)) process.terminate();
+      else if (process.launch === undefined) await this.#start(process, pod, match, api);
+    }
+  }
+
+  /** Updates the files of Secrets and ConfigMaps. A volume keeps them if its object is deleted. */
+  async syncVolumes(): Promise<void> {
+    for (const { launch, hasExited } of this.latest.values())
+      if (!hasExited) await launch?.volumes.sync().catch(() => undefined);
+  }
+
+  #addProcess(id: string, { metadata, spec, status }: Pod, container: Container): ContainerProcess {
+    const { network, simulation, clock } = this.#deps;
+    const process = new ContainerProcess({
+      container,
+      podIp: status.podIP ?? '',
+      send: network.probe,
+      clock,
+      simulatedNowMs: () => simulation.clock.now(),
+      gracePeriodMs: (spec.terminationGracePeriodSeconds ?? 30) * 1000,
+      onChange: () => {
+        simulation.resyncPod(metadata.namespace, metadata.name);
+      },
+    });
+    this.processes.set(id, process);
+    this.latest.set(container.name, process);
+    return process;
+  }
+
+  async #start(
+    process: ContainerProcess,
+    pod: Pod,
+    match: MatchedContainer,
+    api: Address,
+  ): Promise<void> {
+    const { network, client, directory: runDirectory } = this.#deps;
+    const { namespace = '', name, uid } = pod.metadata;
+    const directory = join(
+      runDirectory,
+      'containers',
+      `${uid}-${this.processes.size}`,
+      match.container.name,
+    );
+    try {
+      this.#host ??= await network.join({
+        ip: pod.status.podIP ?? '',
+        hostname: (pod.spec.hostname || name).slice(0, maxHostnameLength),
+        namespace,
+        subdomain: pod.spec.subdomain,
+      });
+      process.start(
+        await prepareLaunch({
+          ...match,
+          pod,
+          client,
+          api,
+          network: this.#host,
+          runDirectory,
+          directory,
+        }),
+      );
+    } catch (error) {
+      // The kubelet does not wait for the CA's ConfigMap or the ServiceAccount of a new namespace.
+      // Their creation causes another `sync`.
+      const isMissingObject =
+        error instanceof OptionError || (error instanceof ApiError && error.code === 404);
+      if (!isMissingObject) process.failToStart(errorMessage(error));
+    }
+  }
+
+  /** Kills the processes and leaves the network. The logs stay readable. */
+  async remove(): Promise<void> {
+    await Promise.all([...this.processes.values()].map((process) => process.kill()));
+    await this.#host?.leave();
+    this.#host = undefined;
+  }
+}

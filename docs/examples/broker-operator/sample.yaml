@@ -1,0 +1,6 @@
+apiVersion: example.com/v1
+kind: Broker
+metadata:
+  name: events
+spec:
+  topics: [orders, payments]
