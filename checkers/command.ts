@@ -19,8 +19,13 @@ export type CommandOutput =
       /** If true, stdout is piped too, and `onErrorLine` also receives its lines. */
       readonly readsStdout?: boolean;
     }
-  /** Receives each line of stdout and stderr, without colors, and cut off after 500 characters. */
-  | { readonly type: 'lines'; readonly onLine: (line: string) => void }
+  /** Receives each line of stdout and stderr, without colors. */
+  | {
+      readonly type: 'lines';
+      readonly onLine: (line: string) => void;
+      /** Longer lines are cut off. The default is 500 characters. */
+      readonly maxLineLength?: number;
+    }
   /** The result has the whole output. */
   | { readonly type: 'capture' };
 
@@ -65,7 +70,7 @@ export const exitCodeFor = (signal: NodeJS.Signals): number => 128 + constants.s
 /** Whether `Command.isRunnable` can tell a busy process from an idle one. */
 export const canSeeBusyProcesses = process.platform === 'linux';
 
-const maxLineLength = 500;
+const defaultMaxLineLength = 500;
 /**
  * How long to wait for the rest of the output after a program has exited. A daemon that it has
  * started can keep the pipes open forever.
@@ -227,7 +232,7 @@ function startReading(
     case 'capture':
       return captureText(stream);
     case 'lines':
-      return readLines(stream, output.onLine);
+      return readLines(stream, output.onLine, output.maxLineLength);
     case 'terminal':
       stream.on('data', (chunk: string) => process[echoTo].write(chunk));
       return readLines(stream, output.onErrorLine);
@@ -245,7 +250,11 @@ function captureText(stream: Readable): FinishReading {
   };
 }
 
-function readLines(stream: Readable, onLine?: (line: string) => void): FinishReading {
+function readLines(
+  stream: Readable,
+  onLine?: (line: string) => void,
+  maxLineLength = defaultMaxLineLength,
+): FinishReading {
   let unfinishedLine = '';
   const emit = (line: string): void => {
     onLine?.(stripVTControlCharacters(line.slice(0, maxLineLength)).replace(/\r$/, ''));

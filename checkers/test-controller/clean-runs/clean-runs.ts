@@ -13,26 +13,22 @@ import type { RunPool } from '../run/run-pool.js';
 import type { Run } from '../run/run.js';
 import { cleanRunId, type Settings } from '../run/settings.js';
 import { seconds } from '../run/stopwatch.js';
+import { CleanProgress, type CleanProgressDeps } from './clean-progress.js';
 import { findShortSteps } from './clean-remarks.js';
 import {
   describeUnfinishedStep,
   findCause,
   performCleanStep,
   throwIfNothingToTest,
-  waitForCause,
   waitForLateWrites,
 } from './clean-step.js';
-import { summarizeRun } from './run-summary.js';
-import { hasNewRunningPods, type Sign } from './signs.js';
-import { describeSign, findStuckSteps, type StuckStep } from './stuck-steps.js';
+import type { Sign } from './sign.js';
+import { describeSigns, findStuckSteps, type StuckStep } from './stuck-steps.js';
 
-export interface CleanRunsDeps {
+export interface CleanRunsDeps extends CleanProgressDeps {
   readonly settings: Settings;
   readonly pool: RunPool;
   readonly isParallel: boolean;
-  readonly onProgress: (line: string) => void;
-  /** Must be called before progress quotes a run that has not ended. */
-  readonly learnSecrets: (run: Run) => void;
   /** Is called when an initial run has finished its steps, while its cluster is still up. */
   readonly onInitialRunEnd: (run: Run) => Promise<void>;
   /** Is called with an object whose name holds the current time, such as the Job of a CronJob. */
@@ -63,8 +59,6 @@ const lateStartMs = 1100;
  * initial runs start in different seconds, with a margin for a busy machine.
  */
 const programStartIntervalMs = 2100;
-/** Clients commonly give up a connection after 30 s, and only then log an error. */
-const maxConnectionWaitMs = 40_000;
 
 function startDelayMsOf(position: number, { podPrograms }: Scenario): number {
   if (podPrograms.length > 0) return position * programStartIntervalMs;
@@ -80,12 +74,13 @@ export class CleanRuns {
   /** Those that `addLongRun` has already added to the baseline. */
   readonly #addedLongRuns = new Set<LongRun>();
   #finishedCount = 0;
-  readonly #stepsWithReportedWait = new Set<Step>();
+  readonly #progress: CleanProgress;
   /** The cause of the first interrupted run's wait, kept for `explainSpentBudget`. */
   #interruptedStep: Explanation | undefined;
 
   constructor(deps: CleanRunsDeps) {
     this.#deps = deps;
+    this.#progress = new CleanProgress(deps);
   }
 
   /**
@@ -94,25 +89,14 @@ export class CleanRuns {
    */
   async createBaseline(): Promise<Baseline> {
     const { settings, isParallel, onProgress } = this.#deps;
-    const { steps } = settings.scenario;
     onProgress(`Running the scenario ${initialRunCount} times without faults`);
     const runs: Checkpoint[][] = [];
-    let lateCause: Promise<StuckStep | undefined> | undefined;
     const performInitialRun = async (position: number): Promise<void> => {
       const delayMs = isParallel ? startDelayMsOf(position, settings.scenario) : 0;
       if (delayMs > 0) await sleep(settings.clock, delayMs, settings.signal);
-      const finished = await this.#performSteps(steps, async (run, checkpoints) => {
-        throwIfNothingToTest(run, checkpoints);
-        const [unusedRule] = run.environment.programs?.describeUnusedRules() ?? [];
-        if (unusedRule !== undefined) throw new OptionError('podProgram', unusedRule);
-        await this.#deps.onInitialRunEnd(run);
-        return checkpoints;
-      });
-      // The run has ended, so its Secrets are known, and progress may quote it.
-      runs.push(finished);
+      runs.push(await this.#performInitialRun());
       this.#finishedCount = runs.length;
       onProgress(`[${runs.length}/${initialRunCount}] clean run finished`);
-      if (runs.length === 1) lateCause = this.#reportFirstRun(finished);
     };
     await Promise.all(
       Array.from({ length: initialRunCount }, (_, position) => performInitialRun(position)),
@@ -120,51 +104,28 @@ export class CleanRuns {
     // A controller that polls less often than --quiet-period may have missed a whole step.
     const diagnosis = findShortSteps(runs, settings);
     if (diagnosis !== undefined) throw new DiagnosisError(diagnosis);
-    const explained = await lateCause;
+    const explained = this.#progress.explainedStep;
     this.stuckSteps = findStuckSteps(runs, settings.scenario).map((stuck) =>
       stuck.step === explained?.step ? explained : stuck,
     );
     return new Baseline(runs, settings.scenario);
   }
 
-  /**
-   * Prints what the controller did. If a step looks stuck without a cause although its Pods run, the
-   * controller may be waiting for an answer from them. One more run then waits for its error.
-   * @returns The step with the cause that this run has found. It never rejects.
-   */
-  async #reportFirstRun(checkpoints: readonly Checkpoint[]): Promise<StuckStep | undefined> {
-    const { settings, onProgress } = this.#deps;
-    const { steps } = settings.scenario;
-    const stuckSteps = findStuckSteps([checkpoints], settings.scenario);
-    for (const line of summarizeRun(checkpoints, steps, stuckSteps)) onProgress(line);
-
-    const [first] = stuckSteps;
-    if (first?.sign.type !== 'symptom' || first.step.conditions.length > 0) return undefined;
-    const { step } = first;
-    const index = steps.indexOf(step);
-    const snapshot = checkpoints[index]?.snapshot;
-    if (index === 0 || snapshot === undefined || !hasNewRunningPods(snapshot)) return undefined;
-    const timeoutMs = Math.min(settings.timeoutMs, maxConnectionWaitMs);
-    onProgress(`Waiting up to ${seconds(timeoutMs)} for the cause in ${describeStep(step)}`);
-    // This run only adds an explanation, so its failure must not end the sweep.
-    const sign = await this.#performSteps(steps.slice(0, index + 1), (run) =>
-      waitForCause(run, step, timeoutMs),
-    ).catch(() => undefined);
-    if (sign === undefined) return undefined;
-    for (const line of describeSign(sign)) onProgress(`  ${line}`);
-    return { step, sign };
+  async #performInitialRun(): Promise<Checkpoint[]> {
+    const { settings, onInitialRunEnd } = this.#deps;
+    const finished = await this.#withRun(async (run, perform, checkpoints) => {
+      for (const step of settings.scenario.steps) {
+        await perform(step);
+        if ((await this.#progress.reportStep(run, step, checkpoints)) === 'waited') return 'waited';
+      }
+      throwIfNothingToTest(run, checkpoints);
+      const [unusedRule] = run.environment.programs?.describeUnusedRules() ?? [];
+      if (unusedRule !== undefined) throw new OptionError('podProgram', unusedRule);
+      await onInitialRunEnd(run);
+      return checkpoints;
+    });
+    return finished === 'waited' ? this.#performInitialRun() : finished;
   }
-
-  /** Prints the likely cause of an unmet wait at once, since its timeout is over a minute away. */
-  readonly #reportUnmetWait = async (run: Run, step: Step): Promise<void> => {
-    const { onProgress, learnSecrets } = this.#deps;
-    const cause = await findCause(run, step);
-    if (cause === undefined || this.#stepsWithReportedWait.has(step)) return;
-    this.#stepsWithReportedWait.add(step);
-    learnSecrets(run);
-    onProgress(`The wait of ${describeStep(step)} is not met yet.`);
-    for (const line of describeSign(cause)) onProgress(`  ${line}`);
-  };
 
   /** Says why the initial runs have used up the time budget, and what to do about it. */
   explainSpentBudget(): Explanation {
@@ -214,7 +175,7 @@ export class CleanRuns {
     throw new DiagnosisError({
       message: `without any fault: the controller went on with ${describeStep(step)} after a pause of more than ${seconds(this.#deps.settings.quietMs)}`,
       details: [
-        ...(cause ? describeSign(cause) : []),
+        ...(cause ? describeSigns(cause) : []),
         cause
           ? `It paused for ${seconds(longestPauseMs)}. To test the work up to that point, ignore these fields:`
           : `It paused for ${seconds(longestPauseMs)}. Raise --quiet-period above that, add a wait step for the final state, or ignore these fields:`,
@@ -228,7 +189,8 @@ export class CleanRuns {
     const { scenario, timeoutMs } = this.#deps.settings;
     const step = scenario.steps[stepIndex];
     assert(step);
-    return this.#performSteps(scenario.steps.slice(0, stepIndex + 1), async (run, checkpoints) => {
+    return this.#withRun(async (run, perform, checkpoints) => {
+      for (const earlier of scenario.steps.slice(0, stepIndex + 1)) await perform(earlier);
       const { snapshot, longestPauseMs } = await waitForLateWrites(run, timeoutMs);
       const state = baseline.normalize(snapshot);
       const sign = await findCause(run, step);
@@ -243,28 +205,34 @@ export class CleanRuns {
     const cause = await findCause(run, step);
     const details = [
       `One of them was still in ${describeStep(step)}.`,
-      ...(cause ? describeSign(cause) : []),
+      ...(cause ? describeSigns(cause) : []),
       ...stillAwaited,
     ];
     this.#interruptedStep = { details, ...collectEvidence(run, run.stepStartId) };
   }
 
-  /** Performs the steps in a new run, and then calls `atEnd` while the run is still up. */
-  #performSteps<T>(
-    steps: readonly Step[],
-    atEnd: (run: Run, checkpoints: Checkpoint[]) => Promise<T>,
+  /** Calls `use` with a new run. Its `perform` performs a step, and adds to `checkpoints`. */
+  #withRun<T>(
+    use: (
+      run: Run,
+      perform: (step: Step) => Promise<void>,
+      checkpoints: Checkpoint[],
+    ) => Promise<T>,
   ): Promise<T> {
     const { pool, settings } = this.#deps;
     // It goes to the front of the queue, because runs with a fault wait for its result.
     const withoutFault = { id: cleanRunId, isUrgent: true };
     return pool.withRun(withoutFault, async (run) => {
       const checkpoints: Checkpoint[] = [];
+      const startedSteps: Step[] = [];
+      const perform = async (step: Step): Promise<void> => {
+        startedSteps.push(step);
+        checkpoints.push(await performCleanStep(run, step, this.#progress.reportUnmetWait));
+      };
       try {
-        for (const step of steps)
-          checkpoints.push(await performCleanStep(run, step, this.#reportUnmetWait));
-        return await atEnd(run, checkpoints);
+        return await use(run, perform, checkpoints);
       } catch (error) {
-        const failedStep = steps[checkpoints.length];
+        const failedStep = startedSteps[checkpoints.length];
         if (settings.signal.aborted) {
           if (failedStep !== undefined) await this.#recordInterruptedStep(run, failedStep);
           throw error;
@@ -278,7 +246,7 @@ export class CleanRuns {
           throw new DiagnosisError({ message, details, ...collectEvidence(run), log: [line] });
         }
         const cause = failedStep && (await findCause(run, failedStep));
-        const details = [...(cause ? describeSign(cause) : []), ...error.details];
+        const details = [...(cause ? describeSigns(cause) : []), ...error.details];
         throw new DiagnosisError({ message, details, ...collectEvidence(run) });
       }
     });

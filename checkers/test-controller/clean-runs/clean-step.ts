@@ -1,8 +1,9 @@
 // Performs one step of a clean run, and records its checkpoint. The step is finished once the quiet
 // period has passed and its wait conditions hold. If that does not happen, the error says why.
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { describeUnreadyPods } from '../../../cluster/test-controls/diagnosis.js';
 import { writeVerbs } from '../../../cluster/test-controls/match.js';
-import type { Checkpoint } from '../compare/checkpoint.js';
+import type { Checkpoint, StepObservation } from '../compare/checkpoint.js';
 import { describeWrite } from '../compare/describe-change.js';
 import type { Difference } from '../model/difference.js';
 import { InconclusiveError, SetupError } from '../model/errors.js';
@@ -16,8 +17,9 @@ import type { Run } from '../run/run.js';
 import { manifestsOf } from '../run/settings.js';
 import { findSetupProblem, type SetupProblem } from '../run/setup-hints.js';
 import { seconds, Stopwatch } from '../run/stopwatch.js';
-import { findSigns, type Sign } from './signs.js';
-import { describeSign, findStuckSteps } from './stuck-steps.js';
+import { isCause, type Sign } from './sign.js';
+import { findSigns } from './signs.js';
+import { describeSigns, findStuckSteps, noReactionAdvice } from './stuck-steps.js';
 
 const maxConnectMs = 15_000;
 /** A controller that exceeds this many writes and is still active at the timeout is in a loop. */
@@ -28,7 +30,7 @@ const manyChanges = 4;
 /** A shorter quiet period, for when the controller is expected to have nothing left to do. */
 const shortQuietPeriodMs = (run: Run): number => run.settings.quietMs / 3;
 
-/** Is called once if the controller has become quiet, but a wait condition does not hold. */
+/** Is called if the controller is quiet but a wait condition does not hold, and again after new output. */
 type OnUnmetWait = (run: Run, step: Step) => Promise<void>;
 
 /** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
@@ -49,7 +51,7 @@ async function waitUntilFinished(
   stopwatch: Stopwatch,
   onUnmetWait?: OnUnmetWait,
 ): Promise<void> {
-  let hasReportedWait = false;
+  let reportedLineCount: number | undefined;
   for (;;) {
     await run.tick();
     throwIfControllerCannotRun(run, stopwatch);
@@ -62,8 +64,9 @@ async function waitUntilFinished(
       const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) return;
       if (hasTimedOut) throw await diagnoseTimeout(run, unmet);
-      if (!hasReportedWait) await onUnmetWait?.(run, step);
-      hasReportedWait = true;
+      const { lineCount } = run.controller;
+      if (lineCount !== reportedLineCount) await onUnmetWait?.(run, step);
+      reportedLineCount = lineCount;
     }
     stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
   }
@@ -84,18 +87,27 @@ const isPastIdleTimeout = ({ settings }: Run, stopwatch: Stopwatch): boolean =>
 const isInWriteLoop = ({ settings }: Run, stopwatch: Stopwatch): boolean =>
   stopwatch.wallMs >= settings.timeoutMs && stopwatch.writeCount > manyWrites;
 
-async function takeCheckpoint(run: Run, { idleMs, writeCount }: Stopwatch): Promise<Checkpoint> {
-  const snapshot = await run.snapshot();
-  const requests = run.requests(run.stepStartId);
-  const { recorder } = run.environment.cluster;
-  const effectiveWrites = requests.filter(({ changed }) => changed === true);
+async function observeStep(run: Run): Promise<StepObservation> {
+  const events = await run.environment.client.list({ apiVersion: 'v1', kind: 'Event' });
   return {
-    snapshot,
-    requests,
+    snapshot: await run.snapshot(),
+    requests: run.requests(run.stepStartId),
+    stepLog: run.stepLog,
+    programs: run.programEvidence,
+    hasFailedConnections: run.hasFailedConnections,
+    warningEvents: events.items.filter((event) => getString(event, 'type') === 'Warning'),
+  };
+}
+
+async function takeCheckpoint(run: Run, { idleMs, writeCount }: Stopwatch): Promise<Checkpoint> {
+  const observation = await observeStep(run);
+  const { recorder } = run.environment.cluster;
+  const effectiveWrites = observation.requests.filter(({ changed }) => changed === true);
+  return {
+    ...observation,
     changesByRequest: new Map(effectiveWrites.map((it) => [it.id, describeWrite(it, recorder)])),
     streamedResources: run.tracker.streamedResources,
     log: [...run.controller.log],
-    programs: run.programEvidence,
     idleMs,
     writeCount,
   };
@@ -196,12 +208,12 @@ export function throwIfNothingToTest(run: Run, checkpoints: readonly Checkpoint[
   const attemptedWrites = summarizeNotableRequests(run);
   const [stuck] = findStuckSteps([checkpoints], run.settings.scenario);
   if (stuck !== undefined)
-    throw new InconclusiveError(message, [...describeSign(stuck.sign), ...attemptedWrites]);
+    throw new InconclusiveError(message, [...describeSigns(stuck.sign), ...attemptedWrites]);
   throw new InconclusiveError(message, [
     ...attemptedWrites,
     attemptedWrites.length > 0
       ? 'If it needs a namespace, a CRD or a role, add the manifest with -f.'
-      : 'Check that it watches the namespace of the samples. If it is slow to react, raise --quiet-period.',
+      : noReactionAdvice,
   ]);
 }
 
@@ -230,20 +242,18 @@ export async function waitForLateWrites(
   return { snapshot: await run.snapshot(), longestPauseMs };
 }
 
-/** Returns the first sign that names why the controller is stuck in the run's current step. */
-export async function findCause(run: Run, step: Step): Promise<Sign | undefined> {
-  const signs = findSigns({
+/** Returns the signs that the controller is stuck in the run's current step. */
+export const findCurrentSigns = async (run: Run, step: Step): Promise<Sign[]> =>
+  findSigns({
+    ...(await observeStep(run)),
     step,
     scenario: run.settings.scenario,
-    snapshot: await run.snapshot(),
-    requests: run.requests(run.stepStartId),
-    log: run.controller.log,
-    programs: run.programEvidence,
     hasMetWait: false,
     harmlessLog: [],
   });
-  return signs.find(({ type }) => type !== 'symptom');
-}
+
+export const findCause = async (run: Run, step: Step): Promise<Sign | undefined> =>
+  (await findCurrentSigns(run, step)).find(isCause);
 
 /** Keeps watching after a step, until the cause appears or the idle time has passed. */
 export async function waitForCause(

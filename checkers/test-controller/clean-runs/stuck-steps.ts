@@ -7,7 +7,8 @@ import type { Checkpoint } from '../compare/checkpoint.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { describeStep, type Step } from '../model/scenario.js';
 import { shapeOfLine } from '../run/evidence.js';
-import { findSigns, type Sign, type StepEnd } from './signs.js';
+import { isCause, type Sign, type StepEnd } from './sign.js';
+import { findSigns } from './signs.js';
 
 export interface StuckStep {
   readonly step: Step;
@@ -22,19 +23,51 @@ export function findStuckSteps(
   runs: readonly (readonly Checkpoint[])[],
   scenario: StepEnd['scenario'],
 ): StuckStep[] {
-  const lastWaitIndex = scenario.steps.findLastIndex(hasWait);
   return scenario.steps.flatMap((step, index) => {
-    const signs = runs.map((run) => {
-      const checkpoint = run[index];
-      const harmlessLog = run[lastWaitIndex]?.log ?? [];
-      // A step has a checkpoint only if its wait conditions hold.
-      const context = { step, scenario, harmlessLog, hasMetWait: hasWait(step) };
-      return checkpoint && findSigns({ ...checkpoint, ...context })[0];
-    });
+    const signs = runs.map((run) => findSignsOfStep(run, index, scenario)[0]);
     const [sign] = signs;
     return sign === undefined || signs.includes(undefined) ? [] : [{ step, sign }];
   });
 }
+
+/** @param run The checkpoints of one run, at least up to the step. */
+export function findSignsOfStep(
+  run: readonly Checkpoint[],
+  index: number,
+  scenario: StepEnd['scenario'],
+): Sign[] {
+  const checkpoint = run[index];
+  const step = scenario.steps[index];
+  if (checkpoint === undefined || step === undefined) return [];
+  const lastWaitIndex = scenario.steps.findLastIndex(hasWait);
+  const harmlessLog = run[Math.min(index, lastWaitIndex)]?.log ?? [];
+  // A step has a checkpoint only if its wait conditions hold.
+  const signs = findSigns({
+    ...checkpoint,
+    step,
+    scenario,
+    harmlessLog,
+    hasMetWait: hasWait(step),
+  });
+  const isLastStep = index === scenario.steps.length - 1;
+  return isLastStep && hasWrittenOnlyAtStart(run) ? [...signs, noReaction] : signs;
+}
+
+/** Such a controller passes every fault without reconciling, if it writes a certificate, for example. */
+function hasWrittenOnlyAtStart(run: readonly Checkpoint[]): boolean {
+  const [atStart, ...later] = run.map(({ requests }) => requests.some(({ changed }) => changed));
+  return atStart === true && later.length > 0 && !later.includes(true);
+}
+
+export const noReactionAdvice =
+  'Check that it watches the namespace of the samples. If it is slow to react, raise --quiet-period.';
+
+const noReaction: Sign = {
+  type: 'symptom',
+  reason: 'the controller does not react to the scenario',
+  evidence: 'the controller has changed nothing since its start',
+  advice: noReactionAdvice,
+};
 
 const hasWait = ({ conditions }: Step): boolean => conditions.length > 0;
 
@@ -49,7 +82,9 @@ export const toStuckNote = ({ step, sign }: StuckStep): SweepNote => ({
   message: `the clean runs look stuck in ${describeStep(step)}: ${sign.evidence}; assuming that this is the intended result. ${sign.advice}`,
 });
 
-export const describeSign = ({ evidence, advice }: Sign): string[] => [
-  `Cause: ${evidence}`,
-  `Try: ${advice}`,
-];
+/** Returns the evidence of each sign, and the advice once after the signs that share it. */
+export const describeSigns = (...signs: Sign[]): string[] =>
+  [...groupBy(signs, ({ advice }) => advice)].flatMap(([advice, same]) => [
+    ...same.map((sign) => `${isCause(sign) ? 'Cause' : 'Symptom'}: ${sign.evidence}`),
+    `Try: ${advice}`,
+  ]);

@@ -1,4 +1,5 @@
 // The record of one step of a clean run.
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Snapshot } from '../model/snapshot.js';
 
@@ -12,17 +13,27 @@ export interface ProgramEvidence {
   readonly unusedRules: readonly string[];
 }
 
-export interface Checkpoint {
+/** What can be seen of a step, also before it has ended. */
+export interface StepObservation {
   readonly snapshot: Snapshot;
   /** The controller's requests during the step. */
   readonly requests: readonly RequestRecord[];
+  /** The controller's output during the step. */
+  readonly stepLog: readonly string[];
+  /** Whether the controller has tried to reach a network outside its sandbox during the step. */
+  readonly hasFailedConnections: boolean;
+  /** The cluster's Events of the type Warning, from any controller. */
+  readonly warningEvents: readonly KubeObject[];
+  readonly programs?: ProgramEvidence | undefined;
+}
+
+export interface Checkpoint extends StepObservation {
   /** The changes that each of those requests made to an existing object, by the request's ID. */
   readonly changesByRequest: ReadonlyMap<number, readonly string[]>;
   /** The resources that the controller has read with streaming lists so far. */
   readonly streamedResources: readonly string[];
   /** The controller's latest output. */
   readonly log: readonly string[];
-  readonly programs?: ProgramEvidence | undefined;
   /** The idle time that the step took, and the number of the controller's writes in it. */
   readonly idleMs: number;
   readonly writeCount: number;

@@ -24,6 +24,7 @@ import {
 } from '../model/field-path.js';
 import { masks } from '../model/masks.js';
 import { valueAt, type Fields } from '../model/state.js';
+import { digestLargeSchema } from './large-schema.js';
 
 type Leaf = readonly [path: string, value: string];
 
@@ -87,6 +88,9 @@ function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
   }
 
   function visitMap(path: string, map: JsonObject): Leaf[] {
+    const isSchema = object.kind === 'CustomResourceDefinition' && path.endsWith('].schema');
+    const digest = isSchema ? digestLargeSchema(map) : undefined;
+    if (digest !== undefined) return leafIfCompared(path, digest);
     const members = Object.entries(map).filter(([, member]) => member !== null);
     // An empty map can have a meaning: as a rule of a NetworkPolicy, it allows everything.
     if (members.length === 0) return leafIfCompared(path, '{}');

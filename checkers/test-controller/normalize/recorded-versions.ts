@@ -50,4 +50,5 @@ const isContent = (path: FieldPath): boolean =>
   isOwnLabel(path) || (!isMetadataPath(path) && !isStatusPath(path));
 
 const hasSameContent = (a: KubeObject, b: KubeObject): boolean =>
-  a === b || !changedPaths(flatten([a]), flatten([b])).some(isContent);
+  a.metadata.resourceVersion === b.metadata.resourceVersion ||
+  !changedPaths(flatten([a]), flatten([b])).some(isContent);

@@ -1,6 +1,7 @@
 // The controller under test. If it exits by itself, it is restarted with back-off, as by a kubelet.
 import type { Clock } from '../../../runtime/clock.js';
 import { Command } from '../../command.js';
+import { countFailedConnections } from './failed-connections.js';
 
 export interface ControllerDeps {
   readonly clock: Clock;
@@ -12,6 +13,8 @@ export interface ControllerDeps {
 }
 
 const maxLogLines = 1000;
+/** A structured log line has its error at the end, after the keys that identify the object. */
+const maxLineLength = 2000;
 const maxExitLines = 100;
 const minBackOffMs = 200;
 const maxBackOffMs = 10_000;
@@ -50,6 +53,12 @@ export class ControllerProcess {
     return this.#processGroup?.isRunnable === true;
   }
 
+  /** The number of the current process's attempts to reach a network outside its sandbox. */
+  get failedConnectionCount(): number {
+    const pid = this.#processGroup?.pid;
+    return pid === undefined ? 0 : countFailedConnections(pid);
+  }
+
   /** The number of lines so far, including those that `log` has dropped. */
   get lineCount(): number {
     return this.#lineCount;
@@ -67,7 +76,7 @@ export class ControllerProcess {
     await prepare();
     const processGroup = new Command(command(), {
       env,
-      output: { type: 'lines', onLine: this.#appendToLog },
+      output: { type: 'lines', onLine: this.#appendToLog, maxLineLength },
     });
     this.#processGroup = processGroup;
     void processGroup.ended.then(({ type, description }) => {

@@ -13,6 +13,7 @@ import type { Run } from './run.js';
 
 const maxRequests = 8;
 const maxLogLines = 30;
+const maxShownLineLength = 500;
 /** The number of errors that are shown although they precede the last requests or log lines. */
 const maxEarlierErrors = 3;
 /** Limits the earlier deletions, and the earlier writes to differing objects, for each verb and kind. */
@@ -71,7 +72,9 @@ const isPartOfDump = (line: string): boolean =>
 const toReadableLog = (lines: readonly string[]): string[] =>
   withoutStackFrames(lines)
     .filter((line) => !isPartOfDump(line))
-    .map(condenseLine);
+    .map((line) => cutOffLine(condenseLine(line)));
+
+export const cutOffLine = (line: string): string => line.slice(0, maxShownLineLength);
 
 /** Returns the string after `"KEY":`, even if its closing quote is missing. */
 const findJsonString = (line: string, keyPattern: string): string | undefined =>
@@ -84,6 +87,14 @@ export function condenseLine(line: string): string {
   const error = findJsonString(line, 'err(?:or)?');
   if (!line.startsWith('{') || level === undefined || message === undefined) return line;
   return `${level}: ${message}${error === undefined ? '' : `: ${error}`}`;
+}
+
+/** Like `condenseLine`, for a quotation inside a sentence. It also reads zap's console format. */
+export function quoteLine(line: string): string {
+  const [, level, message] = /^\S+\t([A-Za-z]+)\t([^{]*)/.exec(line) ?? [];
+  const error = findJsonString(line, 'err(?:or)?');
+  const parts = level === undefined ? [condenseLine(line)] : [level, message?.trim(), error];
+  return cutOffLine(parts.filter(Boolean).join(': ').replaceAll('\t', ' ').replaceAll('\\"', '"'));
 }
 
 /** Returns text such as `patch Website/status default/shop`. */

@@ -86,8 +86,9 @@ export class Run {
   #time = noIdleTime;
   /** A tick compares these with the current values, to see whether anything has happened. */
   #atLastTick = { activity: '', requestCount: 0 };
-  #stepStart = { timeMs: 0, afterId: 0 };
-  #stepHasWait = false;
+  #stepStart = { timeMs: 0, afterId: 0, lineCount: 0, failedConnectionCount: 0 };
+  /** Whether simulated timers run freely for the rest of the step. */
+  #areTimersFree = false;
   /** Cancels a step's action that is still pending when the run ends. */
   readonly #ended = new AbortController();
 
@@ -164,6 +165,16 @@ export class Run {
     };
   }
 
+  /** The controller's output during the current step. */
+  get stepLog(): string[] {
+    return this.controller.logSince(this.#stepStart.lineCount);
+  }
+
+  /** Whether the controller has tried to reach a network outside its sandbox in the current step. */
+  get hasFailedConnections(): boolean {
+    return this.controller.failedConnectionCount > this.#stepStart.failedConnectionCount;
+  }
+
   /** Returns the controller's requests, without leader election and Events. */
   requests(afterId = 0): RequestRecord[] {
     return this.tracker.foreground(afterId);
@@ -236,12 +247,23 @@ export class Run {
    * `sleep 40`. The timers run freely in a step with wait conditions, which may depend on them.
    */
   #postponeTimersAfterQuietPeriod(elapsedMs: number): void {
-    if (this.#stepHasWait || this.quietForMs <= this.settings.quietMs) return;
+    if (this.#areTimersFree || this.quietForMs <= this.settings.quietMs) return;
     // A timer that is nearly due counts as work, so postponing it would stop the idle time for good.
     if (this.#isClusterBusy()) return;
     // A fault can make a real program exit, and the controller cannot recover until that restarts.
     if (this.environment.programs?.isWaitingForKubelet === true) return;
     this.environment.cluster.simulation?.clock.postponeTimers(elapsedMs);
+  }
+
+  /** Whether a simulated timer would fire within the time, if it were no longer postponed. */
+  hasPostponedTimer(withinMs: number): boolean {
+    const timers = this.environment.cluster.simulation?.pendingWork(withinMs).timers ?? [];
+    return !this.#areTimersFree && timers.length > 0;
+  }
+
+  /** Stops postponing the simulated timers, until the next step. */
+  freeTimers(): void {
+    this.#areTimersFree = true;
   }
 
   #throwIfOverloaded(): void {
@@ -267,9 +289,14 @@ export class Run {
     const { environment, settings } = this;
     const { clock } = settings;
     const { action } = step;
-    this.#stepStart = { timeMs: clock.monotonic(), afterId: this.tracker.lastId };
+    this.#stepStart = {
+      timeMs: clock.monotonic(),
+      afterId: this.tracker.lastId,
+      lineCount: this.controller.lineCount,
+      failedConnectionCount: this.controller.failedConnectionCount,
+    };
     // The command of a `run` step may wait for something too.
-    this.#stepHasWait = step.conditions.length > 0 || action.type === 'run';
+    this.#areTimersFree = step.conditions.length > 0 || action.type === 'run';
     const before = this.#now();
     const recordMoments = (): void => {
       this.actions.set(step, { before, after: this.#now() });

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import type { PodPlan } from '../pod/plan.js';
-import { condenseLine } from './evidence.js';
+import { condenseLine, cutOffLine } from './evidence.js';
 
 /** The fixes for a command that runs without a sandbox. */
 const knownErrors = [
@@ -61,11 +61,12 @@ export function findSetupProblem(
     log.map(condenseLine).findLast((line) => pattern.test(line)) ??
     log.findLast((line) => pattern.test(line));
   const missingKind = findLine(missingKindPattern);
-  if (missingKind !== undefined) return { hints: [adviseOnMissingKind(files)], line: missingKind };
+  if (missingKind !== undefined)
+    return { hints: [adviseOnMissingKind(files)], line: cutOffLine(missingKind) };
   // `pod.hints` name the volumes that stay empty because another container of the Pod does not run.
   const missingFile = findLine(missingFilePattern);
   if (pod !== undefined && pod.hints.length > 0 && missingFile !== undefined)
-    return { hints: pod.hints, line: missingFile };
+    return { hints: pod.hints, line: cutOffLine(missingFile) };
   if (!hasConnected && findLine(missingCodePattern) !== undefined)
     return {
       hints: ['The program could not load its code. Check its path, and install its packages.'],

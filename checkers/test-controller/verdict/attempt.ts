@@ -133,7 +133,7 @@ export class Attempt {
       if (isAfterFault && (planned.fault.stopsAfterItsStep === true || step.isRecreation === true))
         break;
       if (isAfterFault) await run.perform(step);
-      const result = await this.#waitForVerdict(stepIndex, step, isAfterFault ? noFault : fault);
+      const result = await this.#waitForRecovery(stepIndex, step, isAfterFault ? noFault : fault);
       if (result.type !== 'passed') return result;
       // The fault's rules in the API server must not affect the next step.
       for (const rule of run.environment.controls.faults()) rule.remove();
@@ -195,6 +195,25 @@ export class Attempt {
       // Recovery may repeat some work, so only a multiple of the usual writes suggests a loop.
       maxWrites: 5 * usual.writeCount + 20,
     };
+  }
+
+  /**
+   * Simulated timers are postponed during a long wait, but a recovery may need one, such as the end of
+   * a Pod's grace period. So after a timeout, the controller gets a second wait in which they fire.
+   * If that fails too, the first result counts, because the clean runs have not reached those timers.
+   */
+  async #waitForRecovery(
+    stepIndex: number,
+    step: Step,
+    fault: ActiveFault,
+  ): Promise<AttemptResult> {
+    const first = await this.#waitForVerdict(stepIndex, step, fault);
+    const hasTimedOut =
+      first.type === 'deviated' && first.deviation.observation.phase === 'timed-out';
+    if (!hasTimedOut || !this.#run.hasPostponedTimer(this.#options.timeoutMs)) return first;
+    this.#run.freeTimers();
+    const second = await this.#waitForVerdict(stepIndex, step, fault);
+    return second.type === 'passed' ? second : first;
   }
 
   async #waitForVerdict(stepIndex: number, step: Step, fault: ActiveFault): Promise<AttemptResult> {

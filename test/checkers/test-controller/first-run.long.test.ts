@@ -8,7 +8,11 @@ const sweep = (mode) =>
     .result;
 
 it.each([
-  ['healthy', /created PersistentVolumeClaim, Pod\n.*\n {2}No step looks stuck\./, /Time: \S+ s\./],
+  [
+    'healthy',
+    /created PersistentVolumeClaim, Pod\n[^]*\n {2}No step looks stuck\./,
+    /Time: \S+ s\./,
+  ],
   [
     'needs-class',
     /Cause: Pod default\/demo is Pending: .* StorageClass fast, .*\n +Try: Add a StorageClass/,
@@ -16,7 +20,7 @@ it.each([
   ],
   [
     'dials',
-    /Waiting up to 40 s[^]*Cause: the controller cannot connect to its Pods/,
+    /Symptom: .*Ready=False[^]*waits up to 40 s[^]*Cause: the controller cannot connect to its Pods/,
     /look stuck: the controller cannot connect to its Pods\./,
   ],
 ])(
@@ -49,7 +53,7 @@ it(
     const command = [process.execPath, 'stuck-controller.js', 'needs-class'];
     expect(await startSweep([...scenario, ...times, '--', ...command]).result).toEqual({
       code: 2,
-      stderr: expect.stringMatching(/is not met yet\.\n {2}Cause: .* StorageClass fast/),
+      stderr: expect.stringMatching(/is not met yet\.\n {4}Cause: .* StorageClass fast/),
       stdout: expect.stringMatching(/not met within 2 s\n {2}Cause: .* StorageClass fast/),
     });
   },

@@ -185,3 +185,21 @@ it.concurrent(
   },
   timeoutMs,
 );
+
+it.concurrent(
+  'a recovery that needs the end of a simulated Job passes',
+  async () => {
+    const report = await sweepReport([
+      '--sample=job-timer/short.yaml',
+      '--quiet-period=1s',
+      '--timeout=8s',
+      '--parallel=3',
+      '--replay=1/server-error/create/configmaps/default/seen',
+      '--',
+      process.execPath,
+      'job-timer/next-event.js',
+    ]);
+    expect(report).toMatchObject({ code: 0, runs: [{ result: 'passed' }] });
+  },
+  timeoutMs,
+);

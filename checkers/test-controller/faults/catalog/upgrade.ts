@@ -6,6 +6,7 @@ import { InconclusiveError } from '../../model/errors.js';
 import { isLabelOrAnnotation } from '../../model/field-path.js';
 import { describeStep } from '../../model/scenario.js';
 import { countExisting, groupOf, hasSameValue } from '../../model/state.js';
+import { cutOffLine } from '../../run/evidence.js';
 import { expectDelayedReaction, type ActiveFault, type FaultContext } from '../fault-context.js';
 import { defineFault, type Circumstances } from '../fault.js';
 
@@ -59,7 +60,7 @@ async function upgradeAfterSteps(context: FaultContext): Promise<ActiveFault> {
     } catch (error) {
       if (!(error instanceof InconclusiveError)) throw error;
       const message = `with the old version, in ${describeStep(step)}: ${error.message}`;
-      const log = run.controller.log.slice(-maxOldVersionLogLines);
+      const log = run.controller.log.slice(-maxOldVersionLogLines).map(cutOffLine);
       throw new InconclusiveError(message, [...error.details, ...log]);
     }
   }

@@ -5,7 +5,11 @@ import { drift } from '../../../../checkers/test-controller/faults/catalog/drift
 import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
 import { object, snapshotOf } from '../snapshots.js';
 
-const sample = object('Widget', { name: 'w' }, { spec: { secretName: 'license' } });
+const sample = object(
+  'Widget',
+  { name: 'w' },
+  { spec: { secretName: 'license', app: 'shop', from: [{ kind: 'ConfigMap', name: 'base' }] } },
+);
 const request = (fields) => ({
   verb: 'get',
   group: '',
@@ -38,15 +42,46 @@ const withClaim = (storageClassName) => [
     { spec: { storageClassName }, status: { phase: 'Pending' } },
   ),
 ];
+const withStatus = (status) => object('Widget', { name: 'w' }, { status });
+const withReady = (status) => withStatus({ conditions: [{ type: 'Ready', status }] });
+const statefulSet = object('StatefulSet', { name: 's' });
+const runningPod = {
+  isNew: true,
+  latest: object(
+    'Pod',
+    { name: 'p', ownerReferences: [statefulSet.metadata] },
+    { status: { phase: 'Running' } },
+  ),
+};
+const warningAbout = (latest, reason, message, ...others) => ({
+  objects: [{ latest, isNew: true }, ...others],
+  warningEvents: [{ involvedObject: latest.metadata, reason, message }],
+});
 const denied = twice({ name: 'a', code: 403, deniedPermission: 'get secrets' });
 
-function setUp({ objects = [], requests = [], log = [], conditions = [], optional = [] }) {
+function setUp({
+  objects = [],
+  requests = [],
+  log = [],
+  conditions = [],
+  optional = [],
+  earlier = {},
+  ...rest
+}) {
   const steps = [
     { number: 0, action: { type: 'start' }, conditions: [] },
     { number: 1, action: { type: 'apply', manifests: [{ object: sample }] }, conditions },
   ];
-  const checkpoint = { snapshot: snapshotOf(objects), requests, log, changesByRequest: new Map() };
-  const run = [{ ...checkpoint, snapshot: snapshotOf([]), requests: [] }, checkpoint];
+  const checkpoint = {
+    snapshot: snapshotOf(objects),
+    requests,
+    log,
+    stepLog: log,
+    warningEvents: [],
+    changesByRequest: new Map(),
+    ...rest,
+  };
+  const run = [{ ...checkpoint, snapshot: snapshotOf([]), requests: [], ...earlier }, checkpoint];
   const stuckSteps = findStuckSteps([run], { steps, optionalPermissions: optional });
   return { steps, run, stuckSteps };
 }
@@ -61,7 +96,25 @@ it.each([
   [{ objects: [unschedulable] }, 'Pod default/p is Pending: Insufficient cpu'],
   [{ objects: withClaim('fast') }, 'names the StorageClass fast, which does not exist'],
   [{ objects: withClaim('') }, 'names no StorageClass'],
-  [{ log: ['db-0.db.default.svc:2379 code = DeadlineExceeded'] }, '(db-0.db.default.svc: code ='],
+  [
+    { log: ['db-0.db.default.svc:2379 code = DeadlineExceeded'] },
+    'connection to db-0.db.default.svc)',
+  ],
+  [{ requests: [request({ name: 'license', code: 404 })] }, 'it asks for Secret default/license'],
+  [{ log: ['INFO ConfigMap "base" not found'] }, 'it reports ConfigMap "base" not found'],
+  [warningAbout(sample, 'Waiting', 'secrets "ca" not found'), 'it reports secrets "ca" not found'],
+  [warningAbout(statefulSet, 'FailedCreate', 'exceeded quota'), 'has no Pods: exceeded quota'],
+  [{ objects: [withStatus({ phase: 'Creating' })] }, 'Widget default/w has the phase Creating'],
+  [{ objects: [withReady('Unknown')] }, 'has Ready=Unknown'],
+  [{ objects: [runningPod], hasFailedConnections: true }, 'probably to its Pods'],
+  [
+    { earlier: { requests: [request({ verb: 'create', changed: true })] } },
+    'nothing since its start',
+  ],
+  [
+    { log: Array(3).fill('12:00\tERROR\tReconciler error\t{"name": "w", "error": "no \\"a\\""}') },
+    'it keeps logging ERROR: Reconciler error: no "a"',
+  ],
 ])('findStuckSteps quotes the evidence for a cause (%#)', (input, evidence) => {
   expect(setUp(input).stuckSteps.at(-1).sign.evidence).toContain(evidence);
 });
@@ -76,6 +129,19 @@ it.each([
       objects: [object('Secret', { name: 'license' })],
     },
   ],
+  [
+    'one lookup of a name that the sample has for another purpose',
+    { requests: [request({ name: 'shop', code: 404 })] },
+  ],
+  [
+    'a rejected Pod that was created later',
+    warningAbout(statefulSet, 'FailedCreate', 'exceeded quota', runningPod),
+  ],
+  [
+    'a failed connection of a controller that reports success',
+    { objects: [runningPod, withReady('True')], hasFailedConnections: true },
+  ],
+  ['an error from before the step', { log: errors('no metrics'), stepLog: [] }],
   ['an optional permission', { requests: denied, optional: ['get secrets'] }],
   ['an error before a wait that is met', { log: errors('no metrics'), conditions: [{}] }],
   ['a Pending Pod that the scenario waits for', { objects: [unschedulable], conditions: [{}] }],

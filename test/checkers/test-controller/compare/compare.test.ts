@@ -29,6 +29,22 @@ describe('the comparison with clean runs', () => {
     expect(differences(build)).toEqual([]);
   });
 
+  it('compares a large schema of a CRD as one value, whatever the order of its keys', () => {
+    const crd = (openAPIV3Schema) => [
+      object(
+        'CustomResourceDefinition',
+        { name: 'c' },
+        { spec: { versions: [{ name: 'v1', schema: { openAPIV3Schema } }] } },
+      ),
+    ];
+    const description = 'x'.repeat(30_000);
+    const clean = () => crd({ description, type: 'object' });
+    expect(differences(clean, () => crd({ type: 'object', description }))).toEqual([]);
+    expect(differences(clean, () => crd({ description, type: 'string' }))).toEqual([
+      expect.stringMatching(/spec\.versions\[v1\]\.schema\b.*"schema \w{12}"/),
+    ]);
+  });
+
   it('does not depend on the zone in a copy of the labels of a Pod', () => {
     const build = (run) => {
       const labels = { 'topology.kubernetes.io/zone': run === 3 ? 'zone-b' : 'zone-a' };

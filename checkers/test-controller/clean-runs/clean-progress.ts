@@ -1,0 +1,137 @@
+// Tells the user what the controller does in each step, as soon as a clean run has finished it:
+//
+//   step 1 (apply db.yaml): created Secret, 3 x Pod; updated Database/status
+//     This step looks stuck.
+//     Cause: Pod default/db-0 is Pending: …
+//     Try: Add a StorageClass fast with -f, …
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
+import { groupBy } from '../../append.js';
+import type { Checkpoint } from '../compare/checkpoint.js';
+import { isWatch, resourceNameOf } from '../model/request-records.js';
+import { describeStep, type Step } from '../model/scenario.js';
+import { shapeOfLine } from '../run/evidence.js';
+import type { Run } from '../run/run.js';
+import { seconds } from '../run/stopwatch.js';
+import { findCurrentSigns, waitForCause } from './clean-step.js';
+import { isCause, type Sign } from './sign.js';
+import { hasNewRunningPods } from './signs.js';
+import { describeSigns, findSignsOfStep, type StuckStep } from './stuck-steps.js';
+
+export interface CleanProgressDeps {
+  readonly onProgress: (line: string) => void;
+  /** Must be called before progress quotes a run that has not ended. */
+  readonly learnSecrets: (run: Run) => void;
+}
+
+const maxShownSigns = 3;
+/** Clients commonly give up a connection after 30 s, and only then log an error. */
+const maxConnectionWaitMs = 40_000;
+
+export class CleanProgress {
+  /** The step that showed only symptoms at its end, if `reportStep` has then found its cause. */
+  explainedStep: StuckStep | undefined;
+  readonly #deps: CleanProgressDeps;
+  readonly #reportedSteps = new Set<Step>();
+  /** The shapes of the reasons that have been printed. Later steps often have the same signs. */
+  readonly #shownReasons = new Set<string>();
+  #isAnyStepStuck = false;
+
+  constructor(deps: CleanProgressDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Prints the step that the run has just finished, unless another run has finished it earlier. If
+   * the first stuck step shows only symptoms although its Pods run, the controller may be waiting for
+   * an answer from them. The run then stays in that step, and waits for the error.
+   * @returns `waited` if it did so. The run is then unlike the others, and must be replaced.
+   */
+  async reportStep(
+    run: Run,
+    step: Step,
+    checkpoints: readonly Checkpoint[],
+  ): Promise<'done' | 'waited'> {
+    const checkpoint = checkpoints.at(-1);
+    if (checkpoint === undefined || this.#reportedSteps.has(step)) return 'done';
+    this.#reportedSteps.add(step);
+    const { onProgress } = this.#deps;
+    const { scenario } = run.settings;
+    const hasWait = step.conditions.length > 0;
+    const work = describeWork(checkpoint.requests);
+    onProgress(`  ${describeStep(step)}: ${work}${hasWait ? '; the wait was met' : ''}`);
+    const signs = findSignsOfStep(checkpoints, checkpoints.length - 1, scenario);
+    this.#printNewSigns(run, '    This step looks stuck.', signs);
+    const isFirstStuckStep = signs.length > 0 && !this.#isAnyStepStuck;
+    this.#isAnyStepStuck ||= signs.length > 0;
+    if (step === scenario.steps.at(-1) && !this.#isAnyStepStuck)
+      onProgress('  No step looks stuck.');
+
+    const mayAwaitPods =
+      !hasWait && step.action.type !== 'start' && hasNewRunningPods(checkpoint.snapshot);
+    if (!isFirstStuckStep || signs.some(isCause) || !mayAwaitPods) return 'done';
+    await this.#waitForCause(run, step);
+    return 'waited';
+  }
+
+  /** Prints the signs at once, since the timeout of the wait is over a minute away. */
+  readonly reportUnmetWait = async (run: Run, step: Step): Promise<void> => {
+    const signs = await findCurrentSigns(run, step);
+    this.#printNewSigns(run, `  The wait of ${describeStep(step)} is not met yet.`, signs);
+  };
+
+  async #waitForCause(run: Run, step: Step): Promise<void> {
+    const timeoutMs = Math.min(run.settings.timeoutMs, maxConnectionWaitMs);
+    this.#deps.onProgress(`    One run waits up to ${seconds(timeoutMs)} for the cause.`);
+    const sign = await waitForCause(run, step, timeoutMs);
+    if (sign === undefined) return;
+    this.explainedStep = { step, sign };
+    this.#printNewSigns(run, `  In ${describeStep(step)}:`, [sign]);
+  }
+
+  #printNewSigns(run: Run, heading: string, signs: readonly Sign[]): void {
+    // A symptom is probably the effect of a cause, and signs with the same advice have the same cause.
+    const causes = [...groupBy(signs.filter(isCause), ({ advice }) => advice).values()];
+    const telling = causes.length > 0 ? causes.flatMap((same) => same.slice(0, 1)) : signs;
+    const shown = telling
+      .filter(({ reason }) => !this.#shownReasons.has(shapeOfLine(reason)))
+      .slice(0, maxShownSigns);
+    if (shown.length === 0) return;
+    for (const { reason } of signs) this.#shownReasons.add(shapeOfLine(reason));
+    const { onProgress, learnSecrets } = this.#deps;
+    learnSecrets(run);
+    onProgress(heading);
+    for (const line of describeSigns(...shown)) onProgress(`    ${line}`);
+  }
+}
+
+const pastTenses: Readonly<Record<string, string>> = {
+  create: 'created',
+  delete: 'deleted',
+  deletecollection: 'deleted',
+};
+
+function describeWork(requests: readonly RequestRecord[]): string {
+  const watched = [...new Set(requests.filter(isWatch).map(resourceNameOf))].sort();
+  const writes = requests.filter(({ changed }) => changed === true);
+  // A server-side apply that creates an object is a patch with the code 201.
+  const byEffect = groupBy(writes, ({ verb, code }) =>
+    code === 201 ? 'created' : (pastTenses[verb] ?? 'updated'),
+  );
+  return [
+    ...(watched.length > 0 ? [`watches ${watched.join(', ')}`] : []),
+    ...[...byEffect].map(([effect, records]) => `${effect} ${countKinds(records)}`),
+    ...(writes.length === 0 ? ['changed nothing'] : []),
+  ].join('; ');
+}
+
+function countKinds(writes: readonly RequestRecord[]): string {
+  const byKind = groupBy(writes, ({ kind, subresource }) =>
+    subresource === '' ? kind : `${kind}/${subresource}`,
+  );
+  return [...byKind]
+    .map(([kind, records]) => {
+      const { size } = new Set(records.map(({ namespace, name }) => `${namespace}/${name}`));
+      return size === 1 ? kind : `${size} x ${kind}`;
+    })
+    .join(', ');
+}

@@ -1,0 +1,101 @@
+// Finds where a controller says that something is wrong: in its log, in a status, or in an Event.
+import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { groupBy } from '../../append.js';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
+import { isErrorLine, shapeOfLine } from '../run/evidence.js';
+import { isLive, keyOf, type StepEnd } from './sign.js';
+
+/** The words of Go, gRPC, Node.js, Python and Java for a connection that could not be opened. */
+export const connectionFailure =
+  /dial (?:tcp|udp)|code = (?:DeadlineExceeded|Unavailable)|E(?:NETUNREACH|HOSTUNREACH|CONNREFUSED|NOTFOUND|AI_AGAIN)|network is unreachable|connection refused|no route to host|cannot connect to host|ConnectException|UnknownHostException/i;
+
+/**
+ * A real program refuses connections while it starts. So with --pod-program, a failed connection
+ * counts only if the controller has changed no object after it, and the step deletes nothing.
+ */
+export function withoutPassedFailures({ stepLog, programs, step }: StepEnd): readonly string[] {
+  if (programs === undefined) return stepLog;
+  const lasting = step.action.type === 'delete' ? [] : programs.quietLog;
+  return stepLog.filter((line) => !connectionFailure.test(line) || lasting.includes(line));
+}
+
+const minRepeatedErrors = 3;
+
+/** Returns the last line of each error that keeps recurring in the step. */
+export function listRepeatedErrors(end: StepEnd): string[] {
+  const harmlessShapes = new Set(end.harmlessLog.map(shapeOfLine));
+  // Conflicts are part of normal work, and a controller retries them.
+  const errors = withoutPassedFailures(end).filter(
+    (line) => isErrorLine(line) && !/has been modified|already exists/.test(line),
+  );
+  return [...groupBy(errors, shapeOfLine)]
+    .filter(([shape, lines]) => lines.length >= minRepeatedErrors && !harmlessShapes.has(shape))
+    .flatMap(([, lines]) => lines.slice(-1));
+}
+
+const successConditions = ['Ready', 'Available', 'Reconciled', 'ReconcileSuccess', 'Synced'];
+const failingConditions = new Set([
+  ...successConditions.flatMap((type) => [`${type}=False`, `${type}=Unknown`]),
+  ...['Degraded', 'Failed', 'Error', 'Stalled'].map((type) => `${type}=True`),
+]);
+const unfinishedPhase =
+  /^(?:pending|creating|initializing|provisioning|starting|waiting|reconciling|not ?ready|failed|error)$/i;
+
+export interface FailingStatus {
+  /** For example `Database default/shop has Ready=False (NoLeader)`. */
+  readonly text: string;
+  readonly message: string;
+}
+
+const listTouched = ({ histories }: Snapshot): ObjectHistory[] =>
+  histories.filter((history) => isLive(history) && history.isTouched);
+
+const stateOf = (condition: JsonObject): string =>
+  `${getString(condition, 'type')}=${getString(condition, 'status')}`;
+
+export const listFailingStatuses = (snapshot: Snapshot): FailingStatus[] =>
+  listTouched(snapshot).flatMap((history) => [
+    ...listFailingConditions(history),
+    ...listUnfinishedPhases(history),
+  ]);
+
+const listFailingConditions = (history: ObjectHistory): FailingStatus[] =>
+  getObjects(history.latest, 'status', 'conditions')
+    .filter((condition) => failingConditions.has(stateOf(condition)))
+    .map((condition) => {
+      const reason = getString(condition, 'reason');
+      const text = `${keyOf(history)} has ${stateOf(condition)}${reason && ` (${reason})`}`;
+      return { text, message: getString(condition, 'message') };
+    });
+
+/** Many operators have `status.phase` or `status.state` in place of conditions. */
+function listUnfinishedPhases(history: ObjectHistory): FailingStatus[] {
+  // A built-in object may be Pending by design, as a claim is until a Pod uses it.
+  if (!history.hasOwnStatus) return [];
+  const read = (field: string): string => getString(history.latest, 'status', field);
+  return ['phase', 'state']
+    .filter((field) => unfinishedPhase.test(read(field)))
+    .map((field) => ({
+      text: `${keyOf(history)} has the ${field} ${read(field)}`,
+      message: read('message') || read('reason'),
+    }));
+}
+
+/** Whether the controller has given an object a condition such as `Ready=True`. */
+export const reportsSuccess = (snapshot: Snapshot): boolean =>
+  listTouched(snapshot)
+    .filter(({ hasOwnStatus }) => hasOwnStatus)
+    .flatMap(({ latest }) => getObjects(latest, 'status', 'conditions'))
+    .some((condition) => successConditions.some((type) => stateOf(condition) === `${type}=True`));
+
+/** Returns the Warning Events whose object still exists, each with that object. */
+export const listWarnings = ({
+  warningEvents,
+  snapshot,
+}: StepEnd): { event: KubeObject; history: ObjectHistory }[] =>
+  warningEvents.flatMap((event) => {
+    const uid = getString(event, 'involvedObject', 'uid');
+    const history = snapshot.histories.find(({ latest }) => latest.metadata.uid === uid);
+    return history && isLive(history) ? [{ event, history }] : [];
+  });

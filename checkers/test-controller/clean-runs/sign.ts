@@ -1,0 +1,57 @@
+// Declares a sign that a step is stuck, and the helpers that the functions which find signs share.
+import { writeVerbs } from '../../../cluster/test-controls/match.js';
+import { groupBy } from '../../append.js';
+import { isKind } from '../../recorder.js';
+import type { StepObservation } from '../compare/checkpoint.js';
+import { formatKey, type ObjectKey } from '../model/object-key.js';
+import type { Scenario, Step } from '../model/scenario.js';
+import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
+import { describeRequest } from '../run/evidence.js';
+
+export interface Sign {
+  /**
+   * - `blocked`: the controller lacks something, so it does not reach the rest of its code.
+   * - `pending-pod`: a Pod cannot start, for a known reason.
+   * - `symptom`: something is wrong, but the sign does not say why.
+   */
+  readonly type: 'blocked' | 'pending-pod' | 'symptom';
+  /** The cause in plain words, for the line with the verdict. */
+  readonly reason: string;
+  /** The observation, such as a line of the log. */
+  readonly evidence: string;
+  /** The flag or the edit to try, as a sentence. */
+  readonly advice: string;
+}
+
+export const isCause = ({ type }: Sign): boolean => type !== 'symptom';
+
+/** The end of one step of a run without a fault. */
+export interface StepEnd extends StepObservation {
+  readonly step: Step;
+  readonly scenario: Pick<Scenario, 'steps' | 'optionalPermissions'>;
+  /** Whether the step has wait conditions, and they hold. */
+  readonly hasMetWait: boolean;
+  /** Output whose errors do not count, because a wait shows whether they stop the controller. */
+  readonly harmlessLog: readonly string[];
+}
+
+/** Returns the last of each read that was sent more than once, and always ended with the code. */
+export function findRepeatedReads({ requests }: StepEnd, code: number): StepEnd['requests'] {
+  const reads = requests.filter(({ verb }) => !writeVerbs.includes(verb));
+  return [...groupBy(reads, describeRequest).values()]
+    .filter((same) => same.length > 1 && same.every((record) => record.code === code))
+    .flatMap((same) => same.slice(-1));
+}
+
+export const isLive = ({ exists, latest }: ObjectHistory): boolean =>
+  exists && latest.metadata.deletionTimestamp === undefined;
+
+export const listLive = ({ histories }: Snapshot, kind: string, group = ''): ObjectHistory[] =>
+  histories.filter((it) => isLive(it) && isKind(it, { group, kind }));
+
+export const keyOf = ({ kindName, latest: { metadata } }: ObjectHistory): ObjectKey => {
+  const { namespace, name = '' } = metadata;
+  return formatKey(kindName, namespace, name);
+};
+
+export const wordsOf = (text: string): string[] => text.match(/[\w.-]+/g) ?? [];

@@ -1,0 +1,30 @@
+// A CRD that embeds a Pod template has tens of thousands of fields. Many controllers write to their
+// CRDs, to inject a CA, and comparing those fields after each step would take most of a sweep's time.
+import { createHash } from 'node:crypto';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+
+const maxSmallSchemaLength = 20_000;
+const digests = new WeakMap<JsonObject, string | undefined>();
+
+/** Returns the value that stands for a large schema, such as `schema 3fa2c1d0e9b4`, or undefined for a small one. */
+export function digestLargeSchema(schema: JsonObject): string | undefined {
+  if (!digests.has(schema)) {
+    const text = stringifyJson(withSortedKeys(schema));
+    const digest = createHash('sha256').update(text).digest('hex').slice(0, 12);
+    digests.set(schema, text.length > maxSmallSchemaLength ? `"schema ${digest}"` : undefined);
+  }
+  return digests.get(schema);
+}
+
+/** A client that updates the CRD may send the keys in another order. */
+function withSortedKeys(value: Json): Json {
+  if (Array.isArray(value)) return value.map(withSortedKeys);
+  if (!isJsonObject(value)) return value;
+  const keys = Object.keys(value).sort();
+  return Object.fromEntries(keys.map((key) => [key, withSortedKeys(value[key] ?? null)]));
+}
