@@ -24,10 +24,7 @@ inputs:
   download-from:
     description: URL prefixes from which remote charts may be pulled, one on each line.
   chart-cache:
-    description: The directory of pulled charts. By default, it is a temporary one.
-  cache:
-    description: Whether to keep frontdesk's build and the pulled charts in the cache of GitHub Actions.
-    default: 'true'
+    description: The directory of pulled charts. By default, it is the temporary one that the action in cache/ keeps.
   kubernetes-version:
     description: The Kubernetes release to check against, in quotes, such as '1.30'.
   fail-on-warning:
@@ -46,60 +43,12 @@ inputs:
 runs:
   using: composite
   steps:
-    - name: Find the cached directories
-      id: paths
-      shell: bash
-      working-directory: ${{ inputs.working-directory }}
-      env:
-        TRY_CHART_CACHE: ${{ inputs.chart-cache }}
-      run: |
-        # The cache accepts only absolute paths without . and .., in the form of the runner's system.
-        absolute() { node --print 'path.resolve(process.argv[1])' -- "$1"; }
-        # The action's ref may be a branch, so the key is a hash of its files.
-        sources=$(
-          cd "$GITHUB_ACTION_PATH"
-          find . \( -name .git -o -name dist -o -name node_modules -o -name THIRD_PARTY_LICENSES \) \
-            -prune -o -type f -exec cksum {} + | sort | git hash-object --stdin
-        )
-        {
-          echo "action=$(absolute "$GITHUB_ACTION_PATH")"
-          echo "build-key=frontdesk-build-$RUNNER_OS-$RUNNER_ARCH-$(node --version)-$sources"
-          echo "charts=$(absolute "${TRY_CHART_CACHE:-$RUNNER_TEMP/frontdesk-charts}")"
-        } >>"$GITHUB_OUTPUT"
-
-    - name: Restore the build
-      id: build
-      if: inputs.cache == 'true'
-      uses: actions/cache/restore@v4
-      with:
-        key: ${{ steps.paths.outputs.build-key }}
-        path: |
-          ${{ steps.paths.outputs.action }}/dist
-          ${{ steps.paths.outputs.action }}/node_modules
-
+    # No step uses another action. GitHub checks each `uses` against an organization's list of allowed
+    # actions, even if its `if` is false. cache/action.yml has the steps that need actions/cache.
     - name: Build frontdesk
-      if: steps.build.outputs.cache-hit != 'true'
       shell: bash
-      run: node "$GITHUB_ACTION_PATH/scripts/prepare.mjs" --no-types
-
-    # actions/cache itself would save nothing in a job that fails.
-    - name: Save the build
-      if: inputs.cache == 'true' && steps.build.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v4
-      with:
-        key: ${{ steps.paths.outputs.build-key }}
-        path: |
-          ${{ steps.paths.outputs.action }}/dist
-          ${{ steps.paths.outputs.action }}/node_modules
-
-    - name: Restore the charts
-      id: charts
-      if: inputs.cache == 'true'
-      uses: actions/cache/restore@v4
-      with:
-        key: frontdesk-charts-latest
-        restore-keys: frontdesk-charts-
-        path: ${{ steps.paths.outputs.charts }}
+      run: |
+        [[ -e $GITHUB_ACTION_PATH/dist/.cached ]] || node "$GITHUB_ACTION_PATH/scripts/prepare.mjs" --no-types
 
     - name: Run frontdesk try
       id: try
@@ -117,7 +66,7 @@ runs:
         TRY_ONLY_NEW_FINDINGS: ${{ inputs.only-new-findings }}
         TRY_DOWNLOAD: ${{ inputs.download }}
         TRY_DOWNLOAD_FROM: ${{ inputs.download-from }}
-        TRY_CHART_CACHE: ${{ steps.paths.outputs.charts }}
+        TRY_CHART_CACHE: ${{ inputs.chart-cache }}
         TRY_KUBERNETES_VERSION: ${{ inputs.kubernetes-version }}
         TRY_FAIL_ON_WARNING: ${{ inputs.fail-on-warning }}
         TRY_ARGS: ${{ inputs.args }}
@@ -144,7 +93,7 @@ runs:
         add --only-new-findings= "$TRY_ONLY_NEW_FINDINGS"
         add --download= "$TRY_DOWNLOAD"
         add --download-from= "$TRY_DOWNLOAD_FROM"
-        add --chart-cache= "$TRY_CHART_CACHE"
+        add --chart-cache= "${TRY_CHART_CACHE:-$RUNNER_TEMP/frontdesk-charts}"
         add --kubernetes-version= "$TRY_KUBERNETES_VERSION"
         add --fail-on-warning= "$TRY_FAIL_ON_WARNING"
         add --output= "$TRY_OUTPUT"
@@ -160,21 +109,3 @@ runs:
         fi
         run() { node "$GITHUB_ACTION_PATH/dist/bundle/frontdesk/main.js" try "${args[@]}"; }
         if [[ -n $TRY_OUTPUT_FILE ]]; then run >"$TRY_OUTPUT_FILE"; else run; fi
-
-    - name: List the charts
-      id: pulled
-      if: ${{ !cancelled() && inputs.cache == 'true' && steps.try.outcome != 'skipped' }}
-      shell: bash
-      env:
-        TRY_CHART_CACHE: ${{ steps.paths.outputs.charts }}
-      # The name of an archive has its digest, so the key changes only if the content does.
-      run: |
-        cd "$TRY_CHART_CACHE" 2>/dev/null || exit 0
-        echo "key=frontdesk-charts-$(find . -name '*.tgz' | sort | git hash-object --stdin)" >>"$GITHUB_OUTPUT"
-
-    - name: Save the charts
-      if: ${{ !cancelled() && steps.pulled.outputs.key && steps.pulled.outputs.key != steps.charts.outputs.cache-matched-key }}
-      uses: actions/cache/save@v4
-      with:
-        key: ${{ steps.pulled.outputs.key }}
-        path: ${{ steps.paths.outputs.charts }}

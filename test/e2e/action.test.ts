@@ -10,20 +10,17 @@ import { service } from '../support/workloads.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const action = load(readFileSync(`${root}/action.yml`, 'utf8'));
-const stepOf = (id: string) => action.runs.steps.find((step) => step.id === id);
-const tryStep = stepOf('try');
+const tryStep = action.runs.steps.find(({ id }) => id === 'try');
 
-/** Runs one step's script. `outputs` has those of the step `paths`, and the result has its own. */
-function runStep(step, inputs: Record<string, string>, outputs = {}) {
+/** Runs one step's script. The result has the step's `outputs`. */
+function runStep(step, inputs: Record<string, string>, actionPath = root) {
   const evaluate = (expression = ''): string => {
-    const [, context, name] =
-      /^\$\{\{ (inputs|steps\.paths\.outputs)\.([\w-]+) \}\}$/.exec(expression) ?? [];
-    if (context !== 'inputs') return outputs[name] ?? '.';
-    return inputs[name] ?? action.inputs[name].default ?? '';
+    const name = /^\$\{\{ inputs\.([\w-]+) \}\}$/.exec(expression)?.[1];
+    return name === undefined ? '.' : (inputs[name] ?? action.inputs[name].default ?? '');
   };
-  const variables = Object.entries(step.env).map(([name, text]) => [name, evaluate(text)]);
+  const variables = Object.entries(step.env ?? {}).map(([name, text]) => [name, evaluate(text)]);
   const runner = {
-    GITHUB_ACTION_PATH: root,
+    GITHUB_ACTION_PATH: actionPath,
     GITHUB_OUTPUT: resolve('outputs'),
     GITHUB_STEP_SUMMARY: resolve('summary.md'),
     RUNNER_TEMP: resolve('temp'),
@@ -38,8 +35,7 @@ function runStep(step, inputs: Record<string, string>, outputs = {}) {
   return { ...result, outputs: Object.fromEntries(lines.map((line) => line.split('='))) };
 }
 
-const runAction = (inputs: Record<string, string>) =>
-  runStep(tryStep, inputs, { charts: 'charts' });
+const runAction = (inputs: Record<string, string>) => runStep(tryStep, inputs);
 
 const lonely = service('web', { selector: { app: 'absent' } });
 
@@ -48,7 +44,8 @@ describe('action.yml', () => {
     for (const { run = '' } of action.runs.steps) expect(run).not.toContain('${{');
     for (const name of Object.keys(action.inputs))
       expect(JSON.stringify(action.runs)).toContain(`inputs.${name} `);
-    for (const name of Object.keys(tryStep.env)) expect(tryStep.run).toContain(`"$${name}"`);
+    for (const name of Object.keys(tryStep.env))
+      expect(tryStep.run).toMatch(new RegExp(`"\\$\\{?${name}[":]`));
   });
 
   it('passes its inputs as data, and annotates the findings', () => {
@@ -70,22 +67,17 @@ describe('action.yml', () => {
     expect(status).toBe(1);
   }, 60_000);
 
-  it('gives the caches absolute paths, and keys that follow their content', () => {
-    enterRepository({ 'k8s/charts/web/1.0.0.a.tgz': '' });
-    const inputs = { 'working-directory': 'k8s', 'chart-cache': './charts' };
-    const { outputs } = runStep(stepOf('paths'), inputs);
-    expect(outputs).toEqual({
-      action: resolve(root),
+  it("uses no other action, which an organization's list of allowed actions could block", () => {
+    expect(action.runs.steps.filter(({ uses }) => uses !== undefined)).toEqual([]);
+  });
+
+  it("has a companion that caches the build under its absolute path and its files' hash", () => {
+    enterRepository({});
+    const [findBuild] = load(readFileSync(`${root}/cache/action.yml`, 'utf8')).runs.steps;
+    expect(runStep(findBuild, {}, `${root}/cache`).outputs).toEqual({
+      root: resolve(root),
       'build-key': expect.stringMatching(/^frontdesk-build-.*-[\da-f]{40}$/),
-      charts: resolve('k8s/charts'),
     });
-    const keyOf = (charts: string) => runStep(stepOf('pulled'), {}, { charts }).outputs.key;
-    const key = keyOf(outputs.charts);
-    writeFileSync('k8s/charts/web/range.json', '');
-    expect(keyOf(outputs.charts)).toBe(key);
-    writeFileSync('k8s/charts/web/1.1.0.b.tgz', '');
-    expect(keyOf(outputs.charts)).not.toBe(key);
-    expect(keyOf('absent')).toBeUndefined();
   }, 60_000);
 
   it('writes the report of a failure to a file, and keeps the exit code', () => {
