@@ -8,7 +8,7 @@ import { userCacheDir } from '../../../runtime/user-cache-dir.js';
 import { readChartMetadata, unpackChart } from '../input/chart-files.js';
 import type { TrySettings } from '../input/options.js';
 import { ChartCache } from './chart-cache.js';
-import { HelmPuller, PullFailure } from './helm-puller.js';
+import { ChartNotFound, HelmPuller, PullFailure } from './helm-puller.js';
 import { findPermission } from './permission.js';
 import { ChartUnavailable, chartUrlOf, describeChart, type RemoteChart } from './remote-chart.js';
 
@@ -59,6 +59,7 @@ export class ChartStore {
     if (current !== undefined) return this.#open(chart, current);
     let failure: string | undefined;
     let reason: string;
+    let isUnpublished = false;
     if (permission.type === 'denied') {
       reason = `is not in the cache; ${permission.advice}`;
     } else {
@@ -66,12 +67,13 @@ export class ChartStore {
         return await this.#open(chart, await this.#pull(chart, cache, permission));
       } catch (error) {
         failure = this.#describeFailure(error);
-        reason = `could not be pulled: ${failure}`;
+        isUnpublished = error instanceof ChartNotFound;
+        reason = `${isUnpublished ? 'does not exist' : 'could not be pulled'}: ${failure}`;
       }
     }
     const best = await cache.findBest();
     if (best === undefined)
-      throw new ChartUnavailable(`the chart ${describeChart(chart)} ${reason}`);
+      throw new ChartUnavailable(`the chart ${describeChart(chart)} ${reason}`, { isUnpublished });
     const opened = await this.#open(chart, best);
     return {
       ...opened,

@@ -44,8 +44,8 @@ export class MissingDependency extends ChartUnavailable {
   /** The dependency's line in Chart.yaml. */
   readonly position: FilePosition;
 
-  constructor(dependency: ChartDependency, reason: string) {
-    super(`its dependency ${dependency.name} is missing: ${reason}`);
+  constructor(dependency: ChartDependency, cause: ChartUnavailable) {
+    super(`its dependency ${dependency.name} is missing: ${cause.message}`, cause);
     this.position = positionOfDependency(dependency);
   }
 }
@@ -92,9 +92,7 @@ export async function addDependencies(
     } catch (error) {
       if (!(error instanceof ChartUnavailable)) throw error;
       const missing =
-        error instanceof MissingDependency
-          ? error
-          : new MissingDependency(dependency, error.message);
+        error instanceof MissingDependency ? error : new MissingDependency(dependency, error);
       // Helm installs whichever version is in `charts/`.
       if (present.length > 0) outdated.push(missing);
       else if (!hasUnknownArchive) throw missing;

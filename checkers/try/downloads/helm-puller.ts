@@ -15,6 +15,16 @@ const maxErrorLength = 500;
 /** The message has the answer of Helm or of the server. */
 export class PullFailure extends Error {}
 
+/** The repository has answered, and has no such chart or version. */
+export class ChartNotFound extends PullFailure {}
+
+/**
+ * Helm's errors have no codes. These are its words for an index without the chart, for a registry
+ * without the tag or digest, for one without a tag in the range, and for one without the chart.
+ */
+const notFoundAnswer =
+  /not found in \S+ index|: not found$|could not locate a version matching|404: name unknown/;
+
 /** An entry of `helm repo list`. */
 interface UserRepository {
   readonly alias: string;
@@ -116,6 +126,7 @@ export class HelmPuller {
     if (end.type === 'not-started') throw new PullFailure(`helm ${end.description}`);
     const answer = describeAnswer(end);
     if (end.exitCode === 0 && !failedUpdate.test(end.stdout)) return end.stdout;
+    if (notFoundAnswer.test(answer)) throw new ChartNotFound(answer);
     if (!timeout.aborted) throw new PullFailure(answer);
     this.#silentHosts.add(host);
     throw new PullFailure(silence);

@@ -17,7 +17,15 @@ export interface ChartVersion {
 }
 
 /** The message completes "not rendered, because". */
-export class ChartUnavailable extends Error {}
+export class ChartUnavailable extends Error {
+  /** Whether the repository has answered that it lacks the chart or the version. */
+  readonly isUnpublished: boolean;
+
+  constructor(message: string, { isUnpublished = false } = {}) {
+    super(message);
+    this.isUnpublished = isUnpublished;
+  }
+}
 
 /** To Helm, a shorter version such as `1.2` is a range. */
 const exactVersion = /^v?\d+\.\d+\.\d+(-[\w.-]+)?(\+[\w.-]+)?$/;

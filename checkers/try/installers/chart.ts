@@ -16,6 +16,7 @@ import {
 import type { TrySettings } from '../input/options.js';
 import { chartPathOf, isArchive } from '../input/sources.js';
 import { listOf, valuesFilesOf } from '../input/values-files.js';
+import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.js';
 import { isRead, isUserRequest } from '../snapshot/snapshot.js';
 import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
@@ -100,12 +101,19 @@ function withUnappliedCrds(upgrade: ProjectStep, release: HelmRelease): ProjectS
   };
 }
 
-/** Returns a project whose steps fail, so that the report has the error with its line and phase. */
-function incompleteChart(source: string, releaseName: string, missing: MissingDependency): Project {
-  const advice = `to add dependencies yourself, run: helm dependency build ${quoteArgument(source)}`;
-  const message = `${source} was not rendered, because ${missing.message}\n${advice}`;
-  const error = { type: 'unspecific', message, source: toSource(missing.position) } as const;
-  const fail: ProjectStep = () => Promise.resolve({ ok: false, errors: [error] });
+/** Returns a project whose steps fail, with a finding that says why the dependency is missing. */
+function incompleteChart(path: string, releaseName: string, missing: MissingDependency): Project {
+  const source = toSource(missing.position);
+  const fail: ProjectStep = (trial) => {
+    trial.report(sourceNotRenderedRule, {
+      message: `${path} was not rendered, because ${missing.message}`,
+      severity: 'error',
+      source,
+      needsDownload: true,
+    });
+    const message = `${path} lacks a dependency; to add it yourself, run: helm dependency build ${quoteArgument(path)}`;
+    return Promise.resolve({ ok: false, errors: [{ type: 'unspecific', message, source }] });
+  };
   return { releaseName, isRepeatable: true, install: fail, upgrade: fail };
 }
 

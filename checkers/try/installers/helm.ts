@@ -288,11 +288,12 @@ export class HelmRelease {
   /** Lets the report name the version of each dependency, and each chart that may be outdated. */
   #recordDownloads(trial: Trial): void {
     const { chart = [], declaration, dependencies, outdated } = this.#downloads;
-    for (const { message: reason, position } of outdated) {
+    for (const { message: reason, position, isUnpublished } of outdated) {
       const message = `${this.#userChartPath} was rendered with an outdated archive in charts/, because ${reason}`;
       trial.report(sourceNotRenderedRule, {
         message,
         source: toSource(position),
+        severity: isUnpublished ? 'error' : 'warning',
         needsDownload: true,
       });
     }
@@ -351,6 +352,8 @@ export class HelmRelease {
   /** `isStuck` in the result means that Helm was ended, because it would have waited forever. */
   async #spawnHelm(trial: Trial, args: readonly string[]) {
     const env = {
+      // Helm runs only briefly, and by default spends a fifth of its time collecting garbage.
+      GOGC: '400',
       ...commandEnvironment(trial),
       HELM_NAMESPACE: this.#namespace ?? trial.settings.namespace ?? 'default',
       HELM_CACHE_HOME: this.#workspace.directory,

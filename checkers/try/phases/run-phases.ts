@@ -3,6 +3,7 @@ import { describeObject } from '../../report.js';
 import type { Plan } from '../installers/plan.js';
 import { applyRules } from '../rules/apply-rules.js';
 import { hookFailedRule } from '../rules/installation/hook-failed.js';
+import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.js';
 import { workloadNotReadyRule } from '../rules/installation/statuses.js';
 import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
 import type { RuleProblem } from '../rules/rule.js';
@@ -49,7 +50,15 @@ export async function runPhases(
     const context = { trial, plan, before: next, earlier: results };
     ({ results, next } = await runPhase(trial, name, results, () => laterPhases[name](context)));
   }
-  const problems = applyRules('end', await trial.observe(), trial.runContext());
+  const hasUpgraded =
+    plan.installOld !== undefined &&
+    results.phases.some(({ name, end }) => name === 'upgrade' && end !== 'skipped');
+  // After an upgrade, the sources are those of the new version.
+  const problems = applyRules('end', await trial.observe(), trial.runContext()).map((it) =>
+    hasUpgraded && it.rule === sourceNotRenderedRule && it.isInOldVersion !== true
+      ? { ...it, phase: 'upgrade' as const }
+      : it,
+  );
   const { failedObjects } = trial.gitOps;
   return addResults(results, { problems: inPhase('install', problems), failedObjects });
 }

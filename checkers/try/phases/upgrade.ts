@@ -1,7 +1,6 @@
 // The phase `upgrade` leads from the old version to the current one. Without an old version, it
 // upgrades the current one to a copy of itself.
 import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
-import { describeObject } from '../../report.js';
 import type { TrySettings } from '../input/options.js';
 import { listOf } from '../input/values-files.js';
 import { applyRules } from '../rules/apply-rules.js';
@@ -10,8 +9,7 @@ import {
   describeUncheckedSecrets,
 } from '../rules/later-phases/config-changes.js';
 import { isBlockedByOldPods } from '../rules/later-phases/rollout-stuck.js';
-import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
-import type { Omission, RunContext } from '../rules/moments.js';
+import type { RunContext } from '../rules/moments.js';
 import type { RuleProblem } from '../rules/rule.js';
 import { describeChanges, findRolledOut } from '../snapshot/changes.js';
 import { findUnready, hasSucceeded, type ClusterState } from '../snapshot/readiness.js';
@@ -35,10 +33,8 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
   const sinceMs = trial.clock.monotonic();
   const step = installOld ? project.upgrade : (project.upgradeSelf ?? project.upgrade);
   const description = describeUpgrade(context);
-  const omittedBefore = trial.gitOps.notRendered;
   const earlierManifestCount = trial.origins.count;
   const { hasFailed, input } = await runStep(trial, step, { phase: 'upgrade' });
-  reportUnrenderedOldSources(trial, omittedBefore);
   const { unappliedCrds = [] } = input;
   const declared = trial.origins
     .listManifests(earlierManifestCount)
@@ -83,19 +79,6 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
     problems: [...problems, ...(repetition.problems ?? [])],
     checked: [installOld ? `${description}, and then ${describeObjectChecks(after)}` : description],
   };
-}
-
-/**
- * A release whose old chart was missing has been installed and not upgraded. If its new chart is
- * missing too, `source-not-rendered` says so.
- */
-function reportUnrenderedOldSources(trial: Trial, omittedBefore: readonly Omission[]): void {
-  const stillOmitted = new Set(trial.gitOps.notRendered.map((it) => describeObject(it.object)));
-  for (const { object, reason, needsDownload } of omittedBefore) {
-    if (needsDownload !== true || stillOmitted.has(describeObject(object))) continue;
-    const message = `its old version was not rendered, because ${reason}`;
-    trial.report(upgradeNotCheckedRule, { object, message });
-  }
 }
 
 /**

@@ -35,7 +35,7 @@ interface GitOptions {
 }
 
 /** git has run, and has exited with a code other than 0. */
-class GitFailure extends Error {}
+export class GitFailure extends Error {}
 
 function environmentFor(config: GitOptions['config']): NodeJS.ProcessEnv {
   const env: NodeJS.ProcessEnv = {

@@ -1,10 +1,11 @@
 // Copies the old version of each project from a git commit into a temporary directory, for
 // `--upgrade-from-ref`. The directory has the layout of the repository, so that a base such as
 // `../base` is found there too.
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isWindows } from '../../../runtime/programs.js';
+import { append } from '../../append.js';
 import { fallBackOnError } from '../../command.js';
 import { provides } from '../downloads/dependencies.js';
 import { dependenciesOf, listSubcharts } from '../input/chart-dependencies.js';
@@ -13,7 +14,7 @@ import { isInside } from '../input/repository-root.js';
 import { formatOf } from '../input/sources.js';
 import { isUrl, valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
-import type { GitRepository, TreeEntry } from './git.js';
+import { GitFailure, GitRepository, type TreeEntry } from './git.js';
 
 /**
  * The old version of one case, which is a project with one values file. `ref` is the commit as the
@@ -43,14 +44,19 @@ export class OldTree {
   readonly #ref: string;
   /** The temporary directory that stands for the root of the repository. */
   readonly #root: string;
-  /** The entries of the commit that have not been extracted yet. */
-  readonly #unextracted: Set<TreeEntry>;
+  /** The entries of the commit that have not been extracted yet, with the repository that has each. */
+  readonly #unextracted = new Map<TreeEntry, GitRepository>();
 
   private constructor(git: GitRepository, ref: string, root: string, entries: TreeEntry[]) {
     this.#git = git;
     this.#ref = ref;
     this.#root = root;
-    this.#unextracted = new Set(entries.filter(({ path }) => isInside(git.root, path)));
+    this.#addEntries(git, entries);
+  }
+
+  #addEntries(git: GitRepository, entries: readonly TreeEntry[]): void {
+    for (const entry of entries)
+      if (isInside(git.root, entry.path)) this.#unextracted.set(entry, git);
   }
 
   /** `directory` is for temporary files. @throws UsageError if the repository lacks `ref`. */
@@ -112,7 +118,7 @@ export class OldTree {
     const copy = this.#pathInCopy(realPathOf(path));
     const beforeRead = (input: string): Promise<void> =>
       // Flux and Argo CD objects need the whole repository, and never follow a link out of it.
-      this.#extract(input, { skipsOutsideLinks: input === this.#root && input !== copy });
+      this.#extract(input, { isWholeRepository: input === this.#root && input !== copy });
     await listInputs([copy], this.#root, { beforeRead });
     return existsSync(copy) ? copy : undefined;
   }
@@ -121,22 +127,32 @@ export class OldTree {
    * Writes the commit's file or directory at a path of the copy. It also writes a parent of the path
    * that is a link, and the target of each link.
    */
-  async #extract(copy: string, { skipsOutsideLinks = false } = {}): Promise<void> {
+  async #extract(copy: string, { isWholeRepository = false } = {}): Promise<void> {
     if (!isInside(this.#root, copy))
       throw new IncompleteVersion('that version needs files outside the repository');
     const wanted = this.#pathInWorkTree(copy);
-    const entries = [...this.#unextracted].filter(({ path }) => overlaps(wanted, path));
-    if (entries.length === 0) return;
-    const submodule = entries.find(({ type }) => type === 'submodule');
-    if (submodule !== undefined)
-      throw new IncompleteVersion(`${relative('.', submodule.path)} is a git submodule`);
+    const entriesByRepository = new Map<GitRepository, TreeEntry[]>();
+    // The loop also visits the entries of the submodules that it opens.
+    for (const [entry, git] of this.#unextracted) {
+      if (!overlaps(wanted, entry.path)) continue;
+      if (entry.type !== 'submodule') append(entriesByRepository, git, entry);
+      else if (await this.#openSubmodule(entry)) this.#unextracted.delete(entry);
+      // A delivery that needs the submodule's files gets a finding of its own.
+      else if (!isWholeRepository)
+        throw new IncompleteVersion(
+          `the git submodule ${relative('.', entry.path)} does not have its old commit in this checkout`,
+        );
+    }
+    const contents: [TreeEntry, Buffer][] = [];
+    for (const [git, entries] of entriesByRepository)
+      for (const content of await git.readContents(entries)) contents.push(content);
     const linkTargets: string[] = [];
-    for (const [entry, content] of await this.#git.readContents(entries)) {
+    for (const [entry, content] of contents) {
       const file = this.#pathInCopy(entry.path);
       const leadsOutside =
         entry.type === 'symlink' &&
         !isInside(this.#root, resolve(dirname(file), content.toString()));
-      if (leadsOutside && skipsOutsideLinks) continue;
+      if (leadsOutside && isWholeRepository) continue;
       if (leadsOutside)
         throw new IncompleteVersion(`the link ${relative('.', entry.path)} leaves the repository`);
       await mkdir(dirname(file), { recursive: true });
@@ -145,6 +161,27 @@ export class OldTree {
       this.#unextracted.delete(entry);
     }
     for (const target of linkTargets) await this.#extract(target);
+  }
+
+  /**
+   * Adds the entries of a submodule's old commit. One that is not checked out is an empty directory,
+   * as in the work tree. Resolves to false if its clone lacks the commit.
+   */
+  async #openSubmodule({ path, id }: TreeEntry): Promise<boolean> {
+    if (existsSync(join(path, '.git'))) {
+      try {
+        const git = await GitRepository.open(path);
+        this.#addEntries(git, await git.listTree(id));
+      } catch (error) {
+        if (!(error instanceof GitFailure)) throw error;
+        return false;
+      }
+    } else if (!existsSync(path) || readdirSync(path).length > 0) {
+      // The change has removed the submodule, or has replaced it with ordinary files.
+      return false;
+    }
+    await mkdir(this.#pathInCopy(path), { recursive: true });
+    return true;
   }
 
   /** Creates a symbolic link in the copy, and resolves to its absolute target. */

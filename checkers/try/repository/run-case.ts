@@ -98,7 +98,12 @@ async function attemptUpgrade(
     if (hasReachedUpgrade(report))
       return { type: 'reached-upgrade', report: withGitPaths(report, old, settings) };
     const finding = report.findings.find(({ severity }) => severity === 'error');
-    const error = report.errors[0] ?? finding?.message ?? 'its installation failed';
+    // The finding for a missing dependency says more than the error beside it.
+    const isMissingDependency = finding?.rule === 'source-not-rendered' && !finding.object;
+    const error =
+      (isMissingDependency ? undefined : report.errors[0]) ??
+      finding?.message ??
+      'its installation failed';
     return { type: 'not-installed', error };
   } catch (error) {
     if (progress.hasCluster || settings.signal?.aborted === true) throw error;

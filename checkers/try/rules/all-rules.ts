@@ -92,7 +92,7 @@ import { serviceOutageRule } from './later-phases/service-outage.js';
 import { upgradeNotCheckedRule } from './later-phases/upgrade-not-checked.js';
 import type { IgnorableNames } from './moments.js';
 import type { AnyRule, RuleAssumption, RuleProblem } from './rule.js';
-import { encryptedValueIsValid } from './shared/hidden-values.js';
+import { unknownValueIsValid } from './shared/hidden-values.js';
 
 export const installationRules: readonly AnyRule[] = [
   workloadNotReadyRule,
@@ -188,7 +188,7 @@ export const ruleNeedsPhases: RuleAssumption<RuleProblem> = {
 
 const allAssumptions = [
   ...allRules.flatMap(({ assumptions = [] }) => assumptions),
-  encryptedValueIsValid,
+  unknownValueIsValid,
   ruleNeedsPhases,
 ];
 

@@ -174,6 +174,8 @@ export interface Omission extends UnrenderedSource {
   readonly targetNamespace: string;
   /** Whether a chart from a repository or a registry is what it lacks. */
   readonly needsDownload?: boolean;
+  /** Whether the controller would fail too, because the repository lacks the chart. */
+  readonly isCertain?: boolean;
   /** Whether the old version is known to have the same source. */
   readonly isUnchanged?: boolean;
   /** Whether the delivery could be rendered, but has failed, was held back or was left out. */

@@ -68,6 +68,11 @@ export type Problem<Facts = object> = Facts & {
    * error. The engine may search it, whereas the message is only for people.
    */
   readonly evidence?: string;
+  /**
+   * For a rule with `isOnePerObject`, what has led to the problem, in words that are the same in each
+   * run. With a cause that the old version did not have, the problem is new.
+   */
+  readonly causes?: readonly string[];
   /** Whether the old version has it too, so that --only-new-findings accepts it. */
   readonly isInOldVersion?: boolean;
 };

@@ -2,7 +2,7 @@
 import { getObject, semanticDeepEqual } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { TryChanges } from '../types.js';
 import { rolloutKinds, runningPods } from './pods.js';
-import { isLive, nameOf, type Entry, type Snapshot } from './snapshot.js';
+import { isLive, isReleaseRecord, nameOf, type Entry, type Snapshot } from './snapshot.js';
 
 /** Helm's hooks are left out, because they come and go by design. */
 export const listDeleted = (before: Snapshot, after: Snapshot): Entry[] =>
@@ -35,7 +35,8 @@ export function describeChanges(before: Snapshot, after: Snapshot): TryChanges {
     ...listDeleted(before, after),
     ...listDeletedWithNamespace(before, after),
   ]);
-  return { restarted: [...restarted].map(nameOf), deleted: [...deleted].map(nameOf) };
+  const ownDeleted = [...deleted].filter(({ object }) => !isReleaseRecord(object));
+  return { restarted: [...restarted].map(nameOf), deleted: ownDeleted.map(nameOf) };
 }
 
 const templateOf = ({ object }: Entry) => getObject(object, 'spec', 'template');

@@ -8,8 +8,15 @@ export class GitOpsState {
   checked: readonly string[] = [];
   /** Whether any source has been rendered, or has been left out. */
   hasDeliveries = false;
+  /** Whether a Kustomization of Flux has been applied, and whether a HelmRelease has. */
+  hasKustomizations = false;
+  hasReleases = false;
   notRendered: readonly Omission[] = [];
   failed: readonly Omission[] = [];
+  /** The deliveries of which some objects were rejected for the substitute of an unknown value. */
+  partial: readonly Omission[] = [];
+  /** A line of "Not checked" for the variables that have got substitutes. */
+  unknownVariables: readonly string[] = [];
   /** The deliveries that depend on one that has failed. */
   heldBack: readonly Omission[] = [];
   /** The releases that --only-changed has not installed. */
@@ -29,7 +36,13 @@ export class GitOpsState {
 
   /** The deliveries whose objects may be missing from the cluster. */
   get incomplete(): Omission[] {
-    return [...this.notRendered, ...this.failed, ...this.heldBack, ...this.leftOut];
+    return [
+      ...this.notRendered,
+      ...this.failed,
+      ...this.partial,
+      ...this.heldBack,
+      ...this.leftOut,
+    ];
   }
 
   get coverage(): Coverage {
@@ -40,6 +53,10 @@ export class GitOpsState {
       notChecked.push(
         `${pluralize(this.leftOut.length, 'unchanged release')}, because of --only-changed`,
       );
+    notChecked.push(...this.unknownVariables);
+    if (this.hasReleases) notChecked.push('a rollback of a HelmRelease');
+    if (this.hasKustomizations)
+      notChecked.push("whether the images and labels of a Kustomization's build match as intended");
     if (this.unusedFields.length > 0)
       notChecked.push(`the effect of ${this.unusedFields.join(', ')}`);
     return { checked: this.checked, notChecked };

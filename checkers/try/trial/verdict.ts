@@ -8,7 +8,7 @@ import type { RuleName } from '../rule-names.js';
 import { ruleNeedsPhases } from '../rules/all-rules.js';
 import type { Omission } from '../rules/moments.js';
 import type { RuleProblem } from '../rules/rule.js';
-import { encryptedValueIsValid } from '../rules/shared/hidden-values.js';
+import { unknownValueIsValid } from '../rules/shared/hidden-values.js';
 import type { Candidate, IgnorePattern } from '../rules/shared/ignore-pattern.js';
 import type { TryFinding, TryNote } from '../types.js';
 
@@ -67,7 +67,7 @@ export function separateExcused(
   for (const problem of distinct(problems)) {
     const assumptions = [
       ...(problem.isCertain === true ? [] : (problem.rule.assumptions ?? [])),
-      encryptedValueIsValid,
+      unknownValueIsValid,
       ...(switches.appliesAllRules ? [] : [ruleNeedsPhases]),
     ];
     const excuse = findExcuse(problem, assumptions, { problems, notRendered });
@@ -161,8 +161,13 @@ export function compareWithOldVersion(
   problems: readonly RuleProblem[],
   oldProblems: readonly RuleProblem[],
 ): RuleProblem[] {
-  const known = new Set(oldProblems.map(identityOf));
-  return problems.map((it) => (known.has(identityOf(it)) ? { ...it, isInOldVersion: true } : it));
+  const known = new Map(distinct(oldProblems).map((it) => [identityOf(it), it.causes ?? []]));
+  return problems.map((problem) => {
+    const oldCauses = known.get(identityOf(problem));
+    if (oldCauses === undefined) return problem;
+    const { causes = [] } = problem;
+    return { ...problem, isInOldVersion: causes.every((it) => oldCauses.includes(it)) };
+  });
 }
 
 /** Merges the equal problems of an object that was created or checked repeatedly. */
@@ -170,7 +175,13 @@ export function distinct(problems: readonly RuleProblem[]): RuleProblem[] {
   const first = new Map<string, RuleProblem>();
   for (const problem of problems) {
     const key = identityOf(problem);
-    if (!first.has(key)) first.set(key, problem);
+    const earlier = first.get(key);
+    // The old version's problem must not hide that it has got another cause.
+    const hasNewCause =
+      problem.causes !== undefined &&
+      problem.isInOldVersion === false &&
+      earlier?.isInOldVersion === true;
+    if (earlier === undefined || hasNewCause) first.set(key, problem);
   }
   return [...first.values()];
 }

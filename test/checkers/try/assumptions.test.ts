@@ -292,7 +292,7 @@ const testedElsewhere = [
   'new-project',
   'crd-is-installed',
   'api-is-enabled',
-  'encrypted-value-is-valid',
+  'unknown-value-is-valid',
   'values-are-not-reused',
   'operator-adds-no-finalizer',
   'same-without-field',

@@ -249,10 +249,6 @@ describe('try with Flux', () => {
         ...['..', 'link', 'linked-file', 'linked-base', 'remote-base', 'remote-bsae'].map((path) =>
           kustomization(path.replace('..', 'parent'), { path }),
         ),
-        kustomization('variables', {
-          path: 'chart',
-          postBuild: { substituteFrom: [{ kind: 'Secret', name: 'vars' }] },
-        }),
         helmRelease('linked-template', 'chart'),
         helmRelease('dependency', 'umbrella'),
       ],
@@ -276,7 +272,6 @@ describe('try with Flux', () => {
       'linked-base': 'link leads out of the repository',
       'remote-base': 'its resource http://127.0.0.1:1/a.yaml is remote',
       'remote-bsae': 'the repository has no remote-bsae',
-      variables: 'it needs Secret "vars", which is not in the project; pass it with -f',
       'linked-template': 'chart/templates/a.yaml leads out of the repository',
       dependency: 'its dependency db is missing: it has no repository, and is not in charts/',
     });
@@ -367,10 +362,14 @@ describe('try with Flux', () => {
       expect.stringMatching(/Kustomization\/typo: .* "HOME", .* write \$\$\{HOME\}$/),
       expect.stringMatching(/^variable-not-expanded .* "TGA", .*did you mean "TAG"\?$/),
     ]);
-    expect(namesOf(report, 'ConfigMap')).toEqual(['default/a1b', 'default/typo', 'default/vars']);
+    expect(namesOf(report, 'ConfigMap')).toEqual([
+      'default/a1b',
+      'default/typo',
+      expect.stringMatching(/^default\/unknownval/),
+      'default/vars',
+    ]);
     expect(reasonsOf(report)).toEqual({
       near: 'it needs ConfigMap "varz", which is not in the project',
-      unknown: 'it needs Secret "site", which is not in the project; pass it with -f',
     });
   });
 

@@ -35,6 +35,8 @@ import { waitForDeletions, waitForHealth, type UnreadyWorkload } from './waits.j
 export interface Outcome {
   readonly errors: readonly StepError[];
   readonly problems: readonly RuleProblem[];
+  /** The objects that are valid neither with their substitutes nor without them. */
+  readonly unapplied?: readonly KubeObject[];
 }
 
 const fieldManagers = { Flux: 'kustomize-controller', 'Argo CD': 'argocd-controller' };
@@ -87,7 +89,7 @@ export async function applyDelivery(delivery: FollowedObject, trial: Trial): Pro
   }
   const recovered = await listRecovered(blocking, trial);
   const problems = recovered.map((it) => describeBlockedSync(it, delivery, trial));
-  return { errors, problems: [...applier.problems, ...problems] };
+  return { errors, problems: [...applier.problems, ...problems], unapplied: applier.unapplied };
 }
 
 /** Returns the workloads that have become ready after all. `workload-not-ready` reports the others. */
@@ -125,6 +127,7 @@ function describeBlockedSync(
 
 class ObjectApplier {
   readonly problems: RuleProblem[] = [];
+  readonly unapplied: KubeObject[] = [];
   readonly #policy: SyncPolicy;
   readonly #trial: Trial;
 
@@ -133,7 +136,7 @@ class ObjectApplier {
     this.#trial = trial;
   }
 
-  /** If the substitute of an encrypted value is rejected, the object is applied without that field. */
+  /** If the substitute of an unknown value is rejected, the object is applied without that field. */
   async apply(object: KubeObject, send: ApplyFunction): Promise<void> {
     const hiddenFields = listHiddenFields(object);
     try {
@@ -151,6 +154,7 @@ class ObjectApplier {
             message.includes('Required value') || isAboutHiddenValue(message, hiddenFields);
           // The same error without any substitute has another cause.
           if (message === errorMessage(error) || !isRelated) throw other;
+          this.unapplied.push(object);
         });
       this.problems.push(
         problemOf(deliveryFailedRule, {

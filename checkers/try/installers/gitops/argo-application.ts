@@ -18,6 +18,7 @@ import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/
 import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
 import { findKustomization } from '../../../kustomize.js';
 import { groupKindOf } from '../../../recorder.js';
+import { hideUrlSecrets } from '../../downloads/remote-chart.js';
 import { portablePath } from '../../input/repository-root.js';
 import { isUrl } from '../../input/values-files.js';
 import { isPartOfSync, syncOptionsOf, syncPolicyOf } from './argo-sync.js';
@@ -34,7 +35,7 @@ import {
 import { hasManifests, readFiles, renderOverlay } from './directories.js';
 import { NotRendered } from './not-rendered.js';
 import { findArgoChart, locateRemoteChart } from './remote-charts.js';
-import { isSameUrl, withoutCredentials, type GitSource, type Location } from './source-resolver.js';
+import { isSameUrl, type GitSource, type Location } from './source-resolver.js';
 
 const group = 'argoproj.io';
 
@@ -99,7 +100,7 @@ function requireSimulatedCluster(application: KubeObject, context: GitOpsContext
   const cluster = clusterOf(application);
   const simulatedCluster = clusters.includes(inCluster) ? inCluster : clusters[0];
   if (cluster !== simulatedCluster)
-    throw new NotRendered(`it is meant for another cluster, ${withoutCredentials(cluster)}`);
+    throw new NotRendered(`it is meant for another cluster, ${hideUrlSecrets(cluster)}`);
 }
 
 /**
@@ -136,7 +137,7 @@ function resolveValuesFile(
   context: GitOpsContext,
 ): string {
   const { repository } = context;
-  if (isUrl(file)) throw new NotRendered(`its values file ${withoutCredentials(file)} is remote`);
+  if (isUrl(file)) throw new NotRendered(`its values file ${hideUrlSecrets(file)} is remote`);
   if (file.includes('*')) throw new NotRendered(`the pattern ${file} is not evaluated`);
   const [, ref, path = ''] = /^\$([^/]+)\/(.*)/.exec(file) ?? [];
   const source = sourcesOf(application).find((it) => ref !== undefined && it['ref'] === ref);

@@ -1,6 +1,6 @@
 // Finds the files that kustomize reads for a kustomization, and checks that all are in the repository.
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { isAbsolute, join, resolve } from 'node:path';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, isAbsolute, join, resolve } from 'node:path';
 import {
   isJsonObject,
   type Json,
@@ -8,11 +8,13 @@ import {
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import { fallBackOnError } from '../../../command.js';
 import { findKustomizationFile } from '../../../kustomize.js';
+import { hideUrlSecrets } from '../../downloads/remote-chart.js';
 import { readYamlOrEmpty } from '../../input/chart-dependencies.js';
 import { baseFields } from '../../input/project-inputs.js';
 import { isInside } from '../../input/repository-root.js';
+import { digestOf } from '../render-cache.js';
 import { NotRendered } from './not-rendered.js';
-import { withoutCredentials, type SourceResolver } from './source-resolver.js';
+import type { SourceResolver } from './source-resolver.js';
 
 /**
  * Lists the files below a directory, apart from those of git. A directory for which `isLeaf` is true
@@ -106,15 +108,47 @@ export function listBuildInputs(
   return { files, links, hasPlugins };
 }
 
+/**
+ * Returns a digest of the local files of a chart, a kustomization with its bases, or a directory of
+ * manifests. Unlike `listBuildInputs`, it skips what is remote or outside the repository.
+ */
+export function digestOfFiles(path: string, repository: SourceResolver): string {
+  const files = new Set<string>();
+  const isKustomization = (it: string): boolean => findKustomizationFile(it) !== undefined;
+  // A work tree may have files that no commit has, such as those of `helm dependency build`.
+  const isChart = isFile(path) || isFile(join(path, 'Chart.yaml'));
+  const isInput = (it: string): boolean =>
+    isChart
+      ? it === path || !/^\.|\.(lock|tgz)$/.test(basename(it))
+      : /\.ya?ml$/.test(it) || isKustomization(it);
+  // The loop also visits the entries that it adds.
+  const entries = new Set(listEntries(path, isKustomization).filter(isInput));
+  for (const entry of entries) {
+    const realPath = fallBackOnError(undefined, () => repository.confine(entry));
+    if (realPath === undefined) continue;
+    const kustomizationFile = isFile(realPath) ? undefined : findKustomizationFile(realPath);
+    if (isFile(realPath)) files.add(realPath);
+    if (kustomizationFile === undefined) continue;
+    entries.add(kustomizationFile);
+    const { bases, files: named } = listNames(readYamlOrEmpty(kustomizationFile));
+    for (const name of [...bases, ...named]) entries.add(resolve(realPath, name));
+  }
+  return digestOf(...[...files].flatMap((it) => [repository.describe(it), readFileSync(it)]));
+}
+
+const listNames = (kustomization: JsonObject) => ({
+  bases: listStrings(kustomization, baseFields),
+  // A generator's file may be given as KEY=PATH.
+  files: listStrings(kustomization, fileFields).flatMap((it) => [it, it.replace(/^[^=]+=/, '')]),
+});
+
 /** Returns the absolute paths of a kustomization's bases and files. @throws NotRendered */
 function listNamedPaths(directory: string, content: JsonObject, repository: SourceResolver) {
-  const bases = listStrings(content, baseFields);
-  // A generator's file may be given as KEY=PATH.
-  const files = listStrings(content, fileFields).flatMap((it) => [it, it.replace(/^[^=]+=/, '')]);
+  const { bases, files } = listNames(content);
   const remote =
     bases.find((it) => remoteBase.test(it)) ?? files.find((it) => /^https?:/i.test(it));
   if (remote !== undefined)
-    throw new NotRendered(`its resource ${withoutCredentials(remote)} is remote`);
+    throw new NotRendered(`its resource ${hideUrlSecrets(remote)} is remote`);
   // A `path` such as `/spec/selector` may name a field.
   const names = [...bases, ...files].filter((it) => !isAbsolute(it) || existsSync(it));
   const paths = names.map((it) => resolve(directory, it));

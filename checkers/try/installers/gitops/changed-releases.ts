@@ -1,11 +1,16 @@
 // Decides which HelmReleases --only-changed leaves out, by comparing the deliveries of two versions.
 // In doubt, a release counts as changed.
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import {
+  isJsonObject,
+  type Json,
+  type KubeObject,
+} from '../../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
 import { isCrd } from '../../../../cluster/server/initial-objects/apply-order.js';
 import { append } from '../../../append.js';
 import { groupKindOf, isKind } from '../../../recorder.js';
+import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { Trial } from '../../trial/trial.js';
 import { digestOf } from '../render-cache.js';
 import type { ProjectStep } from '../step.js';
@@ -101,15 +106,36 @@ function listManifests({ projectObjects, deliveries, context }: Survey) {
   );
 }
 
-/** Labels and annotations are left out, because a chart puts its version into those of every object. */
+/** The fields of a Pod's spec, at any depth, that name another object of its namespace. */
+const referenceField =
+  /^(claimName|configMap(Key)?Ref|configMap|imagePullSecrets|secret(Key)?Ref|secret|serviceAccount(Name)?)$/;
+
+function listReferenceFields(value: Json | undefined, field = ''): Json[] {
+  if (referenceField.test(field)) return [value ?? null];
+  if (Array.isArray(value)) return value.flatMap((item) => listReferenceFields(item));
+  if (!isJsonObject(value)) return [];
+  return Object.entries(value).flatMap(([name, it]) => listReferenceFields(it, name));
+}
+
+/**
+ * Returns what a chart's object means for other releases, which may use it or provide what it uses.
+ * Labels and annotations are left out, because a chart puts its version into those of every object.
+ */
+function sharedPartOf(object: KubeObject, releaseNamespace: string): KubeObject {
+  const { apiVersion, kind } = object;
+  const { name = '', namespace = releaseNamespace } = object.metadata;
+  const metadata = { name, namespace };
+  const podSpec = podSpecOfManifest(object);
+  if (podSpec === undefined) return { ...object, metadata };
+  return { apiVersion, kind, metadata, references: listReferenceFields(podSpec) };
+}
+
 async function listChartObjects({ deliveries, context }: Survey, keys: ReadonlySet<string>) {
   const objects: { object: KubeObject }[] = [];
   for (const { key, release } of deliveries) {
     if (release === undefined || !keys.has(key)) continue;
-    for (const { object } of await previewRelease(release, context)) {
-      const { name = '', namespace = release.namespace } = object.metadata;
-      objects.push({ object: { ...object, metadata: { name, namespace } } });
-    }
+    for (const { object } of await previewRelease(release, context))
+      objects.push({ object: sharedPartOf(object, release.namespace) });
   }
   return declare(objects, context.trial);
 }
@@ -156,10 +182,13 @@ export async function findUnchangedReleases(old: Survey, current: Survey): Promi
   if (changedObjects.some(isClusterScoped)) return new Set();
   const chartObjects = [old, current].map((it) => listChartObjects(it, changedKeys));
   const [before = new Map<string, Declaration>(), after = before] = await Promise.all(chartObjects);
-  if (compare(before, after).some(isClusterScoped)) return new Set();
+  const changedChartObjects = compare(before, after);
+  if (changedChartObjects.some(isClusterScoped)) return new Set();
 
   const releases = current.deliveries.filter(isRelease);
-  const namespaces = new Set(changedObjects.map(({ namespace }) => namespace));
+  const namespaces = new Set(
+    [...changedObjects, ...changedChartObjects].map(({ namespace }) => namespace),
+  );
   const selected = new Set([
     ...changedKeys,
     // A changed custom resource may need the CRD of a release for which its Kustomization waits.

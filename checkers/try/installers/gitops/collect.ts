@@ -21,7 +21,8 @@ import {
 } from './delivery.js';
 import { fluxHelmRelease } from './flux-helm-release.js';
 import { fluxKustomization } from './flux-kustomization.js';
-import { targetOf } from './flux-sources.js';
+import { dependenciesOf, targetOf } from './flux-sources.js';
+import { requireSameSubstitutes } from './flux-variables.js';
 import { NotRendered } from './not-rendered.js';
 import { previewRelease } from './releases.js';
 
@@ -35,6 +36,8 @@ export interface CollectOptions {
   readonly firstIndex: number;
   /** The keys of the objects that are not rendered, and get an empty delivery. */
   readonly leftOut?: ReadonlySet<string>;
+  /** The deliveries of the version from which the project is upgraded, by their keys. */
+  readonly old?: ReadonlyMap<string, FollowedObject> | undefined;
   /** Whether Helm renders each release, to find its objects. Default: true. */
   readonly previewsReleases?: boolean;
 }
@@ -102,13 +105,13 @@ export async function collectDeliveries(
 
 /** Returns the objects to render next. Those that may still get an input from another one wait. */
 function chooseBatch(open: readonly Found[], { trial }: GitOpsContext): Found[] {
-  const hasItsData = ({ manifest }: Found): boolean =>
+  const countMissingData = ({ manifest }: Found): number =>
     [
       ...getObjects(manifest, 'spec', 'valuesFrom'),
       ...getObjects(manifest, 'spec', 'postBuild', 'substituteFrom'),
-    ].every((it) => trial.origins.findManifest(targetOf(it, manifest)) !== undefined);
+    ].filter((it) => trial.origins.findManifest(targetOf(it, manifest)) === undefined).length;
   const untried = open.filter(({ failedAtCount }) => failedAtCount === undefined);
-  const complete = untried.filter(hasItsData);
+  const complete = untried.filter((it) => countMissingData(it) === 0);
   const candidates = [
     // The Kustomization of `flux bootstrap` may patch the objects beside it.
     complete.filter(
@@ -116,9 +119,26 @@ function chooseBatch(open: readonly Found[], { trial }: GitOpsContext): Found[] 
     ),
     complete,
     open.filter((it) => !untried.includes(it)),
-    untried,
   ];
-  return candidates.find((it) => it.length > 0) ?? [];
+  return candidates.find((it) => it.length > 0) ?? chooseIncomplete(untried, countMissingData);
+}
+
+/**
+ * Each of these objects lacks a ConfigMap or a Secret, which another of them may deliver. Returns
+ * those that are the least likely to be waiting for that.
+ */
+function chooseIncomplete(all: Found[], countMissingData: (item: Found) => number): Found[] {
+  const prefer = (items: Found[], isPreferred: (item: Found) => boolean): Found[] =>
+    items.some(isPreferred) ? items.filter(isPreferred) : items;
+  const keys = new Set(all.map(({ key }) => key));
+  const isIndependent = ({ manifest }: Found): boolean =>
+    !dependenciesOf(manifest).some((it) => keys.has(describeObject({ apiVersion: '', ...it })));
+  const first = prefer(
+    prefer(all, ({ kind }) => kind === fluxKustomization),
+    isIndependent,
+  );
+  const fewest = Math.min(...first.map(countMissingData));
+  return first.filter((it) => countMissingData(it) === fewest);
 }
 
 type Rendered = (Delivery & { readonly preview?: Delivery['manifests'] }) | NotRendered;
@@ -127,13 +147,15 @@ type Rendered = (Delivery & { readonly preview?: Delivery['manifests'] }) | NotR
 async function renderAll(
   batch: readonly Found[],
   context: GitOpsContext,
-  { leftOut, previewsReleases = true }: CollectOptions,
+  { leftOut, old, previewsReleases = true }: CollectOptions,
 ): Promise<Map<Found, Rendered>> {
   const results = new Map<Found, Rendered>(batch.map((item) => [item, emptyDelivery]));
   const render = async (item: Found): Promise<void> => {
     if (leftOut?.has(item.key) === true) return;
     try {
       const delivery = await item.kind.load(item.manifest, context);
+      const earlier = old?.get(item.key);
+      if (earlier !== undefined) requireSameSubstitutes(delivery, earlier);
       const { release } = delivery;
       const preview = release && previewsReleases ? await previewRelease(release, context) : [];
       results.set(item, { ...delivery, preview });
@@ -166,5 +188,7 @@ function toOutcome(item: Found, rendered: Rendered, context: GitOpsContext): Fol
       ? undefined
       : digestOf(stringifyJson(getObject(manifest, 'spec') ?? {}), inputs);
   const policy = kind.policyOf(manifest);
-  return { ...delivery, key, object, declared, manifest, kind, policy, parent, objects, digest };
+  const omittedInputs = isComplete ? undefined : kind.describeKnownInputs?.(manifest, context);
+  const outcome = { key, object, declared, manifest, kind, policy, parent, objects };
+  return { ...delivery, ...outcome, digest, omittedInputs };
 }

@@ -1,5 +1,6 @@
 // Records for the report which deliveries were checked, which were not, and their likely mistakes.
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { append } from '../../../append.js';
 import { groupKindOf } from '../../../recorder.js';
 import { describeObject } from '../../../report.js';
 import { hasStandInCrd } from '../../prerequisites/stand-ins.js';
@@ -60,6 +61,14 @@ export function recordCoverage(
   gitOps.notRendered = all.flatMap((it) => listUnrenderedSources(it, isUnchanged(it), trial));
   gitOps.heldBack = heldBack.map((it) => notApplied(it, explainHeldBack(it)));
   gitOps.failed = failed.map((it) => notApplied(it, 'it has failed'));
+  gitOps.partial = [...results].flatMap(([delivery, { unapplied = [] }]) =>
+    unapplied.length === 0
+      ? []
+      : notApplied({ ...delivery, objects: unapplied }, 'a value is unknown'),
+  );
+  gitOps.unknownVariables = describeUnknownVariables(all);
+  gitOps.hasKustomizations = applied.some(({ manifest }) => manifest.kind === 'Kustomization');
+  gitOps.hasReleases = applied.some(({ release }) => release !== undefined);
   gitOps.leftOut = leftOut.map((it) => notApplied(it, 'it is unchanged'));
   gitOps.failedObjects = new Set(
     failed
@@ -75,6 +84,20 @@ export function recordCoverage(
     listUncheckedFields(manifest, kind.fields).map(({ path }) => `${kind.kind}.${path}`),
   );
   gitOps.unusedFields = [...new Set(fields)].sort();
+}
+
+/** Returns a line of "Not checked" for each set of absent sources of `substituteFrom`. */
+function describeUnknownVariables(all: readonly FollowedObject[]): string[] {
+  const namesBySources = new Map<string, string[]>();
+  for (const { absentSources, uses } of all.flatMap(({ variables }) => variables ?? [])) {
+    const sources = absentSources.map((it) => describeObject({ apiVersion: '', ...it })).join(', ');
+    for (const { name, value } of uses)
+      if (value === 'unknown') append(namesBySources, sources, name);
+  }
+  return [...namesBySources].map(
+    ([sources, names]) =>
+      `the real values of ${[...new Set(names)].sort().join(', ')}, because the project lacks ${sources}, which -f can supply`,
+  );
 }
 
 const omissionOf = ({ object, kind, manifest }: FollowedObject, reason: string): Omission => ({
@@ -109,9 +132,10 @@ function listUnrenderedSources(
   // If an upgrade renders fewer sources than the installation did, the objects of the others stay in
   // the cluster in their old version.
   const keepsOldVersion = locations.length < (gitOps.installedSourceCounts.get(key) ?? 0);
-  return omissions.map(({ message, needsDownload }) => ({
+  return omissions.map(({ message, needsDownload, isCertain }) => ({
     ...omissionOf(delivery, message),
     needsDownload,
+    isCertain,
     isUnchanged,
     ...(keepsOldVersion && { keepsOldVersion }),
   }));

@@ -79,6 +79,21 @@ export interface FluxRelease extends Release {
   readonly hiddenFields: readonly string[];
 }
 
+/** What the `postBuild` of a Kustomization has substituted. */
+export interface UsedVariables {
+  /** The ConfigMaps and Secrets of `substituteFrom` that the project lacks. */
+  readonly absentSources: readonly (Target & { readonly isOptional: boolean })[];
+  readonly uses: readonly VariableUse[];
+}
+
+export interface VariableUse {
+  readonly name: string;
+  /** The kind and name of the object, before the substitution. */
+  readonly objectLabel: string;
+  /** `unknown` means that only an absent source can define it, so that it has got a substitute. */
+  readonly value: 'defined' | 'default' | 'unknown';
+}
+
 export interface Delivery extends Rendering {
   /** The paths in the repository from which it was rendered. */
   readonly locations: readonly Location[];
@@ -87,6 +102,8 @@ export interface Delivery extends Rendering {
   readonly createdNamespace?: string;
   /** Why some of the object's sources are missing from the delivery. */
   readonly omissions?: readonly NotRendered[];
+  /** It is undefined if no variables are substituted. */
+  readonly variables?: UsedVariables | undefined;
   /** The likely mistakes in what was rendered. */
   readonly problems?: readonly RuleProblem[];
 }
@@ -144,6 +161,8 @@ export interface GitOpsKind {
     object: KubeObject,
     context: GitOpsContext,
   ) => string | undefined;
+  /** For an object that was not rendered, returns a text that changes with its known inputs. */
+  readonly describeKnownInputs?: (object: KubeObject, context: GitOpsContext) => string;
   readonly fields: FieldTable;
 }
 
@@ -163,6 +182,8 @@ export interface FollowedObject extends Delivery {
   readonly objects: readonly KubeObject[];
   /** Equal digests mean that nothing has changed. It is undefined if that cannot be known. */
   readonly digest: string | undefined;
+  /** For one that was not rendered, different texts mean that an input besides `spec` has changed. */
+  readonly omittedInputs: string | undefined;
 }
 
 export function withMetadata(manifest: SourceManifest, fields: JsonObject): SourceManifest {

@@ -33,7 +33,7 @@ import { requireKustomize } from './directories.js';
 import { listHiddenFields } from './encryption.js';
 import { describeExclusion, isExcluded } from './flux-exclusions.js';
 import { requireActive } from './flux-kustomization.js';
-import { dependenciesOf, locateInSource, targetOf } from './flux-sources.js';
+import { dependenciesOf, describeSource, locateInSource, targetOf } from './flux-sources.js';
 import { InvalidValues, readValues } from './flux-values.js';
 import { NotRendered } from './not-rendered.js';
 import { findFluxChart, locateRemoteChart } from './remote-charts.js';
@@ -239,6 +239,20 @@ function describeRemoteInputs(object: KubeObject, context: GitOpsContext): strin
   ]);
 }
 
+function describeKnownInputs(object: KubeObject, context: GitOpsContext): string {
+  const { spec, owner } = findChart(object, context);
+  const source = describeSource(
+    getObject(spec, 'sourceRef'),
+    getString(spec, 'chart'),
+    owner,
+    context,
+  );
+  const values = getObjects(object, 'spec', 'valuesFrom')
+    .map((it) => context.trial.origins.findManifest(targetOf(it, object)))
+    .map((it) => ({ data: it?.['data'], stringData: it?.['stringData'] }));
+  return stringifyJson([spec, source, values]);
+}
+
 function policyOf(object: KubeObject): SyncPolicy {
   const waits = ['install', 'upgrade'].every(
     (verb) => !getBool(object, 'spec', verb, 'disableWait'),
@@ -261,6 +275,7 @@ export const fluxHelmRelease: GitOpsKind = {
   policyOf,
   targetNamespaceOf,
   describeRemoteInputs,
+  describeKnownInputs,
   fields: {
     honored: `chart.spec.{chart,ignoreMissingValuesFiles,reconcileStrategy,sourceRef,valuesFiles,version}
       chartRef.{apiVersion,kind,name,namespace} commonMetadata.{annotations,labels}

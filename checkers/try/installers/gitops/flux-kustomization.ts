@@ -38,9 +38,9 @@ import {
 import { hasManifests, readFiles, renderOverlay, type RenderContext } from './directories.js';
 import { withoutEncryption } from './encryption.js';
 import { describeExclusion, isExcluded, isExcludedByDefault } from './flux-exclusions.js';
-import { dependenciesOf, locateInSource, targetOf } from './flux-sources.js';
+import { dependenciesOf, describeSource, locateInSource, targetOf } from './flux-sources.js';
 import { readVariables, substituteVariables } from './flux-variables.js';
-import { NotRendered } from './not-rendered.js';
+import { NotRendered, Suspended } from './not-rendered.js';
 
 /**
  * Renders the directory's kustomization. If it has none, Flux takes the kustomizations and the YAML
@@ -103,7 +103,7 @@ export async function readClusterDirectory(
 
 /** @throws NotRendered for a Kustomization or a HelmRelease that does not act on this cluster. */
 export function requireActive(object: KubeObject): void {
-  if (getBool(object, 'spec', 'suspend')) throw new NotRendered('it is suspended');
+  if (getBool(object, 'spec', 'suspend')) throw new Suspended();
   if (isSet(object, 'spec', 'kubeConfig')) throw new NotRendered('it is meant for another cluster');
 }
 
@@ -141,6 +141,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     manifests: substituted.manifests.map((it) => withCommonMetadata(it, spec)),
     errors: [...built.errors, ...undecrypted.map(describeUndecrypted), ...substituted.errors],
     problems: substituted.problems,
+    variables: substituted.variables,
   };
 }
 
@@ -187,6 +188,13 @@ export const fluxKustomization: GitOpsKind = {
   load,
   policyOf,
   targetNamespaceOf: (object) => getString(object, 'spec', 'targetNamespace'),
+  describeKnownInputs: (object, context) =>
+    describeSource(
+      getObject(object, 'spec', 'sourceRef'),
+      getString(object, 'spec', 'path'),
+      object,
+      context,
+    ),
   fields: {
     honored: `commonMetadata.{annotations,labels} components decryption deletionPolicy
       dependsOn.{name,namespace} force healthChecks ignoreMissingComponents

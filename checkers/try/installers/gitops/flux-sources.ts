@@ -6,21 +6,25 @@
 import { posix } from 'node:path';
 import {
   getBool,
+  getObject,
   getObjects,
   getString,
   getStringMap,
   isSet,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { hideUrlSecrets } from '../../downloads/remote-chart.js';
 import {
   missingConfigMapRule,
   missingSecretRule,
 } from '../../rules/installation/missing-objects.js';
 import { problemOf, type Target } from '../../rules/rule.js';
 import { correctTypo } from '../../rules/shared/suggest.js';
+import { digestOfFiles } from './build-inputs.js';
 import type { GitOpsContext } from './delivery.js';
-import { MissingInput, NotRendered } from './not-rendered.js';
-import { isSameUrl, withoutCredentials, type GitSource, type Location } from './source-resolver.js';
+import { NotRendered } from './not-rendered.js';
+import { isSameUrl, type GitSource, type Location } from './source-resolver.js';
 
 /** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
 export function targetOf(reference: JsonObject | undefined, referrer: KubeObject) {
@@ -60,10 +64,10 @@ function findArtifact(
   // `flux bootstrap` creates this source in the cluster, so the project need not define it.
   const isBootstrap = kind === 'GitRepository' && name === 'flux-system';
   if (source === undefined && !isBootstrap)
-    throw new MissingInput(`its source, ${kind} "${name}", is not in the project`);
+    throw new NotRendered(`its source, ${kind} "${name}", is not in the project`);
   const url = getString(source, 'spec', 'url');
   if (kind !== 'GitRepository')
-    throw new NotRendered(`its source ${withoutCredentials(url) || name} is remote`);
+    throw new NotRendered(`its source ${hideUrlSecrets(url) || name} is remote`);
   if (isSet(source, 'spec', 'include'))
     throw new NotRendered('its source includes other repositories');
   const isPinned = ['tag', 'semver', 'commit'].some((field) => isSet(source, 'spec', 'ref', field));
@@ -108,7 +112,7 @@ function findGeneratedArtifact(
         it.kind === 'ArtifactGenerator' && it.metadata.namespace === namespace && artifactOf(it),
     );
   if (generator === undefined)
-    throw new MissingInput(`its source, ExternalArtifact "${name}", is not in the project`);
+    throw new NotRendered(`its source, ExternalArtifact "${name}", is not in the project`);
   const root = findCommonRoot(getObjects(artifactOf(generator), 'copy'));
   const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === root?.alias);
   if (root === undefined || source === undefined || source['kind'] === 'ExternalArtifact')
@@ -161,6 +165,29 @@ export function locateInSource(
   return { ...context.repository.locate(git, posix.join(prefix, path)), prefix, ignore };
 }
 
+/**
+ * Returns a text that changes with a source's object, and with the files at `path` if the source is
+ * this repository. It is for a delivery that was not rendered.
+ */
+export function describeSource(
+  reference: JsonObject | undefined,
+  path: string,
+  referrer: KubeObject,
+  context: GitOpsContext,
+): string {
+  const source = context.trial.origins.findManifest(targetOf(reference, referrer));
+  // The other fields, such as `interval` and `secretRef`, do not change what is delivered.
+  const { url, ref, include, ignore, bucketName } = getObject(source, 'spec') ?? {};
+  const fields = stringifyJson({ url, ref, include, ignore, bucketName });
+  try {
+    const location = locateInSource(reference, path, referrer, context);
+    return fields + digestOfFiles(location.path, context.repository);
+  } catch (error) {
+    if (!(error instanceof NotRendered)) throw error;
+    return fields;
+  }
+}
+
 /** A generator of kustomize appends this to a name, and updates only the references that it knows. */
 const generatedSuffix = /-[2456789bcdfghkmt]{10}$/;
 
@@ -184,7 +211,7 @@ export function describeMissingData(target: Target, { trial }: GitOpsContext): N
     .filter((it) => it.kind === kind && it.metadata.namespace === namespace)
     .map((it) => getString(it, 'metadata', 'name'));
   const advice = adviseOnName(name, names);
-  if (advice === undefined) return new MissingInput(`${reason}; pass it with -f`);
+  if (advice === undefined) return new NotRendered(`${reason}; pass it with -f`);
   const rule = kind === 'Secret' ? missingSecretRule : missingConfigMapRule;
   const message = `${kind.toLowerCase()} "${name}" not found`;
   return new NotRendered(reason, problemOf(rule, { target, message, advice }));

@@ -7,7 +7,6 @@ import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.
 import { describeObject } from '../../../report.js';
 import { portablePath } from '../../input/repository-root.js';
 import { deliveryFailedRule } from '../../rules/installation/deliveries.js';
-import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
 import { deleteObjects, resultOf } from '../manifests.js';
@@ -16,21 +15,20 @@ import { collectDeliveries, gitOpsKindOf } from './collect.js';
 import { listProblems, recordCoverage } from './coverage.js';
 import type { FollowedObject, GitOpsContext, ProjectContext } from './delivery.js';
 import { findFluxInstallation } from './flux-installation.js';
+import { listUnsubstituted } from './flux-variables.js';
 import { Inventories } from './inventories.js';
-import { MissingInput } from './not-rendered.js';
 import { Reconciliation, type Reconciled } from './reconciliation.js';
 import { errorsOf, uninstallReleases } from './releases.js';
+import { hasSameDigest, listUncheckedChanges, type DeliveredVersion } from './unchecked-changes.js';
 
 /** The deliveries of a trial's most recent step. */
-interface Version {
+interface Version extends DeliveredVersion {
   readonly role: Role;
   /** The index in `trial.origins` of its first manifest. */
   readonly firstIndex: number;
   readonly inventories: Inventories;
-  readonly byKey: ReadonlyMap<string, FollowedObject>;
   /** The old version, if one was installed. After a repeated upgrade, it is not the previous one. */
   readonly old: Version | undefined;
-  readonly reconciled: Reconciled;
   /** The `signatureOf` each error. */
   readonly signatures: ReadonlySet<string>;
 }
@@ -100,7 +98,12 @@ async function runAndDeliver(
   if (previous !== undefined) trial.origins.supersede(previous.firstIndex, firstIndex);
   const context = withFlux(stepContext);
   const leftOut = trial.settings.leftOutReleases;
-  const all = await collectDeliveries(context, { firstIndex, ...(leftOut && { leftOut }) });
+  const old = previous?.role === 'old' ? previous : previous?.old;
+  const all = await collectDeliveries(context, {
+    firstIndex,
+    old: old?.byKey,
+    ...(leftOut && { leftOut }),
+  });
   const inventories = previous?.inventories ?? new Inventories(trial);
   const isRepeat = previous !== undefined && previous.role !== 'old';
   if (isRepeat && role === 'current') forgetUpgrades(previous);
@@ -111,7 +114,6 @@ async function runAndDeliver(
   const errors = listErrors(project.errors, reconciled);
   const signatures = new Set(errors.map((it) => signatureOf(it, context)));
   const byKey = new Map(all.map((it) => [it.key, it]));
-  const old = previous?.role === 'old' ? previous : previous?.old;
   const version = { role, firstIndex, inventories, byKey, old, reconciled, signatures };
   versionByTrial.set(trial, version);
   recordCoverage(all, reconciled, (it) => hasSameDigest(it, old), context);
@@ -148,9 +150,6 @@ const isUnchanged = (object: KubeObject, { byKey }: Version): boolean => {
   // The Kustomization of `flux bootstrap` may have patched the object, whose file is the same.
   return earlier !== undefined && equalJson(earlier.declared['spec'], object['spec']);
 };
-
-const hasSameDigest = ({ key, digest }: FollowedObject, previous: Version | undefined): boolean =>
-  digest !== undefined && digest === previous?.byKey.get(key)?.digest;
 
 function hasFailedAsItIs(delivery: FollowedObject, previous: Version): boolean {
   const earlier = previous.byKey.get(delivery.key);
@@ -209,8 +208,8 @@ function selectErrors(
     previous?.signatures.has(signatureOf(it, context)) === true;
   const others = errors.filter((it) => !isKnown(it));
   if (previous?.role !== 'old') return { errors: others, problems: [] };
-  const problems = listUncheckedUpgrades(version, previous, onlyNewFindings && others.length === 0);
-  problems.push(...listLostInputs(version, previous));
+  const problems = listUncheckedChanges(version, previous, onlyNewFindings && others.length === 0);
+  problems.push(...listUnsubstituted([...version.byKey.values()], [...previous.byKey.values()]));
   if (!onlyNewFindings) return { errors, problems };
   for (const { message, source, delivery: object } of errors.filter(isKnown))
     problems.push({
@@ -218,44 +217,6 @@ function selectErrors(
       isInOldVersion: true,
     });
   return { errors: others, problems };
-}
-
-/**
- * Reports each changed delivery whose old version was not installed.
- * @param isFailureExcused Whether no error fails the run for what is still held back.
- */
-function listUncheckedUpgrades(version: Version, old: Version, isFailureExcused: boolean) {
-  const explain = (delivery: FollowedObject): string | undefined => {
-    if (isFailureExcused && !version.reconciled.results.has(delivery))
-      return `it was not applied, because ${version.reconciled.explainHeldBack(delivery)}`;
-    const earlier = old.byKey.get(delivery.key);
-    if (earlier === undefined) return undefined;
-    const result = old.reconciled.results.get(earlier);
-    if (result === undefined)
-      return `its old version was not applied, because ${old.reconciled.explainHeldBack(earlier)}`;
-    // Beside a rejected object, the others of a Kustomization have been applied.
-    const error = result.errors.find(({ type }) => type !== 'object');
-    return error && `its old version cannot be installed: ${error.message.split('\n')[0] ?? ''}`;
-  };
-  return [...version.byKey.values()]
-    .filter((delivery) => delivery.locations.length > 0 && !hasSameDigest(delivery, old))
-    .flatMap((delivery) => {
-      const message = explain(delivery);
-      return message === undefined
-        ? []
-        : problemOf(upgradeNotCheckedRule, { object: delivery.object, message });
-    });
-}
-
-/** Reports each delivery that was rendered in the old version, and now names a missing object. */
-function listLostInputs(version: Version, old: Version): RuleProblem[] {
-  return [...version.byKey.values()].flatMap(({ key, object, omissions = [] }) => {
-    const missing = omissions.find((it) => it instanceof MissingInput);
-    const wasRendered = (old.byKey.get(key)?.locations.length ?? 0) > 0;
-    if (missing === undefined || !wasRendered) return [];
-    const message = `its new version was not rendered, because ${missing.message}`;
-    return problemOf(upgradeNotCheckedRule, { object, message });
-  });
 }
 
 /** Removes the delivered Helm releases, then the project, and then the other delivered objects. */

@@ -7,6 +7,8 @@ export class NotRendered extends Error {
   /** Is reported as well, if the reason is a likely mistake, such as a misspelled path. */
   readonly problem: RuleProblem | undefined;
   readonly needsDownload: boolean = false;
+  /** Whether the controller would fail for the same reason. */
+  readonly isCertain: boolean = false;
 
   constructor(reason: string, problem?: RuleProblem) {
     super(reason);
@@ -19,5 +21,13 @@ export class NotDownloaded extends NotRendered {
   override readonly needsDownload = true;
 }
 
-/** The project lacks a source, or a ConfigMap or Secret with values. The user's cluster may have it. */
-export class MissingInput extends NotRendered {}
+/** The repository has answered that it lacks the chart or its version. */
+export class NotPublished extends NotDownloaded {
+  override readonly isCertain = true;
+}
+
+export class Suspended extends NotRendered {
+  constructor() {
+    super('it is suspended');
+  }
+}

@@ -45,7 +45,7 @@ export interface ReconciliationOptions {
 
 export type DeliveryResult = Outcome & {
   /**
-   * `hidden` means that a release has failed for the substitute of an encrypted value, and `absent`
+   * `hidden` means that a release has failed for the substitute of an unknown value, and `absent`
    * that the cluster lacks the delivery's own object.
    */
   readonly type: 'applied' | 'unchanged' | 'failed' | 'hidden' | 'absent';
@@ -327,7 +327,8 @@ export class Reconciliation {
     if (namespace && (await findLive(trial, namespace)) === undefined)
       await this.#create(namespace);
     const result = await (release ? this.#deploy(delivery, release) : this.#sync(delivery));
-    inventory.appliedDigest = result.type === 'applied' ? this.#digestOf(delivery) : undefined;
+    const isComplete = result.type === 'applied' && (result.unapplied ?? []).length === 0;
+    inventory.appliedDigest = isComplete ? this.#digestOf(delivery) : undefined;
     return result;
   }
 

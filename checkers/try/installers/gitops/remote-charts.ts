@@ -17,7 +17,7 @@ import {
 import { getText } from '../../input/chart-dependencies.js';
 import type { GitOpsContext } from './delivery.js';
 import { targetOf } from './flux-sources.js';
-import { NotDownloaded, NotRendered } from './not-rendered.js';
+import { NotDownloaded, NotPublished, NotRendered } from './not-rendered.js';
 import type { Location } from './source-resolver.js';
 
 /** Splits a URL such as `oci://registry.example.com/charts/web`, which ends with the chart's name. */
@@ -30,7 +30,8 @@ function splitOciUrl(url: string): Pick<RemoteChart, 'repository' | 'name'> {
 function versionOfOciRepository(ref: JsonObject | undefined): ChartVersion {
   if (isSet(ref, 'digest')) return { type: 'digest', text: getString(ref, 'digest') };
   if (!isSet(ref, 'semver')) return requirePullable(parseTag(getText(ref, 'tag') || 'latest'));
-  if (isSet(ref, 'semverFilter')) throw new NotRendered('its semverFilter is not evaluated');
+  if (isSet(ref, 'semverFilter'))
+    throw new NotRendered('Helm cannot pull by a semverFilter; name a version or a digest');
   return parseVersion(getText(ref, 'semver'));
 }
 
@@ -80,7 +81,8 @@ export function findArgoChart(source: JsonObject): RemoteChart | undefined {
 
 /** Turns `ChartUnavailable` into the error that the readers of Flux and Argo CD objects throw. */
 export function rethrowAsNotRendered(error: unknown): never {
-  throw error instanceof ChartUnavailable ? new NotDownloaded(error.message) : error;
+  if (!(error instanceof ChartUnavailable)) throw error;
+  throw error.isUnpublished ? new NotPublished(error.message) : new NotDownloaded(error.message);
 }
 
 /** @throws NotRendered */

@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, resolve } from 'node:path';
 import { fallBackOnError } from '../../../command.js';
 import type { PulledChart } from '../../downloads/chart-store.js';
+import { hideUrlSecrets } from '../../downloads/remote-chart.js';
 import { findRepositoryRoot, isInside, portablePath } from '../../input/repository-root.js';
 import { missingPathRule } from '../../rules/installation/inputs.js';
 import { problemOf } from '../../rules/rule.js';
@@ -34,8 +35,6 @@ export interface Location {
   /** Set if `path` is the archive of a remote chart, which is outside the repository. */
   readonly pulled?: PulledChart;
 }
-
-export const withoutCredentials = (url: string): string => url.replace(/\/\/[^/]*@/, '//');
 
 /** Returns a text such as `acme/infra`, which is the same over HTTPS and SSH. */
 const ownerAndName = (url: string): string =>
@@ -144,7 +143,7 @@ export class SourceResolver {
 
   /** @throws NotRendered if the source is another repository, or does not have the path. */
   locate(source: GitSource, relativePath: string): Location {
-    const url = withoutCredentials(source.url);
+    const url = hideUrlSecrets(source.url);
     const remoteError = new NotRendered(`its source ${url} is remote`);
     const confidence = this.#confidenceIn(source, relativePath);
     if (confidence === 'none') throw remoteError;
@@ -170,7 +169,7 @@ export class SourceResolver {
   }
 
   #confidenceIn({ url, isBootstrap }: GitSource, relativePath: string): Confidence {
-    const repository = ownerAndName(withoutCredentials(url));
+    const repository = ownerAndName(hideUrlSecrets(url));
     if (this.#remotes.includes(repository)) return 'certain';
     const mayBeFork = this.#remotes.some((remote) => basename(remote) === basename(repository));
     if (mayBeFork || isBootstrap === true) return 'likely';

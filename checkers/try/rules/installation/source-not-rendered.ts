@@ -10,17 +10,25 @@ const isPartOfFlux = ({ object }: Entry): boolean =>
 export const sourceNotRenderedRule: Rule<{ readonly needsDownload: boolean }> = {
   name: 'source-not-rendered',
   severity: 'warning',
-  summary: 'What a Flux or Argo CD object delivers was not checked.',
-  example: 'A HelmRelease has a remote chart. It is an error if no workload is left to check.',
+  summary: 'A chart, or what a Flux or Argo CD object delivers, was not checked.',
+  example:
+    'A HelmRelease has a remote chart. It is an error if the repository lacks that version, or if no workload is left to check.',
   fix: 'Pass `--download` or `--download-from`.',
   checks: {
     *end(snapshot, { notRendered, projectStartMs }) {
       const hasWorkloads = snapshot.entries
         .filter(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs >= projectStartMs)
         .some((entry) => workloadKinds.includes(entry.type) && !isPartOfFlux(entry));
-      for (const { object, reason, needsDownload = false, isUnchanged = false } of notRendered) {
+      for (const omission of notRendered) {
+        const {
+          object,
+          reason,
+          needsDownload = false,
+          isCertain = false,
+          isUnchanged = false,
+        } = omission;
         const message = `it was not rendered, because ${reason}`;
-        const severity = needsDownload && !hasWorkloads ? 'error' : 'warning';
+        const severity = isCertain || (needsDownload && !hasWorkloads) ? 'error' : 'warning';
         yield {
           object,
           message,

@@ -18,6 +18,8 @@ import type { Moments } from '../moments.js';
 import type { AssumptionContext, Problem, Rule } from '../rule.js';
 import { unrenderedSourceProvides } from '../shared/absence-assumptions.js';
 
+const maxNamePrefixLength = 40;
+
 export const workloadNotReadyRule: Rule = {
   name: 'workload-not-ready',
   severity: 'error',
@@ -85,7 +87,22 @@ function* checkDeletedWorkloads({ snapshot, readiness }: ClusterState): Iterable
 
 function describeUnready(workload: Entry, state: Readiness): Problem {
   const evidence = state.reasons.join('; ');
-  return { object: nameOf(workload), message: describeReadiness(state), evidence };
+  const causes = state.reasons.flatMap((reason) => causesIn(reason, workload));
+  return { object: nameOf(workload), message: describeReadiness(state), evidence, causes };
+}
+
+/**
+ * Splits a reason into its clauses, such as `Insufficient cpu`. Numbers and the generated names of
+ * Pods are removed, because they differ between two rollouts.
+ */
+function causesIn(reason: string, { object }: Entry): string[] {
+  // Kubernetes shortens a long name before it adds a suffix.
+  const prefix = object.metadata.name.slice(0, maxNamePrefixLength);
+  return reason
+    .replace(/[a-z\d][a-z\d.-]*/g, (word) => (word.startsWith(prefix) ? prefix : word))
+    .replace(/\d+/g, '')
+    .split(/[,.:;](?: |$)/)
+    .map((clause) => clause.trim());
 }
 
 /**

@@ -165,6 +165,11 @@ describeWithRegistry('ChartStore with an OCI registry', () => {
     expect(registry.connectionCount).toBe(0);
   });
 
+  it.each(['9.0.0', '9.x'])('knows that the registry lacks the version %s', async (version) => {
+    const result = newStore({ download: true }).resolve(web(version, registry.url));
+    await expect(result).rejects.toMatchObject({ isUnpublished: true });
+  });
+
   it('reports the refusal of a client that has not logged in', async () => {
     await helm('registry', 'logout', registry.host);
     await expect(newStore({ download: true }).resolve(web('1.0.0', registry.url))).rejects.toThrow(

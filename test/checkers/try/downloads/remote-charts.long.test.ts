@@ -92,6 +92,23 @@ describe('a HelmRelease with a remote chart', () => {
     );
   });
 
+  it('is an error of the upgrade if the repository lacks the version, and a warning if it fails', async () => {
+    enterRepository({ ...fluxFiles({ version: '1.0.0' }), 'apps/other.yaml': deployment('other') });
+    commit(fluxFiles({ version: '1.7.0' }));
+    const finding = { rule: 'source-not-rendered', phase: 'upgrade' };
+    expect((await runTry('apps', allow(), ...upgrade)).findings).toMatchObject([
+      {
+        ...finding,
+        severity: 'error',
+        message: expect.stringMatching(/1\.7\.0 .* does not exist/),
+      },
+    ]);
+    server.intercept = (_, response) => response.writeHead(404).end();
+    expect((await runTry('apps', allow(), ...upgrade)).findings).toMatchObject([
+      { ...finding, severity: 'warning' },
+    ]);
+  });
+
   it('warns if the old version cannot be pulled', async () => {
     enterRepository(fluxFiles({ version: '0.9.0' }));
     commit(fluxFiles({ version: '1.0.0' }));
@@ -118,7 +135,15 @@ describe("a chart's dependency", () => {
   it('is an error at its line without a flag', async () => {
     enterRepository(umbrella('1.0.0'));
     expect(await runTry('shop', ...install)).toMatchObject({
-      errors: [expect.stringContaining(`pass --download-from ${server.plainUrl}`)],
+      findings: [
+        {
+          rule: 'source-not-rendered',
+          severity: 'error',
+          message: expect.stringContaining(`pass --download-from ${server.plainUrl}`),
+          source: { file: 'shop/Chart.yaml', line: 5 },
+        },
+      ],
+      errors: [expect.stringContaining('run: helm dependency build shop')],
       errorSources: [{ file: 'shop/Chart.yaml', line: 5 }],
     });
     expect(server.requests).toEqual([]);

@@ -5,15 +5,18 @@ import { runCli } from '../../../cli/in-process.js';
 import { claim, job } from '../../../support/workloads.js';
 import { account, app, configMap, crd, object, secret, usesSecret } from '../objects.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
-import { enterRepository, writeFiles } from '../repository/test-repository.js';
+import { enterRepository, git, writeFiles } from '../repository/test-repository.js';
 import { runTry } from '../run-try.js';
 import {
   application,
+  gitRepository,
   helmRelease,
   kustomization,
   namesOf,
   source,
   sourceRef,
+  url,
+  withSpec,
 } from './flux-objects.js';
 
 putProgramsOnPath();
@@ -239,7 +242,258 @@ describe('a change that breaks a reference', () => {
   });
 });
 
+describe('a source of variables that was created by hand', () => {
+  const fromSecret = (name: string) => ({ substituteFrom: [{ kind: 'Secret', name }] });
+  const postBuild = fromSecret('cluster-secrets');
+  const apps = (spec: object = {}) =>
+    cluster(kustomization('apps', { postBuild, prune: true, ...spec }));
+  const release = (label: string) => ({
+    'apps/web.yaml': helmRelease('web', 'web', { values: { label, host: 'shop.${DOMAIN}' } }),
+  });
+  const sized = (name: string, spec: object = {}) => ({
+    ...claim(name),
+    spec: { ...claim(name).spec, resources: { requests: { storage: '${SIZE}' } }, ...spec },
+  });
+  const withClaim = {
+    ...apps(),
+    'apps/data.yaml': sized('data'),
+    'apps/web.yaml': app(
+      'web',
+      { volumeMounts: [{ name: 'a', mountPath: '/data' }] },
+      { volumes: [{ name: 'a', persistentVolumeClaim: { claimName: 'data' } }] },
+    ),
+  };
+
+  it('does not hide a breaking change, and "Not checked" names the variables', async () => {
+    const old = { ...apps(), ...release('a'), ...chart('web', selecting('{{ .Values.label }}')) };
+    const report = await upgrade(old, release('b'));
+    expect(report.lines).toEqual([expect.stringMatching(/^immutable-field Deployment\/web/)]);
+    expect(report.coverage.notChecked).toEqual(
+      expect.arrayContaining([
+        'the real values of DOMAIN, because the project lacks Secret default/cluster-secrets, which -f can supply',
+        'a rollback of a HelmRelease',
+      ]),
+    );
+  });
+
+  it('passes a change beside an object that is invalid with a substitute', async () => {
+    const report = await upgrade(withClaim, { 'apps/a.yaml': configMap('a') }, '--fail-on-warning');
+    expect(report).toMatchObject({ code: 0, lines: [] });
+  });
+
+  it.each([
+    ['changed', 'new', sized('data', { storageClassName: 'fast' })],
+    ['removed', 'old', null],
+  ])('warns if such an object is %s', async (_, version, content) => {
+    const report = await upgrade(withClaim, { 'apps/data.yaml': content });
+    expect(report.lines).toContainEqual(
+      `upgrade-not-checked Kustomization/apps: the ${version} version of PersistentVolumeClaim data was not applied, because it needs Secret "cluster-secrets", which is not in the project; pass it with -f`,
+    );
+  });
+
+  it('warns if a changed release is invalid with a substitute', async () => {
+    const schema = { 'web/values.schema.json': { properties: { host: { pattern: 'com$' } } } };
+    const old = { ...apps(), ...release('a'), ...chart('web', configMap('a')), ...schema };
+    expect((await upgrade(old, release('b'))).lines).toEqual([
+      expect.stringMatching(/^upgrade-not-checked HelmRelease\/web: .*Secret "cluster-secrets"/),
+    ]);
+  });
+
+  it('does not compare a substitute with a real value', async () => {
+    const report = await upgrade(
+      { ...apps(), 'apps/data.yaml': claim('${NAME}') },
+      apps({ postBuild: { ...postBuild, substitute: { NAME: 'data' } } }),
+    );
+    expect(report.lines).toEqual([
+      expect.stringMatching(/^upgrade-not-checked .* the old value of "NAME" is unknown/),
+    ]);
+  });
+
+  it('takes the variables that a dependency delivers, although that one lacks a source too', async () => {
+    const report = await install({
+      ...cluster(
+        kustomization('apps', { postBuild: fromSecret('settings'), ...dependsOn('base') }),
+        kustomization('base', { postBuild }),
+      ),
+      'base/a.yaml': secret('settings', { stringData: { NAME: 'shop' } }),
+      'apps/a.yaml': configMap('${NAME}'),
+    });
+    expect(namesOf(report, 'ConfigMap')).toEqual(['default/shop']);
+  });
+
+  it('warns about a variable that stays as typed without postBuild, but not one of a shell', async () => {
+    const map = (script: string) => ({
+      'apps/a.yaml': configMap('a', { data: { host: 'shop.${DOMAIN}', script } }),
+    });
+    const report = await upgrade(
+      { ...apps(), ...map('cd $${HOME}') },
+      { ...apps({ postBuild: undefined }), ...map('cd ${HOME}') },
+    );
+    expect(report.lines).toEqual([
+      expect.stringMatching(
+        /^variable-not-expanded .* \$\{DOMAIN\} now stays as typed in ConfigMap a/,
+      ),
+    ]);
+  });
+});
+
+describe('a delivery that is not rendered', () => {
+  const foreign = (tag: string) =>
+    gitRepository('foreign', { url: 'https://git.example.com/other/project', ref: { tag } });
+  const latest = withSpec('source.toolkit.fluxcd.io/v1', 'OCIRepository')('latest', {
+    url: 'oci://registry.example.com/web',
+  });
+  const valuesFrom = [{ kind: 'Secret', name: 'by-hand' }];
+  const all = ({ tag = 'v1', replicas = 1 } = {}) => [
+    foreign(tag),
+    latest,
+    kustomization('foreign', { sourceRef: { ...sourceRef, name: 'foreign' } }),
+    kustomization('suspended', { suspend: true }),
+    kustomization('remote-base'),
+    helmRelease('values', 'web', { valuesFrom }),
+    helmRelease('latest', '', {
+      chart: undefined,
+      chartRef: { kind: 'OCIRepository', name: 'latest' },
+      values: { replicas },
+    }),
+  ];
+  const old = {
+    ...cluster(...all(), kustomization('other')),
+    ...chart('web', configMap('web')),
+    'suspended/a.yaml': configMap('a'),
+    'remote-base/kustomization.yaml': { resources: ['http://127.0.0.1:1/a.yaml', '../base'] },
+    'base/kustomization.yaml': { resources: ['a.yaml'] },
+    'base/a.yaml': configMap('base'),
+    'other/a.yaml': app('other'),
+  };
+  const unchecked = ({ findings }) =>
+    findings.map(({ rule, object: { name } }) => `${rule} ${name}`).sort();
+
+  it('is a note if the change does not touch it, or only suspends it', async () => {
+    const change = {
+      ...cluster(...all(), kustomization('other', { suspend: true })),
+      'suspended/README.md': 'Fleet',
+      'web/Chart.lock': { dependencies: [] },
+    };
+    expect(await upgrade(old, change, '--fail-on-warning')).toMatchObject({ code: 0, lines: [] });
+  });
+
+  it('is a warning if its spec, its source or its files change', async () => {
+    const change = {
+      ...cluster(...all({ tag: 'v2', replicas: 2 }), kustomization('other')),
+      ...chart('web', configMap('changed')),
+      'suspended/a.yaml': configMap('changed'),
+      'base/a.yaml': configMap('changed'),
+    };
+    const report = await upgrade(old, change, '--only-new-findings', '--fail-on-warning');
+    expect(unchecked(report)).toEqual(
+      ['foreign', 'latest', 'remote-base', 'suspended', 'values'].map(
+        (it) => `upgrade-not-checked ${it}`,
+      ),
+    );
+    expect(report.lines).toContainEqual(expect.stringContaining('Helm cannot pull the tag latest'));
+    expect(report.code).toBe(1);
+  });
+
+  it('is a warning if it is added, removed or resumed, or was rendered before', async () => {
+    const next = gitRepository('next', { url, ref: { branch: 'next' } });
+    const bootstrap = gitRepository('flux-system', { url, ref: { branch: 'main' } });
+    const report = await upgrade(
+      {
+        ...old,
+        ...cluster(
+          bootstrap,
+          kustomization('other'),
+          kustomization('suspended', { suspend: true }),
+          kustomization('remote-base'),
+          helmRelease('web', 'web'),
+        ),
+      },
+      cluster(
+        bootstrap,
+        next,
+        kustomization('other', { sourceRef: { ...sourceRef, name: 'next' } }),
+        kustomization('suspended'),
+        helmRelease('web', 'web', { valuesFrom }),
+        helmRelease('added', 'web', { valuesFrom }),
+      ),
+    );
+    expect(unchecked(report)).toEqual(
+      ['added', 'other', 'remote-base', 'suspended', 'web'].map(
+        (it) => `upgrade-not-checked ${it}`,
+      ),
+    );
+  });
+});
+
+describe('a git submodule', () => {
+  it.each([
+    ['at its old commit', true],
+    ['as an empty directory if it is not checked out', false],
+  ])('is part of the old version, %s', async (_, isCheckedOut) => {
+    const files = (label: string) =>
+      toTexts({ 'vendor/a.yaml': selecting(label, 'vendored'), 'web/a.yaml': selecting(label) });
+    propose(cluster(kustomization('vendor'), kustomization('web')));
+    git('init', '-q', 'vendor');
+    const commitBoth = (label: string) => {
+      writeFiles(files(label));
+      for (const directory of ['vendor', '.']) {
+        git('-C', directory, 'add', '.');
+        git(
+          '-C',
+          directory,
+          '-c',
+          'user.name=test',
+          '-c',
+          'user.email=test@example.com',
+          'commit',
+          '-qm',
+          label,
+        );
+      }
+    };
+    commitBoth('old');
+    commitBoth('new');
+    if (!isCheckedOut)
+      for (const name of ['.git', 'a.yaml']) rmSync(`vendor/${name}`, { recursive: true });
+    const { findings } = await runTry(
+      'cluster.yaml',
+      '--upgrade-from-ref=HEAD^',
+      '--phases=upgrade',
+    );
+    expect(findings.map(({ rule, object: { name } }) => `${rule} ${name}`).sort()).toEqual([
+      ...(isCheckedOut ? ['immutable-field vendored'] : []),
+      'immutable-field web',
+    ]);
+  });
+});
+
+describe('--only-new-findings with a workload that was not ready before', () => {
+  const requesting = (requests: object, image = 'web:1') =>
+    app('web', { image, resources: { requests } });
+  const big = { cpu: '1000' };
+
+  it.each([
+    ['excuses the same cause', requesting(big, 'web:2'), 0],
+    ['fails for a further cause', requesting({ ...big, memory: '100Ti' }), 1],
+  ])('%s', async (_, workload, code) => {
+    const plain = await upgrade(
+      { 'cluster.yaml': requesting(big) },
+      { 'cluster.yaml': workload },
+      '--only-new-findings',
+    );
+    const old = { ...cluster(kustomization('web')), 'web/a.yaml': requesting(big) };
+    const delivered = await upgrade(old, { 'web/a.yaml': workload }, '--only-new-findings');
+    expect([plain.code, delivered.code]).toEqual([code, code]);
+  });
+});
+
 describe('pruning', () => {
+  it("does not list Helm's record of a removed release as deleted", async () => {
+    const old = { ...cluster(helmRelease('web', 'web')), ...chart('web', configMap('a')) };
+    expect(deletedNames(await upgrade(old, cluster()))).toEqual(['a', 'web']);
+  });
+
   it('names the nearest kustomization for a pruned claim', async () => {
     const { findings } = await upgrade(
       {
@@ -435,6 +689,17 @@ describe('a HelmRelease', () => {
     ]);
   });
 
+  it('gets crd-not-upgraded for a new CRD in crds/ that it needs', async () => {
+    const old = { ...cluster(helmRelease('web', 'web')), ...chart('web', configMap('a')) };
+    const change = {
+      ...chart('web', widget('a')),
+      'web/crds/a.yaml': crd('example.com', 'Widget'),
+    };
+    expect((await upgrade(old, change)).lines).toContainEqual(
+      expect.stringMatching(/^crd-not-upgraded /),
+    );
+  });
+
   it('lists the fields that are not checked', async () => {
     const spec = {
       test: { enable: true },
@@ -499,9 +764,7 @@ describe("the user's cluster", () => {
       'db/values.schema.json': { properties: { size: { type: 'integer' } } },
     });
     expect(report).toMatchObject({ code: 0, errors: [], lines: [], workloads: [{ ready: true }] });
-    const notes = report.notes.filter(
-      ({ assumption }) => assumption === 'encrypted-value-is-valid',
-    );
+    const notes = report.notes.filter(({ assumption }) => assumption === 'unknown-value-is-valid');
     expect(new Set(notes.map((it) => it.object.name))).toEqual(new Set(['web', 'db']));
   });
 
@@ -678,6 +941,30 @@ describe('--only-changed', () => {
     expect(report.coverage.checked.filter((it) => it.startsWith('HelmRelease'))).toHaveLength(
       5 - names.length,
     );
+  });
+
+  it.each([
+    ['drops the Secret that another one uses', chart('db', secret('renamed')), 1],
+    [
+      'starts to use a Secret that no other one has',
+      chart('api', app('api', usesSecret('queue'))),
+      1,
+    ],
+    [
+      'changes beside the one whose Secret it uses',
+      chart('api', app('api', { ...usesSecret('db'), image: 'api:2' })),
+      0,
+    ],
+  ])('judges a release without dependsOn that %s', async (_, change, code) => {
+    const files = {
+      ...cluster(helmRelease('db', 'db'), helmRelease('api', 'api')),
+      ...chart('db', secret('db')),
+      ...chart('api', app('api', usesSecret('db'))),
+    };
+    const flags = ['--changed-since=main', '--only-changed', '--fail-on-warning'];
+    const report = await upgrade(files, change, ...flags);
+    expect(report.findings.map(({ rule }) => rule)).toEqual(code === 0 ? [] : ['missing-secret']);
+    expect(report.leftOut?.length).toBe(code === 0 ? 1 : undefined);
   });
 
   it('finds that renaming a Kustomization deletes the claim of an unchanged release', async () => {

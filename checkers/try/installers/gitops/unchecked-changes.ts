@@ -1,0 +1,140 @@
+// Compares the deliveries of two versions, and reports each change that the upgrade has not checked.
+// A delivery that the change does not touch gets no finding here, even if it was not rendered.
+import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
+import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
+import { problemOf, type RuleProblem } from '../../rules/rule.js';
+import { hasHiddenValue } from '../../rules/shared/hidden-values.js';
+import type { FollowedObject } from './delivery.js';
+import { describeAbsence } from './flux-variables.js';
+import { Suspended, type NotRendered } from './not-rendered.js';
+import type { Reconciled } from './reconciliation.js';
+
+/** The deliveries of one version, and what has become of them. */
+export interface DeliveredVersion {
+  readonly byKey: ReadonlyMap<string, FollowedObject>;
+  readonly reconciled: Reconciled;
+}
+
+export const hasSameDigest = (
+  { key, digest }: FollowedObject,
+  other: DeliveredVersion | undefined,
+): boolean => digest !== undefined && digest === other?.byKey.get(key)?.digest;
+
+/** @param isFailureExcused Whether no error fails the run for what is still held back. */
+export function listUncheckedChanges(
+  version: DeliveredVersion,
+  old: DeliveredVersion,
+  isFailureExcused: boolean,
+): RuleProblem[] {
+  const explain = (delivery: FollowedObject): string | undefined => {
+    const earlier = old.byKey.get(delivery.key);
+    const omitted = explainOmission(delivery, earlier);
+    if (omitted !== undefined) return omitted;
+    if (delivery.locations.length === 0 || hasSameDigest(delivery, old)) return undefined;
+    if (isFailureExcused && !version.reconciled.results.has(delivery))
+      return `it was not applied, because ${version.reconciled.explainHeldBack(delivery)}`;
+    return (
+      explainHiddenValue('new', delivery, version, earlier) ??
+      (earlier &&
+        (explainHiddenValue('old', earlier, old, delivery) ?? explainOldFailure(earlier, old)))
+    );
+  };
+  const removed = [...old.byKey.values()].filter((it) => isRemoved(it, version));
+  return [
+    ...[...version.byKey.values()].map((it) => ({ object: it.object, message: explain(it) })),
+    ...removed.map((it) => ({
+      object: it.object,
+      message: explainOldOmission(it) ?? explainHiddenValue('old', it, old, undefined),
+    })),
+  ].flatMap(({ object, message }) =>
+    message === undefined ? [] : problemOf(upgradeNotCheckedRule, { object, message }),
+  );
+}
+
+/** Below a delivery that is no longer rendered, it is not known which objects remain. */
+function isRemoved({ key, parent }: FollowedObject, version: DeliveredVersion): boolean {
+  if (version.byKey.has(key)) return false;
+  if (parent === undefined) return true;
+  const current = version.byKey.get(parent.key);
+  if (current === undefined) return isRemoved(parent, version);
+  return current.errors.length === 0 && (current.omissions ?? []).length === 0;
+}
+
+/** Explains why one of the two versions was not rendered, if the change touches the delivery. */
+function explainOmission(
+  delivery: FollowedObject,
+  earlier: FollowedObject | undefined,
+): string | undefined {
+  const { omissions = [] } = delivery;
+  if (omissions.length === 0) return earlier && explainOldOmission(earlier);
+  const hasOldOmissions = (earlier?.omissions ?? []).length > 0;
+  // These have a finding of their own, unless it quotes a substitute or is in the old version too.
+  const isReported = ({ needsDownload, problem, message }: NotRendered): boolean =>
+    !hasHiddenValue(message) && (needsDownload || (problem !== undefined && !hasOldOmissions));
+  const omission = omissions.find((it) => !isReported(it));
+  if (omission === undefined) return undefined;
+  // Flux applies nothing of a delivery that the change merely suspends.
+  const isLost =
+    delivery.locations.length < (earlier?.locations.length ?? 0) &&
+    !(omission instanceof Suspended);
+  if (earlier !== undefined && !isLost && !isTouched(delivery, earlier)) return undefined;
+  return `its new version was not rendered, because ${reasonOf(omission, delivery)}`;
+}
+
+function isTouched(delivery: FollowedObject, earlier: FollowedObject): boolean {
+  const specOf = ({ manifest }: FollowedObject) => ({
+    ...getObject(manifest, 'spec'),
+    suspend: false,
+  });
+  if (!equalJson(specOf(delivery), specOf(earlier))) return true;
+  const [before, after] = [earlier.omittedInputs, delivery.omittedInputs];
+  return before !== undefined && after !== undefined && before !== after;
+}
+
+function explainOldOmission(earlier: FollowedObject): string | undefined {
+  const [omission] = earlier.omissions ?? [];
+  return omission && `its old version was not rendered, because ${reasonOf(omission, earlier)}`;
+}
+
+/** A finding that quotes a substitute would become a note. */
+const reasonOf = ({ message }: NotRendered, delivery: FollowedObject): string =>
+  hasHiddenValue(message) ? describeHiddenValue(delivery) : message;
+
+function describeHiddenValue(delivery: FollowedObject): string {
+  const [source] = [delivery, delivery.parent].flatMap((it) => it?.variables?.absentSources ?? []);
+  return source === undefined
+    ? 'it needs a value that SOPS has encrypted'
+    : describeAbsence(source);
+}
+
+/**
+ * Explains that a release or an object was not applied, because a substitute is invalid.
+ * @param other The delivery in the other version. An object that is the same there does not count.
+ */
+function explainHiddenValue(
+  which: 'old' | 'new',
+  delivery: FollowedObject,
+  { reconciled }: DeliveredVersion,
+  other: FollowedObject | undefined,
+): string | undefined {
+  const result = reconciled.results.get(delivery);
+  const reason = `was not applied, because ${describeHiddenValue(delivery)}`;
+  if (result?.type === 'hidden') return `its ${which} version ${reason}`;
+  const changed = result?.unapplied?.find(
+    (object) => other?.manifests.some((it) => equalJson(it.object, object)) !== true,
+  );
+  if (changed === undefined) return undefined;
+  const { name = '' } = changed.metadata;
+  const label = hasHiddenValue(name) ? `a ${changed.kind}` : `${changed.kind} ${name}`;
+  return `the ${which} version of ${label} ${reason}`;
+}
+
+function explainOldFailure(earlier: FollowedObject, old: DeliveredVersion): string | undefined {
+  const result = old.reconciled.results.get(earlier);
+  if (result === undefined)
+    return `its old version was not applied, because ${old.reconciled.explainHeldBack(earlier)}`;
+  // Beside a rejected object, the others of a Kustomization have been applied.
+  const error = result.errors.find(({ type }) => type !== 'object');
+  return error && `its old version cannot be installed: ${error.message.split('\n')[0] ?? ''}`;
+}
