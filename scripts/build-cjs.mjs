@@ -1,6 +1,6 @@
 // Builds the library as one CommonJS file, whose compiled code V8 can cache. Each module in it is
 // evaluated on first use. The entry points for `import` and `require` only load that file.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { nodeOptions, writeBundle } from './esbuild.mjs';
 import { entryPoints, fromRoot, root } from './project.mjs';
@@ -29,6 +29,7 @@ export function buildCommonJs() {
     define: { 'import.meta.url': 'urlOfBundle' },
     banner: { js: banner },
   });
+  assertAscii(`${outdir}/all.js`);
   writeFileSync(fromRoot(outdir, 'package.json'), '{ "type": "commonjs" }\n');
   writeFileSync(fromRoot(outdir, joseImporter), "module.exports = () => import('jose');\n");
   const loader = { entryPoints: ['cluster/load-library.ts'], outfile: `${outdir}/load.js` };
@@ -41,6 +42,18 @@ export function buildCommonJs() {
   const storeForBundlers = "module.exports = require('./all.js').store;\n";
   writeFileSync(fromRoot(outdir, 'store-for-bundlers.js'), storeForBundlers);
   return metafile;
+}
+
+/**
+ * A single other character makes every start decode the file as UTF-8, and keep it in memory with
+ * two bytes per character. esbuild escapes such characters, except in regular expressions.
+ *
+ * @param {string} path
+ */
+function assertAscii(path) {
+  const [excerpt] = /\P{ASCII}.{0,60}/u.exec(readFileSync(fromRoot(path), 'utf8')) ?? [];
+  if (excerpt !== undefined)
+    throw new Error(`${path} must be ASCII. Use a \\u escape in the source of: ${excerpt}`);
 }
 
 /** @param {string} name */

@@ -124,7 +124,7 @@ export class Redactor {
 
   /** Replaces the rest of a value whose start was cut off, as in `…se-battery@db:5432`. */
   #replaceEnds(text: string): string {
-    const [first = '', ...parts] = text.split(/(?<=…)/);
+    const [first = '', ...parts] = text.split(/(?<=\u2026)/);
     return first + parts.map((part) => this.#replaceEndAtStart(part)).join('');
   }
 
@@ -172,7 +172,8 @@ function matchLength(text: string, index: number, value: string): number {
   }
   // Assertion libraries end a long string with an ellipsis, and the request log just cuts it off.
   const isShortened =
-    /^(?:…|\.\.\.)/.test(text.slice(end, end + 3)) || (end === text.length && end >= minCutLength);
+    /^(?:\u2026|\.\.\.)/.test(text.slice(end, end + 3)) ||
+    (end === text.length && end >= minCutLength);
   return length === value.length || isShortened || length >= minPartLength ? length : 0;
 }
 

@@ -21,7 +21,8 @@ export function keyExchangeGroups(): string {
 
 function isSupported(ecdhCurve: string): boolean {
   try {
-    createSecureContext({ ecdhCurve });
+    // Without `ca`, Node.js 20 would parse all its root certificates, which takes 25 ms.
+    createSecureContext({ ecdhCurve, ca: [] });
     return true;
   } catch {
     return false;
