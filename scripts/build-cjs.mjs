@@ -29,7 +29,9 @@ export function buildCommonJs() {
     define: { 'import.meta.url': 'urlOfBundle' },
     banner: { js: banner },
   });
-  assertAscii(`${outdir}/all.js`);
+  const code = readFileSync(fromRoot(outdir, 'all.js'), 'utf8');
+  assertAscii(code);
+  writeFileSync(fromRoot(outdir, 'all.js'), unifyModuleKeys(code));
   writeFileSync(fromRoot(outdir, 'package.json'), '{ "type": "commonjs" }\n');
   writeFileSync(fromRoot(outdir, joseImporter), "module.exports = () => import('jose');\n");
   const loader = { entryPoints: ['cluster/load-library.ts'], outfile: `${outdir}/load.js` };
@@ -45,16 +47,28 @@ export function buildCommonJs() {
 }
 
 /**
- * A single other character makes every start decode the file as UTF-8, and keep it in memory with
- * two bytes per character. esbuild escapes such characters, except in regular expressions.
+ * One character outside ASCII makes every start decode the bundle as UTF-8 and store it with two
+ * bytes per character. esbuild escapes such characters, except in regular expressions.
  *
- * @param {string} path
+ * @param {string} code
  */
-function assertAscii(path) {
-  const [excerpt] = /\P{ASCII}.{0,60}/u.exec(readFileSync(fromRoot(path), 'utf8')) ?? [];
+function assertAscii(code) {
+  const [excerpt] = /\P{ASCII}.{0,60}/u.exec(code) ?? [];
   if (excerpt !== undefined)
-    throw new Error(`${path} must be ASCII. Use a \\u escape in the source of: ${excerpt}`);
+    throw new Error(`the bundle must be ASCII, so use a \\u escape in the source of: ${excerpt}`);
 }
+
+/**
+ * esbuild wraps each module in an object literal whose only key is the module's path. V8 creates a
+ * hidden class for each of these 2,000 keys, in quadratic time, which is 5% of a server's startup.
+ * This gives all modules the same key. It is padded with spaces, so the source map stays valid.
+ *
+ * @param {string} code
+ */
+const unifyModuleKeys = (code) =>
+  code.replace(/(?<=\b__(?:esm|commonJS)\(\s*\{\s*)"[^"]+"/g, (key) =>
+    key.replace(/./g, ' ').replace(' ', '_'),
+  );
 
 /** @param {string} name */
 function writeEntryPoints(name) {
