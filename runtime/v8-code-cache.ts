@@ -95,10 +95,12 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   let savedBytes = isValid ? (cache?.data.length ?? 0) : 0;
   const savedWorkMs = isValid ? (cache?.workMs ?? 0) : 0;
   const save = (workMs = 0): void => {
-    const data = script.createCachedData();
+    const current = script.createCachedData();
     // V8 discards the code of functions that have not run for a while, such as those of startup.
-    // Smaller data has lost such code, and must not replace the cache.
-    if (data.length < savedBytes) return;
+    // Smaller data has lost such code, and must not replace the cache. The work is still recorded,
+    // or every later run like this one would create the data again.
+    const data = current.length < savedBytes ? readCache(cachePath, checksum, file)?.data : current;
+    if (data === undefined) return;
     savedBytes = data.length;
     try {
       writeCache(cachePath, checksum, { data, workMs });

@@ -63,6 +63,29 @@ it('adds the code of a later run only if that run did twice as much work', async
   expect(await cacheBytesAfter('c', 600)).toBeGreaterThan(first);
 });
 
+it('keeps the cache and records the work of a run whose code V8 has discarded', async () => {
+  const runAndExtend = (body: string, workMs: number): string => {
+    const module = new URL('../../runtime/v8-code-cache.js', import.meta.url).href;
+    const run = `const { runScript } = await import(process.argv[1]);
+      const { Script } = await import('node:vm');
+      const { createCachedData } = Script.prototype;
+      Script.prototype.createCachedData = function () {
+        console.log('created');
+        return createCachedData.call(this);
+      };
+      const { exports, extendCache } = runScript(...process.argv.slice(2));
+      ${body};
+      extendCache(${workMs});`;
+    const flags = ['--expose-gc', '--stress-flush-code', '--input-type=module'];
+    return String(execFileSync(process.execPath, [...flags, '-e', run, module, script, cachePath]));
+  };
+  runAndExtend('exports.sum(1, 2)', 300);
+  const { length } = await readFile(cachePath);
+  expect(runAndExtend('gc()', 1000)).toBe('created\n');
+  expect(await readFile(cachePath)).toHaveLength(length);
+  expect(runAndExtend('gc()', 1000)).toBe('');
+});
+
 it('recompiles a changed script of the same length', async () => {
   runScript(script, cachePath).saveCache?.();
   await writeFile(script, (await readFile(script, 'utf8')).replace('a + b', 'a * b'));
