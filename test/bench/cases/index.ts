@@ -2,7 +2,7 @@
 import type { Case } from '../case.js';
 import { accessControlCases } from './access-control.js';
 import { controllers } from './controllers.js';
-import { cold, crdMemory, memory, start } from './new-server.js';
+import { cold, crdMemory, firstPods, memory, start } from './new-server.js';
 import { firstCluster, tryObjects, tryPhases } from './new-process.js';
 import { list, watch } from './reads.js';
 import { etcdCases, requestCases } from './requests.js';
@@ -15,6 +15,7 @@ export const cases: readonly Case[] = [
   tryObjects,
   tryPhases,
   ...tryRepositoryCases,
+  firstPods,
   ...requestCases,
   ...etcdCases,
   list,

@@ -72,7 +72,7 @@ export const cold: Case = {
     return async (): Promise<Measurement[]> => {
       const [kindCount, latenciesMs] = [createsByKind.length, [] as number[]];
       const count = Math.max(2 * kindCount, scale(300));
-      await server.measure(async () => {
+      const { cpuMs } = await server.measure(async () => {
         for (let i = 0; i < count; i++) {
           const [request, startedMs] = [createsByKind[i % kindCount]!(i), performance.now()];
           await server.client.send(request);
@@ -84,7 +84,29 @@ export const cold: Case = {
         { label: 'First write of a kind: median latency', value: median(first), unit: 'ms' },
         { label: 'First write of a kind: highest latency', value: Math.max(...first), unit: 'ms' },
         { label: `First ${count} writes: median latency`, value: median(latenciesMs), unit: 'ms' },
+        {
+          label: `First ${count} writes: CPU`,
+          value: (cpuMs * 1000) / count,
+          unit: 'µs',
+          isAmortized: true,
+        },
       ];
+    };
+  },
+};
+
+/** The load of `create-pod` without its warm-up, so V8 has not yet optimized the server. */
+export const firstPods: Case = {
+  name: 'first-pods',
+  needsNewServer: true,
+  async prepare(server, scale) {
+    // Both servers go on with their startup for a moment after they are ready.
+    await server.waitUntilIdle();
+    return async () => {
+      const count = scale(1000);
+      const { cpuMs } = await server.measure(() => server.client.sendAll(count, createPod));
+      const label = `Create a Pod, the first ${count.toLocaleString('en-US')}: CPU`;
+      return [{ label, value: (cpuMs * 1000) / count, unit: 'µs', isAmortized: true }];
     };
   },
 };
