@@ -22,6 +22,7 @@ import { findSigns } from './signs.js';
 import { describeSigns, findStuckSteps, noReactionAdvice } from './stuck-steps.js';
 
 const maxConnectMs = 15_000;
+const quietPeriodsOfSlowStart = 4;
 /** A controller that exceeds this many writes and is still active at the timeout is in a loop. */
 const manyWrites = 200;
 /** A field that changes this often in one step is probably updated periodically. */
@@ -73,10 +74,29 @@ async function waitUntilFinished(
 }
 
 function hasQuietPeriodPassed(run: Run, step: Step): boolean {
-  // The step `start` only launches the controller, which has little left to do once it watches.
-  const hasFinishedStarting = step.action.type === 'start' && run.tracker.watches().length > 0;
-  const quietPeriodMs = hasFinishedStarting ? shortQuietPeriodMs(run) : run.settings.quietMs;
-  return run.quietForMs >= quietPeriodMs;
+  const isStart = step.action.type === 'start';
+  return run.quietForMs >= (isStart ? quietPeriodOfStartMs(run) : run.settings.quietMs);
+}
+
+/**
+ * A controller has little left to do in the step `start` once it watches a kind of the scenario. If
+ * it watches only other kinds, it may still be waiting, as for the files of a certificate that it has
+ * generated. The faults of step 1 would then miss its reconcilers.
+ */
+function quietPeriodOfStartMs(run: Run): number {
+  const { quietMs, timeoutMs, scenario } = run.settings;
+  const watches = run.tracker.watches();
+  if (watches.length === 0) return quietMs;
+  const kinds = scenario.steps
+    .flatMap(({ action }) => ('manifests' in action ? action.manifests : []))
+    .map(({ object }) => object.kind);
+  if (kinds.length === 0 || watches.some(({ kind }) => kinds.includes(kind)))
+    return shortQuietPeriodMs(run);
+  // The wait must end well before the timeout, because the controller may never watch those kinds.
+  return Math.max(
+    shortQuietPeriodMs(run),
+    Math.min(quietPeriodsOfSlowStart * quietMs, timeoutMs / 2),
+  );
 }
 
 /** A controller that finishes just at the timeout still gets the quiet period to show that. */

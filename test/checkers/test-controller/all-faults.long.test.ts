@@ -50,6 +50,12 @@ describe('test-controller --faults all', () => {
       'status.phase is "Starting"',
     ],
     ['cached-token', one, '1/kind-lag/secrets', 'Secret default/demo-*: '],
+    [
+      'cached-token pauses',
+      [...one, '--quiet-period=1500ms'],
+      '1/kind-lag/secrets',
+      'Secret default/demo-*: ',
+    ],
     ['deletes-by-name', one, '3/stale-view/previous', 'ConfigMap default/demo-record: '],
     [
       'never-shrinks',
@@ -80,7 +86,13 @@ describe('test-controller --faults all', () => {
   ])(
     'finds the bug %s',
     async (bug, args, run, difference) => {
-      const report = await sweepReport([...quick, ...args, '--replay', run, ...servers(bug)]);
+      const report = await sweepReport([
+        ...quick,
+        ...args,
+        '--replay',
+        run,
+        ...servers(...bug.split(' ')),
+      ]);
       expect(report).toMatchObject({ code: 1, findings: [{ run }] });
       expect(report.findings[0].differences).toContainEqual(expect.stringContaining(difference));
       if (run.endsWith(':2'))

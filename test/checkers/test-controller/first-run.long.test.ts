@@ -13,6 +13,7 @@ it.each([
     /created PersistentVolumeClaim, Pod\n[^]*\n {2}No step looks stuck\./,
     /Time: \S+ s\./,
   ],
+  ['starts-slowly', /step 0 .*: watches secrets, widgets/, /Time: \S+ s\./],
   [
     'needs-class',
     /Cause: Pod default\/demo is Pending: .* StorageClass fast, .*\n +Try: Add a StorageClass/,

@@ -1,19 +1,24 @@
 // Only the watch of one resource lags. This finds a controller that relies on the order of events
 // of different kinds, which `watch-lag` cannot, because it delays all watches equally.
 import { setImmediate } from 'node:timers/promises';
-import type { RequestMatch } from '../../../../apiserver/apimachinery/test-control-types.js';
+import type {
+  FaultHandle,
+  RequestMatch,
+} from '../../../../apiserver/apimachinery/test-control-types.js';
 import { isWatch, resourcesOf } from '../../model/request-records.js';
+import { Stopwatch } from '../../run/stopwatch.js';
 import {
   expectPromptReaction,
   inject,
   passIdleTime,
+  waitWhile,
   watchLagMs,
   type ActiveFault,
   type FaultContext,
 } from '../fault-context.js';
 import { defineFault, type PlanContext, type RunPlan } from '../fault.js';
 
-/** `deliverInRounds` ends after this many, even if each has led to further events. */
+/** `deliverInRounds` ends after this many rounds with events, even if each has led to further events. */
 const maxRounds = 5;
 
 export const kindLag = defineFault<RequestMatch>({
@@ -64,24 +69,38 @@ interface LagOptions {
  * reaction to the released events can cause new ones, which the next round holds in turn.
  */
 async function deliverInRounds(context: FaultContext, options: LagOptions): Promise<ActiveFault> {
-  const { run, planned } = context;
+  const { run, planned, cleanIdleMs } = context;
   const { match, countEvents } = options;
+  const startStall = (): FaultHandle => inject(context, { type: 'watch-stall' }, { match });
+  let stall = startStall();
   let hasFired = false;
-  for (let round = 0; round < maxRounds; round++) {
-    const earlierEvents = countEvents();
-    const stall = inject(context, { type: 'watch-stall' }, { match });
-    const release = (): void => {
-      stall.remove();
-    };
-    // If the action itself waits for the controller, the events are released early.
-    if (round === 0) await run.perform(planned.step, release);
-    await passIdleTime(context, watchLagMs);
+  const release = (): void => {
     hasFired ||= stall.count > 0;
+    stall.remove();
+  };
+  // If the action itself waits for the controller, the events are released until it has ended.
+  const action = { wasBlocked: false };
+  await run.perform(planned.step, () => {
+    action.wasBlocked = true;
+    release();
+  });
+  if (action.wasBlocked) stall = startStall();
+
+  const sinceAction = new Stopwatch(run);
+  let deliveredCount = 0;
+  for (let rounds = 0; ; stall = startStall()) {
+    // A controller may pause before its first write, whose event must still lag for the whole time.
+    // It may also be waiting for a watch to start, so a round without events ends too.
+    if (countEvents() === 0)
+      await waitWhile(context, ({ idleMs }) => countEvents() === 0 && idleMs < watchLagMs);
+    if (countEvents() > 0) await passIdleTime(context, watchLagMs);
     release();
     // The queued events are sent before the next stall begins.
     await setImmediate();
-    const hadNewEvents = countEvents() !== earlierEvents;
-    if (!hadNewEvents) break;
+    if (countEvents() === 0 && sinceAction.idleMs < cleanIdleMs) continue;
+    rounds += 1;
+    if (countEvents() === deliveredCount || rounds === maxRounds) break;
+    deliveredCount = countEvents();
   }
   run.restartQuietPeriod();
   return expectPromptReaction(context, () => hasFired);

@@ -58,6 +58,7 @@ async function reconcile(widget) {
   if (deletionTimestamp) return finalize(widget);
   if (has('remembers-deletion') && Date.now() - deletedAt.get(name) < 4500) return;
   const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Widget', name, uid }];
+  if (has('pauses') && !finalizers) await new Promise((resolve) => setTimeout(resolve, 700));
   const tokens = has('cached-token') ? [...secretCache.values()] : (await read(secrets)).items;
   if (!tokens.some(({ metadata }) => metadata.ownerReferences[0].uid === uid))
     await call('POST', secrets, { metadata: { generateName: `${name}-`, ownerReferences } });

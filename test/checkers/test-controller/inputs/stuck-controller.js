@@ -25,6 +25,11 @@ async function reconcile({ metadata: { name } }) {
   setTimeout(() => console.log(`dial tcp ${name}.db.default.svc:5432: i/o timeout`), 6000);
 }
 
+// This stands for the wait for a certificate, before the reconcilers start.
+if (has('starts-slowly')) {
+  void follow(secrets, new Map(), () => {});
+  await new Promise((resolve) => setTimeout(resolve, 1500));
+}
 await follow(widgets, cache, () => {
   for (const [name, widget] of cache) {
     if (!handled.has(name)) void reconcile(widget);
