@@ -4,6 +4,7 @@ import type { StuckStep } from '../clean-runs/stuck-steps.js';
 import type { Baseline } from '../compare/baseline.js';
 import { kindInKey } from '../model/object-key.js';
 import type { Step } from '../model/scenario.js';
+import { crash } from './catalog/write-faults.js';
 import type { Fault, PlanContext, PlannedRun } from './fault.js';
 import { findWrites } from './write-points.js';
 
@@ -49,11 +50,14 @@ export const targetsLaterWrite = ({ write }: PlannedRun): boolean =>
 /**
  * Orders the runs in rounds, each with one run of every fault, so that a sweep that ends early has
  * still tried all faults. Without a time budget, all runs of a slow fault start by the second round,
- * so that the others overlap them. With one, they come last, because they can only warn.
+ * so that the others overlap them. With one, they come last, because they can only warn, and the
+ * first round also has a crash for each kind that the scenario writes.
  */
 export function interleave(runs: readonly PlannedRun[], hasTimeBudget: boolean): PlannedRun[] {
+  const crashes = runs.filter((planned) => planned.fault === crash && !isAtStart(planned));
+  const firstCrashes = [...groupBy(crashes, kindOf).values()].map(([first]) => first);
   const roundOf = (planned: PlannedRun, position: number): number => {
-    if (position === 0) return 0;
+    if (position === 0 || (hasTimeBudget && firstCrashes.includes(planned))) return 0;
     if (planned.fault.isSlow === true) return hasTimeBudget ? 2 * runs.length + position : 1;
     return isAtStart(planned) ? runs.length + position : position;
   };
@@ -71,10 +75,11 @@ export function interleave(runs: readonly PlannedRun[], hasTimeBudget: boolean):
 /** The writes of step 0, such as that of a webhook's certificate, are not the reconciler's. */
 const isAtStart = ({ index }: PlannedRun): boolean => index === 0;
 
+const kindOf = (planned: PlannedRun): string =>
+  `${isAtStart(planned)} ${planned.write ? kindInKey(planned.write.point.key) : ''}`;
+
 /** Puts the scenario's steps before the start, and one write of each kind before a second. */
 function orderByValue(runs: readonly PlannedRun[]): PlannedRun[] {
-  const kindOf = (planned: PlannedRun): string =>
-    `${isAtStart(planned)} ${planned.write ? kindInKey(planned.write.point.key) : ''}`;
   const byKind = groupBy(runs, kindOf);
   const positionOf = (planned: PlannedRun): number =>
     byKind.get(kindOf(planned))?.indexOf(planned) ?? 0;

@@ -115,10 +115,11 @@ function listEdits({
       field: toFieldPath(joinPath('spec.selector', label)),
       patch: { spec: { selector: { [label]: 'drift' } } },
     }));
-  // Base64 is valid in both a Secret and a ConfigMap.
+  // Base64 is valid in both a Secret and a ConfigMap. Reports redact each value of a Secret, so it
+  // must not be a word that they use, such as the name of this fault.
   return Object.keys(getObject(latest, 'data') ?? {}).map((name) => ({
     field: toFieldPath(joinPath('data', name)),
-    patch: { data: { [name]: btoa('drift') } },
+    patch: { data: { [name]: btoa('edited-value') } },
   }));
 }
 

@@ -67,7 +67,7 @@ it.each([
 });
 
 it.each([
-  [true, ['Pod a', 'drift 1', 'Secret a', 'Pod b', 'Secret cert', 'drift 2', 'drift 3']],
+  [true, ['Pod a', 'Secret a', 'drift 1', 'Pod b', 'Secret cert', 'drift 2', 'drift 3']],
   [false, ['Pod a', 'drift 1', 'Secret a', 'drift 2', 'drift 3', 'Pod b', 'Secret cert']],
 ])(
   "interleave starts with the scenario's writes, one of each kind (budget: %s)",
