@@ -9,7 +9,7 @@ export interface ProgramEvidence {
   readonly quietLog: readonly string[];
   /** A sentence for each program that has crashed, and has not been restarted yet. */
   readonly crashes: readonly string[];
-  /** A sentence for each rule that no container has used. */
+  /** A sentence for each rule that no container has matched. */
   readonly unusedRules: readonly string[];
 }
 

@@ -197,7 +197,7 @@ export const optionTable = {
     flag: {
       ...rawFlag(
         'RULE',
-        'Local program to run in place of each matching container, as in \'{match: {image: "*etcd*"}, program: etcd}\'. Needs Linux. Repeatable.',
+        'Local program to run in place of each matching container, as in \'{match: {image: "*/etcd:*"}, program: etcd}\'. Needs Linux. Repeatable.',
       ),
       ...separateValues,
     },

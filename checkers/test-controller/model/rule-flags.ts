@@ -47,7 +47,7 @@ export type PodProgramEntry = Omit<PodProgramRule, 'directory'>;
 
 /** Parses one rule in YAML or JSON, whose paths are relative to the working directory. */
 export function parsePodProgramRule(text: string): PodProgramRule {
-  const rule = readRule(text, '{match: {image: "*etcd*"}, program: etcd}');
+  const rule = readRule(text, '{match: {image: "*/etcd:*"}, program: etcd}');
   return toPodProgramRule(validateInput<PodProgramEntry>('scenario#podProgram', rule), '.');
 }
 

@@ -50,7 +50,7 @@ export interface TestControllerOptions extends FailOptions {
   readonly exec?: string | readonly string[] | undefined;
   /**
    * The local programs that run in place of containers, each a rule in YAML or JSON, such as
-   * `{match: {image: "*etcd*"}, program: etcd}`. It needs Linux.
+   * `{match: {image: "*etcd:*"}, program: etcd}`. It needs Linux.
    */
   readonly podProgram?: string | readonly string[] | undefined;
   /** The requests that RBAC may deny without a finding, such as `list namespaces`. */

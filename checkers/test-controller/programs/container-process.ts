@@ -71,6 +71,12 @@ export class ContainerProcess {
     });
   }
 
+  /** Logs why the program cannot be started yet, unless that is the last line already. */
+  explainDelay(reason: string): void {
+    const text = `frontdesk: the program has not started, because ${reason}`;
+    if (this.log.at(-1)?.text !== text) this.#appendToLog(text);
+  }
+
   failToStart(reason: string): void {
     this.#appendToLog(`frontdesk: ${reason}`);
     this.#recordExit({ exitCode: startErrorExitCode, reason: 'StartError' });

@@ -3,7 +3,7 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { Pod } from '../../../apiserver/kinds/objects.js';
+import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import type { PodProgramRule } from '../model/scenario.js';
 import { createDataReader, createTokenIssuer, readServiceVariables } from '../pod/cluster-reads.js';
 import { resolveVariables } from '../pod/container.js';
@@ -82,7 +82,11 @@ export async function prepareLaunch(context: LaunchContext): Promise<ProgramLaun
       ...mounted,
       ...moved.map((mount) => ({ ...mount, target: movedPathOf(mount) })),
     ],
-    mentions: [...usedPaths, ...(rule.command ?? []), process.env['PATH'] ?? ''],
+    mentions: [
+      ...usedPaths,
+      ...(rule.command ?? []).flatMap((word) => [word, resolve(rule.directory, word)]),
+      process.env['PATH'] ?? '',
+    ],
     network: context.network,
     isHostReadOnly: true,
     workingDirectory: chooseWorkingDirectory(context, mounted),
@@ -103,7 +107,7 @@ export async function prepareLaunch(context: LaunchContext): Promise<ProgramLaun
 }
 
 /**
- * A claim's files belong to the claim's UID, so they outlive the Pod, and a new claim with the same
+ * A claim's files belong to its PersistentVolume, so they outlive the Pod, and a new claim with the same
  * name starts empty. Any other volume belongs to the Pod, and outlives a restart of the container.
  */
 async function findSharedDirectories({
@@ -116,13 +120,15 @@ async function findSharedDirectories({
   for (const { name, persistentVolumeClaim } of pod.spec.volumes ?? []) {
     const claim =
       persistentVolumeClaim &&
-      (await client.get({
+      (await client.get<Objects['PersistentVolumeClaim']>({
         apiVersion: 'v1',
         kind: 'PersistentVolumeClaim',
         namespace,
         name: persistentVolumeClaim.claimName,
       }));
-    const path = claim ? ['claims', claim.metadata.uid ?? ''] : ['pods', uid, name];
+    const path = claim
+      ? ['persistent-volumes', claim.spec.volumeName ?? claim.metadata.uid]
+      : ['pods', uid, name];
     directories.set(name, join(runDirectory, ...path));
   }
   return directories;

@@ -6,20 +6,23 @@ import type { Clock } from '../../../runtime/clock.js';
 import type { RealContainer } from '../../../simulation/behaviors/container-plan.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
 import type { PodProgramRule } from '../model/scenario.js';
+import type { PodPlan } from '../pod/plan.js';
 import type { Container } from '../pod/pod-spec.js';
 import { pendingRun, type ContainerProcess } from './container-process.js';
 import { describeCrashes, excerptLogs } from './describe-processes.js';
 import { findProgramLimits } from './limits.js';
 import { controllerIp } from './network-protocol.js';
 import { PodNetwork, type Host } from './pod-network.js';
-import { matchesContainer } from './rules.js';
+import { isControllerContainer, matchesContainer } from './rules.js';
 import { RunningPod, type MatchedContainer, type RunningPodDeps } from './running-pod.js';
 import { buildServiceTable, isApiService } from './service-table.js';
 
 export interface PodProgramsOptions {
   readonly rules: readonly PodProgramRule[];
-  /** The namespace with which the controller's DNS search path starts. */
-  readonly controllerNamespace: string;
+  /** With --as-pod, the container whose place the controller takes. No rule applies to it. */
+  readonly asPod: PodPlan | undefined;
+  /** The value of --namespace. */
+  readonly namespace: string;
   /** The run's own directory. */
   readonly directory: string;
   readonly clock: Clock;
@@ -52,7 +55,7 @@ export class PodPrograms {
       const host = {
         ip: controllerIp,
         hostname: 'controller',
-        namespace: options.controllerNamespace,
+        namespace: options.asPod?.namespace ?? options.namespace,
       };
       return new PodPrograms(options, network, await network.join(host));
     } catch (error) {
@@ -84,12 +87,14 @@ export class PodPrograms {
     requestSync('Service');
   }
 
-  #findRule(pod: Pod, container: Container): PodProgramRule | undefined {
-    return this.#options.rules.find((rule) => matchesContainer(rule, pod, container));
+  #findRules(pod: Pod, container: Container): PodProgramRule[] {
+    const { rules, asPod } = this.#options;
+    if (asPod !== undefined && isControllerContainer(asPod, pod, container)) return [];
+    return rules.filter((rule) => matchesContainer(rule, pod, container));
   }
 
   readonly #findRealContainer = (pod: Pod, container: Container): RealContainer | undefined => {
-    if (this.#findRule(pod, container) === undefined) return undefined;
+    if (this.#findRules(pod, container).length === 0) return undefined;
     const processOf = (id = ''): ContainerProcess | undefined =>
       this.#pods.get(pod.metadata.uid)?.processes.get(id);
     return {
@@ -146,10 +151,10 @@ export class PodPrograms {
     const matches: MatchedContainer[] = [];
     for (const container of pod.spec.containers) {
       this.#seenImages.add(container.image ?? '');
-      const rule = this.#findRule(pod, container);
-      if (rule === undefined) continue;
-      this.#usedRules.add(rule);
-      matches.push({ container, rule });
+      const rules = this.#findRules(pod, container);
+      // A rule that an earlier one overrides is no mistake, as when the flag overrides the scenario.
+      for (const rule of rules) this.#usedRules.add(rule);
+      if (rules[0] !== undefined) matches.push({ container, rule: rules[0] });
     }
     if (matches.length > 0 && !this.#pods.has(pod.metadata.uid)) {
       const containers = matches.map(({ container }) => container);
@@ -168,29 +173,23 @@ export class PodPrograms {
     return this.#syncing !== undefined;
   }
 
-  get #processes(): ContainerProcess[] {
-    return [...this.#pods.values()].flatMap(({ latest }) => [...latest.values()]);
-  }
-
   /** Whether a program is computing, or waiting for a core or the disk. */
   get isRunnable(): boolean {
-    return this.#processes.some(({ isRunnable }) => isRunnable);
+    const processes = [...this.#pods.values()].flatMap(({ latest }) => [...latest.values()]);
+    return processes.some(({ isRunnable }) => isRunnable);
   }
 
-  /** Whether a program depends on a timer of the kubelet: a restart's back-off, or a grace period. */
   get isWaitingForKubelet(): boolean {
-    return this.#processes.some(({ hasExited, isStopping }) => hasExited || isStopping);
+    return [...this.#pods.values()].some((pod) => pod.isWaitingForKubelet);
   }
 
-  /** Returns a sentence for each rule that no container has used so far. */
+  /** Returns a sentence for each rule that no container has matched so far. */
   describeUnusedRules(): string[] {
     const images = [...this.#seenImages].sort().join(', ');
     const hint = images === '' ? 'the run had no Pods' : `the Pods' images are ${images}`;
     return this.#options.rules
       .filter((rule) => !this.#usedRules.has(rule))
-      .map(
-        ({ match }) => `no container uses the rule that matches ${JSON.stringify(match)}; ${hint}`,
-      );
+      .map(({ match }) => `no container matches ${JSON.stringify(match)}; ${hint}`);
   }
 
   describeCrashes(): string[] {

@@ -1,9 +1,10 @@
 // Applies the rules of --pod-program: which one a container matches, and what it then runs.
 import { posix } from 'node:path';
-import type { Pod } from '../../../apiserver/kinds/objects.js';
+import { controllerOf, type Pod } from '../../../apiserver/kinds/objects.js';
 import { findProgram } from '../../../runtime/programs.js';
 import { matchesPattern } from '../../../runtime/wildcard.js';
 import type { PodProgramRule } from '../model/scenario.js';
+import type { PodPlan } from '../pod/plan.js';
 import type { Container } from '../pod/pod-spec.js';
 
 export const matchesContainer = (
@@ -15,6 +16,17 @@ export const matchesContainer = (
   matchesPattern(match.namespace, metadata.namespace ?? '') &&
   matchesPattern(match.pod, metadata.name) &&
   matchesPattern(match.container, container.name);
+
+/** A Deployment names its ReplicaSets after itself and the hash of their template. */
+export function isControllerContainer(plan: PodPlan, pod: Pod, { name }: Container): boolean {
+  const { namespace, labels } = pod.metadata;
+  const replicaSet = `${plan.deployment}-${labels?.['pod-template-hash'] ?? ''}`;
+  return (
+    namespace === plan.namespace &&
+    controllerOf(pod)?.name === replicaSet &&
+    name === plan.container
+  );
+}
 
 export const programNameOf = ({ program, command }: PodProgramRule): string =>
   program ?? command?.[0] ?? '';

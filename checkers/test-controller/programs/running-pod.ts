@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { isTerminating, type Pod } from '../../../apiserver/kinds/objects.js';
+import { isPodFinished, isTerminating, type Pod } from '../../../apiserver/kinds/objects.js';
 import type { Clock } from '../../../runtime/clock.js';
 import { errorMessage } from '../../../runtime/error-message.js';
 import type { Simulation } from '../../../simulation/simulation.js';
@@ -41,14 +41,28 @@ export class RunningPod {
   readonly latest = new Map<string, ContainerProcess>();
   readonly #deps: RunningPodDeps;
   #host: Host | undefined;
+  /** Numbers the directories of the attempts to start a program. */
+  #startCount = 0;
+  #isFinished = false;
 
   constructor({ metadata: { namespace = '', name } }: Pod, deps: RunningPodDeps) {
     this.name = `${namespace}/${name}`;
     this.#deps = deps;
   }
 
+  /** Whether a program depends on a timer of the kubelet: a restart's back-off, or a grace period. */
+  get isWaitingForKubelet(): boolean {
+    return (
+      !this.#isFinished &&
+      [...this.latest.values()].some(({ hasExited, isStopping }) => hasExited || isStopping)
+    );
+  }
+
   /** @param api The address of the Service `kubernetes`. */
   async sync(pod: Pod, matches: readonly MatchedContainer[], api: Address): Promise<void> {
+    this.#isFinished = isPodFinished(pod);
+    // The kubelet may give the address of a finished Pod to another one.
+    if (this.#isFinished) return this.remove();
     const wanted = new Map<string, MatchedContainer>();
     for (const match of matches) {
       const status = pod.status.containerStatuses?.find(
@@ -98,12 +112,7 @@ export class RunningPod {
   ): Promise<void> {
     const { network, client, directory: runDirectory } = this.#deps;
     const { namespace = '', name, uid } = pod.metadata;
-    const directory = join(
-      runDirectory,
-      'containers',
-      `${uid}-${this.processes.size}`,
-      match.container.name,
-    );
+    const directory = join(runDirectory, 'containers', `${uid}-${++this.#startCount}`);
     try {
       this.#host ??= await network.join({
         ip: pod.status.podIP ?? '',
@@ -125,9 +134,9 @@ export class RunningPod {
     } catch (error) {
       // The kubelet does not wait for the CA's ConfigMap or the ServiceAccount of a new namespace.
       // Their creation causes another `sync`.
-      const isMissingObject =
-        error instanceof OptionError || (error instanceof ApiError && error.code === 404);
-      if (!isMissingObject) process.failToStart(errorMessage(error));
+      if (error instanceof OptionError) process.explainDelay(error.problem);
+      else if (error instanceof ApiError && error.code === 404) process.explainDelay(error.message);
+      else process.failToStart(errorMessage(error));
     }
   }
 

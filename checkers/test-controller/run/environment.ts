@@ -128,7 +128,8 @@ async function openPrograms(
   const { PodPrograms } = await import('../programs/pod-programs.js');
   return PodPrograms.open({
     rules: scenario.podPrograms,
-    controllerNamespace: pod?.namespace ?? namespace,
+    asPod: pod,
+    namespace,
     directory,
     clock,
   });

@@ -219,7 +219,7 @@ describeWithPodNetwork('PodPrograms', () => {
       'the program of Pod default/crash exited with code 3: no space',
     ]);
     expect(run.programs.describeUnusedRules()).toEqual([
-      `no container uses the rule that matches {"container":"hung"}; the Pods' images are example.com/db:1, other`,
+      `no container matches {"container":"hung"}; the Pods' images are example.com/db:1, other`,
     ]);
   });
 

@@ -117,10 +117,10 @@ describeWithPodNetwork('test-controller --pod-program', () => {
     ['{match: {image: a}, program: no-such-program}', '"no-such-program" not found in PATH'],
     ['{match: {image: a}, program: ./crd.yaml}', 'crd.yaml" is not an executable file'],
     ['{match: {image: a}}', 'a Pod program needs either "program" or "command"'],
-    ['{match: {}, program: sh}', 'a match with an image, a namespace, a pod or a container'],
+    ['{match: {}, program: sh}', 'expected at least one of image, namespace, pod, container'],
     [
       '{match: {image: broker}, program: sh}',
-      `no container uses the rule that matches {"image":"broker"}; the Pods' images are example.com/broker:1`,
+      `no container matches {"image":"broker"}; the Pods' images are example.com/broker:1`,
     ],
   ])(
     'rejects the rule %s',
