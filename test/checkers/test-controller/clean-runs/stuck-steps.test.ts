@@ -163,3 +163,20 @@ it.each([
   const runs = planRuns(baseline, steps, [drift], stuckSteps);
   expect(runs.map(({ notApplicable }) => notApplicable)).toEqual([reason]);
 });
+
+const refused = errors('connect ECONNREFUSED db.default.svc');
+const healthyPrograms = { quietLog: [], crashes: [], unusedRules: [] };
+
+it.each([
+  [undefined, "--pod-program '{match: {image: IMAGE}"],
+  [{ ...healthyPrograms, quietLog: refused }, 'its program listens on that port'],
+  [{ ...healthyPrograms, quietLog: refused, unusedRules: ['no match'] }, '--pod-program: no match'],
+  [{ ...healthyPrograms, crashes: ['exited'] }, 'accepts the arguments of the container'],
+])('findStuckSteps advises on a failed connection with the programs %j', (programs, advice) => {
+  expect(setUp({ log: refused, programs }).stuckSteps.at(-1).sign.advice).toContain(advice);
+});
+
+it('findStuckSteps ignores connections that failed only while a program was starting', () => {
+  const { stuckSteps } = setUp({ log: refused, programs: healthyPrograms });
+  expect(stuckSteps.filter(({ step }) => step.number === 1)).toEqual([]);
+});
