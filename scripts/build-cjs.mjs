@@ -60,7 +60,7 @@ function assertAscii(code) {
 
 /**
  * esbuild wraps each module in an object literal whose only key is the module's path. V8 creates a
- * hidden class for each of these 2,000 keys, in quadratic time, which is 5% of a server's startup.
+ * hidden class for each of these 2,000 keys, in quadratic time, which is 4% of a server's startup.
  * This gives all modules the same key. It is padded with spaces, so the source map stays valid.
  *
  * @param {string} code
