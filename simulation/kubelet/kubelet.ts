@@ -14,6 +14,7 @@ import {
   watch,
   watchChanges,
   type Reconciler,
+  type Watch,
 } from '../../controllers/framework/reconcile/reconciler.js';
 import { planPod } from '../behaviors/plan.js';
 import { formatIpv4, isKubeletRunning, kubeletIdentity, podNetwork } from '../nodes.js';
@@ -40,6 +41,27 @@ const podsAwaiting = (object: Observed, cluster: ClusterView): string[] =>
 const podsAwaitingResize = (nodeName: string | undefined, cluster: ClusterView): string[] =>
   cluster.byIndex('Pod', byDeferredResize, nodeName ?? '').map(keyOf);
 
+/** The changes to other objects that let a waiting Pod go on. */
+const unblockingWatches = ({ attachment, behaviors, isStrict }: SimulationSettings): Watch[] => [
+  watchChanges('Node', (before, after, cluster) => {
+    if (after === undefined || !isKubeletRunning(after)) return [];
+    const { name } = after.metadata;
+    const isUnchanged = isKubeletRunning(before) && addressOf(before) === addressOf(after);
+    return isUnchanged ? podsAwaitingResize(name, cluster) : cluster.podsOnNode(name).map(keyOf);
+  }),
+  watchChanges('Pod', (before, _, cluster) => podsAwaitingResize(before?.spec.nodeName, cluster)),
+  watchChanges('Pod', (before, after, cluster) => {
+    const hasReleased = after === undefined || isPodFinished(after);
+    const isAwaited = attachment.isExclusive && before !== undefined && hasReleased;
+    return isAwaited ? podsSharingClaims(before, cluster).map(keyOf) : [];
+  }),
+  ...awaitedKinds.map((kind) =>
+    watch(kind, (object, cluster) =>
+      isStrict || behaviors.findRealContainer ? podsAwaiting(object, cluster) : [],
+    ),
+  ),
+];
+
 export function createKubelet(settings: SimulationSettings): Reconciler {
   const { attachment, behaviors, isStrict, timing, podMemories } = settings;
   podMemories.clear();
@@ -52,27 +74,7 @@ export function createKubelet(settings: SimulationSettings): Reconciler {
     concurrency: 64,
     filter: ({ spec }) => spec.nodeName !== undefined,
     watches: [
-      watchChanges('Node', (before, after, cluster) => {
-        if (after === undefined || !isKubeletRunning(after)) return [];
-        const { name } = after.metadata;
-        const isUnchanged = isKubeletRunning(before) && addressOf(before) === addressOf(after);
-        return isUnchanged
-          ? podsAwaitingResize(name, cluster)
-          : cluster.podsOnNode(name).map(keyOf);
-      }),
-      watchChanges('Pod', (before, _, cluster) =>
-        podsAwaitingResize(before?.spec.nodeName, cluster),
-      ),
-      watchChanges('Pod', (before, after, cluster) => {
-        const hasReleased = after === undefined || isPodFinished(after);
-        const isAwaited = attachment.isExclusive && before !== undefined && hasReleased;
-        return isAwaited ? podsSharingClaims(before, cluster).map(keyOf) : [];
-      }),
-      ...awaitedKinds.map((kind) =>
-        watch(kind, (object, cluster) =>
-          isStrict || behaviors.findRealContainer ? podsAwaiting(object, cluster) : [],
-        ),
-      ),
+      ...unblockingWatches(settings),
       watchChanges('Pod', (before, after) => {
         const uid = before?.metadata.uid;
         if (uid === undefined || uid === after?.metadata.uid) return [];

@@ -6,6 +6,7 @@ import type { ClusterView } from '../../controllers/framework/reconcile/object-c
 import { keyOf, type Pod } from '../../apiserver/kinds/objects.js';
 import type { TextSink } from '../../apiserver/rest/rest-request.js';
 import type { Clock } from '../../runtime/clock.js';
+import type { ContainerPlan, TimedLine } from '../behaviors/container-plan.js';
 import { planPod, type BehaviorSources } from '../behaviors/plan.js';
 import type { ContainerStatus, Terminated } from './container-status.js';
 import { containerStatusOf } from './pod-status.js';
@@ -46,13 +47,7 @@ export function openLog(pod: Pod, query: URLSearchParams, deps: LogDeps): (sink:
   const startedMs = run.finishedAt
     ? timeOf(run.startedAt)
     : recallTime({ memory, nowMs: clock.now() }, `${name}/started`, timeOf(run.startedAt));
-  const note = `frontdesk: this container is simulated, and ${plan?.container.image ?? ''} is not running`;
-  const allLines =
-    plan?.real?.logOf(run.containerID) ??
-    (plan?.logs ?? [{ afterMs: 0, text: note }]).map(({ afterMs, text }) => ({
-      atMs: startedMs + afterMs,
-      text,
-    }));
+  const allLines = plan?.real?.logOf(run.containerID) ?? simulateLog(plan, startedMs);
   const lines = allLines.filter(({ atMs }) => atMs >= sinceMs);
   /** `finishedAt` is rounded down, so the lines of its whole second belong to the run. */
   const countLogged = ({ finishedAt }: LoggedRun): number =>
@@ -99,6 +94,12 @@ export function openLog(pod: Pod, query: URLSearchParams, deps: LogDeps): (sink:
       stop();
     });
   };
+}
+
+function simulateLog(plan: ContainerPlan | undefined, startedMs: number): TimedLine[] {
+  const note = `frontdesk: this container is simulated, and ${plan?.container.image ?? ''} is not running`;
+  const lines = plan?.logs ?? [{ afterMs: 0, text: note }];
+  return lines.map(({ afterMs, text }) => ({ atMs: startedMs + afterMs, text }));
 }
 
 const waitingExplanations: Readonly<Record<string, string>> = {

@@ -39,30 +39,8 @@ const privateDirectories = ['/tmp', '/var/lib', '/var/log', '/data'];
 
 /** @throws OptionError if a Secret or a ConfigMap is missing, and ApiError if another object is. */
 export async function prepareLaunch(context: LaunchContext): Promise<ProgramLaunch> {
-  const { rule, pod, container, client, api, directory } = context;
-  const { namespace = '' } = pod.metadata;
-  const { enableServiceLinks = true, serviceAccountName: serviceAccount = 'default' } = pod.spec;
-  const serviceVariables = await readServiceVariables(client, namespace, {
-    api,
-    withLinks: enableServiceLinks,
-  });
-  const podContext = {
-    pod,
-    container,
-    readData: createDataReader(client, namespace),
-    hasPodIp: true,
-  };
-  const variables = await resolveVariables(podContext, serviceVariables);
-  const volumes = new Volumes({
-    ...podContext,
-    directory,
-    initialContents: {},
-    sharedDirectories: await findSharedDirectories(context),
-    expand: variables.expand,
-    tokenFor: createTokenIssuer(client, { namespace, serviceAccount }),
-  });
-  await volumes.create();
-
+  const { rule, container, directory } = context;
+  const { serviceVariables, variables, volumes } = await resolveContainer(context);
   const program = locateProgram(rule) ?? programNameOf(rule);
   const usedPaths = [program, realpathSync(program), resolve(rule.directory)];
   const isMountable = (mount: Mount): boolean =>
@@ -104,6 +82,34 @@ export async function prepareLaunch(context: LaunchContext): Promise<ProgramLaun
     },
     volumes,
   };
+}
+
+/** Resolves the container's variables, and writes its volumes. */
+async function resolveContainer(context: LaunchContext) {
+  const { pod, container, client, api, directory } = context;
+  const { namespace = '' } = pod.metadata;
+  const { enableServiceLinks = true, serviceAccountName: serviceAccount = 'default' } = pod.spec;
+  const serviceVariables = await readServiceVariables(client, namespace, {
+    api,
+    withLinks: enableServiceLinks,
+  });
+  const podContext = {
+    pod,
+    container,
+    readData: createDataReader(client, namespace),
+    hasPodIp: true,
+  };
+  const variables = await resolveVariables(podContext, serviceVariables);
+  const volumes = new Volumes({
+    ...podContext,
+    directory,
+    initialContents: {},
+    sharedDirectories: await findSharedDirectories(context),
+    expand: variables.expand,
+    tokenFor: createTokenIssuer(client, { namespace, serviceAccount }),
+  });
+  await volumes.create();
+  return { serviceVariables, variables, volumes };
 }
 
 /**

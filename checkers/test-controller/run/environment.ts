@@ -104,11 +104,7 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
       user,
       command: launch.wrap(command),
       previousCommand: settings.upgradeFrom ? launch.wrap(previousCommand) : [],
-      controllerEnv: {
-        ...defaultVariables(kubeconfig, directory),
-        ...(programs && withoutProxy),
-        ...launch.env,
-      },
+      controllerEnv: { ...defaultVariables(settings, kubeconfig, directory), ...launch.env },
       kubeconfigPath: stepKubeconfig,
       programs,
       close,
@@ -153,11 +149,14 @@ function completeCommands(settings: Settings, ports: Ports, paths: Record<string
   };
 }
 
-/** The network of --pod-program has no route to a proxy, so Pods must be dialed directly. */
-const withoutProxy = { NO_PROXY: '*', no_proxy: '*' };
-
-const defaultVariables = (kubeconfig: string, directory: string): NodeJS.ProcessEnv => ({
+const defaultVariables = (
+  { scenario }: Settings,
+  kubeconfig: string,
+  directory: string,
+): NodeJS.ProcessEnv => ({
   ...isolatedEnvironment(kubeconfig),
+  // The network of --pod-program has no route to a proxy, so Pods must be dialed directly.
+  ...(scenario.podPrograms.length > 0 && { NO_PROXY: '*', no_proxy: '*' }),
   // A killed controller cannot remove its temporary files, such as the binary of `go run`.
   TMPDIR: directory,
   // Python would buffer its output, which a kill then loses.

@@ -54,7 +54,7 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /claim }
             - { name: settings, mountPath: /etc/db }
-            - { name: scratch, mountPath: /scratch }
+            - { name: scratch, mountPath: /var/lib/scratch }
       volumes:
         - { name: settings, configMap: { name: settings } }
         - { name: scratch, emptyDir: {} }

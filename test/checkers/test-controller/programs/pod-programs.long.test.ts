@@ -113,7 +113,14 @@ describeWithPodNetwork('PodPrograms', () => {
 
   it('gives a program its arguments and volumes, and keeps the host read-only', async () => {
     const { podIP } = await statusOf('db-0');
-    const writes = ['/claim/a', '/scratch/a', '/var/lib/a', '/tmp/a', '/etc/db/a', `${here}/a`];
+    const writes = [
+      '/claim/a',
+      '/var/lib/scratch/a',
+      '/var/lib/a',
+      '/tmp/a',
+      '/etc/db/a',
+      `${here}/a`,
+    ];
     expect(
       await ask(
         'db-0',
@@ -175,7 +182,10 @@ describeWithPodNetwork('PodPrograms', () => {
     expect((await following).stdout).toBe('listening\ngoodbye\n');
     await untilContainer('db-0', ({ ready, restartCount }) => ready && restartCount === 1);
     expect((await containerOf('db-0')).lastState.terminated.exitCode).toBe(7);
-    expect(await ask('db-0', 'read?/scratch/a', 'read?/var/lib/a')).toEqual(['db-0', 'ENOENT']);
+    expect(await ask('db-0', 'read?/var/lib/scratch/a', 'read?/var/lib/a')).toEqual([
+      'db-0',
+      'ENOENT',
+    ]);
     expect((await kubectl('logs', '--previous', '--tail=1', 'db-0', '-c', 'db')).stdout).toBe(
       'goodbye\n',
     );
@@ -184,11 +194,9 @@ describeWithPodNetwork('PodPrograms', () => {
   it("sends SIGTERM at a deletion, and keeps only the claim's files for the next Pod", async () => {
     await run.client.delete(podRef('db-0'));
     await untilContainer('db-0', ({ ready, restartCount }) => ready && restartCount === 0);
-    expect(await ask('db-0', 'read?/claim/a', 'read?/claim/signal', 'read?/scratch/a')).toEqual([
-      'db-0',
-      'SIGTERM',
-      'ENOENT',
-    ]);
+    expect(
+      await ask('db-0', 'read?/claim/a', 'read?/claim/signal', 'read?/var/lib/scratch/a'),
+    ).toEqual(['db-0', 'SIGTERM', 'ENOENT']);
   });
 
   it('takes a Pod whose readiness probe fails out of its Service', async () => {
