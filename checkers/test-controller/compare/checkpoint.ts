@@ -13,7 +13,7 @@ export interface ProgramEvidence {
   readonly unusedRules: readonly string[];
 }
 
-/** What can be seen of a step, also before it has ended. */
+/** The observations of a step, which can be taken before it has ended. */
 export interface StepObservation {
   readonly snapshot: Snapshot;
   /** The controller's requests during the step. */
