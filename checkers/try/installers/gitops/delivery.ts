@@ -79,7 +79,7 @@ export interface FluxRelease extends Release {
   readonly hiddenFields: readonly string[];
 }
 
-/** What the `postBuild` of a Kustomization has substituted. */
+/** The variables that the `postBuild` of a Kustomization has replaced. */
 export interface UsedVariables {
   /** The ConfigMaps and Secrets of `substituteFrom` that the project lacks. */
   readonly absentSources: readonly (Target & { readonly isOptional: boolean })[];
