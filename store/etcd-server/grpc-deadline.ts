@@ -1,6 +1,5 @@
 // etcd's Go client repeats any call, including a write, that fails with DEADLINE_EXCEEDED before its
-// own deadline. grpc-js can report it too early: it rounds `grpc-timeout` down to milliseconds, and
-// overflows above 24 days.
+// own deadline. The server's deadline must therefore be the later one.
 import type { IncomingHttpHeaders } from 'node:http2';
 
 /** Lets the client's timer fire first, even on a busy machine. The client then cancels the call. */
@@ -27,12 +26,15 @@ export function parseServerTimeoutMs(timeout: string): number | undefined {
   return timeoutMs > maxTimeoutMs ? Infinity : timeoutMs;
 }
 
-/** Rewrites the header of a streaming call, so that grpc-js uses the server's timeout. */
+/**
+ * Gives a streaming call the server's timeout. grpc-js would round the client's down to
+ * milliseconds, and overflow above 24 days.
+ */
 export function extendDeadline(headers: IncomingHttpHeaders): void {
   const timeout = headers['grpc-timeout'];
   if (typeof timeout !== 'string') return;
   const timeoutMs = parseServerTimeoutMs(timeout);
-  // grpc-js rejects a malformed value.
+  // A malformed value is left to grpc-js.
   if (timeoutMs === undefined) return;
   if (timeoutMs === Infinity) delete headers['grpc-timeout'];
   else headers['grpc-timeout'] = `${timeoutMs}m`;

@@ -1,7 +1,7 @@
 // Routes each HTTP/2 stream by content type, as etcd does. One connection can carry both gRPC and
 // plain HTTP: curl negotiates HTTP/2 over TLS, and proxies share connections. grpc-js responds with
 // 415 to other requests and has no hook for them, so this module wraps its stream listener. The
-// wrapper also takes the unary calls away from grpc-js.
+// wrapper also routes unary calls to unary-call.ts.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { constants, createServer, type Http2Server, type IncomingHttpHeaders } from 'node:http2';
 import type { Server } from '@grpc/grpc-js';
@@ -38,7 +38,7 @@ export function routeStreams(grpc: Server, options: RouteOptions): void {
   const { unary, plain, slowReaderTimeoutMs } = options;
   const gate = new StreamGate();
   for (const server of http2ServersOf(grpc)) {
-    const listeners = ignoreAbortedStreams(server).listeners('stream');
+    const listeners = server.listeners('stream');
     server.removeAllListeners('stream');
     server.on('stream', (stream, headers, ...more: unknown[]) => {
       coalesceChunks(stream);
@@ -62,5 +62,6 @@ export function routeStreams(grpc: Server, options: RouteOptions): void {
   }
 }
 
+/** A match anywhere in the value would accept `text/plain; a=application/grpc` from a web page. */
 const isGrpc = ({ 'content-type': type = '' }: IncomingHttpHeaders): boolean =>
-  type.includes('application/grpc');
+  type.startsWith('application/grpc');

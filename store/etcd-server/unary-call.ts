@@ -36,6 +36,7 @@ const responseHeaders = {
   'grpc-encoding': 'identity',
 };
 const responseOptions = { waitForTrailers: true, sendDate: false };
+const errorOptions = { endStream: true, sendDate: false };
 const okTrailers = { 'grpc-status': statusCode.ok, 'grpc-message': 'OK' };
 const writePath = /\.KV\/(Put|DeleteRange|Txn)$/;
 
@@ -113,7 +114,7 @@ class UnaryCall extends GrpcCall {
       try {
         if (!this.isOver) request.add(chunk);
       } catch (error) {
-        this.#countStarted();
+        this.#counts.started++;
         this.#finishWithError(error);
       }
     });
@@ -140,13 +141,14 @@ class UnaryCall extends GrpcCall {
   /** The metrics count the handler's result, even if the call is over by then. */
   async #run(body: UnaryRequest): Promise<void> {
     const { method, handle } = this.#handler;
-    this.#countStarted();
+    this.#counts.started++;
     try {
       let message = body.finish(this.getMetadata('grpc-encoding'));
       if (message instanceof Promise) {
         message = await message;
         if (this.isOver) throw new CallError(statusCode.cancelled, 'context canceled');
       }
+      this.#counts.received++;
       const request = decodeRequest(method, message, this.options);
       const rejection = checkCall(this.options.node, method.path, this, request);
       if (rejection) throw rejection;
@@ -157,11 +159,6 @@ class UnaryCall extends GrpcCall {
     } catch (error) {
       this.#finishWithError(error);
     }
-  }
-
-  #countStarted(): void {
-    this.#counts.started++;
-    this.#counts.received++;
   }
 
   #respond(message: Buffer): void {
@@ -202,13 +199,13 @@ class UnaryCall extends GrpcCall {
   }
 }
 
-/** Sends a response that has only trailers, and discards the rest of the request. */
+/** Sends a Trailers-Only response, and discards the rest of the request. */
 function sendError(stream: ServerHttp2Stream, { code, details }: GrpcStatus): void {
   // The round trip through UTF-8 replaces lone surrogates, for which encodeURI throws.
   const message = encodeURI(Buffer.from(details).toString());
   stream.respond(
     { ':status': 200, 'content-type': contentType, 'grpc-status': code, 'grpc-message': message },
-    { endStream: true },
+    errorOptions,
   );
   stream.resume();
 }
@@ -219,7 +216,7 @@ const commonNames = new WeakMap<Http2Session, string | undefined>();
 function getCommonName(session: Http2Session): string | undefined {
   if (!commonNames.has(session) && !session.destroyed) {
     const { socket } = session;
-    const isVerified = socket instanceof TLSSocket && socket.authorized;
+    const isVerified = socket instanceof TLSSocket && socket.authorized && !socket.destroyed;
     // The object is empty if the client sent no certificate.
     const certificate: Partial<PeerCertificate> = isVerified ? socket.getPeerCertificate() : {};
     const name: unknown = certificate.subject?.CN;

@@ -40,7 +40,7 @@ export class UnaryRequest {
     if (this.#receivedBytes > this.#expectedBytes) throw this.#wrongMessageCount('a second');
   }
 
-  /** Returns the message of a body that has ended. Only a compressed one gives a promise. */
+  /** Returns the message of a body that has ended, as a promise only if it is compressed. */
   finish(encoding = 'identity'): Buffer | Promise<Buffer> {
     if (this.#receivedBytes !== this.#expectedBytes) throw this.#wrongMessageCount('no');
     // One chunk is copied too. It is a view of a socket read, which a stored key would keep alive.

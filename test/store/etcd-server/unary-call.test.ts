@@ -151,6 +151,14 @@ describe('the request of a unary call', () => {
     expect(await valueOf('rejected')).toBeUndefined();
   });
 
+  it('is not served with a content type that only mentions gRPC', async () => {
+    const { stream } = open(session, put, { 'content-type': 'text/plain; a=application/grpc' });
+    stream.end(frame(message));
+    const [headers] = await once(stream, 'response');
+    expect(headers[':status']).toBe(404);
+    expect(await valueOf('rejected')).toBeUndefined();
+  });
+
   it('is rejected by its prefix if it is too large', async () => {
     const { stream, result } = open(session, put);
     stream.write(frame(message, { length: 2 ** 32 - 1 }));
