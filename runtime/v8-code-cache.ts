@@ -81,7 +81,7 @@ export function cachePathFor(file: string, use: string): string | undefined {
 export function runScript(file: string, cachePath: string | undefined): ScriptRun {
   const bytes = readWrapped(file);
   const checksum = crc32(bytes);
-  // esbuild emits ASCII, which decodes faster as Latin-1, but does not escape regular expressions.
+  // The bundle is ASCII, which decodes faster as Latin-1.
   const source = bytes.toString(isAscii(bytes) ? 'latin1' : 'utf8');
   const cache = cachePath === undefined ? undefined : readCache(cachePath, checksum, file);
   const script = new Script(source, { filename: file, cachedData: cache?.data });
@@ -94,22 +94,24 @@ export function runScript(file: string, cachePath: string | undefined): ScriptRu
   const isValid = script.cachedDataRejected === false;
   let savedBytes = isValid ? (cache?.data.length ?? 0) : 0;
   const savedWorkMs = isValid ? (cache?.workMs ?? 0) : 0;
+  const workToExtendMs = Math.max(minWorkMs, 2 * savedWorkMs);
   const save = (workMs = 0): void => {
     const current = script.createCachedData();
     // V8 discards the code of functions that have not run for a while, such as those of startup.
-    // Smaller data has lost such code, and must not replace the cache. The work is still recorded,
+    // Smaller data has lost such code, and must not replace the cache. The threshold still doubles,
     // or every later run like this one would create the data again.
-    const data = current.length < savedBytes ? readCache(cachePath, checksum, file)?.data : current;
+    const hasLostCode = current.length < savedBytes;
+    const data = hasLostCode ? readCache(cachePath, checksum, file)?.data : current;
     if (data === undefined) return;
     savedBytes = data.length;
     try {
-      writeCache(cachePath, checksum, { data, workMs });
+      writeCache(cachePath, checksum, { data, workMs: hasLostCode ? workToExtendMs : workMs });
     } catch {
       // An unwritable cache directory only makes the next start slower.
     }
   };
   const extendCache = (workMs: number): void => {
-    if (workMs >= Math.max(minWorkMs, 2 * savedWorkMs)) save(workMs);
+    if (workMs >= workToExtendMs) save(workMs);
   };
   if (isValid) return { exports: module.exports, extendCache };
   return { exports: module.exports, extendCache, saveCache: save };

@@ -65,10 +65,13 @@ function assertAscii(code) {
  *
  * @param {string} code
  */
-const unifyModuleKeys = (code) =>
-  code.replace(/(?<=\b__(?:esm|commonJS)\(\s*\{\s*)"[^"]+"/g, (key) =>
+function unifyModuleKeys(code) {
+  const unified = code.replace(/(?<=\b__(?:esm|commonJS)\(\s*\{\s*)"[^"]+"/g, (key) =>
     key.replace(/./g, ' ').replace(' ', '_'),
   );
+  if (unified === code) throw new Error("the bundle has no module keys: check esbuild's wrappers");
+  return unified;
+}
 
 /** @param {string} name */
 function writeEntryPoints(name) {

@@ -32,7 +32,7 @@ it('runs a script as a CommonJS module', () => {
   expect(runScript(script, undefined)).toMatchObject({ exports: { folder } });
 });
 
-it('reads the script as UTF-8, because esbuild leaves non-ASCII in regular expressions', async () => {
+it('reads a script that is not ASCII as UTF-8', async () => {
   await writeFile(script, "module.exports = /^[0-9]+µs$/.test('5\\u00b5s');");
   expect(runScript(script, cachePath).exports).toBe(true);
 });
@@ -84,6 +84,9 @@ it('keeps the cache and records the work of a run whose code V8 has discarded', 
   expect(runAndExtend('gc()', 1000)).toBe('created\n');
   expect(await readFile(cachePath)).toHaveLength(length);
   expect(runAndExtend('gc()', 1000)).toBe('');
+  // One long run must not keep all shorter ones from extending the cache.
+  expect(runAndExtend('gc()', 60_000)).toBe('created\n');
+  expect(runAndExtend('exports.sum(1, 2)', 5000)).toBe('created\n');
 });
 
 it('recompiles a changed script of the same length', async () => {
