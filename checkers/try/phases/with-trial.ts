@@ -28,6 +28,8 @@ export async function withTrial<T>(
       simulationTiming: settings.switches.simulatesTime ? 'realistic' : 'instant',
       // The server's default range holds only 253 Services.
       serviceClusterIpRange: ['10.0.0.0/16'],
+      // On an overloaded machine, the default of a minute would fail a correct chart's installation.
+      requestTimeout: '10m',
     },
     {
       // This is the version of Kubernetes that clients such as Helm see.
