@@ -14,3 +14,7 @@ export function groupBy<K, T>(items: readonly T[], keyOf: (item: T) => K): Map<K
   for (const item of items) append(lists, keyOf(item), item);
   return lists;
 }
+
+/** Keeps the first item with each key. */
+export const uniqueBy = <T>(items: readonly T[], keyOf: (item: T) => unknown): T[] =>
+  [...groupBy(items, keyOf).values()].flatMap((same) => same.slice(0, 1));

@@ -171,7 +171,7 @@ export class Command {
   /** Whether the program or a descendant is busy: running, or waiting for a core or the disk. */
   get isRunnable(): boolean {
     const { pid } = this.#child;
-    return pid !== undefined && canSeeBusyProcesses && isTreeRunnable(String(pid));
+    return pid !== undefined && canSeeBusyProcesses && isTreeRunnable(pid);
   }
 }
 
@@ -272,17 +272,21 @@ function readLines(
   };
 }
 
+/** Returns the contents of a file in /proc for each thread of the process. */
+const readThreads = (pid: number, file: string): string[] =>
+  fallBackOnError([], () => readdirSync(`/proc/${pid}/task`)).map((thread) =>
+    fallBackOnError('', () => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1')),
+  );
+
+/** Returns the PIDs of a process's children. The list is empty outside Linux. */
+export const listChildren = (pid: number): number[] =>
+  readThreads(pid, 'children').flatMap((text) => (text.match(/\d+/g) ?? []).map(Number));
+
 /** Whether a thread of the process or of a descendant is in the state R (running) or D (disk wait). */
-function isTreeRunnable(pid: string): boolean {
-  const threads = fallBackOnError([], () => readdirSync(`/proc/${pid}/task`));
-  return threads.some((thread) => {
-    const read = (file: string): string =>
-      fallBackOnError('', () => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1'));
-    // The state follows the command name, which is in parentheses: see proc_pid_stat(5).
-    if (/\) [RD] [^)]*$/.test(read('stat'))) return true;
-    const childPids = read('children').match(/\d+/g) ?? [];
-    return childPids.some(isTreeRunnable);
-  });
+function isTreeRunnable(pid: number): boolean {
+  // The state follows the command name, which is in parentheses: see proc_pid_stat(5).
+  const isRunnable = (stat: string): boolean => /\) [RD] [^)]*$/.test(stat);
+  return readThreads(pid, 'stat').some(isRunnable) || listChildren(pid).some(isTreeRunnable);
 }
 
 /** Returns `fallback` if `use` throws, as when a process exits while its files are being read. */

@@ -1,7 +1,7 @@
 // Owns what the stages of one sweep share: the temporary directory, the pool of runs, the results,
 // the time budget and the signal that ends all runs.
 import { setMaxListeners } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.js';
@@ -16,6 +16,7 @@ import { isSecretObject } from './normalize/secret-data.js';
 import { PermissionAudit } from './report/permission-audit.js';
 import { formatReplayCommand, type Invocation } from './report/replay-command.js';
 import { Results } from './report/results.js';
+import { removeDirectory } from './run/remove-directory.js';
 import { RunPool, type KeptRun, type RunPoolOptions } from './run/run-pool.js';
 import type { Run } from './run/run.js';
 import { defaultTimeoutMs, manifestsOf, type Inputs, type Settings } from './run/settings.js';
@@ -88,6 +89,8 @@ export class SweepContext {
       isParallel: this.parallel > 1,
       onProgress: this.onProgress,
       learnSecrets: this.#learnSecrets,
+      hasTimeBudget: options.timeBudget !== undefined,
+      isAcceptedNote: (note) => this.results.isAcceptedNote(note),
       onInitialRunEnd: async (run) => this.permissions?.readGrants(run),
       onScheduledWork: this.results.addScheduledWork,
     });
@@ -160,6 +163,8 @@ export class SweepContext {
   }
 
   readonly #removeDirectory = (): void => {
-    rmSync(this.settings.directory, { recursive: true, force: true, maxRetries: 3 });
+    removeDirectory(this.settings.directory, (message) => {
+      this.onProgress(`Warning: ${message}`);
+    });
   };
 }

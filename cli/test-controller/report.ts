@@ -110,7 +110,7 @@ export const diagnosisLines = (diagnosis: Diagnosis, limits = textLimits): strin
     'Requests',
     limits.groupsRepeats ? groupRepeats(diagnosis.requests) : diagnosis.requests,
   ),
-  ...withLabel('Log', diagnosis.log),
+  ...withLabel('Log', limits.groupsRepeats ? groupRepeats(diagnosis.log) : diagnosis.log),
   ...withLabel('Pods', diagnosis.podLog ?? []),
 ];
 

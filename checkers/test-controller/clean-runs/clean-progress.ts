@@ -5,8 +5,9 @@
 //     Cause: Pod default/db-0 is Pending: …
 //     Try: Add a StorageClass fast with -f, …
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { groupBy } from '../../append.js';
+import { groupBy, uniqueBy } from '../../append.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
+import type { SweepNote } from '../model/remark-types.js';
 import { isWatch, resourceNameOf } from '../model/request-records.js';
 import { describeStep, type Step } from '../model/scenario.js';
 import { shapeOfLine } from '../run/evidence.js';
@@ -15,12 +16,14 @@ import { seconds } from '../run/stopwatch.js';
 import { findCurrentSigns, waitForCause } from './clean-step.js';
 import { isCause, type Sign } from './sign.js';
 import { hasNewRunningPods } from './signs.js';
-import { describeSigns, findSignsOfStep, type StuckStep } from './stuck-steps.js';
+import { describeSigns, findSignsOfStep, toStuckNote, type StuckStep } from './stuck-steps.js';
 
 export interface CleanProgressDeps {
   readonly onProgress: (line: string) => void;
   /** Must be called before progress quotes a run that has not ended. */
   readonly learnSecrets: (run: Run) => void;
+  readonly hasTimeBudget: boolean;
+  readonly isAcceptedNote: (note: SweepNote) => boolean;
 }
 
 const maxShownSigns = 3;
@@ -34,6 +37,7 @@ export class CleanProgress {
   readonly #reportedSteps = new Set<Step>();
   /** The shapes of the reasons that have been printed. Later steps often have the same signs. */
   readonly #shownReasons = new Set<string>();
+  readonly #lastCauses = new WeakMap<Run, string[]>();
   #isAnyStepStuck = false;
 
   constructor(deps: CleanProgressDeps) {
@@ -43,7 +47,8 @@ export class CleanProgress {
   /**
    * Prints the step that the run has just finished, unless another run has finished it earlier. If
    * the first stuck step shows only symptoms although its Pods run, the controller may be waiting for
-   * an answer from them. The run then stays in that step, and waits for the error.
+   * an answer from them. The run then stays in that step, and waits for the error, unless the user
+   * has accepted the symptom or set a time budget.
    * @returns `waited` if it did so. The run is then unlike the others, and must be replaced.
    */
   async reportStep(
@@ -54,10 +59,13 @@ export class CleanProgress {
     const checkpoint = checkpoints.at(-1);
     if (checkpoint === undefined || this.#reportedSteps.has(step)) return 'done';
     this.#reportedSteps.add(step);
-    const { onProgress } = this.#deps;
+    const { onProgress, hasTimeBudget, isAcceptedNote } = this.#deps;
     const { scenario } = run.settings;
     const hasWait = step.conditions.length > 0;
-    const work = describeWork(checkpoint.requests);
+    const work = describeWork(
+      checkpoint.requests,
+      checkpoints.slice(0, -1).flatMap(({ requests }) => requests),
+    );
     onProgress(`  ${describeStep(step)}: ${work}${hasWait ? '; the wait was met' : ''}`);
     const signs = findSignsOfStep(checkpoints, checkpoints.length - 1, scenario);
     this.#printNewSigns(run, '    This step looks stuck.', signs);
@@ -67,17 +75,43 @@ export class CleanProgress {
       onProgress('  No step looks stuck.');
 
     const mayAwaitPods =
-      !hasWait && step.action.type !== 'start' && hasNewRunningPods(checkpoint.snapshot);
-    if (!isFirstStuckStep || signs.some(isCause) || !mayAwaitPods) return 'done';
+      !hasWait &&
+      step.action.type !== 'start' &&
+      hasNewRunningPods(checkpoint.snapshot) &&
+      (checkpoint.programs?.unusedRules.length ?? 0) === 0;
+    const hasOnlySymptoms = signs.some(({ type }) => type === 'symptom') && !signs.some(isCause);
+    const isAccepted = signs.some((sign) => isAcceptedNote(toStuckNote({ step, sign })));
+    if (!isFirstStuckStep || !hasOnlySymptoms || !mayAwaitPods || isAccepted) return 'done';
+    if (hasTimeBudget) {
+      onProgress('    To wait for the cause, pass --replay clean without --time-budget.');
+      return 'done';
+    }
     await this.#waitForCause(run, step);
     return 'waited';
   }
 
   /** Prints the signs at once, since the timeout of the wait is over a minute away. */
-  readonly reportUnmetWait = async (run: Run, step: Step): Promise<void> => {
+  async onUnmetWait(run: Run, step: Step): Promise<void> {
     const signs = await findCurrentSigns(run, step);
     this.#printNewSigns(run, `  The wait of ${describeStep(step)} is not met yet.`, signs);
-  };
+  }
+
+  /**
+   * A controller that retries at a fixed interval never becomes quiet. One that is merely at work has
+   * failures too, so a cause is printed only if the previous call has also found it.
+   */
+  async onStillActive(run: Run, step: Step): Promise<void> {
+    const causes = (await findCurrentSigns(run, step)).filter(isCause);
+    const keyOf = ({ reason }: Sign): string => `${step.number} ${reason}`;
+    const earlier = this.#lastCauses.get(run) ?? [];
+    this.#lastCauses.set(run, causes.map(keyOf));
+    const lasting = causes.filter((sign) => earlier.includes(keyOf(sign)));
+    this.#printNewSigns(
+      run,
+      `  The controller has not finished ${describeStep(step)} yet.`,
+      lasting,
+    );
+  }
 
   async #waitForCause(run: Run, step: Step): Promise<void> {
     const timeoutMs = Math.min(run.settings.timeoutMs, maxConnectionWaitMs);
@@ -90,9 +124,8 @@ export class CleanProgress {
 
   #printNewSigns(run: Run, heading: string, signs: readonly Sign[]): void {
     // A symptom is probably the effect of a cause, and signs with the same advice have the same cause.
-    const causes = [...groupBy(signs.filter(isCause), ({ advice }) => advice).values()];
-    const telling = causes.length > 0 ? causes.flatMap((same) => same.slice(0, 1)) : signs;
-    const shown = telling
+    const causes = uniqueBy(signs.filter(isCause), ({ advice }) => advice);
+    const shown = (causes.length > 0 ? causes : signs)
       .filter(({ reason }) => !this.#shownReasons.has(shapeOfLine(reason)))
       .slice(0, maxShownSigns);
     if (shown.length === 0) return;
@@ -110,8 +143,16 @@ const pastTenses: Readonly<Record<string, string>> = {
   deletecollection: 'deleted',
 };
 
-function describeWork(requests: readonly RequestRecord[]): string {
-  const watched = [...new Set(requests.filter(isWatch).map(resourceNameOf))].sort();
+const listWatched = (requests: readonly RequestRecord[]): Set<string> =>
+  new Set(requests.filter(isWatch).map(resourceNameOf));
+
+function describeWork(
+  requests: readonly RequestRecord[],
+  earlier: readonly RequestRecord[],
+): string {
+  // A client renews its watches from time to time.
+  const alreadyWatched = listWatched(earlier);
+  const watched = [...listWatched(requests)].filter((name) => !alreadyWatched.has(name)).sort();
   const writes = requests.filter(({ changed }) => changed === true);
   // A server-side apply that creates an object is a patch with the code 201.
   const byEffect = groupBy(writes, ({ verb, code }) =>

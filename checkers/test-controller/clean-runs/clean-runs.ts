@@ -23,7 +23,7 @@ import {
   waitForLateWrites,
 } from './clean-step.js';
 import type { Sign } from './sign.js';
-import { describeSigns, findStuckSteps, type StuckStep } from './stuck-steps.js';
+import { describeSigns, findStuckSteps, toStuckNote, type StuckStep } from './stuck-steps.js';
 
 export interface CleanRunsDeps extends CleanProgressDeps {
   readonly settings: Settings;
@@ -108,7 +108,26 @@ export class CleanRuns {
     this.stuckSteps = findStuckSteps(runs, settings.scenario).map((stuck) =>
       stuck.step === explained?.step ? explained : stuck,
     );
+    this.#throwIfSetupIsBroken();
     return new Baseline(runs, settings.scenario);
+  }
+
+  #throwIfSetupIsBroken(): void {
+    const stuck = this.stuckSteps.find(
+      (it) => it.sign.isSetupError === true && !this.#deps.isAcceptedNote(toStuckNote(it)),
+    );
+    if (stuck === undefined) return;
+    // The diagnosis takes the place of the notes.
+    this.stuckSteps = [];
+    throw new DiagnosisError({
+      message: `without any fault, in ${describeStep(stuck.step)}: ${stuck.sign.reason}`,
+      details: [
+        ...describeSigns(stuck.sign),
+        'If this is the intended result, pass --accept clean-runs-stuck.',
+      ],
+      requests: [],
+      log: [],
+    });
   }
 
   async #performInitialRun(): Promise<Checkpoint[]> {
@@ -227,7 +246,7 @@ export class CleanRuns {
       const startedSteps: Step[] = [];
       const perform = async (step: Step): Promise<void> => {
         startedSteps.push(step);
-        checkpoints.push(await performCleanStep(run, step, this.#progress.reportUnmetWait));
+        checkpoints.push(await performCleanStep(run, step, this.#progress));
       };
       try {
         return await use(run, perform, checkpoints);

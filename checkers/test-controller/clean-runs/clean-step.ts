@@ -31,18 +31,25 @@ const manyChanges = 4;
 /** A shorter quiet period, for when the controller is expected to have nothing left to do. */
 const shortQuietPeriodMs = (run: Run): number => run.settings.quietMs / 3;
 
-/** Is called if the controller is quiet but a wait condition does not hold, and again after new output. */
-type OnUnmetWait = (run: Run, step: Step) => Promise<void>;
+/** Receives the state of a step that takes long, so that the user need not wait for its timeout. */
+interface StepListener {
+  /** Is called if the controller is quiet but a wait condition does not hold, and again after new output. */
+  onUnmetWait(run: Run, step: Step): Promise<void>;
+  /** Is called at doubling intervals, if there was activity in the interval. */
+  onStillActive(run: Run, step: Step): Promise<void>;
+}
+
+const firstActivityCheckMs = 4000;
 
 /** @throws InconclusiveError with a diagnosis, if the controller does not finish the step. */
 export async function performCleanStep(
   run: Run,
   step: Step,
-  onUnmetWait?: OnUnmetWait,
+  listener?: StepListener,
 ): Promise<Checkpoint> {
   await run.perform(step);
   const stopwatch = new Stopwatch(run);
-  await waitUntilFinished(run, step, stopwatch, onUnmetWait);
+  await waitUntilFinished(run, step, stopwatch, listener);
   return takeCheckpoint(run, stopwatch);
 }
 
@@ -50,9 +57,10 @@ async function waitUntilFinished(
   run: Run,
   step: Step,
   stopwatch: Stopwatch,
-  onUnmetWait?: OnUnmetWait,
+  listener?: StepListener,
 ): Promise<void> {
   let reportedLineCount: number | undefined;
+  let check = { atMs: firstActivityCheckMs, activity: run.activity };
   for (;;) {
     await run.tick();
     throwIfControllerCannotRun(run, stopwatch);
@@ -66,8 +74,12 @@ async function waitUntilFinished(
       if (isQuiet && unmet.length === 0) return;
       if (hasTimedOut) throw await diagnoseTimeout(run, unmet);
       const { lineCount } = run.controller;
-      if (lineCount !== reportedLineCount) await onUnmetWait?.(run, step);
+      if (lineCount !== reportedLineCount) await listener?.onUnmetWait(run, step);
       reportedLineCount = lineCount;
+    }
+    if (stopwatch.wallMs >= check.atMs) {
+      if (!isQuiet && run.activity !== check.activity) await listener?.onStillActive(run, step);
+      check = { atMs: 2 * stopwatch.wallMs, activity: run.activity };
     }
     stopwatch.throwIfBusyTooLong(run.settings.timeoutMs);
   }
@@ -263,19 +275,24 @@ export async function waitForLateWrites(
 }
 
 /** Returns the signs that the controller is stuck in the run's current step. */
-export const findCurrentSigns = async (run: Run, step: Step): Promise<Sign[]> =>
-  findSigns({
+export async function findCurrentSigns(run: Run, step: Step): Promise<Sign[]> {
+  const { havePodsSettled } = run;
+  const signs = findSigns({
     ...(await observeStep(run)),
     step,
     scenario: run.settings.scenario,
     hasMetWait: false,
     harmlessLog: [],
   });
+  // A step can fail or be interrupted at any moment, and every Pod is Pending at first.
+  return havePodsSettled ? signs : signs.filter(({ type }) => type !== 'pending-pod');
+}
 
+/** Returns a cause, or else a possible one. */
 export const findCause = async (run: Run, step: Step): Promise<Sign | undefined> =>
-  (await findCurrentSigns(run, step)).find(isCause);
+  (await findCurrentSigns(run, step)).find(({ type }) => type !== 'symptom');
 
-/** Keeps watching after a step, until the cause appears or the idle time has passed. */
+/** Keeps watching after a step, until the cause appears or the time has passed. */
 export async function waitForCause(
   run: Run,
   step: Step,
@@ -283,13 +300,13 @@ export async function waitForCause(
 ): Promise<Sign | undefined> {
   const stopwatch = new Stopwatch(run);
   let checkedLineCount = run.controller.lineCount;
-  // A controller that is never idle must not delay the sweep.
-  while (stopwatch.idleMs < timeoutMs && stopwatch.wallMs < 2 * timeoutMs) {
+  // A connection times out in real time, however busy the machine is.
+  while (stopwatch.wallMs < timeoutMs) {
     await run.tick();
     if (run.controller.lineCount === checkedLineCount) continue;
     checkedLineCount = run.controller.lineCount;
     const cause = await findCause(run, step);
-    if (cause !== undefined) return cause;
+    if (cause !== undefined && isCause(cause)) return cause;
   }
   return undefined;
 }

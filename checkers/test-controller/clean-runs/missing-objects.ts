@@ -1,11 +1,18 @@
 // Finds the objects that the controller needs, and that nothing has created. Many controllers also
 // look for optional objects, so a 404 alone is no sign: the scenario must refer to the object, or
-// the controller must complain about it.
+// the controller must report an error that names it.
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
-import { groupBy } from '../../append.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
+import { uniqueBy } from '../../append.js';
 import { formatKey } from '../model/object-key.js';
-import { listFailingStatuses, listRepeatedErrors, listWarnings } from './complaints.js';
+import {
+  hasSucceeded,
+  keepsFailing,
+  listFailingStatuses,
+  listRepeatedErrors,
+  listWarnings,
+} from './reported-errors.js';
 import { findRepeatedReads, wordsOf, type Sign, type StepEnd } from './sign.js';
 
 interface Lookup {
@@ -18,44 +25,79 @@ interface Lookup {
 }
 
 export function findMissingObjects(end: StepEnd): Sign[] {
-  const complaints = [
-    ...listRepeatedErrors(end),
-    ...listFailingStatuses(end.snapshot).map(({ message }) => message),
-    // The Events of built-in objects, such as a Pending Pod, have their own signs.
-    ...listWarnings(end)
-      .filter(({ history }) => history.hasOwnStatus)
-      .map(({ event }) => getString(event, 'message')),
-  ];
-  const references = listReferences(end);
-  const isMentioned = ({ name }: Lookup): boolean =>
-    references.some(({ value }) => value === name) ||
-    complaints.some((text) => wordsOf(text).includes(name));
-  const isReferencedWithKind = ({ kind, name }: Lookup): boolean =>
-    references.some(({ value, context }) => value === name && context.includes(stemOf(kind)));
   const hasNeverExisted = ({ kind, name }: Lookup): boolean =>
     !end.snapshot.histories.some(
       (it) => it.latest.metadata.name === name && kind.toLowerCase().startsWith(stemOf(it.kind)),
     );
+  const required = findRequiredObjects(end);
+  const lookups = [...required, ...findPossiblyRequiredObjects(end)].filter(hasNeverExisted);
+  return uniqueBy(lookups, ({ name }) => name).map((lookup) => {
+    const { object, evidence } = lookup;
+    if (required.includes(lookup)) {
+      const reason = `the controller needs ${object}, which does not exist`;
+      return { type: 'blocked', reason, evidence, advice: adviseToAdd(object) };
+    }
+    return {
+      type: 'possible-cause',
+      reason: `the controller may need ${object}, which does not exist`,
+      evidence,
+      advice: `${adviseToAdd(object)} If it is optional, pass --accept clean-runs-stuck.`,
+    };
+  });
+}
 
-  const singleReads = end.requests.filter(({ verb, code }) => verb === 'get' && code === 404);
+/** Returns the objects that a repeated error or a failing status names. */
+function findRequiredObjects(end: StepEnd): Lookup[] {
+  const errors = [
+    ...listRepeatedErrors(end),
+    ...listFailingStatuses(end.snapshot).map(({ message }) => message),
+  ];
+  return [
+    ...listRepeatedLookups(end).filter((lookup) => isNamedIn(errors, lookup)),
+    // A controller that reads from its cache sends no request, so its error is the only evidence.
+    ...errors.flatMap(parseNotFound),
+  ];
+}
+
+/**
+ * Returns the objects that a sample or a Warning Event names. A controller that requeues without an
+ * error sends the same requests as one that uses defaults, unless the latter then creates something.
+ */
+function findPossiblyRequiredObjects(end: StepEnd): Lookup[] {
+  if (hasSucceeded(end)) return [];
+  // The Events of built-in objects, such as a Pending Pod, have their own signs.
+  const warnings = listWarnings(end)
+    .filter(({ history }) => history.hasOwnStatus)
+    .map(({ event }) => getString(event, 'message'));
+  const references = listReferences(end);
+  const isMentioned = (lookup: Lookup): boolean =>
+    references.some(({ value }) => value === lookup.name) || isNamedIn(warnings, lookup);
+  const isReferencedWithKind = ({ kind, name }: Lookup): boolean =>
+    references.some(({ value, context }) => value === name && context.includes(stemOf(kind)));
+  const singleReads = end.requests.filter(isFailedGet);
   const lookups = [
-    ...lookupsOf(findRepeatedReads(end, 404), 'it keeps asking for').filter(isMentioned),
-    // A controller that reads from its cache sends no request, so its words are the only evidence.
-    ...complaints.flatMap(parseNotFound),
+    ...listRepeatedLookups(end).filter(isMentioned),
+    ...warnings.flatMap(parseNotFound),
     // A controller that requeues after a long time looks only once during the step.
-    ...[...lookupsOf(singleReads, 'it asks for'), ...end.stepLog.flatMap(parseNotFound)].filter(
+    ...[...lookupsOf(singleReads, 'asks for'), ...end.stepLog.flatMap(parseNotFound)].filter(
       isReferencedWithKind,
     ),
-  ].filter(hasNeverExisted);
-  return [...groupBy(lookups, ({ name }) => name).values()]
-    .flatMap((same) => same.slice(0, 1))
-    .map(({ object, evidence }) => ({
-      type: 'blocked',
-      reason: `the controller needs ${object}, which does not exist`,
-      evidence,
-      advice: adviseToAdd(object),
-    }));
+  ];
+  return keepsFailing(end) ? lookups : lookups.filter((it) => !isFollowedByCreation(it, end));
 }
+
+const isFailedGet = ({ verb, code }: RequestRecord): boolean => verb === 'get' && code === 404;
+
+function isFollowedByCreation({ name }: Lookup, { requests }: StepEnd): boolean {
+  const index = requests.findIndex((record) => isFailedGet(record) && record.name === name);
+  return index >= 0 && requests.slice(index).some(({ code }) => code === 201);
+}
+
+const isNamedIn = (texts: readonly string[], { name }: Lookup): boolean =>
+  texts.some((text) => wordsOf(text).includes(name));
+
+const listRepeatedLookups = (end: StepEnd): Lookup[] =>
+  lookupsOf(findRepeatedReads(end, 404), 'keeps asking for');
 
 const adviseToAdd = (object: string): string => `Add a manifest of ${object} with -f.`;
 
@@ -68,14 +110,14 @@ const lookupsOf = (requests: StepEnd['requests'], action: string): Lookup[] =>
     .filter(({ kind }) => kind !== '')
     .map(({ kind, namespace, name }) => {
       const object = formatKey(kind, namespace, name);
-      return { kind, name, object, evidence: `${action} ${object}, and gets 404` };
+      return { kind, name, object, evidence: `the controller ${action} ${object}, and gets 404` };
     });
 
 /** Reads `Secret "db" not found` or `secrets "db" not found`, also inside a JSON string. */
 function parseNotFound(text: string): Lookup[] {
   const [, kind, name] = /([\w.]+) \\*"([\w.-]+)\\*" not found/.exec(text) ?? [];
   if (kind === undefined || name === undefined) return [];
-  const evidence = `it reports ${kind} "${name}" not found`;
+  const evidence = `the controller reports ${kind} "${name}" not found`;
   return [{ kind, name, object: `${kind} ${name}`, evidence }];
 }
 

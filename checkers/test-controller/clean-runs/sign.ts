@@ -11,19 +11,24 @@ import { describeRequest } from '../run/evidence.js';
 export interface Sign {
   /**
    * - `blocked`: the controller lacks something, so it does not reach the rest of its code.
-   * - `pending-pod`: a Pod cannot start, for a known reason.
+   * - `pending-pod`: a Pod does not start or become ready, for a known reason.
+   * - `possible-cause`: something is missing or fails, but the controller may not depend on it.
    * - `symptom`: something is wrong, but the sign does not say why.
    */
-  readonly type: 'blocked' | 'pending-pod' | 'symptom';
+  readonly type: 'blocked' | 'pending-pod' | 'possible-cause' | 'symptom';
+  /** Whether the user's own set-up is broken, so that the sweep ends unless the note is accepted. */
+  readonly isSetupError?: boolean;
   /** The cause in plain words, for the line with the verdict. */
   readonly reason: string;
   /** The observation, such as a line of the log. */
   readonly evidence: string;
+  /** Replaces `evidence` in the report's note, whose words users' --accept patterns match. */
+  readonly evidenceInNote?: string;
   /** The flag or the edit to try, as a sentence. */
   readonly advice: string;
 }
 
-export const isCause = ({ type }: Sign): boolean => type !== 'symptom';
+export const isCause = ({ type }: Sign): boolean => type === 'blocked' || type === 'pending-pod';
 
 /** The end of one step of a run without a fault. */
 export interface StepEnd extends StepObservation {

@@ -1,39 +1,68 @@
 // Looks for signs that the controller is stuck at the end of a step without a fault. Each sign
 // quotes the cluster's or the controller's own evidence, and says what to try.
-import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { posix } from 'node:path';
+import {
+  getObjects,
+  getString,
+  getStrings,
+} from '../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
+import { quoteArgument } from '../../../cluster/terminal-shell.js';
 import { whyNotReady } from '../../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
 import { masks } from '../model/masks.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import { describeRequest, quoteLine } from '../run/evidence.js';
+import { describeRequest, findLastError, quoteLine } from '../run/evidence.js';
 import { isOptionalRequest } from '../run/permissions.js';
 import {
   connectionFailure,
+  hasSucceeded,
+  keepsFailing,
   listFailingStatuses,
   listRepeatedErrors,
   listWarnings,
   reportsSuccess,
   withoutPassedFailures,
-} from './complaints.js';
+} from './reported-errors.js';
 import { adviseOnNotFound, findMissingObjects } from './missing-objects.js';
-import { findRepeatedReads, keyOf, listLive, wordsOf, type Sign, type StepEnd } from './sign.js';
+import {
+  findRepeatedReads,
+  isCause,
+  keyOf,
+  listLive,
+  wordsOf,
+  type Sign,
+  type StepEnd,
+} from './sign.js';
 
 /** The signs that name a cause come before those that may only be its effect. */
-export const findSigns = (end: StepEnd): Sign[] => [
+export function findSigns(end: StepEnd): Sign[] {
+  // A controller that reports success is not blocked, even if one of its requests fails.
+  const isSuccess = hasSucceeded(end);
+  return collectSigns(end)
+    .map((sign): Sign =>
+      isSuccess && sign.type === 'blocked'
+        ? { ...sign, type: 'possible-cause', isSetupError: false }
+        : sign,
+    )
+    .sort((a, b) => Number(isCause(b)) - Number(isCause(a)));
+}
+
+const collectSigns = (end: StepEnd): Sign[] => [
   ...findUnansweredCommands(end),
   ...findRejectedWrites(end),
   // A scenario may wait for exactly such a result, as when it tests the handling of a bad spec.
   ...(end.hasMetWait
     ? []
     : [
+        findFailingPrograms,
         findDeniedReads,
         findRejectedPods,
         findMissingObjects,
         findPendingPods,
-        findCrashedPrograms,
       ].flatMap((find) => find(end))),
   ...findUnreachablePods(end),
+  ...findUnusedRules(end),
   ...findFailedConnections(end),
   ...findRepeatedError(end),
   ...findFailingStatuses(end),
@@ -111,20 +140,35 @@ const listNewPods = (snapshot: Snapshot, phase: string): ObjectHistory[] =>
 export const hasNewRunningPods = (snapshot: Snapshot): boolean =>
   listNewPods(snapshot, 'Running').length > 0;
 
-function findPendingPods({ snapshot, step }: StepEnd): Sign[] {
+const adviseOnMoreTime = ({ step }: StepEnd): string =>
+  `If it only needs more time, ${step.conditions.length > 0 ? 'raise --timeout' : 'add a wait step'}.`;
+
+const missingObjectAdvice = 'Add what it needs with -f, or change the sample.';
+
+function findPendingPods(end: StepEnd): Sign[] {
+  const { snapshot, step, programs } = end;
   if (step.action.type === 'start') return [];
-  return listNewPods(snapshot, 'Pending').map((history) => {
-    const isSimulated = true;
-    // Safe because the API server has validated the object as a Pod.
-    const podReason = whyNotReady(history.latest as Pod, isSimulated) ?? '';
-    const { cause, advice } = explainUnboundClaim(history, snapshot) ?? {
-      cause: podReason,
-      advice:
-        'Add what it needs with -f, or change the sample. If it only starts slowly, add a wait step.',
-    };
-    const evidence = `${keyOf(history)} is Pending: ${cause}`;
-    return { type: 'pending-pod', reason: 'a Pod stays Pending', evidence, advice };
-  });
+  const hasFailingProgram = ({ latest: { metadata } }: ObjectHistory): boolean =>
+    programs?.failures.some(
+      ({ pod }) => pod === `${metadata.namespace ?? ''}/${metadata.name ?? ''}`,
+    ) === true;
+  return listNewPods(snapshot, 'Pending')
+    .filter((it) => !hasFailingProgram(it))
+    .map((history) => {
+      const isSimulated = true;
+      // Safe because the API server has validated the object as a Pod.
+      const podReason = whyNotReady(history.latest as Pod, isSimulated) ?? '';
+      // The status of such a Pod says only ContainerCreating.
+      const mountFailure = listWarnings(end).findLast(
+        (it) => it.history === history && getString(it.event, 'reason') === 'FailedMount',
+      );
+      const { cause, advice } = explainUnboundClaim(history, snapshot) ?? {
+        cause: mountFailure ? getString(mountFailure.event, 'message') : podReason,
+        advice: `${missingObjectAdvice} ${adviseOnMoreTime(end)}`,
+      };
+      const evidence = `${keyOf(history)} is Pending: ${cause}`;
+      return { type: 'pending-pod', reason: 'a Pod stays Pending', evidence, advice };
+    });
 }
 
 /** The scheduler says only that a claim is unbound, and not why. */
@@ -156,21 +200,60 @@ function explainUnboundClaim(
   return undefined;
 }
 
-const findCrashedPrograms = ({ programs }: StepEnd): Sign[] =>
-  (programs?.crashes ?? []).map((evidence) => ({
-    type: 'blocked',
-    reason: "a Pod's program has crashed",
-    evidence,
-    advice:
-      'Check that the program of --pod-program accepts the arguments of the container, or give the rule a command.',
-  }));
+function findFailingPrograms(end: StepEnd): Sign[] {
+  // A standby may be unready by design, and step 0 does not wait for the Pods of the set-up manifests.
+  const mayBeUnready = end.step.action.type === 'start' || hasSucceeded(end);
+  return (end.programs?.failures ?? []).flatMap(({ description, state, log }): Sign[] => {
+    const line = findLastError(log)?.trim();
+    const evidence = line === undefined ? description : `${description}: ${line}`;
+    if (state === 'exited') {
+      const reason = "a Pod's program has exited";
+      const advice =
+        'Correct the rule of --pod-program, so that its program accepts its arguments and stays in the foreground.';
+      return [{ type: 'blocked', isSetupError: true, reason, evidence, advice }];
+    }
+    if (mayBeUnready) return [];
+    const advice =
+      state === 'waiting'
+        ? missingObjectAdvice
+        : `Check that the program answers the container's probes at the Pod's address, and not only at localhost. ${adviseOnMoreTime(end)}`;
+    return [{ type: 'pending-pod', reason: "a Pod's program is not ready", evidence, advice }];
+  });
+}
 
-function adviseOnUnreachablePods({ programs }: StepEnd): string {
+/** A later step may still create the rule's Pods, so only the end of the run makes this an error. */
+function findUnusedRules(end: StepEnd): Sign[] {
+  if (end.hasMetWait || !hasNewRunningPods(end.snapshot) || !keepsFailing(end)) return [];
+  return (end.programs?.unusedRules ?? []).map((evidence) => ({
+    type: 'possible-cause',
+    reason: 'a rule of --pod-program matches no container',
+    evidence,
+    advice: 'Correct the match of --pod-program.',
+  }));
+}
+
+/** Fills in a rule from the Pod with that address or name, or else from the step's first Pod. */
+function suggestRule(snapshot: Snapshot, host: string): string {
+  const isDialed = ({ latest }: ObjectHistory): boolean =>
+    getString(latest, 'status', 'podIP') === host ||
+    host.startsWith(`${latest.metadata.name ?? ''}.`);
+  const pod = listLive(snapshot, 'Pod').find(isDialed) ?? listNewPods(snapshot, 'Running')[0];
+  const [container] = getObjects(pod?.latest, 'spec', 'containers');
+  const image = getString(container, 'image');
+  const name = posix.basename(getStrings(container, 'command')[0] ?? '');
+  // A shell or an entrypoint script needs the other files of the image.
+  const program = name === '' || /^(?:ba|a|da)?sh$|\.sh$/.test(name) ? 'PROGRAM' : name;
+  const match = `{image: ${image === '' ? 'IMAGE' : JSON.stringify(image)}}`;
+  return quoteArgument(`{match: ${match}, program: ${program}}`);
+}
+
+function adviseOnUnreachablePods(end: StepEnd, host = ''): string {
+  const { programs, snapshot } = end;
   if (programs === undefined)
-    return "Run the application, or a stand-in, in the Pods with --pod-program '{match: {image: IMAGE}, program: PROGRAM}'. Otherwise only the work before the connection is tested, which --accept clean-runs-stuck acknowledges.";
+    return `Run the application, or a stand-in, in the Pods with --pod-program ${suggestRule(snapshot, host)}. Otherwise only the work before the connection is tested, which --accept clean-runs-stuck acknowledges.`;
   const [unusedRule] = programs.unusedRules;
   if (unusedRule !== undefined) return `Correct --pod-program: ${unusedRule}.`;
-  return "Check that a rule of --pod-program matches the Pod, and that its program listens on that port of the Pod's address. If it only needs more time, add a wait step.";
+  return `Check that a rule of --pod-program matches the Pod, and that its program listens on that port of the Pod's address. ${adviseOnMoreTime(end)}`;
 }
 
 function findUnreachablePods(end: StepEnd): Sign[] {
@@ -191,8 +274,10 @@ function findUnreachablePods(end: StepEnd): Sign[] {
   if (line === undefined) return [];
   const reason = 'the controller cannot connect to its Pods';
   const host = wordsOf(line).find(isInCluster) ?? '';
-  const evidence = `${reason}${programs ? '' : ', in which no container runs'} (it logs a failed connection to ${host})`;
-  return [{ type: 'blocked', reason, evidence, advice: adviseOnUnreachablePods(end) }];
+  const [port = ''] =
+    /^:\d+/.exec(line.split(host).find((text) => text.startsWith(':')) ?? '') ?? [];
+  const evidence = `${reason}${programs ? '' : ', in which no container runs'} (it logs a failed connection to ${host}${port})`;
+  return [{ type: 'blocked', reason, evidence, advice: adviseOnUnreachablePods(end, host) }];
 }
 
 /** The kernel does not record the destination, which could also be a server for telemetry. */
@@ -207,8 +292,8 @@ function findFailedConnections(end: StepEnd): Sign[] {
   return [{ type: 'symptom', reason, evidence, advice: adviseOnUnreachablePods(end) }];
 }
 
-const symptomAdvice =
-  'Give the controller what it lacks. If it only needs more time, add a wait step. If this is the intended result, pass --accept clean-runs-stuck.';
+const adviseOnSymptom = (end: StepEnd): string =>
+  `If the controller lacks an object, add it with -f or correct the sample. ${adviseOnMoreTime(end)} If this is the intended result, pass --accept clean-runs-stuck.`;
 
 function findRepeatedError(end: StepEnd): Sign[] {
   const line = listRepeatedErrors(end).at(-1);
@@ -216,14 +301,15 @@ function findRepeatedError(end: StepEnd): Sign[] {
   const reason = connectionFailure.test(line)
     ? 'the controller cannot connect to a server that it needs'
     : 'the controller keeps logging the same error';
-  const evidence = `it keeps logging ${quoteLine(line)}`;
-  return [{ type: 'symptom', reason, evidence, advice: symptomAdvice }];
+  const evidence = `the controller keeps logging ${quoteLine(line)}`;
+  const evidenceInNote = `it keeps logging ${quoteLine(line)}`;
+  return [{ type: 'symptom', reason, evidence, evidenceInNote, advice: adviseOnSymptom(end) }];
 }
 
-const findFailingStatuses = ({ snapshot }: StepEnd): Sign[] =>
-  listFailingStatuses(snapshot).map(({ text, message }) => ({
+const findFailingStatuses = (end: StepEnd): Sign[] =>
+  listFailingStatuses(end.snapshot).map(({ text, message }) => ({
     type: 'symptom',
     reason: text,
     evidence: message === '' ? text : `${text}: ${message}`,
-    advice: symptomAdvice,
+    advice: adviseOnSymptom(end),
   }));

@@ -2,12 +2,12 @@
 // may wait forever for a connection to its Pods, in which no container runs. The faults are then
 // tested against that failure, and "Passed" says little about the code that comes after it, so the
 // progress and the report say so.
-import { groupBy } from '../../append.js';
+import { groupBy, uniqueBy } from '../../append.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { describeStep, type Step } from '../model/scenario.js';
 import { shapeOfLine } from '../run/evidence.js';
-import { isCause, type Sign, type StepEnd } from './sign.js';
+import { type Sign, type StepEnd } from './sign.js';
 import { findSigns } from './signs.js';
 
 export interface StuckStep {
@@ -73,18 +73,23 @@ const hasWait = ({ conditions }: Step): boolean => conditions.length > 0;
 
 /** Keeps the first step with each cause. `shapeOfLine` removes the numbers and IDs from a cause. */
 export const withDistinctCauses = (stuckSteps: readonly StuckStep[]): StuckStep[] =>
-  [...groupBy(stuckSteps, ({ sign }) => shapeOfLine(sign.reason)).values()].flatMap((same) =>
-    same.slice(0, 1),
-  );
+  uniqueBy(stuckSteps, ({ sign }) => shapeOfLine(sign.reason));
 
 export const toStuckNote = ({ step, sign }: StuckStep): SweepNote => ({
   assumption: 'clean-runs-stuck',
-  message: `the clean runs look stuck in ${describeStep(step)}: ${sign.evidence}; assuming that this is the intended result. ${sign.advice}`,
+  message: `the clean runs look stuck in ${describeStep(step)}: ${sign.evidenceInNote ?? sign.evidence}; assuming that this is the intended result. ${sign.advice}`,
 });
+
+const labels: Readonly<Record<Sign['type'], string>> = {
+  blocked: 'Cause',
+  'pending-pod': 'Cause',
+  'possible-cause': 'Possible cause',
+  symptom: 'Symptom',
+};
 
 /** Returns the evidence of each sign, and the advice once after the signs that share it. */
 export const describeSigns = (...signs: Sign[]): string[] =>
   [...groupBy(signs, ({ advice }) => advice)].flatMap(([advice, same]) => [
-    ...same.map((sign) => `${isCause(sign) ? 'Cause' : 'Symptom'}: ${sign.evidence}`),
+    ...same.map((sign) => `${labels[sign.type]}: ${sign.evidence}`),
     `Try: ${advice}`,
   ]);

@@ -2,13 +2,13 @@
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Snapshot } from '../model/snapshot.js';
+import type { ProgramFailure } from '../programs/describe-processes.js';
 
 /** What --pod-program adds to the evidence at the end of a step. */
 export interface ProgramEvidence {
-  /** The controller's output since its last change to an object. */
+  /** The controller's output since it last changed an object, and since the last Pod came up. */
   readonly quietLog: readonly string[];
-  /** A sentence for each program that has crashed, and has not been restarted yet. */
-  readonly crashes: readonly string[];
+  readonly failures: readonly ProgramFailure[];
   /** A sentence for each rule that no container has matched. */
   readonly unusedRules: readonly string[];
 }

@@ -35,6 +35,8 @@ export interface FlattenOptions {
   readonly rewritePath?: (path: string) => string;
   /** Selects the paths to keep. Default: all. */
   readonly isCompared?: (path: FieldPath) => boolean;
+  /** Whether even a large schema of a CRD gets a path for each field. See large-schema.ts. */
+  readonly expandsSchemas?: boolean;
 }
 
 /** These identify the object, or depend on how many writes and rollouts led to its state. */
@@ -89,7 +91,7 @@ function leavesOf(object: KubeObject, options: FlattenOptions): Leaf[] {
 
   function visitMap(path: string, map: JsonObject): Leaf[] {
     const isSchema = object.kind === 'CustomResourceDefinition' && path.endsWith('].schema');
-    const digest = isSchema ? digestLargeSchema(map) : undefined;
+    const digest = isSchema && options.expandsSchemas !== true ? digestLargeSchema(map) : undefined;
     if (digest !== undefined) return leafIfCompared(path, digest);
     const members = Object.entries(map).filter(([, member]) => member !== null);
     // An empty map can have a meaning: as a rule of a NetworkPolicy, it allows everything.

@@ -7,6 +7,7 @@ import {
   type Json,
   type JsonObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
+import { isIgnored, type IgnoreRule } from '../model/scenario.js';
 
 const maxSmallSchemaLength = 20_000;
 const digests = new WeakMap<JsonObject, string | undefined>();
@@ -20,6 +21,20 @@ export function digestLargeSchema(schema: JsonObject): string | undefined {
   }
   return digests.get(schema);
 }
+
+const versionsPath = 'spec.versions[';
+
+/** Whether a rule may ignore a part of a CRD's schema, which one value for all of it would prevent. */
+export const mayIgnorePartOfSchema = (
+  rules: readonly IgnoreRule[],
+  object: Parameters<typeof isIgnored>[1],
+): boolean =>
+  rules.some(({ field = '', ...objectRule }) => {
+    const [prefix = ''] = field.split('*');
+    const mayMatch =
+      prefix.startsWith(versionsPath) || (field.includes('*') && versionsPath.startsWith(prefix));
+    return mayMatch && isIgnored([objectRule], object);
+  });
 
 /** A client that updates the CRD may send the keys in another order. */
 function withSortedKeys(value: Json): Json {

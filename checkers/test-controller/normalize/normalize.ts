@@ -13,6 +13,7 @@ import { isIgnored, type IgnoreRule } from '../model/scenario.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import type { ObjectGroup, State } from '../model/state.js';
 import { flatten } from './flatten.js';
+import { mayIgnorePartOfSchema } from './large-schema.js';
 import { versionPattern } from './recorded-versions.js';
 import { withSecretDigests } from './secret-data.js';
 import {
@@ -83,10 +84,11 @@ function normalizeGroup(
   // Their names may differ. That of a deleted object is used only if none exists.
   const representative = existing[0] ?? first?.latest;
   const name = representative?.metadata.name ?? '';
+  const subject = { group: apiGroup, kind, name };
   const isCompared = (path: FieldPath): boolean => {
     // A status that only built-in controllers write, such as a Deployment's, is not compared.
     if (!hasOwnStatus && isStatusPath(path)) return false;
-    return !isIgnored(ignore, { group: apiGroup, kind, name }, path);
+    return !isIgnored(ignore, subject, path);
   };
   // `rewrite` keeps the UID of a deleted object. A value with it merely varies, but a path with it,
   // such as an annotation's key, would have no counterpart in any other run.
@@ -101,7 +103,8 @@ function normalizeGroup(
     isScheduled: hasCurrentTimeInName,
     fields: lazy(() => {
       const digested = existing.map((object) => withSecretDigests(object, rewrite));
-      return flatten(digested, { rewrite, rewritePath, isCompared });
+      const expandsSchemas = mayIgnorePartOfSchema(ignore, subject);
+      return flatten(digested, { rewrite, rewritePath, isCompared, expandsSchemas });
     }),
     changes: lazy(() => sumChanges(histories, rewritePath)),
   };

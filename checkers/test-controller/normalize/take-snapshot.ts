@@ -14,6 +14,7 @@ import { isIgnored, stepUser, type IgnoreRule } from '../model/scenario.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import { findAssignedValues } from './assigned-values.js';
 import { changedPaths, flatten } from './flatten.js';
+import { mayIgnorePartOfSchema } from './large-schema.js';
 import { isLock } from './leader-lock.js';
 import { findRecordedVersions } from './recorded-versions.js';
 
@@ -38,14 +39,22 @@ const subjectOf = ({ group, kind, latest }: ObjectRecord) => ({
 const changedFieldsCache = new WeakMap<ObjectWrite, FieldPath[]>();
 
 /** Returns paths such as `spec.replicas`. The first recorded write of an object has none. */
-function fieldsChangedBy({ writes }: ObjectRecord, write: ObjectWrite): FieldPath[] {
+function fieldsChangedBy(
+  record: ObjectRecord,
+  write: ObjectWrite,
+  ignore: readonly IgnoreRule[],
+): FieldPath[] {
   const cached = changedFieldsCache.get(write);
   if (cached !== undefined) return cached;
+  const { writes } = record;
   const before = writes[writes.lastIndexOf(write) - 1]?.object ?? write.object;
   // A write without effect keeps the resourceVersion.
   const isNewer =
     Number(write.object.metadata.resourceVersion) > Number(before.metadata.resourceVersion);
-  const paths = isNewer ? changedPaths(flatten([before]), flatten([write.object])) : [];
+  const options = { expandsSchemas: mayIgnorePartOfSchema(ignore, subjectOf(record)) };
+  const paths = isNewer
+    ? changedPaths(flatten([before], options), flatten([write.object], options))
+    : [];
   changedFieldsCache.set(write, paths);
   return paths;
 }
@@ -63,7 +72,7 @@ export function isChange(
   if (isLock(record) || isIgnored(ignore, subject)) return false;
   const isUpdate = write.effect === 'changed';
   if (!isUpdate || ignore.length === 0) return true;
-  const paths = fieldsChangedBy(record, write);
+  const paths = fieldsChangedBy(record, write, ignore);
   // A write is left out only if the user ignores each field that it is known to have changed.
   return paths.length === 0 || paths.some((path) => !isIgnored(ignore, subject, path));
 }
@@ -135,7 +144,7 @@ function historyOf(
     stepChanges: byCurrentStep
       .filter(({ effect }) => effect !== 'unchanged')
       .flatMap((write) =>
-        write.effect === 'changed' ? fieldsChangedBy(record, write) : wholeObject,
+        write.effect === 'changed' ? fieldsChangedBy(record, write, ignore) : wholeObject,
       ),
   };
 }
@@ -147,7 +156,7 @@ function countChanges(
   ignore: readonly IgnoreRule[],
 ): Map<FieldPath, number> {
   const counts = new Map<FieldPath, number>();
-  for (const path of writes.flatMap((write) => fieldsChangedBy(record, write))) {
+  for (const path of writes.flatMap((write) => fieldsChangedBy(record, write, ignore))) {
     if (isIgnored(ignore, subjectOf(record), path)) continue;
     counts.set(path, (counts.get(path) ?? 0) + 1);
   }

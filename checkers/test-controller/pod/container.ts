@@ -27,7 +27,10 @@ interface DataSource {
   readonly optional?: boolean | undefined;
 }
 
-/** @throws OptionError if the object or one of the keys is missing, unless the source is optional. */
+/** A container needs a Secret, a ConfigMap or a key that does not exist yet. */
+export class MissingDataError extends OptionError {}
+
+/** @throws MissingDataError if the object or one of the keys is missing, unless the source is optional. */
 export async function readRequired(
   { pod, readData }: PodContext,
   kind: 'Secret' | 'ConfigMap',
@@ -36,8 +39,11 @@ export async function readRequired(
 ): Promise<ReadonlyMap<string, Buffer>> {
   const data = await readData(kind, name);
   if (optional === true) return data ?? new Map();
-  const errorFor = (missing: string): OptionError =>
-    new OptionError('asPod', `the Pod needs ${missing}, which no manifest has; add it with -f`);
+  const errorFor = (missing: string): MissingDataError =>
+    new MissingDataError(
+      'asPod',
+      `the Pod needs ${missing}, which no manifest has; add it with -f`,
+    );
   const object = `${kind} ${pod.metadata.namespace ?? ''}/${name}`;
   if (data === undefined) throw errorFor(object);
   const missingKey = keys.find((key) => !data.has(key));

@@ -72,15 +72,23 @@ function resolveLinks(path: string): string {
 /**
  * Returns why a volume may not be mounted at `mountPath`, or undefined if it may. A manifest must not
  * change which code runs, as a volume over /usr or inside a directory of PATH could.
+ * @param otherUsedPaths Further files and directories from which the command may load code.
  */
 export function findMountObstacle(
   mountPath: string,
   command: readonly string[],
+  otherUsedPaths: readonly string[] = [],
 ): string | undefined {
   const target = resolveLinks(posix.resolve('/', mountPath));
   if (privateDirectories.includes(target)) return undefined;
   if (target === '/' || systemPaths.test(target)) return "it would hide the system's own files";
-  const overlap = listPathsUsedBy(command).find((path) => isAffectedByVolume(path, target));
+  // A volume could hide a link, or the file to which it leads.
+  const usedPaths = [
+    ...listPathsUsedBy(command),
+    ...otherUsedPaths,
+    ...otherUsedPaths.map(resolveLinks),
+  ];
+  const overlap = usedPaths.find((path) => isAffectedByVolume(path, target));
   return overlap === undefined ? undefined : `it overlaps ${overlap}, which the command uses`;
 }
 

@@ -1,9 +1,13 @@
 // One run of a container, from its start to its exit. It records what the simulated kubelet needs for
 // the Pod's status. A restart of the container gets a new `ContainerProcess`.
-import { readFileSync } from 'node:fs';
 import type { Clock } from '../../../runtime/clock.js';
-import type { Run, RunEvent, TimedLine } from '../../../simulation/behaviors/container-plan.js';
-import { Command, fallBackOnError } from '../../command.js';
+import type {
+  Run as ContainerRun,
+  RunEvent,
+  TimedLine,
+} from '../../../simulation/behaviors/container-plan.js';
+import { Command, fallBackOnError, listChildren } from '../../command.js';
+import { readNetworkCounter } from '../pod/network-counter.js';
 import type { ProgramLaunch } from './launch.js';
 import { runProbes, type ProbeKind, type ProberDeps } from './prober.js';
 
@@ -21,12 +25,15 @@ const maxLogLines = 5000;
 const startErrorExitCode = 128;
 
 /** The state of a container whose process has not been started yet. */
-export const pendingRun: Run = {
+export const pendingRun: ContainerRun = {
   startedAfterMs: Infinity,
   readyAfterMs: Infinity,
   exitAfterMs: Infinity,
   exitCode: 0,
 };
+
+const describeProbeFailure = (kind: ProbeKind, reason: string): string =>
+  `${kind} probe failed: ${reason}`;
 
 export class ContainerProcess {
   /** What the process has done so far. A time is 0 if it has happened, and Infinity otherwise. */
@@ -37,16 +44,36 @@ export class ContainerProcess {
   launch: ProgramLaunch | undefined;
   /** Whether the process has been told to end, so that its exit is not a crash. */
   isStopping = false;
+  /** It is set before the probe has failed often enough for an Event. */
+  lastProbeFailure: string | undefined;
+  /** The container's process before its last restart. */
+  readonly previous: ContainerProcess | undefined;
   readonly #deps: ProcessDeps;
   readonly #exited = new AbortController();
   #command: Command | undefined;
+  #hasAcceptedConnection = false;
 
-  constructor(deps: ProcessDeps) {
+  constructor(deps: ProcessDeps, previous: ContainerProcess | undefined) {
     this.#deps = deps;
+    this.previous = previous;
   }
 
   get hasExited(): boolean {
     return this.#exited.signal.aborted;
+  }
+
+  /** Whether the process has exited by itself, with any code. */
+  get hasCrashed(): boolean {
+    return this.hasExited && !this.isStopping;
+  }
+
+  /** Whether a program of the Pod has accepted a TCP connection, and so has begun to listen. */
+  get hasAcceptedConnection(): boolean {
+    if (this.#hasAcceptedConnection || this.hasExited) return this.#hasAcceptedConnection;
+    const pid = findProgramPid(this.#command?.pid);
+    this.#hasAcceptedConnection =
+      pid !== undefined && readNetworkCounter(pid, 'Tcp', 'PassiveOpens') > 0;
+    return this.#hasAcceptedConnection;
   }
 
   get isRunnable(): boolean {
@@ -67,6 +94,9 @@ export class ContainerProcess {
       ...this.#deps,
       signal: this.#exited.signal,
       onSuccess: this.#onProbeSuccess,
+      onAttemptFailure: (kind, reason) => {
+        if (!this.isStopping) this.lastProbeFailure = describeProbeFailure(kind, reason);
+      },
       onFailure: this.#onProbeFailure,
     });
   }
@@ -105,7 +135,7 @@ export class ContainerProcess {
   };
 
   readonly #onProbeFailure = (kind: ProbeKind, reason: string): void => {
-    const message = `${kind} probe failed: ${reason}`;
+    const message = describeProbeFailure(kind, reason);
     const event: RunEvent = { afterMs: 0, type: 'Warning', reason: 'Unhealthy', message };
     this.#update({ readyAfterMs: Infinity, events: [event] });
     if (kind === 'Readiness' || this.hasExited) return;
@@ -114,13 +144,13 @@ export class ContainerProcess {
     this.#exited.signal.addEventListener('abort', cancelKill);
   };
 
-  #recordExit(exit: Pick<Run, 'exitCode' | 'reason'>): void {
+  #recordExit(exit: Pick<ContainerRun, 'exitCode' | 'reason'>): void {
     this.#update({ ...exit, exitAfterMs: 0 });
     this.#exited.abort();
   }
 
   /** A probe that was in flight at the exit changes nothing. */
-  #update(change: Partial<Run>): void {
+  #update(change: Partial<ContainerRun>): void {
     if (this.hasExited) return;
     this.run = { ...this.run, ...change };
     this.#deps.onChange();
@@ -142,10 +172,5 @@ function findProgramPid(nsenterPid: number | undefined): number | undefined {
   return firstChildOf(firstChildOf(firstChildOf(nsenterPid)));
 }
 
-function firstChildOf(pid: number | undefined): number | undefined {
-  if (pid === undefined) return undefined;
-  const children = fallBackOnError('', () =>
-    readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1'),
-  );
-  return children === '' ? undefined : parseInt(children, 10);
-}
+const firstChildOf = (pid: number | undefined): number | undefined =>
+  pid === undefined ? undefined : listChildren(pid)[0];

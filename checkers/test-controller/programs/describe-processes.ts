@@ -2,42 +2,80 @@
 import type { ContainerProcess } from './container-process.js';
 import type { RunningPod } from './running-pod.js';
 
+/** A program that has exited or is not ready. */
+export interface ProgramFailure {
+  /** The Pod's namespace and name, such as `default/db-0`. */
+  readonly pod: string;
+  /** A `waiting` program has not been started, because the Pod lacks an object. */
+  readonly state: 'exited' | 'waiting' | 'unready';
+  /** For example `the program of Pod default/db-0 exited with code 1`. */
+  readonly description: string;
+  readonly log: readonly string[];
+}
+
 const maxContainers = 5;
 const maxLinesPerContainer = 4;
 
 /** Returns the last process of each container, with a label such as `default/db-0`. */
 const listProcesses = (pods: readonly RunningPod[]) =>
-  pods.flatMap(({ name, latest }) =>
-    [...latest].map(([container, process]) => ({
-      label: latest.size > 1 ? `${name} (${container})` : name,
+  pods.flatMap((pod) =>
+    [...pod.latest].map(([container, process]) => ({
+      label: pod.latest.size > 1 ? `${pod.name} (${container})` : pod.name,
+      pod,
       process,
     })),
   );
 
-export const describeCrashes = (pods: readonly RunningPod[]): string[] =>
-  listProcesses(pods).flatMap(({ label, process: { run, log, isStopping } }) => {
-    if (run.exitCode === 0 || isStopping) return [];
-    // The cause is often followed by a stack trace or by the program's usage.
-    const cause =
-      log.findLast(({ text }) =>
-        /error|fatal|panic:|not defined|unknown|unrecognized/i.test(text),
-      ) ?? log.at(-1);
-    const exit = `the program of Pod ${label} exited with code ${run.exitCode}`;
-    return [cause === undefined ? exit : `${exit}: ${cause.text.trim()}`];
-  });
+export const listFailures = (pods: readonly RunningPod[]): ProgramFailure[] =>
+  listProcesses(pods)
+    .filter(({ pod, process }) => !isHealthy(process) && !hasEndedAsIntended(process, pod))
+    .map(({ label, pod, process }) => {
+      // A restarted program that is not ready yet is explained by its previous exit.
+      const { previous } = process;
+      const failed = !process.hasExited && previous?.hasCrashed === true ? previous : process;
+      return {
+        pod: pod.name,
+        state: stateOf(failed),
+        description: `the program of Pod ${label} ${describeState(failed)}`,
+        log: failed.log.map(({ text }) => text),
+      };
+    });
 
 const isHealthy = ({ hasExited, run }: ContainerProcess): boolean =>
   !hasExited && run.readyAfterMs === 0;
 
-/** Returns the last output of a few containers. Those that have exited or are not ready come first. */
+function hasEndedAsIntended(process: ContainerProcess, pod: RunningPod): boolean {
+  if (pod.isTerminating || (pod.isFinished && process.isStopping)) return true;
+  return process.hasExited && process.run.exitCode === 0 && pod.mayComplete;
+}
+
+function stateOf({ hasCrashed, launch }: ContainerProcess): ProgramFailure['state'] {
+  if (hasCrashed) return 'exited';
+  return launch === undefined ? 'waiting' : 'unready';
+}
+
+function describeState(process: ContainerProcess): string {
+  const { isStopping, lastProbeFailure, run } = process;
+  const state = stateOf(process);
+  if (state === 'exited') return `exited with code ${run.exitCode}`;
+  if (state === 'waiting') return 'is waiting';
+  const text = isStopping ? 'was stopped' : 'is not ready';
+  return lastProbeFailure === undefined ? text : `${text} (${lastProbeFailure})`;
+}
+
+/**
+ * Returns the last output of a few containers. Those that have exited or are not ready come first.
+ * The label has its own line, so that a private key that spans lines can still be redacted.
+ */
 export const excerptLogs = (pods: readonly RunningPod[]): string[] =>
   listProcesses(pods)
     .sort((a, b) => Number(isHealthy(a.process)) - Number(isHealthy(b.process)))
     .slice(0, maxContainers)
-    .flatMap(({ label, process: { log, hasExited, run } }) =>
-      [
+    .flatMap(({ label, process: { log, hasExited, run } }) => {
+      const lines = [
         ...log.slice(-maxLinesPerContainer).map(({ text }) => text),
         ...(run.events ?? []).map(({ message }) => `(${message})`),
         ...(hasExited ? [`(exited with code ${run.exitCode})`] : []),
-      ].map((text) => `${label}: ${text}`),
-    );
+      ];
+      return lines.length === 0 ? [] : [`==> ${label} <==`, ...lines];
+    });

@@ -7,12 +7,24 @@ import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import type { PodProgramRule } from '../model/scenario.js';
 import { createDataReader, createTokenIssuer, readServiceVariables } from '../pod/cluster-reads.js';
 import { resolveVariables } from '../pod/container.js';
-import { canMount, relocate } from '../pod/pod-launcher.js';
+import { relocate } from '../pod/pod-launcher.js';
 import type { Container } from '../pod/pod-spec.js';
 import type { Address } from '../pod/relay.js';
-import { contains, sandboxCommand, type Mount, type SandboxNetwork } from '../pod/sandbox.js';
+import {
+  contains,
+  findMountObstacle,
+  sandboxCommand,
+  type Mount,
+  type SandboxNetwork,
+} from '../pod/sandbox.js';
 import { Volumes } from '../pod/volumes.js';
-import { argumentsOf, locateProgram, programNameOf } from './rules.js';
+import {
+  argumentsOf,
+  findFileNamedBy,
+  listPathsOf,
+  locateProgram,
+  programNameOf,
+} from './rules.js';
 
 export interface LaunchContext {
   readonly rule: PodProgramRule;
@@ -35,28 +47,38 @@ export interface ProgramLaunch {
 }
 
 /** These start empty and writable, in place of the container's own file system. */
-const privateDirectories = ['/tmp', '/var/lib', '/var/log', '/data'];
+const scratchDirectories = ['/tmp', '/var/lib', '/var/log', '/data'];
 
-/** @throws OptionError if a Secret or a ConfigMap is missing, and ApiError if another object is. */
+/**
+ * @throws MissingDataError if a Secret or a ConfigMap is missing, ApiError if another object is, and
+ * OptionError if the container can never start.
+ */
 export async function prepareLaunch(context: LaunchContext): Promise<ProgramLaunch> {
   const { rule, container, directory } = context;
   const { serviceVariables, variables, volumes } = await resolveContainer(context);
   const program = locateProgram(rule) ?? programNameOf(rule);
-  const usedPaths = [program, realpathSync(program), resolve(rule.directory)];
-  const isMountable = (mount: Mount): boolean =>
-    mount.target === '/tmp' ||
-    (canMount(mount, [program]) && !usedPaths.some((path) => contains(mount.target, path)));
+  const usedPaths = listPathsOf(rule).flatMap((path) => [path, realpathSync(path)]);
+  const isMountable = ({ target }: Mount): boolean =>
+    findMountObstacle(target, [], usedPaths) === undefined;
   // A volume that cannot be mounted at its path is mounted below /run, and the arguments name it there.
   const moved = volumes.mounts.filter((mount) => !isMountable(mount));
   const movedPathOf = ({ target }: Mount): string => join('/run/volumes', target);
+  const words = argumentsOf(rule, container);
   const { env, argumentsFor } = relocate(
-    { env: variables.env, argumentsFor: () => argumentsOf(rule, container).map(variables.expand) },
+    { env: variables.env, argumentsFor: () => words.map(variables.expand) },
     moved.map((mount) => ({ ...mount, source: movedPathOf(mount) })),
   );
+  const args = argumentsFor([]).map((relocated, index) => {
+    const word = words[index] ?? '';
+    // The rule's own script must not be redirected to a file of a volume.
+    return rule.command !== undefined && findFileNamedBy(rule, word) !== undefined
+      ? word
+      : relocated;
+  });
   const mounted = volumes.mounts.filter(isMountable);
   const sandbox = sandboxCommand({
     mounts: [
-      ...createPrivateMounts(directory, mounted).filter(isMountable),
+      ...createScratchMounts(directory, mounted).filter(isMountable),
       ...mounted,
       ...moved.map((mount) => ({ ...mount, target: movedPathOf(mount) })),
     ],
@@ -70,7 +92,7 @@ export async function prepareLaunch(context: LaunchContext): Promise<ProgramLaun
     workingDirectory: chooseWorkingDirectory(context, mounted),
   });
   return {
-    command: [...sandbox, program, ...argumentsFor([])],
+    command: [...sandbox, program, ...args],
     env: {
       // Python would buffer its output, which a kill then loses.
       PYTHONUNBUFFERED: '1',
@@ -140,11 +162,11 @@ async function findSharedDirectories({
   return directories;
 }
 
-function createPrivateMounts(directory: string, volumes: readonly Mount[]): Mount[] {
-  return privateDirectories
+function createScratchMounts(directory: string, volumes: readonly Mount[]): Mount[] {
+  return scratchDirectories
     .filter((path) => !volumes.some(({ target }) => contains(target, path)))
     .map((target) => {
-      const source = join(directory, 'private', target);
+      const source = join(directory, 'scratch', target);
       mkdirSync(source, { recursive: true });
       return { source, target, isReadOnly: false };
     });

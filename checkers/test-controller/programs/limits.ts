@@ -3,11 +3,14 @@
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import { isFromApi, isReservedVariable, type Container } from '../pod/pod-spec.js';
 import { findMountObstacle } from '../pod/sandbox.js';
+import { listPathsOf } from './rules.js';
+import type { MatchedContainer } from './running-pod.js';
 
 const probeFields = ['startupProbe', 'readinessProbe', 'livenessProbe'] as const;
 
-/** @param containers The Pod's containers that run a program. */
-export function findProgramLimits({ spec }: Pod, containers: readonly Container[]): string[] {
+/** @param matches The Pod's containers that run a program. */
+export function findProgramLimits({ spec }: Pod, matches: readonly MatchedContainer[]): string[] {
+  const containers = matches.map(({ container }) => container);
   const { initContainers = [], hostNetwork } = spec;
   const others = spec.containers.filter((container) => !containers.includes(container));
   return [
@@ -15,13 +18,13 @@ export function findProgramLimits({ spec }: Pod, containers: readonly Container[
       ({ name }) => `the init container ${name} is simulated, so it writes no files`,
     ),
     ...others.map(({ name }) => `the container ${name} is simulated, because no rule matches it`),
-    ...containers.flatMap((container) =>
+    ...matches.flatMap(({ container, rule }) =>
       [
         ...(hostNetwork === true
           ? ["it has the Node's address, but shares no ports with other Pods"]
           : []),
         ...findProcessLimits(container),
-        ...findVolumeLimits(spec, container),
+        ...findVolumeLimits(spec, { container, rule }),
       ].map((limit) => `container ${container.name}: ${limit}`),
     ),
   ];
@@ -43,10 +46,10 @@ function findProcessLimits(container: Container): string[] {
 
 function findVolumeLimits(
   { volumes = [] }: Pod['spec'],
-  { volumeMounts = [] }: Container,
+  { container: { volumeMounts = [] }, rule }: MatchedContainer,
 ): string[] {
   return volumeMounts.flatMap(({ name, mountPath }) => {
-    const obstacle = findMountObstacle(mountPath, []);
+    const obstacle = findMountObstacle(mountPath, [], listPathsOf(rule));
     if (obstacle !== undefined)
       return [`${mountPath} is mounted below /run/volumes, because ${obstacle}`];
     const volume = volumes.find((it) => it.name === name) ?? { name };

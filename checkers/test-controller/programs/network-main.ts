@@ -46,7 +46,7 @@ async function serveRoutes(routes: readonly Route[]): Promise<void> {
     listeners.set(address, listener);
     listener.route = route;
     let connectionCount = 0;
-    // The endpoints take turns, so that each run sees the same order.
+    // The endpoints are chosen round-robin, so that each run sees the same order.
     listener.relay ??= await startRelay({ host: route.host, port: route.port }, () => {
       const { endpoints } = listener.route;
       const endpoint = endpoints[connectionCount++ % endpoints.length];

@@ -3,13 +3,15 @@
 import assert from 'node:assert/strict';
 import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import type { Clock } from '../../../runtime/clock.js';
+import { errorMessage } from '../../../runtime/error-message.js';
 import type { RealContainer } from '../../../simulation/behaviors/container-plan.js';
 import type { CheckedCluster } from '../../checked-cluster.js';
+import { InconclusiveError } from '../model/errors.js';
 import type { PodProgramRule } from '../model/scenario.js';
 import type { PodPlan } from '../pod/plan.js';
 import type { Container } from '../pod/pod-spec.js';
 import { pendingRun, type ContainerProcess } from './container-process.js';
-import { describeCrashes, excerptLogs } from './describe-processes.js';
+import { excerptLogs, listFailures, type ProgramFailure } from './describe-processes.js';
 import { findProgramLimits } from './limits.js';
 import { controllerIp } from './network-protocol.js';
 import { PodNetwork, type Host } from './pod-network.js';
@@ -117,7 +119,9 @@ export class PodPrograms {
         if (haveVolumesChanged) for (const pod of this.#pods.values()) await pod.syncVolumes();
       }
     } catch (error) {
-      this.#failure ??= new Error('the programs in Pods cannot go on', { cause: error });
+      this.#failure ??= new InconclusiveError(
+        `the programs in Pods cannot go on: ${errorMessage(error)}`,
+      );
     }
     this.#syncing = undefined;
   }
@@ -135,7 +139,8 @@ export class PodPrograms {
       this.#pods.delete(uid);
     }
     const api = { host: services.find(isApiService)?.spec.clusterIP ?? '', port: 443 };
-    await Promise.all(
+    // All Pods finish before an error is thrown, so that no process starts after `close`.
+    const results = await Promise.allSettled(
       pods.map(async (pod) => {
         const { uid } = pod.metadata;
         const matches = this.#match(pod);
@@ -144,6 +149,7 @@ export class PodPrograms {
         await this.#pods.get(uid)?.sync(pod, matches, api);
       }),
     );
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 
   /** Returns the containers that have a rule, and records what the report says about them. */
@@ -156,10 +162,8 @@ export class PodPrograms {
       for (const rule of rules) this.#usedRules.add(rule);
       if (rules[0] !== undefined) matches.push({ container, rule: rules[0] });
     }
-    if (matches.length > 0 && !this.#pods.has(pod.metadata.uid)) {
-      const containers = matches.map(({ container }) => container);
-      for (const limit of findProgramLimits(pod, containers)) this.limits.add(limit);
-    }
+    if (matches.length > 0 && !this.#pods.has(pod.metadata.uid))
+      for (const limit of findProgramLimits(pod, matches)) this.limits.add(limit);
     return matches;
   }
 
@@ -175,8 +179,16 @@ export class PodPrograms {
 
   /** Whether a program is computing, or waiting for a core or the disk. */
   get isRunnable(): boolean {
-    const processes = [...this.#pods.values()].flatMap(({ latest }) => [...latest.values()]);
-    return processes.some(({ isRunnable }) => isRunnable);
+    return this.#latestProcesses.some(({ isRunnable }) => isRunnable);
+  }
+
+  /** The number of containers that have begun to listen, with or without a readiness probe. */
+  get listeningCount(): number {
+    return this.#latestProcesses.filter((process) => process.hasAcceptedConnection).length;
+  }
+
+  get #latestProcesses(): ContainerProcess[] {
+    return [...this.#pods.values()].flatMap(({ latest }) => [...latest.values()]);
   }
 
   get isWaitingForKubelet(): boolean {
@@ -192,8 +204,8 @@ export class PodPrograms {
       .map(({ match }) => `no container matches ${JSON.stringify(match)}; ${hint}`);
   }
 
-  describeCrashes(): string[] {
-    return describeCrashes([...this.#pods.values()]);
+  listFailures(): ProgramFailure[] {
+    return listFailures([...this.#pods.values()]);
   }
 
   excerptLogs(): string[] {

@@ -20,6 +20,8 @@ export interface ProberDeps {
   readonly send: (request: ProbeRequest) => Promise<string | undefined>;
   /** Is called when a probe begins to pass. A container without the probe passes at once. */
   readonly onSuccess: (kind: ProbeKind) => void;
+  /** Is called each time that a probe fails. */
+  readonly onAttemptFailure: (kind: ProbeKind, reason: string) => void;
   /** Is called when a probe has reached its failure threshold. */
   readonly onFailure: (kind: ProbeKind, reason: string) => void;
 }
@@ -56,6 +58,7 @@ async function repeatProbe(
   if (kind === 'Liveness') await sleep(clock, initialDelaySeconds * 1000, signal);
   while (!signal.aborted) {
     const reason = await deps.send(request);
+    if (reason !== undefined) deps.onAttemptFailure(kind, reason);
     if (reason === undefined) {
       if (state !== 'passing') deps.onSuccess(kind);
       if (kind === 'Startup') return;

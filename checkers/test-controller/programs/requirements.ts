@@ -1,8 +1,8 @@
 // Checks before the first run that this machine can run the programs of --pod-program.
-import { existsSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { findProgram } from '../../../runtime/programs.js';
-import { Command } from '../../command.js';
+import { Command, fallBackOnError } from '../../command.js';
 import { OptionError } from '../model/errors.js';
 import type { PodProgramRule } from '../model/scenario.js';
 import { probeSandbox } from '../pod/sandbox.js';
@@ -46,14 +46,34 @@ async function findMachineProblem(): Promise<string | undefined> {
 }
 
 function findRuleProblems(rule: PodProgramRule): string[] {
-  if (locateProgram(rule) !== undefined) return [];
   const name = programNameOf(rule);
-  if (!name.includes('/')) {
-    const hint = /\s/.test(name) ? '; to pass arguments, use "command" with a list of words' : '';
-    return [`${JSON.stringify(name)} not found in PATH${hint}`];
-  }
+  const program = locateProgram(rule);
+  if (program !== undefined)
+    return fallBackOnError(false, () => hasWindowsShebang(program))
+      ? [`${JSON.stringify(program)} has CRLF line endings, with which Linux cannot start a script`]
+      : [];
   const path = resolve(rule.directory, name);
-  return [
-    `${JSON.stringify(path)} ${existsSync(path) ? 'is not an executable file' : 'not found'}`,
-  ];
+  if (name.includes('/'))
+    return [
+      `${JSON.stringify(path)} ${existsSync(path) ? 'is not an executable file' : 'not found'}`,
+    ];
+  const notFound = `${JSON.stringify(name)} not found in PATH`;
+  if (existsSync(path)) return [`${notFound}; for the file of that name, write ./${name}`];
+  if (/\s/.test(name))
+    return [`${notFound}; to pass arguments, use "command" with a list of words`];
+  return [notFound];
+}
+
+/** Linux reads this many bytes of a script to find its interpreter. */
+const maxShebangLength = 256;
+
+function hasWindowsShebang(path: string): boolean {
+  const start = Buffer.alloc(maxShebangLength);
+  const descriptor = openSync(path, 'r');
+  try {
+    readSync(descriptor, start);
+  } finally {
+    closeSync(descriptor);
+  }
+  return /^#!.*\r\n/.test(start.toString('latin1'));
 }

@@ -1,8 +1,10 @@
 // Applies the rules of --pod-program: which one a container matches, and what it then runs.
-import { posix } from 'node:path';
+import { statSync } from 'node:fs';
+import { posix, resolve } from 'node:path';
 import { controllerOf, type Pod } from '../../../apiserver/kinds/objects.js';
 import { findProgram } from '../../../runtime/programs.js';
 import { matchesPattern } from '../../../runtime/wildcard.js';
+import { fallBackOnError } from '../../command.js';
 import type { PodProgramRule } from '../model/scenario.js';
 import type { PodPlan } from '../pod/plan.js';
 import type { Container } from '../pod/pod-spec.js';
@@ -34,6 +36,19 @@ export const programNameOf = ({ program, command }: PodProgramRule): string =>
 /** Returns the absolute path of the rule's program, or undefined if there is no such executable. */
 export const locateProgram = (rule: PodProgramRule): string | undefined =>
   findProgram(programNameOf(rule), { cwd: rule.directory });
+
+/** Returns the file of this machine that a word of the rule's `command` names, also after a `=`. */
+export const findFileNamedBy = (rule: PodProgramRule, word: string): string | undefined =>
+  [word, word.slice(word.indexOf('=') + 1)]
+    .map((path) => resolve(rule.directory, path))
+    .find((path) => fallBackOnError(false, () => statSync(path).isFile()));
+
+/** Returns the paths that decide which code the rule runs. No volume may change them. */
+export const listPathsOf = (rule: PodProgramRule): string[] => [
+  locateProgram(rule) ?? resolve(rule.directory, programNameOf(rule)),
+  resolve(rule.directory),
+  ...(rule.command ?? []).flatMap((word) => findFileNamedBy(rule, word) ?? []),
+];
 
 /** Returns the words after the program, in which `$(NAME)` has not been expanded yet. */
 export function argumentsOf(

@@ -5,10 +5,10 @@ import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { isPodFinished, isTerminating, type Pod } from '../../../apiserver/kinds/objects.js';
 import type { Clock } from '../../../runtime/clock.js';
-import { errorMessage } from '../../../runtime/error-message.js';
 import type { Simulation } from '../../../simulation/simulation.js';
 import { OptionError } from '../model/errors.js';
 import type { PodProgramRule } from '../model/scenario.js';
+import { MissingDataError } from '../pod/container.js';
 import type { Container } from '../pod/pod-spec.js';
 import type { Address } from '../pod/relay.js';
 import { ContainerProcess } from './container-process.js';
@@ -39,13 +39,17 @@ export class RunningPod {
   readonly processes = new Map<string, ContainerProcess>();
   /** The last process of each container, by the container's name. */
   readonly latest = new Map<string, ContainerProcess>();
+  /** Whether the restart policy lets a container end for good with the exit code 0. */
+  readonly mayComplete: boolean;
+  isFinished = false;
+  isTerminating = false;
   readonly #deps: RunningPodDeps;
   #host: Host | undefined;
   /** Numbers the directories of the attempts to start a program. */
   #startCount = 0;
-  #isFinished = false;
 
-  constructor({ metadata: { namespace = '', name } }: Pod, deps: RunningPodDeps) {
+  constructor({ metadata: { namespace = '', name }, spec }: Pod, deps: RunningPodDeps) {
+    this.mayComplete = spec.restartPolicy !== 'Always';
     this.name = `${namespace}/${name}`;
     this.#deps = deps;
   }
@@ -53,16 +57,17 @@ export class RunningPod {
   /** Whether a program depends on a timer of the kubelet: a restart's back-off, or a grace period. */
   get isWaitingForKubelet(): boolean {
     return (
-      !this.#isFinished &&
+      !this.isFinished &&
       [...this.latest.values()].some(({ hasExited, isStopping }) => hasExited || isStopping)
     );
   }
 
   /** @param api The address of the Service `kubernetes`. */
   async sync(pod: Pod, matches: readonly MatchedContainer[], api: Address): Promise<void> {
-    this.#isFinished = isPodFinished(pod);
+    this.isFinished = isPodFinished(pod);
+    this.isTerminating = isTerminating(pod);
     // The kubelet may give the address of a finished Pod to another one.
-    if (this.#isFinished) return this.remove();
+    if (this.isFinished) return this.remove();
     const wanted = new Map<string, MatchedContainer>();
     for (const match of matches) {
       const status = pod.status.containerStatuses?.find(
@@ -70,12 +75,12 @@ export class RunningPod {
       );
       if (status?.state?.running && status.containerID) wanted.set(status.containerID, match);
     }
-    // The kubelet has given up on these, as at the end of a grace period or after a new image.
+    // The status no longer shows these as running, as at the end of a grace period or after a new image.
     for (const [id, process] of this.processes) if (!wanted.has(id)) await process.kill();
     for (const [id, match] of wanted) {
       const process = this.processes.get(id) ?? this.#addProcess(id, pod, match.container);
       if (process.hasExited) continue;
-      if (isTerminating(pod)) process.terminate();
+      if (this.isTerminating) process.terminate();
       else if (process.launch === undefined) await this.#start(process, pod, match, api);
     }
   }
@@ -88,17 +93,20 @@ export class RunningPod {
 
   #addProcess(id: string, { metadata, spec, status }: Pod, container: Container): ContainerProcess {
     const { network, simulation, clock } = this.#deps;
-    const process = new ContainerProcess({
-      container,
-      podIp: status.podIP ?? '',
-      send: network.probe,
-      clock,
-      simulatedNowMs: () => simulation.clock.now(),
-      gracePeriodMs: (spec.terminationGracePeriodSeconds ?? 30) * 1000,
-      onChange: () => {
-        simulation.resyncPod(metadata.namespace, metadata.name);
+    const process = new ContainerProcess(
+      {
+        container,
+        podIp: status.podIP ?? '',
+        send: network.probe,
+        clock,
+        simulatedNowMs: () => simulation.clock.now(),
+        gracePeriodMs: (spec.terminationGracePeriodSeconds ?? 30) * 1000,
+        onChange: () => {
+          simulation.resyncPod(metadata.namespace, metadata.name);
+        },
       },
-    });
+      this.latest.get(container.name),
+    );
     this.processes.set(id, process);
     this.latest.set(container.name, process);
     return process;
@@ -113,13 +121,13 @@ export class RunningPod {
     const { network, client, directory: runDirectory } = this.#deps;
     const { namespace = '', name, uid } = pod.metadata;
     const directory = join(runDirectory, 'containers', `${uid}-${++this.#startCount}`);
+    this.#host ??= await network.join({
+      ip: pod.status.podIP ?? '',
+      hostname: (pod.spec.hostname || name).slice(0, maxHostnameLength),
+      namespace,
+      subdomain: pod.spec.subdomain,
+    });
     try {
-      this.#host ??= await network.join({
-        ip: pod.status.podIP ?? '',
-        hostname: (pod.spec.hostname || name).slice(0, maxHostnameLength),
-        namespace,
-        subdomain: pod.spec.subdomain,
-      });
       process.start(
         await prepareLaunch({
           ...match,
@@ -134,9 +142,11 @@ export class RunningPod {
     } catch (error) {
       // The kubelet does not wait for the CA's ConfigMap or the ServiceAccount of a new namespace.
       // Their creation causes another `sync`.
-      if (error instanceof OptionError) process.explainDelay(error.problem);
+      if (error instanceof MissingDataError) process.explainDelay(error.problem);
       else if (error instanceof ApiError && error.code === 404) process.explainDelay(error.message);
-      else process.failToStart(errorMessage(error));
+      else if (error instanceof OptionError) process.failToStart(error.problem);
+      // Any other error is frontdesk's own, and must not look like a crash of the container.
+      else throw error;
     }
   }
 

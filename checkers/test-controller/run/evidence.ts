@@ -6,7 +6,7 @@ import type { RequestRecord } from '../../../apiserver/apimachinery/test-control
 import { summarizeByCount } from '../../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
 import { matchesPattern } from '../../../runtime/wildcard.js';
-import { groupBy } from '../../append.js';
+import { groupBy, uniqueBy } from '../../append.js';
 import { formatKey, type ObjectKey } from '../model/object-key.js';
 import type { Evidence } from '../model/types.js';
 import type { Run } from './run.js';
@@ -176,8 +176,7 @@ export function excerptRequests(
     line: `${describeRequest(record)}: ${describeOutcome(record, crashRuleId)}`,
   }));
   type Entries = typeof entries;
-  const distinct = (some: Entries): Entries =>
-    [...groupBy(some, ({ line }) => line).values()].flatMap((same) => same.slice(0, 1));
+  const distinct = (some: Entries): Entries => uniqueBy(some, ({ line }) => line);
   // With one limit for all kinds, routine deletions of Pods could displace that of a claim.
   const firstOfEachKind = (some: Entries): Entries =>
     [
@@ -250,10 +249,16 @@ export const collectEvidence = (
   ...(run.environment.programs && { podLog: run.environment.programs.excerptLogs() }),
 });
 
+/** A program that rejects its arguments often prints its usage after such a line. */
+const isUsageError = (line: string): boolean =>
+  /flag provided but not defined|(?:unknown|unrecognized) (?:flag|option|argument|command)/i.test(
+    line,
+  );
+
 /** Returns the last error in a log, such as a panic, or else its last line. */
 export function findLastError(log: readonly string[]): string | undefined {
   const lines = toReadableLog(log);
-  return lines.findLast(isErrorLine) ?? lines.at(-1);
+  return lines.findLast(isUsageError) ?? lines.findLast(isErrorLine) ?? lines.at(-1);
 }
 
 /**

@@ -77,8 +77,9 @@ export class Run {
   onWaiting: (() => void) | undefined;
 
   #crashRuleId: number | undefined;
-  /** The length of the controller's log when it last changed an object. */
-  #lineCountAtLastChange = 0;
+  /** The length of the controller's log when it last changed an object, or a Pod last came up. */
+  #lineCountAtLastProgress = 0;
+  #listeningCount = 0;
   #usesPreviousVersion = false;
   /** The ID of the old version's last request, or 0 if there has been no upgrade. */
   #lastIdBeforeUpgrade = 0;
@@ -119,9 +120,10 @@ export class Run {
     environment.cluster.recorder.onWrite((record, write) => {
       if (!isChange(record, write, settings.scenario.ignore)) return;
       this.changeCount += 1;
-      if (write.request.user !== environment.user) return;
-      this.controllerChangeCount += 1;
-      this.#lineCountAtLastChange = this.controller.lineCount;
+      const isByController = write.request.user === environment.user;
+      if (isByController) this.controllerChangeCount += 1;
+      if (isByController || record.kind === 'Pod' || record.kind === 'EndpointSlice')
+        this.#lineCountAtLastProgress = this.controller.lineCount;
     });
   }
 
@@ -149,6 +151,13 @@ export class Run {
     return [this.changeCount, rejectionCount, distinctCount, this.#stepStart.timeMs].join(' ');
   }
 
+  /** Whether the step's Pods have had the time to start, so that one that has not is stuck. */
+  get havePodsSettled(): boolean {
+    const { clock, quietMs } = this.settings;
+    if (clock.monotonic() - this.#stepStart.timeMs < quietMs) return false;
+    return this.quietForMs >= quietMs || !this.#isClusterBusy();
+  }
+
   /** The ID of the controller's last request before the current step. */
   get stepStartId(): number {
     return this.#stepStart.afterId;
@@ -159,8 +168,8 @@ export class Run {
     const { programs } = this.environment;
     if (programs === undefined) return undefined;
     return {
-      quietLog: this.controller.logSince(this.#lineCountAtLastChange),
-      crashes: programs.describeCrashes(),
+      quietLog: this.controller.logSince(this.#lineCountAtLastProgress),
+      failures: programs.listFailures(),
       unusedRules: programs.describeUnusedRules(),
     };
   }
@@ -213,7 +222,7 @@ export class Run {
     await sleep(clock, nextTickMs(this.#time));
     signal.throwIfAborted();
     this.#throwIfOverloaded();
-    this.environment.programs?.throwIfFailed();
+    this.#checkPrograms();
     await this.#onTick?.();
     await this.controller.restartIfDue();
 
@@ -221,6 +230,16 @@ export class Run {
     this.#updateIdleTime(startMs, hadSpareTime);
     this.#postponeTimersAfterQuietPeriod(clock.monotonic() - startMs);
     if (this.quietForMs >= waitingAfterMs) this.onWaiting?.();
+  }
+
+  #checkPrograms(): void {
+    const { programs } = this.environment;
+    if (programs === undefined) return;
+    programs.throwIfFailed();
+    const { listeningCount } = programs;
+    if (listeningCount > this.#listeningCount)
+      this.#lineCountAtLastProgress = this.controller.lineCount;
+    this.#listeningCount = listeningCount;
   }
 
   /** @param hadSpareTime Whether this process's event loop was idle at some point of the tick. */

@@ -3,9 +3,16 @@ import { startSweep } from './sweep.js';
 
 const timeoutMs = 180_000;
 const args = ['-f', 'crd.yaml', '--sample=small.yaml', '--replay=clean', '--parallel=3'];
-const sweep = (mode) =>
-  startSweep([...args, '--quiet-period=1s', '--', process.execPath, 'stuck-controller.js', mode])
-    .result;
+const sweep = (mode, ...flags) =>
+  startSweep([
+    ...args,
+    ...flags,
+    '--quiet-period=1s',
+    '--',
+    process.execPath,
+    'stuck-controller.js',
+    mode,
+  ]).result;
 
 it.each([
   [
@@ -32,6 +39,43 @@ it.each([
       stderr: expect.stringMatching(progress),
       stdout: expect.stringMatching(report),
     });
+  },
+  timeoutMs,
+);
+
+it.each(['--accept=clean-runs-stuck', '--time-budget=3m'])(
+  'no run waits for the cause of a symptom with %s',
+  async (flag) => {
+    const { code, stderr } = await sweep('dials', flag);
+    expect(stderr).toContain('Symptom: ');
+    expect(stderr).not.toContain('waits up to');
+    expect(code).toBe(0);
+  },
+  timeoutMs,
+);
+
+it(
+  'the progress gives the cause while a controller retries without becoming quiet',
+  async () => {
+    const { stderr } = await sweep('keeps-retrying', '--time-budget=20s');
+    expect(stderr).toMatch(/has not finished step 1 .*\n {4}Cause: create Secret .* is rejected/);
+  },
+  timeoutMs,
+);
+
+it(
+  'a Pod that has just been created is not given as the cause of a rejected step',
+  async () => {
+    const flags = ['-f', 'crd.yaml', '--sample=pod-and-invalid-service.yaml'];
+    const { code, stdout } = await startSweep([
+      ...flags,
+      '--',
+      process.execPath,
+      'stuck-controller.js',
+    ]).result;
+    expect(stdout).toContain('spec.ports');
+    expect(stdout).not.toContain('Cause:');
+    expect(code).toBe(2);
   },
   timeoutMs,
 );

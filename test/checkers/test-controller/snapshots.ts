@@ -40,7 +40,7 @@ export function snapshotOf(entries, versions = new Map()) {
 }
 
 /** Returns three clean runs of one step. `build` gets the number of the run. */
-export function baselineOf(build, checkpoint = {}, steps = []) {
+export function baselineOf(build, checkpoint = {}, steps = [], ignore = []) {
   const runs = [0, 1, 2].map((run) => [
     {
       snapshot: snapshotOf(build(run)),
@@ -51,5 +51,5 @@ export function baselineOf(build, checkpoint = {}, steps = []) {
       ...checkpoint,
     },
   ]);
-  return new Baseline(runs as never, { ignore: [], steps });
+  return new Baseline(runs as never, { ignore, steps });
 }

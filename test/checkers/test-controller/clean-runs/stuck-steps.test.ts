@@ -1,5 +1,8 @@
 import { expect, it } from '@jest/globals';
-import { findStuckSteps } from '../../../../checkers/test-controller/clean-runs/stuck-steps.js';
+import {
+  findStuckSteps,
+  toStuckNote,
+} from '../../../../checkers/test-controller/clean-runs/stuck-steps.js';
 import { Baseline } from '../../../../checkers/test-controller/compare/baseline.js';
 import { drift } from '../../../../checkers/test-controller/faults/catalog/drift.js';
 import { planRuns } from '../../../../checkers/test-controller/faults/plan.js';
@@ -89,8 +92,14 @@ function setUp({
 it.each([
   [{ requests: twice({ name: 'license', code: 404 }) }, 'asking for Secret default/license'],
   [{ requests: twice({ name: 'ca', code: 404 }), log: errors('no ca') }, 'Secret default/ca'],
-  [{ log: errors('{"error":"Secret \\"ca\\" not found"}') }, 'it reports Secret "ca" not found'],
-  [{ objects: [notReady('secrets "ca" not found')] }, 'it reports secrets "ca" not found'],
+  [
+    { log: errors('{"error":"Secret \\"ca\\" not found"}') },
+    'the controller reports Secret "ca" not found',
+  ],
+  [
+    { objects: [notReady('secrets "ca" not found')] },
+    'the controller reports secrets "ca" not found',
+  ],
   [{ objects: [notReady('no leader')] }, 'has Ready=False: no leader'],
   [{ requests: denied }, 'get Secret default/a keeps getting 403'],
   [{ objects: [unschedulable] }, 'Pod default/p is Pending: Insufficient cpu'],
@@ -98,11 +107,22 @@ it.each([
   [{ objects: withClaim('') }, 'names no StorageClass'],
   [
     { log: ['db-0.db.default.svc:2379 code = DeadlineExceeded'] },
-    'connection to db-0.db.default.svc)',
+    'connection to db-0.db.default.svc:2379)',
   ],
-  [{ requests: [request({ name: 'license', code: 404 })] }, 'it asks for Secret default/license'],
-  [{ log: ['INFO ConfigMap "base" not found'] }, 'it reports ConfigMap "base" not found'],
-  [warningAbout(sample, 'Waiting', 'secrets "ca" not found'), 'it reports secrets "ca" not found'],
+  [{ log: ['connect ETIMEDOUT db.default.svc:7000'] }, 'connection to db.default.svc:7000)'],
+  [warningAbout(pendingPod({}).latest, 'FailedMount', 'no volume'), 'is Pending: no volume'],
+  [
+    { requests: [request({ name: 'license', code: 404 })] },
+    'controller asks for Secret default/license',
+  ],
+  [
+    { log: ['INFO ConfigMap "base" not found'] },
+    'the controller reports ConfigMap "base" not found',
+  ],
+  [
+    warningAbout(sample, 'Waiting', 'secrets "ca" not found'),
+    'the controller reports secrets "ca" not found',
+  ],
   [warningAbout(statefulSet, 'FailedCreate', 'exceeded quota'), 'has no Pods: exceeded quota'],
   [{ objects: [withStatus({ phase: 'Creating' })] }, 'Widget default/w has the phase Creating'],
   [{ objects: [withReady('Unknown')] }, 'has Ready=Unknown'],
@@ -113,7 +133,7 @@ it.each([
   ],
   [
     { log: Array(3).fill('12:00\tERROR\tReconciler error\t{"name": "w", "error": "no \\"a\\""}') },
-    'it keeps logging ERROR: Reconciler error: no "a"',
+    'the controller keeps logging ERROR: Reconciler error: no "a"',
   ],
 ])('findStuckSteps quotes the evidence for a cause (%#)', (input, evidence) => {
   expect(setUp(input).stuckSteps.at(-1).sign.evidence).toContain(evidence);
@@ -141,6 +161,16 @@ it.each([
     'a failed connection of a controller that reports success',
     { objects: [runningPod, withReady('True')], hasFailedConnections: true },
   ],
+  [
+    'a missing object of a controller that reports success',
+    { requests: twice({ name: 'license', code: 404 }), objects: [withReady('True')] },
+  ],
+  [
+    'a missing object after which the controller creates another',
+    {
+      requests: [...twice({ name: 'license', code: 404 }), request({ verb: 'create', code: 201 })],
+    },
+  ],
   ['an error from before the step', { log: errors('no metrics'), stepLog: [] }],
   ['an optional permission', { requests: denied, optional: ['get secrets'] }],
   ['an error before a wait that is met', { log: errors('no metrics'), conditions: [{}] }],
@@ -149,34 +179,110 @@ it.each([
   expect(setUp(input).stuckSteps).toEqual([]);
 });
 
+const skipped = 'the clean runs look stuck in this step';
+
 it.each([
-  ['license', 'the clean runs look stuck in this step'],
-  ['overrides', undefined],
-])('drift is planned accordingly if the controller lacks the Secret %s', (name, reason) => {
-  const creation = request({ verb: 'create', name: 'child', changed: true, code: 201 });
-  const child = { latest: object('Secret', { name: 'child' }), isNew: true };
-  const { steps, run, stuckSteps } = setUp({
-    objects: [{ ...child, isCreatedByController: true }],
-    requests: [creation, ...twice({ name, code: 404 })],
-  });
-  const baseline = new Baseline([run], { ignore: [], steps });
-  const runs = planRuns(baseline, steps, [drift], stuckSteps);
-  expect(runs.map(({ notApplicable }) => notApplicable)).toEqual([reason]);
-});
+  ['license', { log: errors('cannot read license') }, skipped],
+  ['license', { objects: [notReady('waiting for license')] }, skipped],
+  ['license', {}, undefined],
+  ['license', { objects: [notReady('no leader')] }, undefined],
+  ['overrides', {}, undefined],
+  ['overrides', { log: ['dial tcp metrics.default.svc'], objects: [withReady('True')] }, undefined],
+])(
+  'drift is skipped only if the controller keeps failing without the Secret %s (%#)',
+  (name, input, reason) => {
+    const creation = request({ verb: 'create', name: 'child', changed: true, code: 201 });
+    const child = { latest: object('Secret', { name: 'child' }), isNew: true };
+    const { steps, run, stuckSteps } = setUp({
+      ...input,
+      objects: [{ ...child, isCreatedByController: true }, ...(input.objects ?? [])],
+      requests: [creation, ...twice({ name, code: 404 })],
+    });
+    const baseline = new Baseline([run], { ignore: [], steps });
+    const runs = planRuns(baseline, steps, [drift], stuckSteps);
+    expect(runs.map(({ notApplicable }) => notApplicable)).toEqual([reason]);
+  },
+);
 
 const refused = errors('connect ECONNREFUSED db.default.svc');
-const healthyPrograms = { quietLog: [], crashes: [], unusedRules: [] };
+const healthyPrograms = { quietLog: [], failures: [], unusedRules: [] };
+const withFailure = (state, ...log) => ({
+  ...healthyPrograms,
+  failures: [{ description: 'failed', pod: 'default/p', state, log }],
+});
 
 it.each([
   [undefined, "--pod-program '{match: {image: IMAGE}"],
   [{ ...healthyPrograms, quietLog: refused }, 'its program listens on that port'],
   [{ ...healthyPrograms, quietLog: refused, unusedRules: ['no match'] }, '--pod-program: no match'],
-  [{ ...healthyPrograms, crashes: ['exited'] }, 'accepts the arguments of the container'],
+  [withFailure('exited'), 'accepts its arguments'],
+  [withFailure('unready'), "answers the container's probes"],
 ])('findStuckSteps advises on a failed connection with the programs %j', (programs, advice) => {
   expect(setUp({ log: refused, programs }).stuckSteps.at(-1).sign.advice).toContain(advice);
 });
 
-it('findStuckSteps ignores connections that failed only while a program was starting', () => {
-  const { stuckSteps } = setUp({ log: refused, programs: healthyPrograms });
-  expect(stuckSteps.filter(({ step }) => step.number === 1)).toEqual([]);
+it.each([
+  [
+    'connections that failed while a program was starting',
+    { log: refused, programs: healthyPrograms },
+  ],
+  [
+    'failed connections before a wait that is met',
+    { log: refused, programs: { ...healthyPrograms, quietLog: refused }, conditions: [{}] },
+  ],
+  [
+    'errors of a program that has recovered',
+    { log: errors('no quorum'), programs: healthyPrograms },
+  ],
+  [
+    'an error that a successful reconciliation logs too',
+    {
+      log: errors('no TLS'),
+      objects: [withReady('True')],
+      programs: { ...healthyPrograms, quietLog: ['ERROR no TLS'] },
+    },
+  ],
+  [
+    'an unready program if the controller reports success',
+    { programs: withFailure('unready'), objects: [withReady('True')] },
+  ],
+])('findStuckSteps ignores %s', (_, input) => {
+  expect(setUp(input).stuckSteps.filter(({ step }) => step.number === 1)).toEqual([]);
+});
+
+it("findStuckSteps quotes a program's error, and not the usage after it", () => {
+  const programs = withFailure(
+    'exited',
+    'unknown flag: --x',
+    'Usage:',
+    '  --log-level info or error',
+  );
+  expect(setUp({ programs }).stuckSteps.at(-1).sign.evidence).toBe('failed: unknown flag: --x');
+});
+
+it('findStuckSteps fills in the rule for the Pod that the controller dials', () => {
+  const spec = { containers: [{ image: 'example.com/db:1', command: ['/bin/db'] }] };
+  const objects = [runningPod, object('Pod', { name: 'db-0' }, { spec })];
+  const { stuckSteps } = setUp({ objects, log: ['dial tcp db-0.db.default.svc:80'] });
+  expect(stuckSteps.at(-1).sign.advice).toContain(
+    `--pod-program '{match: {image: "example.com/db:1"}, program: db}'`,
+  );
+});
+
+it("findStuckSteps reports a program's lasting error, although a status reports success", () => {
+  const log = errors('401');
+  const programs = { ...healthyPrograms, quietLog: log };
+  const { stuckSteps } = setUp({ log, programs, objects: [withReady('True')] });
+  expect(stuckSteps.at(-1).sign.evidence).toBe('the controller keeps logging ERROR 401');
+});
+
+it('findStuckSteps names a rule that matches none of the running Pods', () => {
+  const programs = { ...healthyPrograms, unusedRules: ['no match'] };
+  const { stuckSteps } = setUp({ objects: [runningPod, withReady('False')], programs });
+  expect(stuckSteps.at(-1).sign.evidence).toBe('no match');
+});
+
+it('toStuckNote keeps the words that released --accept patterns match', () => {
+  const stuck = setUp({ log: errors('no quorum') }).stuckSteps.at(-1);
+  expect(toStuckNote(stuck).message).toContain('): it keeps logging ERROR no quorum; assuming');
 });

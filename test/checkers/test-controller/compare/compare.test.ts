@@ -45,6 +45,22 @@ describe('the comparison with clean runs', () => {
     ]);
   });
 
+  it.each(['spec.versions[v1].schema.openAPIV3Schema.title', 'spec.*.title', '*.title'])(
+    'ignores only the field %s inside a large schema of a CRD',
+    (field) => {
+      const crd = (title, type) => {
+        const schema = { openAPIV3Schema: { description: 'x'.repeat(30_000), title, type } };
+        const spec = { versions: [{ name: 'v1', schema }] };
+        return [object('CustomResourceDefinition', { name: 'c' }, { spec })];
+      };
+      const baseline = baselineOf(() => crd('a', 'object'), {}, [], [{ field }]);
+      const state = baseline.normalize(snapshotOf(crd('b', 'string')));
+      expect(compare(baseline.states(0), state).map((it) => it.field)).toEqual([
+        'spec.versions[v1].schema.openAPIV3Schema.type',
+      ]);
+    },
+  );
+
   it('does not depend on the zone in a copy of the labels of a Pod', () => {
     const build = (run) => {
       const labels = { 'topology.kubernetes.io/zone': run === 3 ? 'zone-b' : 'zone-a' };

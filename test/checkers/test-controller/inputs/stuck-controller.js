@@ -11,6 +11,10 @@ async function reconcile({ metadata: { name } }) {
       console.log('ERROR cannot read license');
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
+  while (has('keeps-retrying')) {
+    await call('POST', secrets, { metadata: { name: 'Invalid!' } }, 422);
+    await new Promise((resolve) => setTimeout(resolve, 200));
+  }
   const storageClassName = has('needs-class') ? 'fast' : 'standard';
   const resources = { requests: { storage: '1Gi' } };
   const claim = { storageClassName, accessModes: ['ReadWriteOnce'], resources };

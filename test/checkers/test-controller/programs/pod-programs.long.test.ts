@@ -1,7 +1,7 @@
 // The tests share one run, and each builds on the state that those before it have left.
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,6 +38,11 @@ describeWithPodNetwork('PodPrograms', () => {
             command: ['sh', '-c', 'echo no space; exit 3'],
             directory: here,
           },
+          {
+            match: { container: 'script' },
+            command: ['sh', `${directory}/scripts/stand-in.sh`],
+            directory: here,
+          },
           { match: { container: 'hung' }, command: ['sleep', '600'], directory: here },
         ],
       },
@@ -64,12 +69,16 @@ describeWithPodNetwork('PodPrograms', () => {
     await run.cluster.idle({ timeoutMs: 60_000 });
     await until(() => !run.programs.isSyncing);
   }
-  const createPod = (name, container) =>
+  const createPod = (name, container, volumes = []) =>
     run.client.create({
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: { name, namespace: 'default' },
-      spec: { restartPolicy: 'Never', containers: [{ name, image: 'other', ...container }] },
+      spec: {
+        restartPolicy: 'Never',
+        volumes,
+        containers: [{ name, image: 'other', ...container }],
+      },
     });
   const kubectl = async (...args) =>
     promisify(execFile)(await findProgram('kubectl'), [
@@ -207,7 +216,7 @@ describeWithPodNetwork('PodPrograms', () => {
     );
     expect(await fetchAll(urls)).toEqual(['db-1', 'db-1', 'ENOTFOUND']);
     expect(run.programs.excerptLogs()).toContain(
-      'default/db-0: (Readiness probe failed: HTTP probe failed with statuscode: 503)',
+      '(Readiness probe failed: HTTP probe failed with statuscode: 503)',
     );
   });
 
@@ -223,12 +232,36 @@ describeWithPodNetwork('PodPrograms', () => {
       metadata: { name: 'late', namespace: 'default' },
     });
     await untilContainer('crash', ({ state }) => state.terminated?.exitCode === 3);
-    expect(run.programs.describeCrashes()).toEqual([
-      'the program of Pod default/crash exited with code 3: no space',
-    ]);
+    expect(run.programs.listFailures()).toContainEqual({
+      description: 'the program of Pod default/crash exited with code 3',
+      pod: 'default/crash',
+      state: 'exited',
+      log: ['no space'],
+    });
     expect(run.programs.describeUnusedRules()).toEqual([
+      expect.stringContaining('{"container":"script"}'),
       `no container matches {"container":"hung"}; the Pods' images are example.com/db:1, other`,
     ]);
+  });
+
+  it("runs a rule's own script, although a volume is mounted at its path", async () => {
+    const script = join(directory, 'scripts/stand-in.sh');
+    mkdirSync(join(directory, 'scripts'));
+    writeFileSync(script, 'exit 5');
+    const metadata = { name: 'script', namespace: 'default' };
+    await run.client.create({
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata,
+      data: { text: 'exit 6' },
+    });
+    await createPod(
+      'script',
+      { volumeMounts: [{ name: 'script', subPath: 'text', mountPath: script }] },
+      [{ name: 'script', configMap: { name: 'script' } }],
+    );
+    await untilContainer('script', ({ state }) => state.terminated !== undefined);
+    expect((await containerOf('script')).state.terminated.exitCode).toBe(5);
   });
 
   it('ends a program whose liveness probe fails', async () => {

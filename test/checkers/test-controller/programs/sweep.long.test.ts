@@ -11,6 +11,7 @@ import {
   readlinkSync,
   rmSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,10 +31,13 @@ const canUseNobody =
 const rule = '{match: {image: "example.com/broker:*"}, command: [node, stand-in.js]}';
 const timeoutMs = 240_000;
 
-function startSweep(flags, env = {}) {
+/** `prepare` can edit the copy of the example. */
+function startSweep(flags, env = {}, prepare = undefined) {
   const cwd = mkdtempSync(join(tmpdir(), 'frontdesk-test-'));
   cpSync(`${root}docs/examples/broker-operator`, cwd, { recursive: true });
   chmodSync(cwd, 0o777);
+  writeFileSync(`${cwd}/crlf.sh`, '#!/bin/sh\r\n', { mode: 0o755 });
+  prepare?.(cwd);
   mkdirSync(`${cwd}/node_modules`);
   symlinkSync(`${root}node_modules/@kubernetes`, `${cwd}/node_modules/@kubernetes`);
   const args = ['-f', 'crd.yaml', '--sample', 'sample.yaml', '--quiet-period', '1s', ...flags];
@@ -55,7 +59,7 @@ function startSweep(flags, env = {}) {
     await result;
     rmSync(cwd, { recursive: true, force: true, maxRetries: 5 });
   });
-  return { child, result };
+  return { child, result, cwd };
 }
 
 const readProc = (path) => fallBackOnError('', () => readFileSync(`/proc/${path}`, 'utf8'));
@@ -91,6 +95,45 @@ describeWithPodNetwork('test-controller --pod-program', () => {
     timeoutMs,
   );
 
+  it(
+    'passes a program that listens late without a probe, and removes its read-only directory',
+    async () => {
+      const script = 'mkdir -p /data/a/b; chmod 555 /data/a; sleep 0.5; exec node stand-in.js';
+      const lateRule = JSON.stringify({
+        match: { container: 'broker' },
+        command: ['sh', '-c', script],
+      });
+      // The operator then changes no object after its connection has succeeded.
+      const removeProbeAndStatus = (directory) => {
+        const source = readFileSync(`${directory}/operator.js`, 'utf8')
+          .replace(/readinessProbe: .*/, '')
+          .replace('function writeStatus(broker, status) {', '$& return;');
+        writeFileSync(`${directory}/operator.js`, source);
+      };
+      const flags = ['--pod-program', lateRule, '--replay=clean', '--quiet-period=2s'];
+      const { result, cwd } = startSweep(flags, {}, removeProbeAndStatus);
+      expect(await result).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining('No step looks stuck.'),
+      });
+      expect(readdirSync(cwd).filter((name) => name.startsWith('frontdesk-'))).toEqual([]);
+    },
+    timeoutMs,
+  );
+
+  it.each([
+    ['[node, renamed.js]', 2, /INCONCLUSIVE: .*program has exited\n.*Cannot find module/],
+    ['[sleep, "600"]', 0, /is not ready \(Readiness probe failed: connect ECONNREFUSED \S+:8080\)/],
+  ])(
+    'says why the command %s does not work',
+    async (command, code, message) => {
+      const badRule = `{match: {container: broker}, command: ${command}}`;
+      const { result } = startSweep(['--pod-program', badRule, '--replay=clean']);
+      expect(await result).toMatchObject({ code, stdout: expect.stringMatching(message) });
+    },
+    timeoutMs,
+  );
+
   it.each(['SIGINT', 'SIGKILL'])(
     'leaves no process, link or namespace after %s',
     async (signal) => {
@@ -116,6 +159,9 @@ describeWithPodNetwork('test-controller --pod-program', () => {
   it.each([
     ['{match: {image: a}, program: no-such-program}', '"no-such-program" not found in PATH'],
     ['{match: {image: a}, program: ./crd.yaml}', 'crd.yaml" is not an executable file'],
+    ['{match: {image: a}, program: stand-in.js}', 'write ./stand-in.js'],
+    ['{match: {image: a}, program: ./crlf.sh}', 'has CRLF line endings'],
+    ['./stand-in.js', 'expected a rule such as {match: '],
     ['{match: {image: a}}', 'a Pod program needs either "program" or "command"'],
     ['{match: {}, program: sh}', 'expected at least one of image, namespace, pod, container'],
     [

@@ -1,4 +1,4 @@
-// Finds where a controller says that something is wrong: in its log, in a status, or in an Event.
+// Finds the errors that a controller reports: in its log, in a status, or in an Event.
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { groupBy } from '../../append.js';
@@ -6,17 +6,18 @@ import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import { isErrorLine, shapeOfLine } from '../run/evidence.js';
 import { isLive, keyOf, type StepEnd } from './sign.js';
 
-/** The words of Go, gRPC, Node.js, Python and Java for a connection that could not be opened. */
+/** The messages of Go, gRPC, Node.js, Python and Java for a connection that could not be opened. */
 export const connectionFailure =
-  /dial (?:tcp|udp)|code = (?:DeadlineExceeded|Unavailable)|E(?:NETUNREACH|HOSTUNREACH|CONNREFUSED|NOTFOUND|AI_AGAIN)|network is unreachable|connection refused|no route to host|cannot connect to host|ConnectException|UnknownHostException/i;
+  /dial (?:tcp|udp)|code = (?:DeadlineExceeded|Unavailable)|E(?:NETUNREACH|HOSTUNREACH|CONNREFUSED|NOTFOUND|AI_AGAIN)|connect ETIMEDOUT|connect(?:ion)? timed out|ConnectTimeout(?:Error|Exception)|network is unreachable|connection refused|no route to host|cannot connect to host|ConnectException|UnknownHostException/i;
 
 /**
  * A real program refuses connections while it starts. So with --pod-program, a failed connection
- * counts only if the controller has changed no object after it, and the step deletes nothing.
+ * counts only if it is in `quietLog`, the step deletes nothing, and no wait shows the step's success.
  */
-export function withoutPassedFailures({ stepLog, programs, step }: StepEnd): readonly string[] {
+export function withoutPassedFailures(end: StepEnd): readonly string[] {
+  const { stepLog, programs, step, hasMetWait } = end;
   if (programs === undefined) return stepLog;
-  const lasting = step.action.type === 'delete' ? [] : programs.quietLog;
+  const lasting = step.action.type === 'delete' || hasMetWait ? [] : programs.quietLog;
   return stepLog.filter((line) => !connectionFailure.test(line) || lasting.includes(line));
 }
 
@@ -31,7 +32,19 @@ export function listRepeatedErrors(end: StepEnd): string[] {
   );
   return [...groupBy(errors, shapeOfLine)]
     .filter(([shape, lines]) => lines.length >= minRepeatedErrors && !harmlessShapes.has(shape))
+    .filter(([shape]) => !hasErrorPassed(shape, end))
     .flatMap(([, lines]) => lines.slice(-1));
+}
+
+/**
+ * A real program rejects requests for a while, as during an election, so an error counts only if it
+ * recurs after the last progress. If a status reports success, it must keep recurring, because a
+ * controller may log a harmless error in each reconciliation.
+ */
+function hasErrorPassed(shape: string, { programs, snapshot }: StepEnd): boolean {
+  if (programs === undefined) return false;
+  const { length } = programs.quietLog.filter((line) => shapeOfLine(line) === shape);
+  return length < (reportsSuccess(snapshot) ? minRepeatedErrors : 1);
 }
 
 const successConditions = ['Ready', 'Available', 'Reconciled', 'ReconcileSuccess', 'Synced'];
@@ -88,6 +101,14 @@ export const reportsSuccess = (snapshot: Snapshot): boolean =>
     .filter(({ hasOwnStatus }) => hasOwnStatus)
     .flatMap(({ latest }) => getObjects(latest, 'status', 'conditions'))
     .some((condition) => successConditions.some((type) => stateOf(condition) === `${type}=True`));
+
+/** Whether a repeated error or a status shows that the reconciler does not succeed. */
+export const keepsFailing = (end: StepEnd): boolean =>
+  listRepeatedErrors(end).length > 0 || listFailingStatuses(end.snapshot).length > 0;
+
+/** Whether an object is reported as ready, and nothing contradicts that. */
+export const hasSucceeded = (end: StepEnd): boolean =>
+  reportsSuccess(end.snapshot) && !keepsFailing(end);
 
 /** Returns the Warning Events whose object still exists, each with that object. */
 export const listWarnings = ({
