@@ -256,6 +256,18 @@ function adviseOnUnreachablePods(end: StepEnd, host = ''): string {
   return `Check that a rule of --pod-program matches the Pod, and that its program listens on that port of the Pod's address. ${adviseOnMoreTime(end)}`;
 }
 
+const maxQuotedErrorLength = 200;
+
+/** Quotes the error, as --accept patterns expect, unless it is long or does not name the host. */
+function describeFailedConnection(line: string, host: string): string {
+  // The cause is at the end of a chain of wrapped errors.
+  const cause = line.slice(line.search(connectionFailure)).replace(/["}\s]+$/, '');
+  if (cause.includes(host) && cause.length <= maxQuotedErrorLength) return cause;
+  const [port = ''] =
+    /^:\d+/.exec(line.split(host).find((text) => text.startsWith(':')) ?? '') ?? [];
+  return `it logs a failed connection to ${host}${port}`;
+}
+
 function findUnreachablePods(end: StepEnd): Sign[] {
   const { snapshot, programs } = end;
   const services = snapshot.histories
@@ -274,9 +286,7 @@ function findUnreachablePods(end: StepEnd): Sign[] {
   if (line === undefined) return [];
   const reason = 'the controller cannot connect to its Pods';
   const host = wordsOf(line).find(isInCluster) ?? '';
-  const [port = ''] =
-    /^:\d+/.exec(line.split(host).find((text) => text.startsWith(':')) ?? '') ?? [];
-  const evidence = `${reason}${programs ? '' : ', in which no container runs'} (it logs a failed connection to ${host}${port})`;
+  const evidence = `${reason}${programs ? '' : ', in which no container runs'} (${describeFailedConnection(line, host)})`;
   return [{ type: 'blocked', reason, evidence, advice: adviseOnUnreachablePods(end, host) }];
 }
 

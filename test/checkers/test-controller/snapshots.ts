@@ -47,6 +47,8 @@ export function baselineOf(build, checkpoint = {}, steps = [], ignore = []) {
       requests: [],
       changesByRequest: new Map(),
       log: [],
+      stepLog: checkpoint.log ?? [],
+      warningEvents: [],
       streamedResources: [],
       ...checkpoint,
     },

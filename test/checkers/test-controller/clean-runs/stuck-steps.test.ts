@@ -109,7 +109,7 @@ it.each([
     { log: ['db-0.db.default.svc:2379 code = DeadlineExceeded'] },
     'connection to db-0.db.default.svc:2379)',
   ],
-  [{ log: ['connect ETIMEDOUT db.default.svc:7000'] }, 'connection to db.default.svc:7000)'],
+  [{ log: ['connect ETIMEDOUT db.default.svc:7000'] }, '(connect ETIMEDOUT db.default.svc:7000)'],
   [warningAbout(pendingPod({}).latest, 'FailedMount', 'no volume'), 'is Pending: no volume'],
   [
     { requests: [request({ name: 'license', code: 404 })] },

@@ -262,6 +262,7 @@ describe('the notes about the clean runs', () => {
     [ready('True'), {}, undefined],
     [[], { log: log('ERROR dial tcp: no route', 3) }, /it keeps logging 12:02 ERROR dial/],
     [[], { log: log('ERROR dial tcp: no route', 2) }, undefined],
+    [[], { log: log('get: dial tcp 10.0.0.1:80: refused', 1) }, /runs \(dial tcp .*: refused\)/],
     [[], { requests: [exec(400)] }, /no --exec rule answers the command "pg_isready" in Pod w/],
     [[], { requests: [exec(400), exec(101)] }, undefined],
     [[], { requests: [denied] }, /create Widget default\/w is rejected: quota/],
