@@ -4,7 +4,7 @@ import type { RequestRecord } from '../../../apiserver/apimachinery/test-control
 import type { Snapshot } from '../model/snapshot.js';
 import type { ProgramFailure } from '../programs/describe-processes.js';
 
-/** What --pod-program adds to the evidence at the end of a step. */
+/** The evidence from Pod programs at the end of a step. */
 export interface ProgramEvidence {
   /** The controller's output since it last changed an object, and since the last Pod came up. */
   readonly quietLog: readonly string[];

@@ -36,7 +36,7 @@ const describeProbeFailure = (kind: ProbeKind, reason: string): string =>
   `${kind} probe failed: ${reason}`;
 
 export class ContainerProcess {
-  /** What the process has done so far. A time is 0 if it has happened, and Infinity otherwise. */
+  /** The state of the process. A time is 0 if it has happened, and Infinity otherwise. */
   run = pendingRun;
   readonly log: TimedLine[] = [];
   readonly logListeners = new Set<(line: TimedLine) => void>();

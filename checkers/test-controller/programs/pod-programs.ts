@@ -36,7 +36,7 @@ const watchedKinds = ['Pod', 'Service', 'EndpointSlice', 'ServiceAccount', ...vo
 export class PodPrograms {
   /** The controller's place in the network, which outlives its restarts. */
   readonly controllerNetwork: Host;
-  /** What stays simulated in the matching Pods so far. */
+  /** The parts of the matching Pods that stay simulated. */
   readonly limits = new Set<string>();
   readonly #options: PodProgramsOptions;
   readonly #network: PodNetwork;
