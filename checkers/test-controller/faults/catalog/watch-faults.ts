@@ -14,8 +14,7 @@ import { performAndEndWatches, stallOpenWatches } from '../shared/suspension.js'
 export const watchLag = defineFault({
   name: 'watch-lag',
   set: 'default',
-  summary:
-    'All watch events arrive 500 ms late. Time in which the controller is working does not count, so on a slow machine they take up to a seventh of `--timeout`.',
+  summary: 'All watch events arrive 500 ms late, or [later on a slow machine](#timing).',
   plan: (context) => planIfWatching(context, `watch events arrive ${watchLagMs} ms late`),
   apply: lagWatches,
 });
