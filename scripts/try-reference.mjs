@@ -42,11 +42,11 @@ const rulesTable = (rules) =>
   );
 
 async function referencePage() {
-  const page = await readFile(fromRoot('docs/reference/try.md'), 'utf8');
+  const page = await readFile(fromRoot('docs/reference/try-rules.md'), 'utf8');
   const [start, end] = [page.indexOf(startMarker), page.indexOf(endMarker)];
   assert(
     start >= 0 && end > start,
-    'docs/reference/try.md lacks the markers of its generated part',
+    'docs/reference/try-rules.md lacks the markers of its generated part',
   );
   const assumptions = [...assumptionSummaries]
     .map(([name, summary]) => [`\`${name}\``, summary])
@@ -55,12 +55,12 @@ async function referencePage() {
     page.slice(0, start) + startMarker,
     '### Installation',
     rulesTable(installationRules.filter(({ needsPhases }) => needsPhases !== true)),
-    'These rules give warnings in a run with phases, and notes with only `-f` or a command:',
+    'These rules give warnings in a run with phases, and otherwise notes:',
     rulesTable(installationRules.filter(({ needsPhases }) => needsPhases === true)),
     '### After installation',
     rulesTable(laterPhaseRules),
     '## Assumptions',
-    'A finding that may be correct in your cluster becomes a note, which names one of these assumptions.',
+    'A note means that the project is correct if the assumption that it names holds in your cluster.',
     table(['Assumption', 'What is assumed'], assumptions),
     page.slice(end),
   ].join('\n\n');
@@ -74,6 +74,6 @@ export type RuleName = ${allRules.map(({ name }) => `'${name}'`).join(' | ')};
 `;
 
 export const tryFiles = {
-  'docs/reference/try.md': referencePage,
+  'docs/reference/try-rules.md': referencePage,
   'checkers/try/rule-names.ts': ruleNamesModule,
 };
