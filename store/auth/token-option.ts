@@ -2,6 +2,7 @@
 // `jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m`.
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { isSameKey } from '../../runtime/is-same-key.js';
 
 export interface JwtOption {
   readonly type: 'jwt';
@@ -79,7 +80,7 @@ function readKeys(
   const derivedKey = signKey && createPublicKey(signKey);
   const verifyKey = providedKey ?? derivedKey;
   if (!verifyKey) throw flagError('pub-key and priv-key are missing');
-  if (providedKey && derivedKey && !providedKey.equals(derivedKey))
+  if (providedKey && derivedKey && !isSameKey(providedKey, derivedKey))
     throw flagError('pub-key and priv-key do not match');
   if (verifyKey.asymmetricKeyType !== keyType)
     throw flagError('the keys do not match the sign-method');

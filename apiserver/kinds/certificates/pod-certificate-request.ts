@@ -1,6 +1,7 @@
 // Strategy for PodCertificateRequest (KEP-4317), with which a kubelet asks a signer for a Pod's
 // certificate. The spec is immutable, and the signer writes the status once.
 import { createPublicKey, type KeyObject } from 'node:crypto';
+import { isSameKey } from '../../../runtime/is-same-key.js';
 import {
   getInt,
   getObject,
@@ -164,7 +165,7 @@ function checkCertificate(request: JsonObject, status: JsonObject, ctx: Validati
     );
   else if (leaf === undefined || others.includes(undefined))
     ctx.invalid(field, chain, 'issued certificate chain does not parse as valid X.509');
-  else if (key?.equals(leaf.publicKey) !== true)
+  else if (key === undefined || !isSameKey(key, leaf.publicKey))
     ctx.invalid(field, chain, 'leaf certificate was not issued to the requested public key');
   else {
     const validity = { fromMs: Date.parse(leaf.validFrom), toMs: Date.parse(leaf.validTo) };
