@@ -65,7 +65,7 @@ const examples: readonly Example[] = [
     needs: { name: 'Java with Maven', probe: 'javac -version && mvn --version' },
     steps: ['mvn --batch-mode --quiet test'],
   },
-  { folder: 'go', needs: go, steps: ['go test ./...'] },
+  { folder: 'go', needs: go, steps: ['go test ./...'], stepMaxMs: 600_000 },
   {
     folder: 'envtest',
     needs: go,

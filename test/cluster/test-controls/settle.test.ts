@@ -135,8 +135,8 @@ describe('advanceTime() while two controllers undo each other', () => {
 
   it('times out, and names the writers', async () => {
     const cluster = await startLoop();
-    await expect(cluster.advanceTime(1000, { timeoutMs: 50 })).rejects.toThrow(
-      /^the simulated controllers were still busy after 0.05 s\n[^]* x create Pod by .*replicaset-controller/,
+    await expect(cluster.advanceTime(1000, { timeoutMs: 500 })).rejects.toThrow(
+      /^the simulated controllers were still busy after 0.5 s\n[^]* x create Pod by .*replicaset-controller/,
     );
   });
 

@@ -177,7 +177,11 @@ describe('over TLS', () => {
     open = 0;
     done = 0;
     held = [];
-    secure = createTlsServer({ cert: served.certificate, key: served.key }, () => done++);
+    secure = createTlsServer({ cert: served.certificate, key: served.key }, (socket) => {
+      done++;
+      // A client that closes its socket before it has read the session tickets resets it.
+      socket.on('error', () => undefined);
+    });
     secure.on('connection', () => open++);
     handshakes = new HandshakeQueue(secure, clock, 10_000);
     secure.listen(0, '127.0.0.1');
