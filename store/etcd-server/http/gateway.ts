@@ -8,7 +8,7 @@ import { resolveCaller } from '../caller-identity.js';
 import { checkCall } from '../grpc-call.js';
 import { abortOnSlowReader } from '../slow-reader-timeout.js';
 import { gatewayPaths } from './gateway-paths.js';
-import { sendGatewayError, toGatewayStatus } from './http-status.js';
+import { isDisconnected, sendGatewayError, toGatewayStatus } from './http-status.js';
 import { JsonLines } from './json-lines.js';
 import { messageFromJson, messageToJson } from './json-messages.js';
 import { JsonStreamSplitter } from './json-stream-splitter.js';
@@ -118,6 +118,7 @@ export class Gateway {
       const message = messageFromJson(method.request.name, values[0]);
       call.check(method.path, message);
       const result = await handle(message, call);
+      if (isDisconnected(response)) return;
       response.setHeader('Content-Type', 'application/json');
       const { name } = method.response;
       if (Buffer.isBuffer(result)) await writeStreamingJson(response, name, result, call.signal);

@@ -5,7 +5,7 @@ import type { MetricFamily } from '../../../runtime/metrics.js';
 import type { MemberApi } from '../../member-api.js';
 import type { HttpHandler } from '../grpc-http-mux.js';
 import type { Gateway } from './gateway.js';
-import { abandonRequestBody } from './http-status.js';
+import { abandonRequestBody, isDisconnected } from './http-status.js';
 import { isStatusPage, statusPage, type Page } from './health-endpoints.js';
 import { loadOnDemand } from '../../../runtime/file-descriptors.js';
 
@@ -64,6 +64,7 @@ async function metricsPage(families: readonly MetricFamily[]): Promise<Page> {
 }
 
 function sendPage(response: ServerResponse, { status, type, body }: Page): void {
+  if (isDisconnected(response)) return;
   abandonRequestBody(response);
   if (status === notAllowed.status) response.setHeader('Allow', 'GET');
   response.setHeader('X-Content-Type-Options', 'nosniff');

@@ -26,7 +26,7 @@ export function sendGatewayError(
   response: ServerResponse,
   { code, http, message }: CallStatus,
 ): void {
-  if (response.headersSent || response.destroyed) {
+  if (response.headersSent || isDisconnected(response)) {
     response.destroy();
     return;
   }
@@ -34,6 +34,16 @@ export function sendGatewayError(
   response.statusCode = http;
   response.setHeader('Content-Type', 'application/json');
   response.end(JSON.stringify({ error: message, message, code }));
+}
+
+/**
+ * Whether the client has gone. An HTTP/2 response has no `destroyed` of its own, and on Node.js 20.19
+ * it throws if its headers are sent after the stream has closed.
+ */
+export function isDisconnected(response: ServerResponse): boolean {
+  const anyResponse: unknown = response;
+  if (!(anyResponse instanceof Http2ServerResponse)) return response.destroyed;
+  return anyResponse.stream.destroyed || anyResponse.stream.closed;
 }
 
 /** Closes the connection or stream after the response, instead of reading the rest of the body. */

@@ -2,7 +2,7 @@
 import type { ServerResponse } from 'node:http';
 import type { ResponseStream } from '../handler-types.js';
 import type { MessageType } from '../codec.js';
-import { sendGatewayError, errorLine, toGatewayStatus } from './http-status.js';
+import { sendGatewayError, errorLine, isDisconnected, toGatewayStatus } from './http-status.js';
 import { messageToJson } from './json-messages.js';
 
 export class JsonLines implements ResponseStream<unknown> {
@@ -22,7 +22,7 @@ export class JsonLines implements ResponseStream<unknown> {
   }
 
   send(message: unknown): boolean {
-    if (this.#isEnded || this.#response.destroyed) return true;
+    if (this.#isEnded || isDisconnected(this.#response)) return true;
     this.#begin();
     const decoded = Buffer.isBuffer(message) ? this.#type.decode(message) : message;
     const result = messageToJson(this.#type.name, decoded);
@@ -34,6 +34,7 @@ export class JsonLines implements ResponseStream<unknown> {
     if (this.#isEnded) return;
     this.#isEnded = true;
     if (error === undefined) {
+      if (isDisconnected(this.#response)) return;
       this.#begin();
       this.#response.end();
       return;
