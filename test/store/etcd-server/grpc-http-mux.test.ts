@@ -1,6 +1,7 @@
 // Tests routing by content type when gRPC and plain requests share an HTTP/2 connection.
 import { readFile, rm } from 'node:fs/promises';
 import { connect, type ClientHttp2Session } from 'node:http2';
+import { checkServerIdentity } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { credentials } from '@grpc/grpc-js';
 import { methodType } from '../../../store/etcd-server/codec.js';
@@ -121,7 +122,10 @@ describe('HTTP/2 over TLS', () => {
     };
     await next();
     expect(lines.at(-1)).toContain('"created":true');
-    const client = new RawClient(url(), credentials.createSsl(ca));
+    const channel = credentials.createSsl(ca, null, null, {
+      checkServerIdentity: (_, certificate) => checkServerIdentity('127.0.0.1', certificate),
+    });
+    const client = new RawClient(url(), channel);
     await client.request('etcdserverpb.KV/Put', { key: Buffer.from('seen') });
     client.close();
     await next();
