@@ -144,10 +144,11 @@ function formatOldFindings({ findings, notes }: TryReport): string[] {
   return lines.length === 0 ? [] : ['Also in the old version:', ...lines];
 }
 
-export const formatDeletions = ({ upgrade }: TryReport): string[] =>
-  upgrade === undefined || upgrade.deleted.length === 0
-    ? []
-    : [describeUpgrade('deleted', upgrade.deleted)];
+/** Lists what the upgrade has restarted and deleted, but has no line for an empty list. */
+export const formatUpgradeChanges = ({ upgrade }: TryReport): string[] =>
+  (['restarted', 'deleted'] as const).flatMap((verb) =>
+    upgrade === undefined || upgrade[verb].length === 0 ? [] : describeUpgrade(verb, upgrade[verb]),
+  );
 
 const describeUpgrade = (verb: string, objects: readonly ObjectName[]): string =>
   printable(`The upgrade ${verb} ${objects.map(describeObject).join(', ') || 'nothing'}.`);

@@ -1,5 +1,5 @@
 // The one report of several cases, in each output format. The text has a line for each case, and
-// details only for those with findings or deletions.
+// details only for those with findings, restarts or deletions.
 import { append } from '../../checkers/append.js';
 import { formatJUnit, type JUnitSuite } from '../../checkers/junit.js';
 import { pluralize, type FailOptions } from '../../checkers/report.js';
@@ -16,8 +16,8 @@ import {
   describeFailedRun,
   describeNotRendered,
   describePass,
-  formatDeletions,
   formatProblems,
+  formatUpgradeChanges,
   hasCheckedNothing,
   nothingCheckedNotice,
   toJUnitSuites,
@@ -45,7 +45,7 @@ function formatDetails(cases: readonly NamedReport[]): string[][] {
   const namesByDetails = new Map<string, string[]>();
   for (const { name, report } of cases) {
     const lines = [
-      ...formatDeletions(report),
+      ...formatUpgradeChanges(report),
       ...(hasProblems(report) ? formatProblems(report).flat() : []),
     ];
     if (lines.length > 0 || hasProblems(report))

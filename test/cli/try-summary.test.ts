@@ -60,6 +60,17 @@ Passed: 3 cases. Skipped 1 project. No container ran: the Pods were simulated.
 `);
   });
 
+  it.each([
+    [[warning.object], [], 'web:\n  The upgrade restarted Deployment default/web.\n\n'],
+    [[], [warning.object], 'web:\n  The upgrade deleted Deployment default/web.\n\n'],
+    [[], [], ''],
+  ])('lists only what an upgrade has restarted or deleted (%#)', (restarted, deleted, details) => {
+    const web = passed('web', [], []);
+    const cases = [{ ...web, report: { ...web.report, upgrade: { restarted, deleted } } }];
+    const text = summaryFormatters.text({ ...summary, cases }, {});
+    expect(text.slice(0, text.indexOf('Not checked:'))).toBe(details);
+  });
+
   it('has a JUnit suite for each case and each skipped project', () => {
     const xml = summaryFormatters.junit(summary, { failOnWarning: true });
     expect(xml.match(/<testsuite name="[^"]*" tests="\d" failures="\d"/g)).toEqual([
