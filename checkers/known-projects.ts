@@ -69,6 +69,8 @@ export interface KnownProject {
   readonly placeholderPort?: string;
   /** The start of the names of the ClusterRoles that it adds to a cluster. */
   readonly clusterRolePrefix?: string;
+  /** Returns true if the project's own binding names this ServiceAccount even if it is not installed. */
+  readonly bindsOptionalAccount?: (binding: JsonObject, account: string) => boolean;
   /** The names of the objects that it has in kube-system. */
   readonly systemObjects?: readonly string[];
   /** The values of the labels `k8s-app` and `component` on its Pods in kube-system. */
@@ -138,6 +140,21 @@ const fluxDependencies = (kind: string, group: string): CustomReference => ({
   group,
   isOftenElsewhere: true,
 });
+
+/** See https://fluxcd.io/flux/installation/configuration/optional-components/. */
+const optionalFluxControllers = [
+  'helm-controller',
+  'image-automation-controller',
+  'image-reflector-controller',
+  'notification-controller',
+  'source-watcher',
+];
+
+/** `flux install` generates the same subjects, whichever components it installs. */
+const bindsOptionalFluxController = (binding: JsonObject, account: string): boolean =>
+  getString(binding, 'metadata', 'labels', 'app.kubernetes.io/part-of') === 'flux' &&
+  /^(crd-controller|cluster-reconciler)(-|$)/.test(getString(binding, 'metadata', 'name')) &&
+  optionalFluxControllers.includes(account);
 
 const parentGateways: CustomReference = {
   path: 'parentRefs',
@@ -264,6 +281,7 @@ export const knownProjects: readonly KnownProject[] = [
     },
     replacesObject: (annotations) =>
       annotations['kustomize.toolkit.fluxcd.io/force']?.toLowerCase() === 'enabled',
+    bindsOptionalAccount: bindsOptionalFluxController,
   },
   {
     name: 'Gateway API',

@@ -60,6 +60,18 @@ const manager = (verb, selector) => [
   selects(selector),
 ];
 
+const fluxBinding = (account, name = 'crd-controller-flux-system', partOf = 'flux') => [
+  object('rbac.authorization.k8s.io/v1', 'ClusterRole')('crd-controller'),
+  object('rbac.authorization.k8s.io/v1', 'ClusterRoleBinding')(
+    name,
+    {
+      roleRef: { kind: 'ClusterRole', name: 'crd-controller' },
+      subjects: [{ kind: 'ServiceAccount', namespace: 'flux-system', name: account }],
+    },
+    { labels: { 'app.kubernetes.io/part-of': partOf } },
+  ),
+];
+
 const measured = (container) => {
   const reason = 'FailedGetResourceMetric';
   const metrics = [{ resource: { name: 'cpu', target: { type: 'Utilization' } } }];
@@ -350,6 +362,17 @@ const cases = [
     [inSystem(selects({ 'k8s-app': 'kube-dns' }))],
     [selects({ 'k8s-app': 'kube-dns' })],
   ],
+  ...[
+    fluxBinding('image-reflector-controler'),
+    fluxBinding('source-controller'),
+    fluxBinding('image-reflector-controller', 'registry-reader'),
+    fluxBinding('image-reflector-controller', 'crd-controller', 'shop'),
+  ].map((mistake) => [
+    'component-is-optional',
+    'missing-service-account',
+    fluxBinding('image-reflector-controller'),
+    mistake,
+  ]),
   [
     'controller-creates-object',
     'missing-secret',

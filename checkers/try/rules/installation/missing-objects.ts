@@ -7,6 +7,7 @@ import {
   getString,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { knownProjects } from '../../../known-projects.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule } from '../rule.js';
 import { unknownValue, type AbsenceFacts } from '../shared/absence.js';
@@ -49,7 +50,23 @@ export const missingServiceAccountRule: Rule<AbsenceFacts> = {
   example: 'A Pod or a binding names an account that a value has switched off.',
   fix: 'Create it, or remove the reference.',
   checks: { object: (subject) => checkTargets(subject, 'ServiceAccount') },
-  assumptions: absenceAssumptions,
+  assumptions: [
+    {
+      name: 'component-is-optional',
+      summary:
+        "A binding in Flux's `gotk-components.yaml` names an optional controller that you do not use, such as `source-watcher`.",
+      explain: ({ absence }) => {
+        if (absence?.type !== 'missing-object') return undefined;
+        const { subject, target } = absence;
+        if (subject.entry.type !== 'ClusterRoleBinding') return undefined;
+        const project = knownProjects.find((it) =>
+          it.bindsOptionalAccount?.(subject.object, target.name),
+        );
+        return project && `you do not use this optional component of ${project.name}`;
+      },
+    },
+    ...absenceAssumptions,
+  ],
   blocksPods: true,
 };
 
