@@ -201,7 +201,11 @@ async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): 
     // If the name is invalid, applying the objects in that namespace fails too, and is reported.
     if (created === undefined) continue;
     const target = { kind: 'Namespace', namespace: undefined, name };
-    const message = `the project has objects in the namespace "${name}", but does not create it`;
+    // The manifests of -f are applied before the project, which may well create the namespace.
+    const isForCluster = trial.settings.path !== undefined && trial.projectStartMs === 0;
+    const message = isForCluster
+      ? `the manifests of -f have objects in the namespace "${name}", but do not create it`
+      : `the project has objects in the namespace "${name}", but does not create it`;
     // A likely typo of a known Namespace gets a "did you mean". Otherwise, the problem is a note.
     const diagnosis = unknownValue(correctTypo(name, known));
     trial.report(missingNamespaceRule, { target, message, ...diagnosis });

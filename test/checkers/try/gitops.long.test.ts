@@ -55,6 +55,20 @@ describe('try with Flux', () => {
     timeoutMs,
   );
 
+  it('does not blame the project for a namespace that the manifests of -f lack', async () => {
+    enterRepository({
+      'sync.yaml': [source, kustomization('base')],
+      'base/namespace.yaml': object('v1', 'Namespace')('shop'),
+      'given.yaml': configMap('a', {}, { namespace: 'shop' }),
+    });
+    const { notes } = await runTry('sync.yaml', '-f', 'given.yaml', '--phases=install');
+    expect(notes.filter(({ message }) => message.includes('not create it'))).toMatchObject([
+      {
+        message: expect.stringMatching(/^the manifests of -f have objects in the namespace "shop"/),
+      },
+    ]);
+  });
+
   describe('and excluded files', () => {
     const installApps = (files, ignore) => {
       enterRepository({
@@ -113,6 +127,42 @@ describe('try with Flux', () => {
       });
       const { code, stdout } = await runCli(['try', 'cluster', '--phases=install']);
       expect({ code, stdout }).toEqual({ code: exitCode, stdout: expect.stringMatching(text) });
+    });
+  });
+
+  describe('and a missing path of the source flux-system', () => {
+    const bootstrap = { kind: 'GitRepository', name: 'flux-system' };
+    const other = { url: 'https://git.example.com/platform/clusters' };
+    const sync = (path: string, spec: object = other) => [
+      gitRepository('flux-system', spec),
+      kustomization('flux-system', { path, sourceRef: bootstrap }),
+    ];
+    const rulesOf = async (path: string, objects: object[], files: object) => {
+      enterRepository({
+        ...files,
+        'cluster/all.yaml': [...objects, kustomization('apps', { path, sourceRef: bootstrap })],
+        'apps/production/a.yaml': configMap('a'),
+      });
+      const report = await install('cluster/all.yaml');
+      expect(reasonsOf(report)).toMatchObject({ apps: `the repository has no ${path}` });
+      return report.findings.map(({ rule }) => rule);
+    };
+
+    it.each([
+      ['without a remote', 'apps/prod', sync('./cluster'), {}],
+      ['whose remote has another name', 'services', sync('./cluster'), remote],
+      ['that does not define the source', 'apps/prod', [], remote],
+    ])('warns in a repository %s', async (_, path, objects, files) => {
+      expect(await rulesOf(path, objects, files)).toEqual(['missing-path']);
+    });
+
+    it.each([
+      ['a pinned source', 'apps/prod', sync('./cluster', { ...other, ref: { tag: 'v1' } }), {}],
+      ['a template', 'apps/NAME', sync('./clusters/NAME', { url: 'https://HOST/OWNER/NAME' }), {}],
+      ['the URL of another repository', 'apps/prod', [gitRepository('flux-system', other)], remote],
+      ['the layout of another repository', 'tenants/shop', [], remote],
+    ])('does not warn for %s', async (_, path, objects, files) => {
+      expect(await rulesOf(path, objects, files)).toEqual([]);
     });
   });
 

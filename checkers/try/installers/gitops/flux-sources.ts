@@ -80,10 +80,16 @@ function findArtifact(
   const deployedBranch = isSameRepository ? branchOf(bootstrap) : '';
   const branch = isPinned ? '' : branchOf(source);
   const isOtherBranch = branch !== '' && deployedBranch !== '' && branch !== deployedBranch;
+  const sync = context.trial.origins.findManifest({
+    kind: 'Kustomization',
+    namespace: undefined,
+    name: 'flux-system',
+  });
   return {
     git: {
       url,
       isBootstrap,
+      clusterPath: getString(sync, 'spec', 'path'),
       isPinned,
       isOtherBranch,
       branch: branch === deployedBranch ? '' : branch,

@@ -19,6 +19,8 @@ export interface GitSource {
   readonly url: string;
   /** Whether `flux bootstrap` has set up the source, which then holds the cluster's manifests. */
   readonly isBootstrap?: boolean;
+  /** The path of the Kustomization `flux-system`. It is empty if the project does not have that. */
+  readonly clusterPath?: string;
   /** Whether the source names a tag or a commit, whose paths may differ from those of the work tree. */
   readonly isPinned: boolean;
   /** The source's branch. It is empty if the source is known to track the one that deploys the cluster. */
@@ -80,6 +82,9 @@ type Confidence =
   /** There is no remote to compare with. */
   | 'possible'
   | 'none';
+
+/** Whether a path names more than the root, which every repository has. */
+const hasNamedSegment = (path: string): boolean => /[^./]/.test(path);
 
 /** Outside git, the working directory is the root if it has the project. */
 function findRoot(project: string): string {
@@ -157,7 +162,8 @@ export class SourceResolver {
     if (!this.isDefaultBranch(source.branch)) throw branchError;
     const intended = this.#correctPath(path);
     const message = `the repository has no ${this.describe(path)}`;
-    const isThisWorkTree = confidence === 'certain' && !source.isPinned;
+    const isThisWorkTree =
+      !source.isPinned && (confidence === 'certain' || this.#isBootstrappedHere(source, path));
     // A missing path is a finding only if it looks like a typo, or if this work tree must have it.
     const isMistake = intended !== undefined || isThisWorkTree;
     if (isMistake) {
@@ -174,8 +180,19 @@ export class SourceResolver {
     const mayBeFork = this.#remotes.some((remote) => basename(remote) === basename(repository));
     if (mayBeFork || isBootstrap === true) return 'likely';
     // Without remotes, the only evidence is that the path exists. That proves nothing for `./`.
-    const hasNamedSegment = /[^./]/.test(relativePath);
-    return this.#remotes.length === 0 && hasNamedSegment ? 'possible' : 'none';
+    return this.#remotes.length === 0 && hasNamedSegment(relativePath) ? 'possible' : 'none';
+  }
+
+  /**
+   * Whether the layout of the work tree confirms that it is the source of `flux bootstrap`. The name
+   * alone does not: an application's repository may refer to the `flux-system` of another one.
+   */
+  #isBootstrappedHere({ url, isBootstrap, clusterPath = '' }: GitSource, path: string): boolean {
+    if (isBootstrap !== true) return false;
+    if (hasNamedSegment(clusterPath)) return existsSync(join(this.root, clusterPath));
+    const hasOtherUrl = url !== '' && this.#remotes.length > 0;
+    const [topDirectory = ''] = this.describe(path).split('/');
+    return !hasOtherUrl && existsSync(join(this.root, topDirectory));
   }
 
   /** Returns the existing path that a missing one misspells. */
