@@ -1,12 +1,16 @@
 // The tests of a release that cannot pass against the current build, each with its reason. A test
 // that shows a broken program belongs in a fix, not here.
 
-interface Exception {
-  readonly file: string;
+interface KnownFailure {
   readonly title: RegExp;
   /** Matches the failure's message. */
   readonly message: RegExp;
   readonly reason: string;
+}
+
+/** A difference in behavior that a user of the release could observe. */
+interface Exception extends KnownFailure {
+  readonly file: string;
 }
 
 const kopf = 'it installs two releases of kopf with pip, and sweeps each for minutes';
@@ -17,26 +21,32 @@ export const skippedFiles: Record<string, string> = {
   'test/checkers/test-controller/kopf.long.test.ts': kopf,
 };
 
-const spiesOnApply: Exception = {
-  file: 'test/cli/commands/apply.test.ts',
-  title: /^keeps an item that another client adds/,
-  message: /"value": "other"/,
-  reason: 'the other client writes from a spy on an internal class, which is never called',
-};
-
-const spiesOnDelete: Exception = {
-  file: 'test/cli/commands/delete.test.ts',
-  title: /waits for finalizers only with --wait/,
-  message: /timed out waiting for .*reads\.mock/,
-  reason: 'it counts requests with a spy on an internal class',
-};
-
-const startsInternalServer = (file: string): Exception => ({
-  file,
-  title: /./,
-  message: /startServer is not public/,
-  reason: 'it starts the server with an internal function',
-});
+/**
+ * These tests exercise modules that no release has exported, so they run the release's own code and
+ * say nothing about the current build. They apply to each release that has them.
+ */
+export const testsOfInternals: KnownFailure[] = [
+  {
+    title: /./,
+    message: /startServer is not public/,
+    reason: 'it starts the server with an internal function',
+  },
+  {
+    title: /^keeps an item that another client adds/,
+    message: /"value": "other"/,
+    reason: 'the other client writes from a spy on an internal class, which is never called',
+  },
+  {
+    title: /waits for finalizers only with --wait/,
+    message: /timed out waiting for .*reads\.mock/,
+    reason: 'it counts requests with a spy on an internal class',
+  },
+  {
+    title: /shows the description and flags of each command/,
+    message: /toBe[^]*- Expected[^]*\+ Received/,
+    reason: "it compares the help with the text of the release's internal flag table",
+  },
+];
 
 const comparesWholeFinding = (file: string): Exception => ({
   file,
@@ -52,6 +62,13 @@ const expectsCachedCleanRuns = (file: string): Exception => ({
   message: /Array \[\n +0,\n- +true,\n +false,\n\+ +true,/,
   reason: 'a replay has the same result, but always performs the clean runs',
 });
+
+const expectsMissingCommands: Exception = {
+  file: 'test/cli/client/kubectl-advice.test.ts',
+  title: /(?:describe|logs|--all|create secret).* points to kubectl|export line/,
+  message: /\/a b\/config does not exist|unrecognized condition/,
+  reason: 'it expects an error for describe, logs, wait, create secret and delete --all',
+};
 
 const hasUnmountedClaim = (file: string): Exception => ({
   file,
@@ -92,12 +109,6 @@ const olderHelpAndHints: Exception[] = [
     reason: 'the list of commands is longer, because it has headings',
   },
   {
-    file: 'test/cli/commands/help.test.ts',
-    title: /shows the description and flags of each command/,
-    message: /\+ Examples:/,
-    reason: "it compares the help with the release's own text, which has no examples",
-  },
-  {
     file: 'test/cli/command-table.test.ts',
     title: /suggest similar names and report the position of a manifest error/,
     message: /no version app\/v1; did you mean apiVersion: apps\/v1\?/,
@@ -130,7 +141,7 @@ export const exceptions: Record<string, Exception[]> = {
       file: 'test/checkers/try/gitops.long.test.ts',
       title: /renders nothing that is remote or outside the repository/,
       message: /\+ +"dependency": "its dependency db is missing/,
-      reason: 'the reason says why the dependency could not be added',
+      reason: 'the reason advised helm dependency build, which fails without a repository',
     },
     {
       file: 'test/checkers/try/gitops.long.test.ts',
@@ -142,46 +153,28 @@ export const exceptions: Record<string, Exception[]> = {
       file: 'test/checkers/try/gitops.long.test.ts',
       title: /gives Helm the value of a Secret with targetPath/,
       message: /helm template shop chart --values INLINE-VALUES-1\.yaml --namespace/,
-      reason: "a Secret's value goes to Helm in a file, which the advice names",
+      reason: 'the advised command lacked the values, so it did not reproduce the error',
     },
     {
       file: 'test/checkers/try/gitops.long.test.ts',
       title: /fails for a rendered manifest without apiVersion/,
       message: /\+ +"Application default\/a, with plain/,
-      reason: 'the run still fails, but the other Application is checked too',
+      reason: 'one invalid Application left the other unchecked; the run still fails',
     },
-    expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
     hasUnmountedClaim('test/checkers/try/checks.test.ts'),
     hasUnmountedClaim('test/checkers/try/stand-ins.test.ts'),
     hasHookOrFixedName('test/checkers/try/phases.long.test.ts'),
     hasHookOrFixedName('test/checkers/try/charts.long.test.ts'),
-    {
-      file: 'test/cli/client/kubectl-advice.test.ts',
-      title: /(?:describe|logs|--all|create secret).* points to kubectl|export line/,
-      message: /\/a b\/config does not exist|unrecognized condition/,
-      reason: 'it expects an error for describe, logs, wait, create secret and delete --all',
-    },
-    {
-      file: 'test/cli/commands/help.test.ts',
-      title: /shows the description and flags of each command/,
-      message: /\+ +--advertise-address IP .* becomes an endpoint/,
-      reason: "it compares the help with the text of the release's internal flag table",
-    },
-    spiesOnApply,
-    spiesOnDelete,
-    startsInternalServer('test/checkers/recorder.test.ts'),
-    startsInternalServer('test/checkers/test-controller/pod/stand-in.test.ts'),
-    startsInternalServer('test/checkers/try/origins.long.test.ts'),
-    startsInternalServer('test/checkers/try/versions/version-check.test.ts'),
-    startsInternalServer('test/cli/commands/inspect-selection.test.ts'),
+    // The entries above are corrected results. The next two are a removed cache and new commands.
+    expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
+    expectsMissingCommands,
   ],
   '6a4228fd': [
+    expectsMissingCommands,
     expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
     hasUnmountedClaim('test/checkers/try/checks.long.test.ts'),
     hasHookOrFixedName('test/checkers/try/phases.long.test.ts'),
     ...olderLinesAndFlags,
-    spiesOnApply,
-    spiesOnDelete,
     {
       file: 'test/e2e/readme.test.ts',
       title: /works as written/,
@@ -189,15 +182,6 @@ export const exceptions: Record<string, Exception[]> = {
       reason: 'the error names the line of the value, where it named the first line',
     },
     comparesWholeFinding('test/checkers/try/try.test.ts'),
-    startsInternalServer('test/checkers/recorder.test.ts'),
-    startsInternalServer('test/checkers/test-controller/pod/stand-in.test.ts'),
-    startsInternalServer('test/checkers/try/versions/version-check.test.ts'),
-    {
-      file: 'test/cli/commands/help.test.ts',
-      title: /shows the description and flags of each command/,
-      message: /\+ +--kubernetes-version RELEASE/,
-      reason: "it compares the help with the release's own text, which lacks the new flags",
-    },
     {
       file: 'test/checkers/try/versions/version-check.test.ts',
       title: /rejects a release outside the table, and gives the range/,
@@ -206,11 +190,10 @@ export const exceptions: Record<string, Exception[]> = {
     },
   ],
   c5eb6fc0: [
+    expectsMissingCommands,
     hasUnmountedClaim('test/cli/try/checks.long.test.ts'),
     ...olderHelpAndHints,
     ...olderLinesAndFlags,
-    spiesOnApply,
-    spiesOnDelete,
     comparesWholeFinding('test/cli/try/try.test.ts'),
     {
       file: 'test/cli/try/try.test.ts',
@@ -240,7 +223,6 @@ export const exceptions: Record<string, Exception[]> = {
   '2733fdb1': [
     ...olderLinesAndFlags,
     ...olderHelpAndHints,
-    spiesOnApply,
     {
       file: 'test/apiserver/testing/testing.test.ts',
       title: /reports the current object and its writers when a wait times out/,

@@ -23,7 +23,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { recordedCommits } from '../store/upgrade/server.js';
 import { hasHistory } from '../support/earlier-build.js';
-import { exceptions, skippedFiles } from './exceptions.js';
+import { exceptions, skippedFiles, testsOfInternals } from './exceptions.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -125,10 +125,17 @@ function runJest(files, directory) {
 
 /** Prints the results, and returns whether each failure has an exception. */
 function report(results, known) {
-  const failures = results.filter(({ status }) => status === 'failed');
-  // An exception names the failure's text too, so that it cannot hide another one in the same test.
-  const covers = ({ file, title, message }, failure) =>
-    failure.file === file && title.test(failure.title) && message.test(failure.message);
+  // An entry names the failure's text too, so that it cannot hide another one in the same test.
+  const matches = ({ title, message }, failure) =>
+    title.test(failure.title) && message.test(failure.message);
+  const covers = (exception, failure) =>
+    failure.file === exception.file && matches(exception, failure);
+  const allFailures = results.filter(({ status }) => status === 'failed');
+  const failures = allFailures.filter((failure) => {
+    const internal = testsOfInternals.find((each) => matches(each, failure));
+    if (internal) console.log(`Not applicable: ${failure.file}: ${internal.reason}`);
+    return internal === undefined;
+  });
   for (const exception of known) {
     if (!results.some(({ file }) => file === exception.file)) continue;
     const count = failures.filter((failure) => covers(exception, failure)).length;
@@ -139,10 +146,12 @@ function report(results, known) {
   for (const { file, title, message } of broken)
     console.log(`\nFAILED ${file}: ${title}\n${message.replace(/^ +at .*\n?/gm, '')}`);
   const passed = results.filter(({ status }) => status === 'passed').length;
-  const skipped = results.length - passed - failures.length;
+  const skipped = results.length - passed - allFailures.length;
+  const inapplicable = allFailures.length - failures.length;
   const excepted = failures.length - broken.length;
   console.log(
-    `\n${passed} passed, ${broken.length} failed, ${excepted} excepted, ${skipped} skipped`,
+    `\n${passed} passed, ${broken.length} failed, ${excepted} excepted, ` +
+      `${inapplicable} not applicable, ${skipped} skipped`,
   );
   return broken.length === 0;
 }
