@@ -19,7 +19,7 @@ export interface GitSource {
   readonly url: string;
   /** Whether `flux bootstrap` has set up the source, which then holds the cluster's manifests. */
   readonly isBootstrap?: boolean;
-  /** The path of the Kustomization `flux-system`. It is empty if the project does not have that. */
+  /** The path of the Kustomization `flux-system`. It is empty if the project has no such object. */
   readonly clusterPath?: string;
   /** Whether the source names a tag or a commit, whose paths may differ from those of the work tree. */
   readonly isPinned: boolean;
@@ -191,8 +191,8 @@ export class SourceResolver {
     if (isBootstrap !== true) return false;
     if (hasNamedSegment(clusterPath)) return existsSync(join(this.root, clusterPath));
     const hasOtherUrl = url !== '' && this.#remotes.length > 0;
-    const [topDirectory = ''] = this.describe(path).split('/');
-    return !hasOtherUrl && existsSync(join(this.root, topDirectory));
+    const parent = dirname(path);
+    return !hasOtherUrl && parent !== this.root && existsSync(parent);
   }
 
   /** Returns the existing path that a missing one misspells. */
