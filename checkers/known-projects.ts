@@ -69,7 +69,7 @@ export interface KnownProject {
   readonly placeholderPort?: string;
   /** The start of the names of the ClusterRoles that it adds to a cluster. */
   readonly clusterRolePrefix?: string;
-  /** Returns true if the project's own binding names this ServiceAccount even if it is not installed. */
+  /** Returns true if the binding is the project's own, and the account's component is optional. */
   readonly bindsOptionalAccount?: (binding: JsonObject, account: string) => boolean;
   /** The names of the objects that it has in kube-system. */
   readonly systemObjects?: readonly string[];
@@ -141,12 +141,13 @@ const fluxDependencies = (kind: string, group: string): CustomReference => ({
   isOftenElsewhere: true,
 });
 
-/** See https://fluxcd.io/flux/installation/configuration/optional-components/. */
+/**
+ * The controllers that `flux install` leaves out by default. See
+ * https://fluxcd.io/flux/installation/configuration/optional-components/.
+ */
 const optionalFluxControllers = [
-  'helm-controller',
   'image-automation-controller',
   'image-reflector-controller',
-  'notification-controller',
   'source-watcher',
 ];
 

@@ -144,7 +144,7 @@ function formatOldFindings({ findings, notes }: TryReport): string[] {
   return lines.length === 0 ? [] : ['Also in the old version:', ...lines];
 }
 
-/** Lists what the upgrade has restarted and deleted, but has no line for an empty list. */
+/** Returns a line for the restarts and one for the deletions, and omits an empty list. */
 export const formatUpgradeChanges = ({ upgrade }: TryReport): string[] =>
   (['restarted', 'deleted'] as const).flatMap((verb) =>
     upgrade === undefined || upgrade[verb].length === 0 ? [] : describeUpgrade(verb, upgrade[verb]),

@@ -202,7 +202,7 @@ async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): 
     if (created === undefined) continue;
     const target = { kind: 'Namespace', namespace: undefined, name };
     // The manifests of -f are applied before the project, which may well create the namespace.
-    const isForCluster = trial.settings.path !== undefined && trial.projectStartMs === 0;
+    const isForCluster = trial.projectStartMs === 0;
     const message = isForCluster
       ? `the manifests of -f have objects in the namespace "${name}", but do not create it`
       : `the project has objects in the namespace "${name}", but does not create it`;

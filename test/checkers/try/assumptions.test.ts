@@ -365,6 +365,7 @@ const cases = [
   ...[
     fluxBinding('image-reflector-controler'),
     fluxBinding('source-controller'),
+    fluxBinding('helm-controller'),
     fluxBinding('image-reflector-controller', 'registry-reader'),
     fluxBinding('image-reflector-controller', 'crd-controller', 'shop'),
   ].map((mistake) => [

@@ -55,7 +55,7 @@ describe('try with Flux', () => {
     timeoutMs,
   );
 
-  it('does not blame the project for a namespace that the manifests of -f lack', async () => {
+  it('attributes a missing namespace to the manifests of -f that use it', async () => {
     enterRepository({
       'sync.yaml': [source, kustomization('base')],
       'base/namespace.yaml': object('v1', 'Namespace')('shop'),
@@ -161,6 +161,7 @@ describe('try with Flux', () => {
       ['a template', 'apps/NAME', sync('./clusters/NAME', { url: 'https://HOST/OWNER/NAME' }), {}],
       ['the URL of another repository', 'apps/prod', [gitRepository('flux-system', other)], remote],
       ['the layout of another repository', 'tenants/shop', [], remote],
+      ['another repository with the same top directory', 'apps/fleet/shop', [], remote],
     ])('does not warn for %s', async (_, path, objects, files) => {
       expect(await rulesOf(path, objects, files)).toEqual([]);
     });
