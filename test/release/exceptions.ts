@@ -22,8 +22,8 @@ export const skippedFiles: Record<string, string> = {
 };
 
 /**
- * These tests exercise modules that no release has exported, so they run the release's own code and
- * say nothing about the current build. They apply to each release that has them.
+ * These tests depend on a module that no release has exported, so their failure does not show a
+ * change that a user can observe. The entries apply to each release.
  */
 export const testsOfInternals: KnownFailure[] = [
   {
@@ -43,7 +43,7 @@ export const testsOfInternals: KnownFailure[] = [
   },
   {
     title: /shows the description and flags of each command/,
-    message: /toBe[^]*- Expected[^]*\+ Received/,
+    message: /^\+ +(Examples:|--advertise-address IP|--kubernetes-version RELEASE)/m,
     reason: "it compares the help with the text of the release's internal flag table",
   },
 ];
