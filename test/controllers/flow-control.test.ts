@@ -1,7 +1,7 @@
 // Tests the controllers that maintain the default APF objects and the Dangling condition.
 import { expect, it } from '@jest/globals';
 import type { KubeObject, LocalClient } from '../../cluster/index.js';
-import { getInt } from '../../apiserver/apimachinery/field-accessors.js';
+import { getInt, isSet } from '../../apiserver/apimachinery/field-accessors.js';
 import { until, untilGone } from '../support/until-object.js';
 import { start } from '../support/cluster-in-process.js';
 import { DeferredTimerClock } from '../support/deferred-timer-clock.js';
@@ -53,6 +53,8 @@ it('restores default APF objects unless a user has opted them out of auto-update
   await admin.delete(schema('catch-all'));
   await admin.delete(schema('service-accounts'));
   await admin.create(schemaTo('system', 'of-an-older-server', { [autoUpdate]: 'true' }));
+  // A deletion that conflicts with the write of this status is retried only a minute later.
+  await until(admin, schema('of-an-older-server'), (found) => isSet(found, 'status', 'conditions'));
   clock.pass(60_000);
   await until(admin, schema('catch-all'));
   await until(admin, schema('service-accounts'));
