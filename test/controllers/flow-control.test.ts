@@ -14,9 +14,8 @@ const level = (name: string) => ({
   metadata: { name },
 });
 const schema = (name: string) => ({ apiVersion, kind: 'FlowSchema', metadata: { name } });
-const schemaTo = (levelName: string, name: string, annotations = {}) => ({
+const schemaTo = (levelName: string, name: string) => ({
   ...schema(name),
-  metadata: { name, annotations },
   spec: {
     priorityLevelConfiguration: { name: levelName },
     matchingPrecedence: 5000,
@@ -52,9 +51,11 @@ it('restores default APF objects unless a user has opted them out of auto-update
   await admin.patch(level('exempt'), { spec: { exempt: { nominalConcurrencyShares: 5 } } });
   await admin.delete(schema('catch-all'));
   await admin.delete(schema('service-accounts'));
-  await admin.create(schemaTo('system', 'of-an-older-server', { [autoUpdate]: 'true' }));
-  // A deletion that conflicts with the write of this status is retried only a minute later.
-  await until(admin, schema('of-an-older-server'), (found) => isSet(found, 'status', 'conditions'));
+  // The annotation is added after the status has been written. A deletion that conflicted with that
+  // write would be retried only a minute later.
+  const obsolete = await admin.create(schemaTo('system', 'of-an-older-server'));
+  await until(admin, obsolete, (found) => isSet(found, 'status', 'conditions'));
+  await admin.patch(obsolete, { metadata: { annotations: { [autoUpdate]: 'true' } } });
   clock.pass(60_000);
   await until(admin, schema('catch-all'));
   await until(admin, schema('service-accounts'));
