@@ -58,7 +58,8 @@ function charge(
 
 function hasEnded(pod: KubeObject, nowMs: number): boolean {
   const phase = getString(getObject(pod, 'status'), 'phase');
-  return phase === 'Succeeded' || phase === 'Failed' || nowMs > gracePeriodEndMs(pod);
+  // The end itself counts, so that the write that sets a grace period of 0 always releases the usage.
+  return phase === 'Succeeded' || phase === 'Failed' || nowMs >= gracePeriodEndMs(pod);
 }
 
 /**

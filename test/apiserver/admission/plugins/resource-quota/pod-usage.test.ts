@@ -54,12 +54,21 @@ it.each<[string, string | undefined, string | undefined]>([
   ['absent in a terminal phase', cpuOf({ containers: [main] }, { phase: 'Failed' }), undefined],
   [
     'unchanged during the deletion grace period',
-    cpuOf({ containers: [main] }, {}, { ...terminating, deletionGracePeriodSeconds: 60 }),
+    cpuOf({ containers: [main] }, {}, { ...terminating, deletionGracePeriodSeconds: 61 }),
     '1',
   ],
   [
     'absent after the deletion grace period',
     cpuOf({ containers: [main] }, {}, { ...terminating, deletionGracePeriodSeconds: 30 }),
+    undefined,
+  ],
+  [
+    'absent if the Pod is deleted without a grace period, exactly on a full second',
+    cpuOf(
+      { containers: [main] },
+      {},
+      { deletionTimestamp: '2026-01-01T00:00:00Z', deletionGracePeriodSeconds: 0 },
+    ),
     undefined,
   ],
 ])('Pod CPU usage is %s', (_what, cpu, expected) => {
