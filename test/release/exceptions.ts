@@ -118,6 +118,7 @@ const olderHelpAndHints: Exception[] = [
 
 /** Each release has an entry, because `--all-releases` tests those that are listed here. */
 export const exceptions: Record<string, Exception[]> = {
+  f2188568: [],
   e6d70b6f: [
     {
       file: 'test/cli/try/diagnostics.test.ts',

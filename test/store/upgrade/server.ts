@@ -10,7 +10,14 @@ import { ApiClient } from '../../support/api-client.js';
 import { freePorts } from '../../support/free-ports.js';
 
 /** The releases whose data and public surface are recorded in this directory. */
-export const recordedCommits = ['3bf1aeac', '2733fdb1', 'c5eb6fc0', '6a4228fd', 'e6d70b6f'];
+export const recordedCommits = [
+  '3bf1aeac',
+  '2733fdb1',
+  'c5eb6fc0',
+  '6a4228fd',
+  'e6d70b6f',
+  'f2188568',
+];
 
 export const fixturePath = (name) =>
   fileURLToPath(new URL(`../../../../test/store/upgrade/${name}`, import.meta.url));
