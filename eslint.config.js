@@ -74,14 +74,17 @@ export default tseslint.config(
       'cluster/server/server.ts',
       'cluster/server/time-travel/backup-server.ts',
       'cli/**/*.ts',
-      'cluster/client/*.ts',
+      'client/transport/*.ts',
+      'client/apply/applier.ts',
       'scripts/**/*.mjs',
       'test/{bench,chaos}/**/*.ts',
     ],
     rules: { 'no-restricted-syntax': 'off' },
   },
   {
-    files: ['{cluster,console,simulation,controllers,apiserver,store,runtime}/**/*.{ts,tsx}'],
+    files: [
+      '{cluster,console,simulation,controllers,client,apiserver,store,runtime}/**/*.{ts,tsx}',
+    ],
     rules: {
       'no-restricted-globals': ['error', ...fakeableGlobals],
       'no-restricted-properties': [

@@ -5,8 +5,8 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
 import { readManifests, type SourceManifest } from '../apiserver/apimachinery/manifest-reader.js';
 import { isolatedEnvironment } from '../apiserver/kubeconfig/isolated-environment.js';
-import { inApplyOrder } from '../cluster/server/initial-objects/apply-order.js';
-import { quoteArgument } from '../cluster/terminal-shell.js';
+import { inApplyOrder } from '../client/apply/apply-order.js';
+import { quoteArgument } from '../runtime/shell/terminal-shell.js';
 import { UsageError } from '../runtime/flag-parser.js';
 import { Command } from './command.js';
 

@@ -25,7 +25,7 @@ export async function program(argv: readonly string[]): Promise<number> {
     const run = await command.load();
     return await run(args);
   } catch (error) {
-    const { describeFailure } = await import('../cluster/describe-failure.js');
+    const { describeFailure } = await import('../client/describe-failure.js');
     const { adviseKubectl, KubectlOnlyError } = await import('./client/kubectl-advice.js');
     const { line, code } = describeFailure(error);
     const advice =

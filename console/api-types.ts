@@ -1,6 +1,6 @@
 // The console server's response types, apart from events. Errors are `{message}`, with a
 // human-readable message.
-import type { ShellName } from '../apiserver/apimachinery/shells.js';
+import type { ShellName } from '../runtime/shell/shells.js';
 import type { Breakpoint, FieldChange } from './events.js';
 
 /** The first message of every event stream. It resets the UI's state. */

@@ -2,7 +2,7 @@
 // merges the members' events, watches the store's keys and executes commands. Recording runs only
 // while a viewer is connected, unless `alwaysRecord` is set.
 import { basename } from 'node:path';
-import type { ShellName } from '../apiserver/apimachinery/shells.js';
+import type { ShellName } from '../runtime/shell/shells.js';
 import type { RequestRecord } from '../apiserver/apimachinery/test-control-types.js';
 import type { Clock } from '../runtime/clock.js';
 import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';

@@ -4,7 +4,7 @@ import type { RequestRecord } from '../apiserver/apimachinery/test-control-types
 import { decodeUtf8, encodeUtf8 } from '../runtime/utf8.js';
 import { StoreError, type KeyValue, type WatchEvent } from '../store/index.js';
 import type { Column } from '../apiserver/kinds/resource.js';
-import { shellQuote } from '../apiserver/apimachinery/shell-quote.js';
+import { shellQuote } from '../runtime/shell/shell-quote.js';
 import { keyHistory } from './key-history.js';
 import { changesOfRequest, type RequestChange } from './request-table.js';
 import {

@@ -14,6 +14,7 @@ export const sourceDirectories = [
   'console',
   'simulation',
   'controllers',
+  'client',
   'apiserver',
   'store',
   'runtime',

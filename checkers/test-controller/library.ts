@@ -1,7 +1,7 @@
 // Implements `testController()`, the library's form of `frontdesk test-controller`. It validates
 // the options, performs the sweep, and turns each error into a ClusterError.
 import { asClusterError, ClusterError } from '../../cluster/cluster-error.js';
-import { describeFailure } from '../../cluster/describe-failure.js';
+import { describeFailure } from '../../client/describe-failure.js';
 import { formatOptionValue } from '../../runtime/option-validation.js';
 import { resolveOptions } from './input/options.js';
 import { OptionError } from './model/errors.js';

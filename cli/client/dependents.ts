@@ -1,8 +1,8 @@
 // Finds the objects that an object owns. The API has no query for that, so this lists the metadata
 // of every resource, as the garbage collector does.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
-import { resourcePath, RestMapper, type ServedResource } from '../../cluster/client/rest-mapper.js';
+import { ServerError, type ApiClient } from '../../client/api-client.js';
+import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { readList } from './objects.js';
 

@@ -1,5 +1,5 @@
 // Flags of the commands that talk to a server. Names and shorthands are kubectl's.
-import { shellNames } from '../../apiserver/apimachinery/shells.js';
+import { shellNames } from '../../runtime/shell/shells.js';
 import {
   parseArguments,
   UsageError,

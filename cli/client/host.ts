@@ -1,15 +1,11 @@
 // Everything outside the process that a client command uses. local-host.ts provides it on this
 // machine, and the playground's shell provides it in a browser.
-import type { Shell } from '../../apiserver/apimachinery/shells.js';
-import {
-  ApiClient,
-  RequestTimeoutError,
-  type ApiRequest,
-} from '../../cluster/client/api-client.js';
-import type { ClientConfig, ConfigOverrides } from '../../cluster/client/kubeconfig-loader.js';
-import type { ManifestInputs } from '../../cluster/client/manifests.js';
-import type { ClientTransport } from '../../cluster/client/transport.js';
-import { describeFailure } from '../../cluster/describe-failure.js';
+import type { Shell } from '../../runtime/shell/shells.js';
+import { ApiClient, RequestTimeoutError, type ApiRequest } from '../../client/api-client.js';
+import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubeconfig-loader.js';
+import type { ManifestInputs } from '../../client/manifests/manifests.js';
+import type { ClientTransport } from '../../client/transport/transport.js';
+import { describeFailure } from '../../client/describe-failure.js';
 import type { Screen } from '../output/screen.js';
 
 export interface ClientHost {

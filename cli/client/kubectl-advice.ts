@@ -1,6 +1,6 @@
 // The error for a command, flag or format that kubectl has and frontdesk does not.
 import { resolve } from 'node:path';
-import { terminalShell } from '../../cluster/terminal-shell.js';
+import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 

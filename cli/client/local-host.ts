@@ -2,10 +2,10 @@
 import { mkdtemp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { HttpTransport } from '../../cluster/client/http-transport.js';
-import { readClientConfig, type ClientConfig } from '../../cluster/client/kubeconfig-loader.js';
-import { localInputs } from '../../cluster/client/local-manifests.js';
-import { terminalShell } from '../../cluster/terminal-shell.js';
+import { HttpTransport } from '../../client/transport/http-transport.js';
+import { readClientConfig, type ClientConfig } from '../../client/transport/kubeconfig-loader.js';
+import { localInputs } from '../../client/manifests/local-manifests.js';
+import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import { stdoutScreen } from '../output/screen.js';
 import type { ClientHost } from './host.js';
 import { formatKubeconfig } from './kubeconfig-writer.js';

@@ -1,13 +1,9 @@
 // Lists and follows objects, for the commands that need more than one request for a target.
 import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import {
-  RequestTimeoutError,
-  ServerError,
-  type ApiClient,
-} from '../../cluster/client/api-client.js';
-import { resourcePath } from '../../cluster/client/rest-mapper.js';
-import { watchStates, type WatchedCollection } from '../../cluster/client/watch-states.js';
+import { RequestTimeoutError, ServerError, type ApiClient } from '../../client/api-client.js';
+import { resourcePath } from '../../client/rest-mapper.js';
+import { watchStates, type WatchedCollection } from '../../client/watch-states.js';
 import { itemsOf } from './list-items.js';
 import type { Target } from './targets.js';
 

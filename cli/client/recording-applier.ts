@@ -1,8 +1,8 @@
 // Applies manifests, and keeps each object as it was before and after, for `apply -o` and `diff`.
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
-import { Applier, type ApplierOptions } from '../../cluster/client/applier.js';
-import { HttpEndpoint } from '../../cluster/client/object-endpoint.js';
+import type { ApiClient } from '../../client/api-client.js';
+import { Applier, type ApplierOptions } from '../../client/apply/applier.js';
+import { HttpEndpoint } from '../../client/object-endpoint.js';
 
 export interface AppliedManifest {
   /** The line to print, such as `pod/web created`. */

@@ -1,13 +1,13 @@
 // Resolves the arguments of a read command: `pods`, `pod web` or `deploy/web`.
 import { UsageError } from '../../runtime/flag-parser.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
+import type { ApiClient } from '../../client/api-client.js';
 import { parseClientArguments, type ClientArguments, type ClientCommand } from './flags.js';
 import {
   checkName,
   RestMapper,
   splitResourceAndName,
   type ServedResource,
-} from '../../cluster/client/rest-mapper.js';
+} from '../../client/rest-mapper.js';
 import { connect, type ClientHost } from './host.js';
 
 export interface ResourceArgs {

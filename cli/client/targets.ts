@@ -1,15 +1,15 @@
 // Finds the objects that a command acts on: by name, by selector or from manifests.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
-import { nameOf, namespaceOf, readManifestSet } from '../../cluster/client/manifests.js';
+import type { ApiClient } from '../../client/api-client.js';
+import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.js';
 import {
   checkName,
   resourcePath,
   RestMapper,
   splitResourceAndName,
   type ServedResource,
-} from '../../cluster/client/rest-mapper.js';
+} from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { flagNameOf } from '../kubectl-names.js';
 import { selectorQuery, splitShorthands, type ClientArguments } from './flags.js';

@@ -3,14 +3,10 @@
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
-import { dryRunSuffixes } from '../../cluster/client/manifests.js';
-import {
-  fieldValidations,
-  HttpEndpoint,
-  type WriteOptions,
-} from '../../cluster/client/object-endpoint.js';
-import { formatObjectName, type ServedResource } from '../../cluster/client/rest-mapper.js';
+import type { ApiClient } from '../../client/api-client.js';
+import { dryRunSuffixes } from '../../client/manifests/manifests.js';
+import { fieldValidations, HttpEndpoint, type WriteOptions } from '../../client/object-endpoint.js';
+import { formatObjectName, type ServedResource } from '../../client/rest-mapper.js';
 import { formatValue } from '../commands/inspect-format.js';
 import { compileFlag, parseTemplate, type Template } from '../output/json-path-template.js';
 import { connect, reportError, reportWarning, type ClientHost } from './host.js';

@@ -1,6 +1,6 @@
 // frontdesk api-resources.
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import { RestMapper, type ServedResource } from '../../cluster/client/rest-mapper.js';
+import { RestMapper, type ServedResource } from '../../client/rest-mapper.js';
 import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { compareAscending } from '../../runtime/compare.js';

@@ -1,7 +1,7 @@
 // frontdesk apply. As in kubectl, an object that fails does not stop the others.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { describeManifestError } from '../../cluster/client/manifest-errors.js';
-import { readManifestSet } from '../../cluster/client/manifests.js';
+import { describeManifestError } from '../../client/manifests/manifest-errors.js';
+import { readManifestSet } from '../../client/manifests/manifests.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';

@@ -1,7 +1,7 @@
 // frontdesk create and run, which build an object from flags. `create -f` is in replace.ts.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { pemBlocks } from '../../apiserver/apimachinery/pem.js';
-import { resourcePath, RestMapper } from '../../cluster/client/rest-mapper.js';
+import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { readConfigMapData, readSecretData } from '../client/data-sources.js';
 import { parseKubectlArguments } from '../client/flags.js';

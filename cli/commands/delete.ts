@@ -1,7 +1,7 @@
 // frontdesk delete. Every target is checked before the first one is deleted.
-import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
-import { dryRunSuffixes } from '../../cluster/client/manifests.js';
-import { formatObjectName } from '../../cluster/client/rest-mapper.js';
+import { ServerError, type ApiClient } from '../../client/api-client.js';
+import { dryRunSuffixes } from '../../client/manifests/manifests.js';
+import { formatObjectName } from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';

@@ -1,7 +1,7 @@
 // frontdesk describe. It collects what output/description.ts prints.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
-import { resourcePath } from '../../cluster/client/rest-mapper.js';
+import { ServerError, type ApiClient } from '../../client/api-client.js';
+import { resourcePath } from '../../client/rest-mapper.js';
 import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { readDependents, type Dependents } from '../client/dependents.js';
 import { clientFlags, parseKubectlArguments } from '../client/flags.js';

@@ -3,8 +3,8 @@
 import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
-import { describeManifestError } from '../../cluster/client/manifest-errors.js';
-import { readManifestSet } from '../../cluster/client/manifests.js';
+import { describeManifestError } from '../../client/manifests/manifest-errors.js';
+import { readManifestSet } from '../../client/manifests/manifests.js';
 import { UsageError, type FlagValues } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import { clientFlags, parseKubectlArguments } from '../client/flags.js';

@@ -1,12 +1,8 @@
 // frontdesk explain, which reads the server's OpenAPI v3 document and so also covers CRDs.
 import { ownValue } from '../../apiserver/apimachinery/json/json.js';
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
-import {
-  groupVersionPath,
-  RestMapper,
-  type ServedResource,
-} from '../../cluster/client/rest-mapper.js';
+import type { ApiClient } from '../../client/api-client.js';
+import { groupVersionPath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
 import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { wrap } from '../../cluster/flags/parser/help.js';
 import { UsageError } from '../../runtime/flag-parser.js';

@@ -6,7 +6,7 @@ import {
   getOptionalString,
 } from '../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { resourcePath, RestMapper } from '../../cluster/client/rest-mapper.js';
+import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
 import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { integerIn, oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import type { FlagValues } from '../../runtime/flag-parser.js';

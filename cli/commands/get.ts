@@ -1,7 +1,7 @@
 // frontdesk get and watch. They print the server's tables, or the objects in another format.
 import { withoutManagedFields } from '../../apiserver/apimachinery/without-managed-fields.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
+import { ServerError, type ApiClient } from '../../client/api-client.js';
 import { parseClientArguments, selectorQuery, type ClientArguments } from '../client/flags.js';
 import { connect, reportError, watchLines, type ClientHost } from '../client/host.js';
 import { formatDocument, formatValue } from './inspect-format.js';
@@ -14,7 +14,7 @@ import {
   formatObjectName,
   splitResourceAndName,
   type ServedResource,
-} from '../../cluster/client/rest-mapper.js';
+} from '../../client/rest-mapper.js';
 import { TablePrinter, type Table } from '../output/table.js';
 import { parseResourceArgs, type ResourceArgs } from '../client/resource-args.js';
 import { parseCustomColumns, type CustomColumns } from '../output/custom-columns.js';

@@ -1,7 +1,7 @@
 // Turns the arguments of `frontdesk inspect` into the keys to show.
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
-import { ServerError, type ApiClient } from '../../cluster/client/api-client.js';
-import { RestMapper, type ServedResource } from '../../cluster/client/rest-mapper.js';
+import { ServerError, type ApiClient } from '../../client/api-client.js';
+import { RestMapper, type ServedResource } from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { inspectKeysPath } from './inspect-format.js';
 

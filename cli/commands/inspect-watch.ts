@@ -1,6 +1,6 @@
 // `frontdesk inspect --watch` prints one line per change: time, revision, verb, key and changed
 // fields. On a terminal, the line is colored and truncated to the terminal's width.
-import type { ApiClient } from '../../cluster/client/api-client.js';
+import type { ApiClient } from '../../client/api-client.js';
 import { changedFields, type ChangedField } from '../../apiserver/apimachinery/json/diff.js';
 import type { ClientArguments } from '../client/flags.js';
 import { describeField } from '../output/field-diff.js';

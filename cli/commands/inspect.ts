@@ -1,6 +1,6 @@
 // `frontdesk inspect` shows the store's keys and values, like `etcdctl get /registry --prefix`.
 // --watch is in inspect-watch.ts.
-import type { ApiClient } from '../../cluster/client/api-client.js';
+import type { ApiClient } from '../../client/api-client.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { watchChanges } from './inspect-watch.js';
 import {

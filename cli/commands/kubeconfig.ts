@@ -9,7 +9,7 @@ import {
   readClientConfig,
   type Cluster,
   type User,
-} from '../../cluster/client/kubeconfig-loader.js';
+} from '../../client/transport/kubeconfig-loader.js';
 import { formatKubeconfig } from '../client/kubeconfig-writer.js';
 import { fileFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 

@@ -2,9 +2,9 @@
 import { getObject, getObjects, getString } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../apiserver/apimachinery/selectors/label-selector.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
-import { checkName, resourcePath, RestMapper } from '../../cluster/client/rest-mapper.js';
-import { splitResourceAndName } from '../../cluster/client/rest-mapper.js';
+import type { ApiClient } from '../../client/api-client.js';
+import { checkName, resourcePath, RestMapper } from '../../client/rest-mapper.js';
+import { splitResourceAndName } from '../../client/rest-mapper.js';
 import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { durationIn, integerIn } from '../../cluster/flags/parser/value-parsers.js';
 import { UsageError, type FlagValues } from '../../runtime/flag-parser.js';

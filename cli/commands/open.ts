@@ -8,7 +8,7 @@ import { requireFlag, parseArguments, UsageError } from '../../runtime/flag-pars
 import { detectRoot } from '../../apiserver/storage/detect-layout.js';
 import { summarizeKeys } from '../../apiserver/storage/key-summary.js';
 import { UnreadableValue } from '../../apiserver/storage/decryption-state.js';
-import { terminalShell } from '../../cluster/terminal-shell.js';
+import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import { openBackup } from '../../store/index.js';
 import { openFlags } from './open-flags.js';
 import { stopWithTimeout, waitForShutdownOrHangup } from '../process/signals.js';

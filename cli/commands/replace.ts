@@ -1,10 +1,10 @@
 // frontdesk replace and create -f, which send each manifest as a whole. As in kubectl, an object
 // that fails does not stop the others.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { describeManifestError } from '../../cluster/client/manifest-errors.js';
-import { nameOf, namespaceOf, readManifestSet } from '../../cluster/client/manifests.js';
-import type { HttpEndpoint } from '../../cluster/client/object-endpoint.js';
-import { resourcePath, RestMapper } from '../../cluster/client/rest-mapper.js';
+import { describeManifestError } from '../../client/manifests/manifest-errors.js';
+import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.js';
+import type { HttpEndpoint } from '../../client/object-endpoint.js';
+import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseKubectlArguments } from '../client/flags.js';
 import { reportError, type ClientHost } from '../client/host.js';

@@ -12,7 +12,7 @@ import { startServer, type RunningServer } from '../../cluster/server/server.js'
 import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
 import { keepProcessAlive } from '../../cluster/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
-import { terminalShell } from '../../cluster/terminal-shell.js';
+import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import type { SpanExport } from '../../cluster/tracing/exporter.js';
 import { readTracingConfig, type TracingConfig } from '../../cluster/tracing/tracing-config.js';
 import { FaultInjector } from '../../store/index.js';

@@ -1,6 +1,6 @@
 // frontdesk wait. All objects share one timeout, and each is checked at least once.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
+import type { ApiClient } from '../../client/api-client.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { clientFlags, parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';

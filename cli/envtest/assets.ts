@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { chmod, readFile, rename, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArguments, UsageError, type FlagTable } from '../../runtime/flag-parser.js';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { shellQuote } from '../../runtime/shell/shell-quote.js';
 import {
   kubernetesVersionFlag,
   releaseFromEnvironment,

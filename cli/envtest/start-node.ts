@@ -6,7 +6,7 @@
 // CAs up there on demand.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellQuote } from '../../apiserver/apimachinery/shell-quote.js';
+import { shellQuote } from '../../runtime/shell/shell-quote.js';
 import { isStandalone } from '../process/own-command.js';
 
 const systemCertDir = '/etc/ssl/certs';

@@ -9,7 +9,7 @@ import { openTransport } from '../../cluster/server/storage-backend/peer-transpo
 import { openMember, startEtcdApi, type Member } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';
 import { monitorEventLoopStalls } from '../../runtime/event-loop-monitor.js';
-import { describeFailure } from '../../cluster/describe-failure.js';
+import { describeFailure } from '../../client/describe-failure.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { markStartupComplete } from '../process/startup-complete.js';
 import { clusterLogLine } from './cluster-log.js';

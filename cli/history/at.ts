@@ -1,10 +1,10 @@
 // `frontdesk at REVISION` prints shell commands that point kubectl at a read-only view of a past
 // revision. They select a temporary copy of the current kubeconfig, which has the /at/REVISION URL
 // and records the original $KUBECONFIG.
-import { formatAtCommand, shells, type Shell } from '../../apiserver/apimachinery/shells.js';
+import { formatAtCommand, shells, type Shell } from '../../runtime/shell/shells.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
-import type { ClientConfig } from '../../cluster/client/kubeconfig-loader.js';
+import type { ApiClient } from '../../client/api-client.js';
+import type { ClientConfig } from '../../client/transport/kubeconfig-loader.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { createClient, type ClientHost } from '../client/host.js';
 import { parsePointInTime, type PointInTime } from './parse-time.js';

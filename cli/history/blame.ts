@@ -1,11 +1,11 @@
 // `frontdesk blame KIND/NAME` prints an object as YAML, with the change that last set each line.
 import { membersOf } from '../../apiserver/apimachinery/json/diff.js';
 import { toJson } from '../../apiserver/apimachinery/json/json.js';
-import { formatAtCommand } from '../../apiserver/apimachinery/shells.js';
+import { formatAtCommand } from '../../runtime/shell/shells.js';
 import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import { fitToLine, plainScreen } from '../output/screen.js';
 import { colorize } from '../output/colors.js';
-import { formatObjectName } from '../../cluster/client/rest-mapper.js';
+import { formatObjectName } from '../../client/rest-mapper.js';
 import { parseObjectArgs } from '../client/resource-args.js';
 import { readChanges } from './changes.js';
 import { localTime } from './local-time.js';

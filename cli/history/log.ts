@@ -5,7 +5,7 @@ import { describeField } from '../output/field-diff.js';
 import { fitToLine, plainScreen } from '../output/screen.js';
 import { colorize } from '../output/colors.js';
 import { printable } from '../../runtime/sanitize.js';
-import { formatObjectName } from '../../cluster/client/rest-mapper.js';
+import { formatObjectName } from '../../client/rest-mapper.js';
 import { parseObjectArgs } from '../client/resource-args.js';
 import { readChanges, type HistoryStart, type Change } from './changes.js';
 import { lastWriterOf, type KubernetesObject } from './managers.js';

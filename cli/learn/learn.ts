@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ConsoleServer } from '../../console/console-server.js';
 import { UsageError } from '../../cluster/flags/config.js';
-import { terminalShell } from '../../cluster/terminal-shell.js';
+import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import { parseArguments, requireFlag } from '../../runtime/flag-parser.js';
 import { connectEtcd, ensureDirectory, type KeyValueStore } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';

@@ -1,7 +1,7 @@
 // The parts that the HTML reports of `try` and `test-controller` share.
 import { describeObject, type Note } from '../../checkers/report.js';
 import { writeReportFile } from '../../cluster/server/report-file.js';
-import { quoteArgument } from '../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
 import { buildReport, renderReport, type ReportInput } from '../../console/report/build-report.js';
 import type { ReportFinding } from '../../console/report/report-types.js';
 

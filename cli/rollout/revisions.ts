@@ -5,7 +5,7 @@ import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
 import type { Json, JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../apiserver/apimachinery/selectors/label-selector.js';
 import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
+import type { ApiClient } from '../../client/api-client.js';
 import { readList } from '../client/objects.js';
 
 export interface Revision {

@@ -3,8 +3,8 @@ import { getBool, getObject } from '../../apiserver/apimachinery/field-accessors
 import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { formatTime } from '../../apiserver/apimachinery/time.js';
-import type { ApiClient } from '../../cluster/client/api-client.js';
-import { formatObjectName } from '../../cluster/client/rest-mapper.js';
+import type { ApiClient } from '../../client/api-client.js';
+import { formatObjectName } from '../../client/rest-mapper.js';
 import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { integerIn } from '../../cluster/flags/parser/value-parsers.js';
 import type { Flag, FlagTable, FlagValues } from '../../runtime/flag-parser.js';

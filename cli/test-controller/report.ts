@@ -12,7 +12,7 @@ import type {
   SweepRun as RunResult,
   TestControllerReport as Report,
 } from '../../checkers/test-controller/model/types.js';
-import { quoteArgument } from '../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
 import { formatCoverage, formatJson, formatNotes, joinSections } from '../output/checker-report.js';
 import { colorize } from '../output/colors.js';
 

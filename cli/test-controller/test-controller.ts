@@ -7,7 +7,7 @@ import type { TestControllerOptions } from '../../checkers/test-controller/model
 import type { KeptRun } from '../../checkers/test-controller/run/run-pool.js';
 import { suggestProjectCommand } from '../../checkers/test-controller/run/setup-hints.js';
 import { performSweep } from '../../checkers/test-controller/sweep.js';
-import { describeFailure } from '../../cluster/describe-failure.js';
+import { describeFailure } from '../../client/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { parseArguments, requireFlag, UsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';

@@ -6,7 +6,7 @@ import { isGlob } from '../../checkers/try/repository/projects.js';
 import type { RepositoryRequest } from '../../checkers/try/repository/select-cases.js';
 import type { TryRepositoryOptions } from '../../checkers/try/repository/types.js';
 import type { TryOptions } from '../../checkers/try/types.js';
-import { quoteArgument } from '../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
 import { parseArguments, UsageError, type FlagValues } from '../../runtime/flag-parser.js';
 import { splitShorthands } from '../client/flags.js';
 import { tryFlags } from './flags.js';

@@ -19,7 +19,7 @@ import type {
   TryReport,
   TryWorkload,
 } from '../../checkers/try/types.js';
-import { quoteArgument } from '../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
 import { printable } from '../../runtime/sanitize.js';
 import {
   formatCoverage,

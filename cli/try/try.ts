@@ -8,7 +8,7 @@ import {
   type Schedule,
 } from '../../checkers/try/repository/run-repository.js';
 import { asksForSeveral, selectCases } from '../../checkers/try/repository/select-cases.js';
-import { describeFailure } from '../../cluster/describe-failure.js';
+import { describeFailure } from '../../client/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { debuggingConsole } from '../../cluster/server/serving/console.js';
 import { runInterruptibly } from '../process/interruption.js';

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestFailure } from '../../apiserver/apimachinery/test-control-types.js';
 import { withUsageError } from '../../runtime/flag-parser.js';
 import { durationIn } from '../flags/parser/value-parsers.js';
-import { terminalShell } from '../terminal-shell.js';
+import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 
 const variableName = 'FRONTDESK_KEEP_ON_FAILURE';
 const maxMs = 24 * 3600_000;

@@ -7,7 +7,7 @@ import type {
   ObjectRef,
   Stored,
 } from '../../apiserver/apimachinery/local-client-types.js';
-import { watchStates, type WatchedCollection } from '../client/watch-states.js';
+import { watchStates, type WatchedCollection } from '../../client/watch-states.js';
 import { toMs } from './durations.js';
 import type { Waits } from './wait-types.js';
 

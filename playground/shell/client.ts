@@ -1,6 +1,6 @@
 // The `frontdesk` and `kubectl` commands of the shell. They run the real client commands, with the
 // shell's files and streams and the page's cluster as their host.
-import { shells } from '../../apiserver/apimachinery/shells.js';
+import { shells } from '../../runtime/shell/shells.js';
 import { defaultRelease } from '../../apiserver/releases/release.js';
 import { clientCommands } from '../../cli/client-commands.js';
 import { reportError, reportWarning, type ClientHost } from '../../cli/client/host.js';
@@ -10,9 +10,9 @@ import { splitCommand } from '../../cli/command-name.js';
 import { describeCommand, maxWidth } from '../../cli/commands/describe-command.js';
 import { kubectlCommands } from '../../cli/kubectl-names.js';
 import { runControlCommand } from '../../cli/learn/control-commands.js';
-import type { ClientConfig, ConfigOverrides } from '../../cluster/client/kubeconfig-loader.js';
-import type { ClientTransport } from '../../cluster/client/transport.js';
-import { describeFailure } from '../../cluster/describe-failure.js';
+import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubeconfig-loader.js';
+import type { ClientTransport } from '../../client/transport/transport.js';
+import { describeFailure } from '../../client/describe-failure.js';
 import type { ControlCommand } from '../../console/events.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { didYouMean } from '../../runtime/suggest.js';

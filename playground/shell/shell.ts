@@ -1,7 +1,7 @@
 // The playground's shell: the files and commands that its terminals and its editor share.
 import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
 import { plainScreen, type Screen } from '../../cli/output/screen.js';
-import { describeFailure } from '../../cluster/describe-failure.js';
+import { describeFailure } from '../../client/describe-failure.js';
 import { wrap } from '../../cluster/flags/parser/help.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { ClientProgram } from './client.js';

@@ -1,9 +1,9 @@
 // The interfaces between the shell and the page's cluster, terminals and editor.
-import type { HttpRequest, HttpResponse } from '../../cluster/client/transport.js';
+import type { HttpRequest, HttpResponse } from '../../client/transport/transport.js';
 import type { ControlCommand } from '../../console/events.js';
 import type { EtcdCall, EtcdMethod, EtcdResponse } from '../cluster/etcd-protocol.js';
 
-export type { HttpRequest, HttpResponse } from '../../cluster/client/transport.js';
+export type { HttpRequest, HttpResponse } from '../../client/transport/transport.js';
 
 /** The cluster that the shell's commands act on. Each method rejects with a message for the user. */
 export interface ShellHost {

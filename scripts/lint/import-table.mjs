@@ -12,6 +12,7 @@ const checkerBase = [
   'console/report/redactor',
   'simulation',
   'controllers',
+  'client',
   'apiserver',
   'runtime',
 ];
@@ -126,12 +127,7 @@ export const mayImport = {
   'store/index': ['store', 'runtime'],
   'store/start-store': ['store', 'runtime'],
 
-  'apiserver/apimachinery': [
-    'runtime/scheduler/incremental',
-    'runtime/compare',
-    'runtime/quote-for-cmd',
-    'runtime/utf8',
-  ],
+  'apiserver/apimachinery': ['runtime/scheduler/incremental', 'runtime/compare', 'runtime/utf8'],
   'apiserver/paths': [],
   'apiserver/patch': ['apiserver/apimachinery', 'runtime/compare'],
   'apiserver/schema': apiBase,
@@ -236,6 +232,7 @@ export const mayImport = {
     'apiserver/webhook-client',
     'store/index',
   ],
+  client: [...apiBase, 'apiserver/kubeconfig', 'apiserver/patch', 'apiserver/schema'],
   // Controllers and simulated nodes reach the REST layer only through ControllerApi.
   controllers: [
     ...apiBase,
@@ -281,8 +278,8 @@ export const mayImport = {
     'console/report/packed-report',
     'console/lessons',
     'apiserver/apimachinery/test-control-types',
-    'apiserver/apimachinery/shell-quote',
-    'apiserver/apimachinery/shells',
+    'runtime/shell/shell-quote',
+    'runtime/shell/shells',
   ],
   'console/lessons': ['console/events'],
   console: [
@@ -299,6 +296,7 @@ export const mayImport = {
     'console',
     'simulation',
     'controllers',
+    'client',
     'apiserver',
     'store/index',
     'runtime',
@@ -306,7 +304,7 @@ export const mayImport = {
   // The test controls are loaded on demand, and know nothing of the server that loads them.
   'cluster/test-controls': [
     ...apiBase,
-    'cluster/client/watch-states',
+    'client/watch-states',
     'cluster/cluster-error',
     'cluster/keep-process-alive',
     'simulation',
@@ -338,6 +336,7 @@ export const mayImport = {
     'checkers',
     'cluster',
     'console',
+    'client',
     'apiserver/pki/self-signed',
     'apiserver/kinds/columns/duration',
     'apiserver/kinds/objects',
@@ -351,8 +350,7 @@ export const mayImport = {
   'playground/shell': [
     ...apiBase,
     'cli',
-    'cluster/client',
-    'cluster/describe-failure',
+    'client',
     'cluster/flags/parser',
     'console/events',
     'playground/cluster/etcd-protocol',

@@ -71,6 +71,7 @@ it('each error and log message that the manual quotes is in the source', () => {
     'cluster',
     'console',
     'simulation',
+    'client',
     'controllers',
     'apiserver',
     'store',

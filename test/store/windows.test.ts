@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { describeFailure } from '../../cluster/describe-failure.js';
+import { describeFailure } from '../../client/describe-failure.js';
 import { lmdbBackendStorage } from '../../store/consensus/lmdb-backend-storage.js';
 import { openMember, restoreBackup, saveSnapshot } from '../../store/index.js';
 import { nodeFileSteps } from '../../store/backend/database-files.js';

@@ -7,7 +7,7 @@ import {
   getStrings,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
-import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { whyNotReady } from '../../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
 import { masks } from '../model/masks.js';

@@ -1,6 +1,6 @@
 // Reads the files that the options name, and rejects options that do not fit together.
 import { availableParallelism } from 'node:os';
-import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { allFaults } from '../faults/catalog.js';
 import { needsRecreation } from '../faults/selection.js';

@@ -12,8 +12,8 @@ import {
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { validateInput } from '../../../apiserver/schema/validate-input.js';
-import { describeFailure } from '../../../cluster/describe-failure.js';
-import { inApplyOrder } from '../../../cluster/server/initial-objects/apply-order.js';
+import { describeFailure } from '../../../client/describe-failure.js';
+import { inApplyOrder } from '../../../client/apply/apply-order.js';
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
 import { InputError, isString } from '../../../runtime/fields.js';
 import { UsageError } from '../../../runtime/flag-parser.js';

@@ -12,7 +12,7 @@ import {
   readDocuments,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
+import { findManifestFiles } from '../../../runtime/glob.js';
 import { loadSources } from '../../../cluster/server/initial-objects/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { append } from '../../append.js';

@@ -5,7 +5,7 @@ import {
   getString,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
+import { isCrd } from '../../../client/apply/apply-order.js';
 
 export const isWebhookConfiguration = ({ apiVersion, kind }: KubeObject): boolean =>
   apiVersion.startsWith('admissionregistration.k8s.io/') && kind.endsWith('WebhookConfiguration');

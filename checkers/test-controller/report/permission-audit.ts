@@ -1,6 +1,6 @@
 // Turns the requests of all runs into findings about the RBAC rules of the controller's
 // ServiceAccount, and into the list of its unused permissions.
-import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { collectEvidence } from '../run/evidence.js';
 import { judgeDenial, PermissionUse } from '../run/permissions.js';
 import type { Run } from '../run/run.js';

@@ -1,7 +1,7 @@
 // Builds the shell command that repeats one run of test-controller, which a report prints below
 // each finding. It is the user's own command with `--replay ID` added, such as `--replay
 // 2/restart`. It keeps the user's spelling of each argument, so that the user recognizes it.
-import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { flagOf, textsOf, type Option } from '../../option-table.js';
 import { isSwitch, optionTable, type ResolvedOptions } from '../input/options.js';
 import type { TestControllerOptions } from '../model/types.js';

@@ -11,8 +11,8 @@ import {
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
-import { describeFailure } from '../../../cluster/describe-failure.js';
-import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
+import { describeFailure } from '../../../client/describe-failure.js';
+import { isCrd } from '../../../client/apply/apply-order.js';
 import { Command } from '../../command.js';
 import type { Difference } from '../model/difference.js';
 import { InconclusiveError } from '../model/errors.js';

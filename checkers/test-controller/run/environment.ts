@@ -9,7 +9,7 @@ import type { LocalClient } from '../../../apiserver/apimachinery/local-client-t
 import { mastersGroup } from '../../../apiserver/apimachinery/user-info.js';
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
-import { describeFailure } from '../../../cluster/describe-failure.js';
+import { describeFailure } from '../../../client/describe-failure.js';
 import type { RequestLog } from '../../../cluster/test-controls/request-log.js';
 import type { TestControls } from '../../../cluster/test-controls/test-controls.js';
 import { systemTimeMs } from '../../../runtime/clock.js';

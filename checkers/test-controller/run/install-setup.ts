@@ -4,8 +4,8 @@ import { getOrCreateObject } from '../../../apiserver/apimachinery/field-accesso
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { describeFailure } from '../../../cluster/describe-failure.js';
-import { inApplyOrder, isNamespace } from '../../../cluster/server/initial-objects/apply-order.js';
+import { describeFailure } from '../../../client/describe-failure.js';
+import { inApplyOrder, isNamespace } from '../../../client/apply/apply-order.js';
 import { applyManifests } from '../../../cluster/server/initial-objects/initial-objects.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import type { CheckedCluster } from '../../checked-cluster.js';

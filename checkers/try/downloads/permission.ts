@@ -1,5 +1,5 @@
 // Decides whether --download or --download-from allows a chart to be pulled.
-import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { fallBackOnError } from '../../command.js';
 import type { TrySettings } from '../input/options.js';
 import { covers, parseUrlPrefix, type UrlPrefix } from '../input/url-prefix.js';

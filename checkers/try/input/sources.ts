@@ -4,8 +4,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { expandGlob, findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
-import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { expandGlob, findManifestFiles } from '../../../runtime/glob.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findKustomization } from '../../kustomize.js';
 import { isUrl } from './values-files.js';

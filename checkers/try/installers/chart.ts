@@ -3,7 +3,7 @@
 // 1.2.4 for 1.2.3. Nothing is written to the chart's own directory.
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { addDependencies, MissingDependency } from '../downloads/dependencies.js';
 import { findAskedApis } from '../input/asked-apis.js';
 import {

@@ -11,9 +11,9 @@ import {
   type FilePosition,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { openClient } from '../../../cluster/client/http-transport.js';
-import { isCrd } from '../../../cluster/server/initial-objects/apply-order.js';
-import { quoteArgument } from '../../../cluster/terminal-shell.js';
+import { openClient } from '../../../client/transport/http-transport.js';
+import { isCrd } from '../../../client/apply/apply-order.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import type { ChartStore, PulledChart } from '../downloads/chart-store.js';
 import type { CompleteChart } from '../downloads/dependencies.js';
 import { capabilitiesOf, isCustomApi } from '../input/api-versions.js';

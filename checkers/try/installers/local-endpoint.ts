@@ -4,8 +4,8 @@
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { ServerError } from '../../../cluster/client/api-client.js';
-import type { ObjectEndpoint, WriteOptions } from '../../../cluster/client/object-endpoint.js';
+import { ServerError } from '../../../client/api-client.js';
+import type { ObjectEndpoint, WriteOptions } from '../../../client/object-endpoint.js';
 
 /**
  * Returns the operations on one object. `target` only identifies it; each write has its own body.

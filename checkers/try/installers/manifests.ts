@@ -10,12 +10,12 @@ import {
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { adminName } from '../../../apiserver/pki/pki.js';
-import { Applier, type ApplierOptions } from '../../../cluster/client/applier.js';
-import { openClient } from '../../../cluster/client/http-transport.js';
-import { describeManifestError, sourceOfError } from '../../../cluster/client/manifest-errors.js';
-import type { ManifestSet } from '../../../cluster/client/manifests.js';
-import { describeFailure } from '../../../cluster/describe-failure.js';
-import { findManifestFiles } from '../../../cluster/server/initial-objects/glob.js';
+import { Applier, type ApplierOptions } from '../../../client/apply/applier.js';
+import { openClient } from '../../../client/transport/http-transport.js';
+import { describeManifestError, sourceOfError } from '../../../client/manifests/manifest-errors.js';
+import type { ManifestSet } from '../../../client/manifests/manifests.js';
+import { describeFailure } from '../../../client/describe-failure.js';
+import { findManifestFiles } from '../../../runtime/glob.js';
 import { expandFilename } from '../input/sources.js';
 import { provideStandIns } from '../prerequisites/stand-ins.js';
 import { withoutUnservedApis } from '../prerequisites/unserved-apis.js';

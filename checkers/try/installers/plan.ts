@@ -2,8 +2,8 @@
 // that the phases will run. For example,
 // `frontdesk try charts/shop -f crds.yaml --upgrade-from old/shop` applies crds.yaml (`prepare`),
 // installs old/shop (`installOld`), and upgrades it to charts/shop (`project`).
-import { localInputs } from '../../../cluster/client/local-manifests.js';
-import { readManifestSet, type ManifestSet } from '../../../cluster/client/manifests.js';
+import { localInputs } from '../../../client/manifests/local-manifests.js';
+import { readManifestSet, type ManifestSet } from '../../../client/manifests/manifests.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { ChartStore } from '../downloads/chart-store.js';
 import { readKustomizationFiles } from '../input/kustomization-files.js';

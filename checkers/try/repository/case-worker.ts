@@ -1,6 +1,6 @@
 // The child process that runs cases for worker-pool.ts, one at a time. The process cleans up and
 // exits when the pool disconnects, which also happens if the pool's process is killed.
-import { describeFailure } from '../../../cluster/describe-failure.js';
+import { describeFailure } from '../../../client/describe-failure.js';
 import { resolveOptions } from '../input/options.js';
 import { reportOfRefusal } from '../report/build-report.js';
 import { runCase } from './run-case.js';

@@ -14,8 +14,8 @@ import { findFieldLine, type FieldPath } from '../../../apiserver/apimachinery/y
 import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js';
 import { parseRelease } from '../../../apiserver/releases/release.js';
 import { SchemaViolation, validateInput } from '../../../apiserver/schema/validate-input.js';
-import { describeFailure } from '../../../cluster/describe-failure.js';
-import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
+import { describeFailure } from '../../../client/describe-failure.js';
+import { expandGlob } from '../../../runtime/glob.js';
 import { errorMessage } from '../../../runtime/error-message.js';
 import { UsageError, withUsageError } from '../../../runtime/flag-parser.js';
 import { printable } from '../../../runtime/sanitize.js';

@@ -2,7 +2,7 @@
 // `charts/web (ci/ha.yaml)` for each file. A project without such files is one case.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
-import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
+import { expandGlob } from '../../../runtime/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import type { OptionNamer } from '../../option-table.js';
 import { chartOptions, resolveOptions } from '../input/options.js';

@@ -1,7 +1,7 @@
 // Runs one case. With `--upgrade-from-ref main`, it upgrades from the copy that old-version.ts has
 // made, or else adds to the report why it could not.
 import { dirname, join, relative, sep } from 'node:path';
-import { describeFailure } from '../../../cluster/describe-failure.js';
+import { describeFailure } from '../../../client/describe-failure.js';
 import { isRecord, isString } from '../../../runtime/fields.js';
 import type { TrySettings } from '../input/options.js';
 import { locationOf } from '../input/project-inputs.js';

@@ -8,7 +8,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, normalize, relative, resolve } from 'node:path';
-import { expandGlob } from '../../../cluster/server/initial-objects/glob.js';
+import { expandGlob } from '../../../runtime/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import type { OptionNamer } from '../../option-table.js';
 import { repositoryOptionTable } from '../input/option-table.js';

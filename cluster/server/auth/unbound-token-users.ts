@@ -3,7 +3,7 @@
 import { nodeNameOfUser } from '../../../apiserver/auth/authorization/node/identity.js';
 import type { RbacAuthorizer } from '../../../apiserver/auth/authorization/rbac/rbac-authorizer.js';
 import type { Config } from '../../flags/config.js';
-import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import { shellQuote } from '../../../runtime/shell/shell-quote.js';
 import type { ServerContext } from '../server-context.js';
 
 const maxListedUsers = 10;

@@ -10,8 +10,13 @@ import {
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { ClusterError } from '../../cluster-error.js';
-import { inApplyOrder, isCrd, isEstablished, namesConflictOf } from './apply-order.js';
-import { createApplyPatch, withoutRepeatedItems } from './apply-patch.js';
+import {
+  inApplyOrder,
+  isCrd,
+  isEstablished,
+  namesConflictOf,
+} from '../../../client/apply/apply-order.js';
+import { createApplyPatch, withoutRepeatedItems } from '../../../client/apply/apply-patch.js';
 import { loadSources, nameOf, type ManifestSource } from './manifests.js';
 
 export interface InitialObjects {

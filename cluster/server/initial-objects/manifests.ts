@@ -12,7 +12,7 @@ import {
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { formatOptionValue } from '../../../runtime/option-validation.js';
-import { expandGlob, findManifestFiles } from './glob.js';
+import { expandGlob, findManifestFiles } from '../../../runtime/glob.js';
 
 /** A path, a glob (`test/**\/*.yaml`), the URL of a file or directory, or an object. */
 export type ManifestSource =

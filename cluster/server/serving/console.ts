@@ -10,7 +10,7 @@ import type {
 } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { TestSupport } from './test-controls.js';
 import type { ApiDeps } from '../../../apiserver/api-deps.js';
-import { terminalShell } from '../../terminal-shell.js';
+import { terminalShell } from '../../../runtime/shell/terminal-shell.js';
 import type { AccessControl } from '../create-api.js';
 import type { ServerContext } from '../server-context.js';
 import { FailureReports } from './failure-reports.js';

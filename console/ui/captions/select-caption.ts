@@ -1,6 +1,6 @@
 // Selects the caption for a frame. Captions use short, plain English, with real names, keys,
 // revisions and times.
-import { formatAtCommand, shells } from '../../../apiserver/apimachinery/shells.js';
+import { formatAtCommand, shells } from '../../../runtime/shell/shells.js';
 import { describeAction } from '../view-model/controller-chart.js';
 import { actionCaption } from './actions.js';
 import { dim, httpPanel, largePanel, plain, type Caption } from './detail-panel.js';

@@ -1,6 +1,6 @@
 // Captions for a selected item: a change, a key, a column, a member, a table or the keyboard help.
 // Long content goes into a details sheet.
-import { shellQuote } from '../../../apiserver/apimachinery/shell-quote.js';
+import { shellQuote } from '../../../runtime/shell/shell-quote.js';
 import type { SourcedLine } from '../../events.js';
 import {
   added,

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { dirname } from 'node:path';
 import { describe, expect, it, jest } from '@jest/globals';
-import { HttpEndpoint } from '../../../cluster/client/object-endpoint.js';
+import { HttpEndpoint } from '../../../client/object-endpoint.js';
 import { widgets } from '../../support/cluster-in-process.js';
 import { Kubectl } from '../../support/kubectl.js';
 import { useCli } from '../in-process.js';

@@ -1,9 +1,9 @@
 import { expect, it, jest } from '@jest/globals';
-import { ApiClient } from '../../../cluster/client/api-client.js';
+import { ApiClient } from '../../../client/api-client.js';
 import { until } from '../../support/until.js';
 import { useCli } from '../in-process.js';
 import { configMap } from '../../support/objects.js';
-import { openClient } from '../../../cluster/client/http-transport.js';
+import { openClient } from '../../../client/transport/http-transport.js';
 
 const cli = useCli({ objects: [configMap('a'), configMap('b')] });
 const remaining = async (): Promise<string[]> =>

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { ServerError } from '../../../cluster/client/api-client.js';
-import { RestMapper } from '../../../cluster/client/rest-mapper.js';
+import { ServerError } from '../../../client/api-client.js';
+import { RestMapper } from '../../../client/rest-mapper.js';
 import { runCli, useCli } from '../in-process.js';
 import { configMap } from '../../support/objects.js';
 

@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { readClientConfig } from '../../../cluster/client/kubeconfig-loader.js';
+import { readClientConfig } from '../../../client/transport/kubeconfig-loader.js';
 import { formatKubeconfig } from '../../../cli/client/kubeconfig-writer.js';
 import { TestServer } from '../../support/running-server.js';
 import { runCommand } from '../../support/server-process.js';

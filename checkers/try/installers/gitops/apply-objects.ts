@@ -11,8 +11,8 @@ import {
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
 import { adminName } from '../../../../apiserver/pki/pki.js';
-import { isTooLargeForClientSideApply } from '../../../../cluster/client/apply-object.js';
-import { isCrd, isNamespace } from '../../../../cluster/server/initial-objects/apply-order.js';
+import { isTooLargeForClientSideApply } from '../../../../client/apply/apply-object.js';
+import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
 import { errorMessage } from '../../../../runtime/error-message.js';
 import { append } from '../../../append.js';
 import { groupKindOf, isKind } from '../../../recorder.js';

@@ -7,7 +7,7 @@ import {
   type KubeObject,
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
-import { isCrd } from '../../../../cluster/server/initial-objects/apply-order.js';
+import { isCrd } from '../../../../client/apply/apply-order.js';
 import { append } from '../../../append.js';
 import { groupKindOf, isKind } from '../../../recorder.js';
 import { podSpecOfManifest } from '../../snapshot/pods.js';

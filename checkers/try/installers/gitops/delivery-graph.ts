@@ -3,7 +3,7 @@
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#dependencies
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { isCrd, isNamespace } from '../../../../cluster/server/initial-objects/apply-order.js';
+import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
 import { append } from '../../../append.js';
 import { groupKindOf, type GroupKind } from '../../../recorder.js';
 import type { Target } from '../../rules/rule.js';

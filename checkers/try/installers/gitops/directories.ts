@@ -20,8 +20,8 @@ import {
   readDocuments,
   readManifests,
 } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { localInputs } from '../../../../cluster/client/local-manifests.js';
-import { readManifestSet } from '../../../../cluster/client/manifests.js';
+import { localInputs } from '../../../../client/manifests/local-manifests.js';
+import { readManifestSet } from '../../../../client/manifests/manifests.js';
 import { UsageError } from '../../../../runtime/flag-parser.js';
 import { findProgram } from '../../../../runtime/programs.js';
 import { fallBackOnError } from '../../../command.js';

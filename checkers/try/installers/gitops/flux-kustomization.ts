@@ -19,8 +19,8 @@ import {
   ManifestError,
   type SourceManifest,
 } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import type { ManifestSet } from '../../../../cluster/client/manifests.js';
-import { inApplyOrder } from '../../../../cluster/server/initial-objects/apply-order.js';
+import type { ManifestSet } from '../../../../client/manifests/manifests.js';
+import { inApplyOrder } from '../../../../client/apply/apply-order.js';
 import { findKustomization, findKustomizationFile } from '../../../kustomize.js';
 import { portablePath } from '../../input/repository-root.js';
 import { toSource } from '../../trial/origins.js';

@@ -6,7 +6,7 @@
 import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { adminName } from '../../../../apiserver/pki/pki.js';
-import { isCrd } from '../../../../cluster/server/initial-objects/apply-order.js';
+import { isCrd } from '../../../../client/apply/apply-order.js';
 import { inParallel } from '../../../../runtime/in-parallel.js';
 import { describeObject } from '../../../report.js';
 import { hasStandInCrd, waitUntilServed } from '../../prerequisites/stand-ins.js';

@@ -6,7 +6,7 @@ import {
   type KubeObject,
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { isTooLargeForClientSideApply } from '../../../../cluster/client/apply-object.js';
+import { isTooLargeForClientSideApply } from '../../../../client/apply/apply-object.js';
 import { workloadKinds } from '../../snapshot/pods.js';
 import { isVisibleIn, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
 import type { Moments } from '../moments.js';

@@ -1,7 +1,7 @@
 // The rules that read a status: a workload that is not ready, as in `0/1 ready; Unschedulable: …`,
 // one that failed before it was deleted, and a CRD that is never established.
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { namesConflictOf } from '../../../../cluster/server/initial-objects/apply-order.js';
+import { namesConflictOf } from '../../../../client/apply/apply-order.js';
 import { describeObject } from '../../../report.js';
 import {
   conditionsOf,

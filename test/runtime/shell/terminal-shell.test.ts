@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { detectShell, terminalShell } from '../../cluster/terminal-shell.js';
+import { detectShell, terminalShell } from '../../../runtime/shell/terminal-shell.js';
 
 const systemModules =
   'C:\\Program Files\\WindowsPowerShell\\Modules;C:\\Windows\\system32\\WindowsPowerShell\\v1.0\\Modules';

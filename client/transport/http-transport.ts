@@ -11,7 +11,7 @@ import {
 } from '../../apiserver/kubeconfig/connection.js';
 import { clientTlsOptions, serverNameOf } from '../../runtime/net/tls-options.js';
 import { systemTimer, type Timer } from '../../runtime/timer.js';
-import { ApiClient } from './api-client.js';
+import { ApiClient } from '../api-client.js';
 import { RequestRefusedError, type Connection, type ConnectionRequest } from './connection.js';
 import { dial } from './dial.js';
 import type { ExpiringCredentials } from './exec-plugin.js';

@@ -2,17 +2,17 @@
 import { parseApiVersion, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { kubectlManager } from '../../apiserver/patch/managed-fields/last-applied.js';
 import { UsageError } from '../../runtime/flag-parser.js';
-import { isCrd, isNamespace, namesConflictOf } from '../server/initial-objects/apply-order.js';
-import { ServerError, type ApiClient } from './api-client.js';
+import { isCrd, isNamespace, namesConflictOf } from './apply-order.js';
+import { ServerError, type ApiClient } from '../api-client.js';
 import { applyClientSide, applyServerSide } from './apply-object.js';
-import { dryRunSuffixes, nameOf, namespaceOf } from './manifests.js';
+import { dryRunSuffixes, nameOf, namespaceOf } from '../manifests/manifests.js';
 import {
   fieldValidations,
   HttpEndpoint,
   type ObjectEndpoint,
   type WriteOptions,
-} from './object-endpoint.js';
-import { formatObjectName, resourcePath, RestMapper, type ServedResource } from './rest-mapper.js';
+} from '../object-endpoint.js';
+import { formatObjectName, resourcePath, RestMapper, type ServedResource } from '../rest-mapper.js';
 import { getObjects, getOptionalString } from '../../apiserver/apimachinery/field-accessors.js';
 
 const crdTimeoutMs = 30_000;

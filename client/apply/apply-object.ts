@@ -1,8 +1,8 @@
 // Applies one object, client-side or server-side. An object can move between the two modes, and
 // between kubectl and frontdesk, and still lose the fields that are removed from its manifest.
-import { ServerError } from './api-client.js';
-import type { ObjectEndpoint } from './object-endpoint.js';
-import { createApplyPatch, withoutRepeatedItems } from '../server/initial-objects/apply-patch.js';
+import { ServerError } from '../api-client.js';
+import type { ObjectEndpoint } from '../object-endpoint.js';
+import { createApplyPatch, withoutRepeatedItems } from './apply-patch.js';
 import { parseJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,

@@ -1,7 +1,7 @@
 // The requests that the client commands send for one object.
 import { ServerError, type ApiClient } from './api-client.js';
-import { parseTrustedJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.js';
+import type { Json, KubeObject } from '../apiserver/apimachinery/kube-object.js';
 
 export interface WriteOptions {
   readonly fieldManager: string;

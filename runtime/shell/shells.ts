@@ -1,5 +1,5 @@
 // The syntax of the shells for which frontdesk prints instructions.
-import { quoteForCmd } from '../../runtime/quote-for-cmd.js';
+import { quoteForCmd } from './quote-for-cmd.js';
 import { shellQuote } from './shell-quote.js';
 
 export const shellNames = ['posix', 'fish', 'powershell', 'cmd'] as const;

@@ -10,8 +10,8 @@ import {
 import { redactIfSecret } from '../../apiserver/apimachinery/redacted.js';
 import type { FieldPath } from '../../apiserver/apimachinery/yaml/field-line.js';
 import { describeFailure } from '../describe-failure.js';
-import { builtInTypeOf } from '../server/initial-objects/apply-patch.js';
-import { ServerError } from './api-client.js';
+import { builtInTypeOf } from '../apply/apply-patch.js';
+import { ServerError } from '../api-client.js';
 
 /** The server could not decode a value. These messages name no list index, and some no field. */
 const decodingError =

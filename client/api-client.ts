@@ -1,10 +1,10 @@
 // A small API client. Its transport knows the server and the credentials.
 import { setTimeout as delay } from 'node:timers/promises';
-import { getObjects } from '../../apiserver/apimachinery/field-accessors.js';
-import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
-import { isJsonObject } from '../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../apiserver/apimachinery/manifest-reader.js';
-import type { ClientTransport, HttpRequest, HttpResponse } from './transport.js';
+import { getObjects } from '../apiserver/apimachinery/field-accessors.js';
+import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
+import { isJsonObject } from '../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../apiserver/apimachinery/manifest-reader.js';
+import type { ClientTransport, HttpRequest, HttpResponse } from './transport/transport.js';
 
 export interface ApiResponse {
   readonly code: number;

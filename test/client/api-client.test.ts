@@ -6,11 +6,11 @@ import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { openClient } from '../../../cluster/client/http-transport.js';
-import { readClientConfig } from '../../../cluster/client/kubeconfig-loader.js';
-import { formatKubeconfig } from '../../../cli/client/kubeconfig-writer.js';
-import { atRevision } from '../../../cli/history/at.js';
-import { clientOf, root, serverOf, sibling, team } from '../../support/ca-hierarchy.js';
+import { openClient } from '../../client/transport/http-transport.js';
+import { readClientConfig } from '../../client/transport/kubeconfig-loader.js';
+import { formatKubeconfig } from '../../cli/client/kubeconfig-writer.js';
+import { atRevision } from '../../cli/history/at.js';
+import { clientOf, root, serverOf, sibling, team } from '../support/ca-hierarchy.js';
 
 const utf8 = (header) => Buffer.from(header, 'latin1').toString();
 

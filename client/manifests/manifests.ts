@@ -1,7 +1,7 @@
 // Reads the manifests that -f names, and determines which API object each one addresses.
 import { basename, dirname } from 'node:path';
-import { checkName, type ServedResource } from './rest-mapper.js';
-import { inApplyOrder } from '../server/initial-objects/apply-order.js';
+import { checkName, type ServedResource } from '../rest-mapper.js';
+import { inApplyOrder } from '../apply/apply-order.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import {
@@ -15,7 +15,7 @@ import {
 } from '../../apiserver/apimachinery/manifest-reader.js';
 import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
 import { findFieldLine } from '../../apiserver/apimachinery/yaml/field-line.js';
-import { quoteArgument } from '../terminal-shell.js';
+import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
 
 export interface ManifestSet {
   /** The objects of all valid files, in the order in which to apply them. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { formatAtCommand, shells } from '../../../apiserver/apimachinery/shells.js';
+import { formatAtCommand, shells } from '../../../runtime/shell/shells.js';
 
 describe('the syntax of a shell', () => {
   it.each([

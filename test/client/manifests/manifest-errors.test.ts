@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { ServerError } from '../../../cluster/client/api-client.js';
-import { describeManifestError } from '../../../cluster/client/manifest-errors.js';
+import { ServerError } from '../../../client/api-client.js';
+import { describeManifestError } from '../../../client/manifests/manifest-errors.js';
 import { useCli } from '../../cli/in-process.js';
 
 const cli = useCli();

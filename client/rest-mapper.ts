@@ -1,8 +1,8 @@
 // Maps resource names and kinds to API resources through discovery, and builds their URL paths.
 import { ServerError, type ApiClient } from './api-client.js';
-import { UsageError } from '../../runtime/flag-parser.js';
-import { didYouMean } from '../../runtime/suggest.js';
-import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
+import { UsageError } from '../runtime/flag-parser.js';
+import { didYouMean } from '../runtime/suggest.js';
+import { parseApiVersion } from '../apiserver/apimachinery/kube-object.js';
 
 export interface ServedResource {
   readonly groupVersion: string;

@@ -1,16 +1,16 @@
 // The parts of applying a manifest that need the built-in type data.
-import { cloneJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { cloneJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
   parseApiVersion,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../apiserver/apimachinery/kube-object.js';
-import type { Type } from '../../../apiserver/apimachinery/compiled-type.js';
-import { createThreeWayPatch } from '../../../apiserver/patch/three-way-patch.js';
-import { typeOf } from '../../../apiserver/schema/compile-type.js';
-import { kubernetesTypes } from '../../../apiserver/schema/type-registry.js';
+} from '../../apiserver/apimachinery/kube-object.js';
+import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
+import { createThreeWayPatch } from './three-way-patch.js';
+import { typeOf } from '../../apiserver/schema/compile-type.js';
+import { kubernetesTypes } from '../../apiserver/schema/type-registry.js';
 
 export interface ApplyPatch {
   readonly type: 'strategic' | 'merge';

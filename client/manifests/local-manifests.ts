@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { errorMessage } from '../../runtime/error-message.js';
-import { expandGlob, findManifestFiles } from '../server/initial-objects/glob.js';
+import { expandGlob, findManifestFiles } from '../../runtime/glob.js';
 import type { ManifestInputs } from './manifests.js';
 
 export const localInputs: ManifestInputs = {
