@@ -28,9 +28,11 @@ export interface Block {
 }
 
 /** Returns the code blocks of a page in order. A hidden `test:` comment counts as a `sh` block. */
-export function blocksOf(path: string): Block[] {
+export const blocksOf = (path: string): Block[] => parseBlocks(readPage(path));
+
+export function parseBlocks(markdown: string): Block[] {
   const pattern = /^( *)```(\w*) ?(.*)\n([^]*?)^\1```$|^ *<!-- test: ([^]*?) -->/gm;
-  return [...readPage(path).matchAll(pattern)].map(
+  return [...markdown.matchAll(pattern)].map(
     ([, indent = '', language = 'sh', marker = '', code = '', hidden]) => ({
       language,
       marker,

@@ -32,7 +32,12 @@ export async function createProject(): Promise<string> {
   return directory;
 }
 
-export async function runScript(script: string, directory: string): Promise<void> {
+/** @param shellCommand Starts bash, perhaps through another program such as `unshare`. */
+export async function runScript(
+  script: string,
+  directory: string,
+  shellCommand: readonly [string, ...string[]] = ['bash'],
+): Promise<void> {
   const free = await freePorts(documentedPorts.length);
   const withFreePorts = (text: string): string =>
     text.replace(/(?<=127\.0\.0\.\d+:|\$ip:|port=)\d+/gi, (port) =>
@@ -43,7 +48,7 @@ export async function runScript(script: string, directory: string): Promise<void
   const functions = await readFile(join(root, 'test/docs/shell.sh'), 'utf8');
   await writeFile(join(directory, '.script'), withFreePorts(`${functions}${defaults}\n${script}`));
 
-  const shell = spawn('bash', ['.script'], {
+  const shell = spawn(shellCommand[0], [...shellCommand.slice(1), '.script'], {
     cwd: directory,
     // A process group lets the timeout stop the shell together with its servers.
     detached: true,

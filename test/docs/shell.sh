@@ -27,13 +27,13 @@ wait_for_servers() {
   done
 }
 
-# Stops the servers whose command line contains $1.
+# Stops the servers whose command line contains $1, with the signal $2 or SIGTERM.
 stop_server() {
   local server pid
   for server in "$STATE"/server.*; do
     grep -qsF -- "$1" "$server/command" || continue
     pid=$(< "$server/pid")
-    kill "$pid" || true
+    kill -"${2:-TERM}" "$pid" || true
     wait "$pid" || true
     rm -r "$server"
   done

@@ -1,0 +1,36 @@
+// Tests a recovery procedure of the manual. A test is a bash script that starts a client, causes the
+// failure, runs the page's commands and checks the client. shell.sh and procedure.sh have its
+// functions.
+import assert from 'node:assert/strict';
+import { rm } from 'node:fs/promises';
+import { parseBlocks, readPage, root } from './pages.js';
+import { createProject, runScript } from './run-page.js';
+
+/**
+ * Returns the `sh` blocks that a reader sees between a heading and the next one. It includes those
+ * marked `untested`, which need a failure first.
+ */
+export function sectionCommands(path: string, heading: string): string[] {
+  const section = readPage(path)
+    .split(/^##+ /m)
+    .find((text) => text.startsWith(`${heading}\n`));
+  assert(section !== undefined, `${path} has no section "${heading}"`);
+  const blocks = parseBlocks(section.replace(/<!--[^]*?-->/g, ''));
+  const commands = blocks.filter(({ language }) => language === 'sh').map(({ code }) => code);
+  assert(commands.length > 0, `"${heading}" in ${path} has no commands`);
+  return commands;
+}
+
+/** Runs the script in an empty directory, and fails if one of its commands fails. */
+export async function runProcedure(
+  script: string,
+  shellCommand?: readonly [string, ...string[]],
+): Promise<void> {
+  const directory = await createProject();
+  try {
+    const functions = `ROOT='${root}'\n${readPage('test/docs/procedure.sh')}`;
+    await runScript(functions + script, directory, shellCommand);
+  } finally {
+    await rm(directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
