@@ -1,11 +1,12 @@
 // Flattens the reports of `frontdesk try` into the list that SARIF and GitHub's annotations show.
-import { describeObject, type Severity, type Source } from '../../checkers/report.js';
+import { describeObject, type Severity } from '../../checkers/report.js';
 import {
   findRepositoryRoot,
   isInside,
   portablePath,
 } from '../../checkers/try/input/repository-root.js';
 import type { TryReport } from '../../checkers/try/types.js';
+import type { Annotation } from '../output/annotation.js';
 import { describeExit } from './report.js';
 
 export interface NamedReport {
@@ -14,19 +15,8 @@ export interface NamedReport {
   readonly report: TryReport;
 }
 
-export interface Diagnostic {
-  /** A rule, an assumption, or `run-failed` for an error that belongs to no rule. */
-  readonly rule: string;
-  readonly severity: Severity;
-  readonly message: string;
-  /** Such as `Deployment default/web`. Unlike the message, it is the same in every run. */
-  readonly subject: string;
-  /** The file is relative to the root of the repository. */
-  readonly source: Source | undefined;
-}
-
 /** The messages of a failed run's errors. A run never fails without a diagnostic. */
-function listErrors(report: TryReport): Diagnostic[] {
+function listErrors(report: TryReport): Annotation[] {
   const { errors, errorSources, command, ok, findings, notes, phases } = report;
   const messages = [...errors];
   if (command !== undefined && command.exitCode !== 0) messages.push(describeExit(command));
@@ -44,7 +34,7 @@ function listErrors(report: TryReport): Diagnostic[] {
   }));
 }
 
-function listFindings({ findings, notes }: TryReport): Diagnostic[] {
+function listFindings({ findings, notes }: TryReport): Annotation[] {
   const asFindings = notes.map((it) => ({ ...it, rule: it.assumption, severity: 'note' as const }));
   return [...findings, ...asFindings]
     .filter(({ ignored }) => ignored !== true)
@@ -64,9 +54,9 @@ function describeCases(names: readonly string[]): string {
 }
 
 /** Returns the errors first. What several cases share is listed once, with their names. */
-export function listDiagnostics(cases: readonly NamedReport[]): Diagnostic[] {
+export function listDiagnostics(cases: readonly NamedReport[]): Annotation[] {
   const root = findRepositoryRoot('.') ?? '.';
-  const merged = new Map<string, { diagnostic: Diagnostic; names: Set<string> }>();
+  const merged = new Map<string, { diagnostic: Annotation; names: Set<string> }>();
   for (const { name, report } of cases)
     for (const item of [...listErrors(report), ...listFindings(report)]) {
       // GitHub cannot show a file outside the repository, such as that of an old version.

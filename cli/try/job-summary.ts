@@ -7,7 +7,8 @@ import type { SkippedProject } from '../../checkers/try/repository/types.js';
 import { shorten } from '../../checkers/try/rules/shared/shorten.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';
-import { listDiagnostics, type Diagnostic, type NamedReport } from './diagnostics.js';
+import type { Annotation } from '../output/annotation.js';
+import { listDiagnostics, type NamedReport } from './diagnostics.js';
 import { hasCheckedNothing } from './report.js';
 
 /** With these limits, the summary stays below the 1 MiB above which GitHub drops it. */
@@ -45,7 +46,7 @@ const foldedSection = (title: string, items: readonly string[]): string[] =>
     ? []
     : [`<details><summary>${title} (${items.length})</summary>`, formatList(items), '</details>'];
 
-function formatDiagnostic({ rule, message, source }: Diagnostic): string {
+function formatDiagnostic({ rule, message, source }: Annotation): string {
   const line = source?.line === undefined ? '' : `:${source.line}`;
   const place = source === undefined ? '' : ` at ${quote(source.file + line)}`;
   const lines = shorten(message, maxTextLength)

@@ -1,0 +1,77 @@
+// Formats findings as SARIF 2.1.0, in the subset that GitHub's code scanning reads:
+// https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/sarif-v2.1.0-errata01-os-complete.html
+import { createHash } from 'node:crypto';
+import { formatJson } from './checker-report.js';
+import type { Annotation } from './annotation.js';
+
+const schemaUrl =
+  'https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json';
+
+/** In a message, braces mark a placeholder (section 3.11.5), and `[text](url)` a link (3.11.6). */
+const escapeMessage = (text: string): string =>
+  text.replace(/[{}]/g, '$&$&').replaceAll('](', '] (');
+
+export interface RuleTexts {
+  readonly summary: string;
+  readonly help: string;
+}
+
+function describeRule(id: string, { summary, help }: RuleTexts): object {
+  return {
+    id,
+    shortDescription: { text: summary },
+    fullDescription: { text: `${summary} ${help}` },
+    help: { text: help, markdown: help },
+  };
+}
+
+/**
+ * Code scanning requires a file and a line. A result without a line gets the first one, and the last
+ * resort for a file is the repository itself.
+ */
+function toLocation({ source }: Annotation): object {
+  const uri = (source?.file ?? '.').split('/').map(encodeURIComponent).join('/');
+  const region = {
+    startLine: source?.line ?? 1,
+    startColumn: source?.column,
+    endColumn: source?.endColumn,
+  };
+  return { physicalLocation: { artifactLocation: { uri, uriBaseId: '%SRCROOT%' }, region } };
+}
+
+/**
+ * Code scanning tells alerts apart by a hash of their line, which its upload action adds. This
+ * returns a function that gives a result without a line a hash of its object instead.
+ */
+function createFingerprinter(): (annotation: Annotation) => object | undefined {
+  const counts = new Map<string, number>();
+  return ({ rule, subject, source }) => {
+    if (source?.line !== undefined) return undefined;
+    const identity = JSON.stringify([rule, subject, source?.file]);
+    const hash = createHash('sha256').update(identity).digest('hex').slice(0, 16);
+    const count = (counts.get(hash) ?? 0) + 1;
+    counts.set(hash, count);
+    return { primaryLocationLineHash: `${hash}:${count}` };
+  };
+}
+
+export function formatSarifLog(
+  annotations: readonly Annotation[],
+  findTexts: (rule: string) => RuleTexts,
+): string {
+  const ruleIds = [...new Set(annotations.map(({ rule }) => rule))];
+  const fingerprintsOf = createFingerprinter();
+  const results = annotations.map((annotation) => ({
+    ruleId: annotation.rule,
+    ruleIndex: ruleIds.indexOf(annotation.rule),
+    level: annotation.severity,
+    message: { text: escapeMessage(annotation.message) },
+    locations: [toLocation(annotation)],
+    partialFingerprints: fingerprintsOf(annotation),
+  }));
+  const rules = ruleIds.map((id) => describeRule(id, findTexts(id)));
+  const tool = { driver: { name: 'frontdesk', rules } };
+  const json = formatJson({ $schema: schemaUrl, version: '2.1.0', runs: [{ tool, results }] });
+  // In the log of GitHub Actions, `##[` would start a workflow command.
+  return json.replaceAll('##[', '##\\u005b');
+}
