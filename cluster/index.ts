@@ -14,7 +14,7 @@ import { createLogger, type LogLine } from './server/logger.js';
 import type { ManifestSource } from './server/initial-objects/manifests.js';
 import { admin } from './server/serving/test-controls.js';
 import { debuggingConsole } from './server/serving/console.js';
-import { keepProcessAlive } from './keep-process-alive.js';
+import { keepProcessAlive } from '../runtime/keep-process-alive.js';
 import { startServer, type RunningServer } from './server/server.js';
 import { configFromOptions, type FlagOptions } from './flags/library-options.js';
 import { releaseFromEnvironment } from './flags/runtime-config.js';

@@ -1,5 +1,5 @@
 // The entry point of test-controller, for the command and the library. README.md defines the terms.
-import { keepProcessAlive } from '../../cluster/keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
 import type { Baseline } from './compare/baseline.js';
 import { performFaultRuns } from './fault-runs.js';
 import type { PlannedRun } from './faults/fault.js';

@@ -10,7 +10,7 @@ import {
 import { ClusterError } from '../../cluster/cluster-error.js';
 import { startServer, type RunningServer } from '../../cluster/server/server.js';
 import { MemberRemovedError } from '../../cluster/server/storage-backend/types.js';
-import { keepProcessAlive } from '../../cluster/keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
 import type { LogFields, LogMessage } from '../../cluster/server/logger.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import type { SpanExport } from '../../cluster/tracing/exporter.js';

@@ -6,7 +6,7 @@ import type { WriteObserver } from '../../apiserver/rest/rest-deps.js';
 import type { RestRequest } from '../../apiserver/rest/rest-request.js';
 import type { Simulation } from '../../simulation/simulation.js';
 import { WaitTimeoutError } from '../cluster-error.js';
-import { keepProcessAlive } from '../keep-process-alive.js';
+import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
 
 export type SettleDeps = Pick<ApiDeps, 'caches' | 'layout' | 'writeObservers'>;
 

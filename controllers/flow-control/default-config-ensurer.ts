@@ -16,7 +16,7 @@ import { formatTime } from '../../apiserver/apimachinery/time.js';
 import { sleep } from '../../runtime/clock.js';
 import type { ControllerContext } from '../framework/types.js';
 import { loopbackClient, objectRef, ignoreNotFoundOrConflict } from '../framework/client.js';
-import { WorkQueue } from '../framework/work-queue.js';
+import { WorkQueue } from '../../runtime/work-queue.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 import { resourceFor } from '../framework/listed-kinds.js';

@@ -31,7 +31,7 @@ import {
 } from './owner-references.js';
 import type { ControllerContext } from '../framework/types.js';
 import { controllerUser, controllerClient, objectRef } from '../framework/client.js';
-import { WorkQueue } from '../framework/work-queue.js';
+import { WorkQueue } from '../../runtime/work-queue.js';
 import { inParallel, defaultConcurrency } from '../../runtime/in-parallel.js';
 import { yieldBeforeItem } from '../../runtime/scheduler/yield.js';
 import { copyString } from '../../apiserver/apimachinery/json/util.js';

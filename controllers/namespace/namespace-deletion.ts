@@ -27,7 +27,7 @@ import {
   whileUnchanged,
   objectRef,
 } from '../framework/client.js';
-import { WorkQueue } from '../framework/work-queue.js';
+import { WorkQueue } from '../../runtime/work-queue.js';
 import type { ControllerApi } from '../framework/controller-api.js';
 import { resourceFor } from '../framework/listed-kinds.js';
 import { getStrings, getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';

@@ -306,7 +306,6 @@ export const mayImport = {
     ...apiBase,
     'client/watch-states',
     'cluster/cluster-error',
-    'cluster/keep-process-alive',
     'simulation',
     'apiserver/schema/validate-input',
     'apiserver/storage',

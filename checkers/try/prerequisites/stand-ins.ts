@@ -9,7 +9,7 @@
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { keepProcessAlive } from '../../../cluster/keep-process-alive.js';
+import { keepProcessAlive } from '../../../runtime/keep-process-alive.js';
 import { isCrd, isNamespace } from '../../../client/apply/apply-order.js';
 import { sleep } from '../../../runtime/clock.js';
 import { groupKindOf, isKind, type GroupKind } from '../../recorder.js';

@@ -11,7 +11,7 @@ import { formatTime } from '../../../apiserver/apimachinery/time.js';
 import { controllerUser, isNotFoundOrConflict } from '../client.js';
 import type { ControllerApi } from '../controller-api.js';
 import { stopOnAbort } from '../leader-election.js';
-import { WorkQueue } from '../work-queue.js';
+import { WorkQueue } from '../../../runtime/work-queue.js';
 import { keyFor } from '../../../apiserver/kinds/objects.js';
 import type { Event, Identity, KeyReconciler, Result } from './reconciler.js';
 import { sendWrite, type Write } from './writes.js';

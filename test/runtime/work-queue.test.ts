@@ -1,14 +1,12 @@
 // Tests how the work queue retries and reports items that keep failing.
 import { expect, it } from '@jest/globals';
-import type { ControllerContext } from '../../../controllers/framework/types.js';
-import { WorkQueue } from '../../../controllers/framework/work-queue.js';
-import { SteppedClock } from '../../support/stepped-clock.js';
+import { WorkQueue } from '../../runtime/work-queue.js';
+import { SteppedClock } from '../support/stepped-clock.js';
 
 it('reports a persistently failing item once, with its key', async () => {
   const clock = new SteppedClock(0);
   const reported: unknown[] = [];
-  const report: ControllerContext['report'] = (error, about) =>
-    reported.push([about, String(error)]);
+  const report = (error, about) => reported.push([about, String(error)]);
   const { signal } = new AbortController();
   let tries = 0;
   const work = (): Promise<void> => {
@@ -39,4 +37,20 @@ it('schedules one retry no matter how often a failing item is added', async () =
   clock.advance(60_000);
   for (let iterations = 0; iterations < 50; iterations++) await new Promise(setImmediate);
   expect(tries).toBe(21);
+});
+
+it('processes a key without an item again if it is added while in progress', async () => {
+  const { signal } = new AbortController();
+  let runs = 0;
+  const work = async () => {
+    if (++runs === 1) queue.add('all', undefined);
+  };
+  const queue = new WorkQueue(work, {
+    clock: new SteppedClock(0),
+    signal,
+    report: () => undefined,
+  });
+  queue.add('all', undefined);
+  while (!queue.isIdle) await new Promise(setImmediate);
+  expect(runs).toBe(2);
 });

@@ -1,8 +1,7 @@
 // A deduplicating work queue, like client-go's workqueue. A key is never processed concurrently
 // with itself, and is processed again if it is added while in progress. Failures are retried with
 // exponential backoff.
-import type { ControllerContext } from './types.js';
-import { stopOnAbort } from './leader-election.js';
+import type { Timer } from './timer.js';
 
 const baseDelayMs = 50;
 const maxDelayMs = 30_000;
@@ -11,8 +10,12 @@ const failuresBeforeReport = 6;
 /** The default number of keys processed concurrently. */
 const defaultConcurrency = 8;
 
-interface QueueContext extends Pick<ControllerContext, 'signal' | 'report'> {
-  readonly clock: Pick<ControllerContext['clock'], 'after'>;
+interface QueueContext {
+  readonly clock: Timer;
+  /** Drops the waiting keys and the retries. Work in progress continues. */
+  readonly signal: AbortSignal;
+  /** Receives the error of a key that keeps failing. */
+  readonly report: (error: unknown, key: string) => void;
   /** Called whenever the last key has been processed. Retries may still be scheduled. */
   readonly onIdle?: (() => void) | undefined;
   /** Waiting keys with a higher priority are processed first. Default: 0. */
@@ -26,8 +29,9 @@ export class WorkQueue<T> {
   readonly #waiting = new Map<string, T>();
   /** The waiting keys by priority, each set in order of arrival. No set is empty. */
   readonly #keysByPriority = new Map<number, Set<string>>();
-  /** The keys in progress. A key's value is set if it was added again in the meantime. */
-  readonly #processing = new Map<string, T | undefined>();
+  readonly #processing = new Set<string>();
+  /** The keys in progress that were added again in the meantime. */
+  readonly #requeued = new Map<string, { readonly item: T }>();
   /** The number of consecutive failures of each key. */
   readonly #failures = new Map<string, number>();
   readonly #retryTimers = new Map<string, () => void>();
@@ -47,7 +51,8 @@ export class WorkQueue<T> {
       this.#keysByPriority.clear();
       for (const cancel of this.#retryTimers.values()) cancel();
     };
-    stopOnAbort(context.signal, stop);
+    if (context.signal.aborted) stop();
+    else context.signal.addEventListener('abort', stop, { once: true });
   }
 
   get isIdle(): boolean {
@@ -57,7 +62,7 @@ export class WorkQueue<T> {
   add(key: string, item: T): void {
     if (this.#isStopped) return;
     if (this.#processing.has(key)) {
-      this.#processing.set(key, item);
+      this.#requeued.set(key, { item });
       return;
     }
     const isWaiting = this.#waiting.has(key);
@@ -84,7 +89,7 @@ export class WorkQueue<T> {
     keys.delete(key);
     if (keys.size === 0) this.#keysByPriority.delete(priority);
     this.#waiting.delete(key);
-    this.#processing.set(key, undefined);
+    this.#processing.add(key);
     try {
       await this.#work(item);
       this.#failures.delete(key);
@@ -93,9 +98,10 @@ export class WorkQueue<T> {
     } catch (error) {
       this.#retryLater(key, item, error);
     }
-    const requeued = this.#processing.get(key);
+    const requeued = this.#requeued.get(key);
+    this.#requeued.delete(key);
     this.#processing.delete(key);
-    if (requeued !== undefined) this.add(key, requeued);
+    if (requeued !== undefined) this.add(key, requeued.item);
     if (this.isIdle) this.#context.onIdle?.();
     void this.#processNext();
   }
