@@ -63,7 +63,7 @@ stage_end-to-end() {
   run_tests \
     test/e2e/{real-etcd-apiserver,etcdctl/etcdctl,kubectl-nodes}. \
     test/store/etcd-server/differential. \
-    test/differential/{validation,responses}. \
+    test/differential/validation. \
     test/checkers/try/{charts,downloads/chart-store}. \
     test/checkers/test-controller/{verdicts,programs/pod-programs}.
 }

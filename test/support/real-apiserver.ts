@@ -8,7 +8,7 @@ import { ApiClient } from './api-client.js';
 import { freePorts } from './free-ports.js';
 
 /** Calls `use` with a client and the release, such as `1.34`. Resolves to the full version. */
-export async function withRealApiServer(binary, etcd, certificates, use) {
+export async function withRealApiServer(binary, etcd, certificates, use, extraFlags = {}) {
   const { directory } = certificates;
   const version = /v(\d+\.\d+)\.\d+/.exec(execFileSync(binary, ['--version']).toString());
   assert(version, `${binary} has no version`);
@@ -30,6 +30,7 @@ export async function withRealApiServer(binary, etcd, certificates, use) {
     'service-account-issuer': 'https://kubernetes.default.svc',
     // No controller creates the default ServiceAccount.
     'disable-admission-plugins': 'ServiceAccount',
+    ...extraFlags,
   };
   const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   const server = spawn(binary, args, { stdio: 'ignore' });

@@ -1,0 +1,71 @@
+// Starts the two servers with the same settings, and runs cases on one of them.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ApiClient } from '../../support/api-client.js';
+import { EnvtestCertificates } from '../../support/envtest-certificates.js';
+import { EtcdProcess } from '../../support/etcd-process.js';
+import { withRealApiServer } from '../../support/real-apiserver.js';
+import { ServerProcess } from '../../support/server-process.js';
+import { prepareNamespace, storeBase } from './bases.js';
+import { requestFor, send } from './requests.js';
+import { summarize } from './responses.js';
+
+const sharedFlags = {
+  'service-cluster-ip-range': '10.0.0.0/16',
+  'authorization-mode': 'RBAC',
+  'allow-privileged': true,
+};
+
+export const realBinary = join(process.env.KUBE_BIN_DIR ?? '/nonexistent', 'kube-apiserver');
+
+/** Calls `use` with a client of the kube-apiserver in KUBE_BIN_DIR, and its release. */
+export async function withRealServer(use) {
+  const etcd = await EtcdProcess.start();
+  const directory = await mkdtemp(join(tmpdir(), 'frontdesk-fields-'));
+  try {
+    const certificates = new EnvtestCertificates(join(directory, 'certificates'));
+    await certificates.write();
+    const flags = { ...sharedFlags, 'disable-admission-plugins': '' };
+    await withRealApiServer(realBinary, etcd, certificates, use, flags);
+  } finally {
+    await Promise.all([etcd.stop(), rm(directory, { recursive: true })]);
+  }
+}
+
+export async function withOurServer(release, use) {
+  const flags = {
+    ...sharedFlags,
+    'kubernetes-version': release,
+    'in-memory': true,
+    controllers: '',
+  };
+  const server = await ServerProcess.start(
+    Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
+  );
+  const api = await ApiClient.fromKubeconfig(server.url, server.kubeconfigPath);
+  try {
+    await use(api);
+  } finally {
+    api.close();
+    await server.stop();
+  }
+}
+
+/** Stores the bases, and returns a function that runs a case and summarizes the response. */
+export async function createRunner(api, bases) {
+  const stored = new Map();
+  for (const base of bases) {
+    await prepareNamespace(api, base);
+    if (base.isUpdatable) stored.set(base, await storeBase(api, base));
+  }
+  return async (testCase) => {
+    const request = requestFor(testCase, stored.get(testCase.base));
+    const response = await send(api, request).catch((error) => {
+      // kube-apiserver closes the connection when a handler panics.
+      if (error.code === 'ECONNRESET') return { code: 500, text: 'panic', headers: {} };
+      throw error;
+    });
+    return summarize(response, testCase, request);
+  };
+}
