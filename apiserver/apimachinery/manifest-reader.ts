@@ -1,11 +1,8 @@
 // Reads manifest files as kubectl does: YAML documents or a stream of JSON values.
-import { endOfString } from './json/util.js';
-import { JsonSyntaxError, parseJson } from './json/json.js';
+import { contentLineOf, parseDocuments } from './document-stream.js';
 import { isJsonObject, type Json, type JsonObject, type KubeObject } from './kube-object.js';
 import { decodeText, findEncodingError, hasUtf8Bom } from './text-encoding.js';
 import type { FieldPath } from './yaml/field-line.js';
-import { LineCounter, YamlSyntaxError } from './yaml/syntax-error.js';
-import { parseYamlDocument } from './yaml/yaml.js';
 
 export { decodeText } from './text-encoding.js';
 
@@ -83,124 +80,16 @@ export function readDocuments(
     onWarning?.(`${message} (the invalid bytes are read as U+FFFD)`);
   }
   const documents: SourceDocument[] = [];
-  try {
-    for (const { value, line } of parseStream(text))
-      if (value !== null) documents.push({ value, document: documents.length + 1, line });
-  } catch (cause) {
-    if (!(cause instanceof YamlSyntaxError)) throw cause;
-    const message = `${sourceName}, document ${documents.length + 1}, ${cause.message}`;
-    throw new ManifestError(message, { cause, line: cause.line });
+  for (const parsed of parseDocuments(text)) {
+    const { value, error } = parsed;
+    const document = documents.length + 1;
+    if (error !== undefined) {
+      const message = `${sourceName}, document ${document}, ${error.message}`;
+      throw new ManifestError(message, { cause: error, line: error.line });
+    }
+    if (value !== null) documents.push({ value, document, line: contentLineOf(parsed) });
   }
   return documents;
-}
-
-type ParsedValue = Omit<SourceDocument, 'document'>;
-
-/**
- * A file that starts with `{` or `[` is tried as a JSON stream. It may still be YAML in flow style,
- * or one JSON value followed by YAML, so only a second JSON value rules YAML out.
- */
-function* parseStream(text: string): Generator<ParsedValue> {
-  if (!/^[ \t\r\n]*[{[]/.test(text)) {
-    yield* parseYamlStream(text, 1);
-    return;
-  }
-  const lines = new LineCounter(text);
-  const { values, end, error } = parseJsonValues(text, lines);
-  yield* values;
-  if (error === undefined) return;
-  if (values.length > 1) throw error;
-  // The YAML starts after the line break that follows the JSON value.
-  const rest = end === 0 ? text : text.slice(end).replace(/^[ \t\r]*\n?/, '');
-  try {
-    yield* parseYamlStream(rest, lines.lineAt(text.length - rest.length));
-  } catch (yamlError) {
-    // The text is neither JSON nor YAML, so its appearance decides which error is more helpful.
-    const looksLikeJson = /^[\s[]*\{\s*"/.test(rest) && !/^---/m.test(text);
-    throw looksLikeJson ? error : yamlError;
-  }
-}
-
-/** Reads up to the first syntax error. `end` is the offset after the last complete value. */
-function parseJsonValues(
-  text: string,
-  lines: LineCounter,
-): { values: ParsedValue[]; end: number; error?: YamlSyntaxError } {
-  const values: ParsedValue[] = [];
-  for (let end = 0; ;) {
-    const start = skipJsonWhitespace(text, end);
-    if (start === text.length) return { values, end };
-    try {
-      const valueEnd = endOfJsonValue(text, start);
-      values.push({ value: parseJson(text.slice(start, valueEnd)), line: lines.lineAt(start) });
-      end = valueEnd;
-    } catch (cause) {
-      if (!(cause instanceof JsonSyntaxError)) throw cause;
-      const line = lines.lineAt(start + cause.offset);
-      return { values, end, error: new YamlSyntaxError(line, cause.message, { cause }) };
-    }
-  }
-}
-
-function skipJsonWhitespace(text: string, from: number): number {
-  let offset = from;
-  while (offset < text.length && ' \t\r\n'.includes(text.charAt(offset))) offset++;
-  return offset;
-}
-
-function endOfJsonValue(text: string, start: number): number {
-  let depth = 0;
-  for (let offset = start; offset < text.length; offset++) {
-    const character = text[offset];
-    if (character === '"') offset = endOfString(text, offset);
-    else if (character === '{' || character === '[') depth++;
-    else if ((character === '}' || character === ']') && --depth === 0) return offset + 1;
-  }
-  return text.length;
-}
-
-/**
- * kubectl splits a file at every line that starts with `---` before it parses anything. So each
- * document has its own anchors, may start with a BOM, and ends with a line break. Unlike in kubectl,
- * a lone CR also ends a line, so that the documents after it are not lost.
- */
-function* parseYamlStream(text: string, firstLine: number): Generator<ParsedValue> {
-  // A file that was converted to CRLF twice has two CRs in each line break.
-  const lines = text.split(/\r{0,2}\n|\r/);
-  if (lines.at(-1) === '') lines.pop();
-  const parse = (start: number, end: number): ParsedValue => {
-    const documentLines = lines.slice(start, end);
-    const source = `${documentLines.join('\n')}\n`;
-    const value = parseYamlDocument(source, { firstLine: firstLine + start });
-    requireOneDocument(source, firstLine + start);
-    const contentStart = documentLines.findIndex((line) => /^\s*[^\s#]/.test(line));
-    return { value, line: firstLine + start + contentStart };
-  };
-  let start = 0;
-  for (const [index, line] of lines.entries()) {
-    if (!line.startsWith('---')) continue;
-    yield parse(start, index);
-    if (!/^---\s*(?:#|$)/.test(line)) {
-      const reason = 'invalid document separator: only a comment may follow --- on its line';
-      throw new YamlSyntaxError(firstLine + index, reason);
-    }
-    start = index + 1;
-  }
-  yield parse(start, lines.length);
-}
-
-/**
- * The parser stops at `...`, and at a `---` after a Unicode line break. kubectl drops what follows.
- */
-function requireOneDocument(text: string, firstLine: number): void {
-  const marker = /(?<=^|[\n\u0085\u2028\u2029])(?:\.\.\.|---)(?=[\s\u0085])/.exec(text);
-  if (marker === null) return;
-  const rest = text.slice(marker.index + marker[0].length);
-  if (!/^[ \t]*(?!\.\.\.)[^\s#%]/m.test(rest.replaceAll('\u0085', '\n'))) return;
-  throw new YamlSyntaxError(
-    firstLine + new LineCounter(text).lineAt(marker.index) - 1,
-    'content follows the end of the document: separate documents with --- on a line of its own',
-  );
 }
 
 /**

@@ -411,6 +411,7 @@ export const packageImporters = {
   'js-yaml': [
     'apiserver/apimachinery/yaml/yaml',
     'apiserver/apimachinery/yaml/builder',
+    'apiserver/apimachinery/yaml/source-map',
     'playground/node/module',
   ],
   re2js: ['apiserver/schema/regex/re2', 'playground/node/module'],
@@ -446,4 +447,5 @@ export const pureDirectories = [
 export const pureExceptions = {
   'apiserver/apimachinery/yaml/yaml': ['js-yaml', 'node:module'],
   'apiserver/apimachinery/yaml/builder': ['js-yaml'],
+  'apiserver/apimachinery/yaml/source-map': ['js-yaml'],
 };

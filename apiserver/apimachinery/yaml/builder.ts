@@ -12,8 +12,6 @@ export interface YamlOptions {
   readonly firstLine?: number;
   /** Receives `line 4: key "x" already set in map`, at most 100 times. The last value wins. */
   readonly onDuplicate?: (message: string) => void;
-  /** Receives the line of each key of a mapping and of each item of a sequence. */
-  readonly onMember?: (parent: object, key: string | number, line: number) => void;
 }
 
 /** kube-apiserver reports no more than this either. */
@@ -36,7 +34,6 @@ export class YamlBuilder {
   readonly #events: readonly Event[];
   readonly #yaml: typeof JsYaml;
   readonly #onDuplicate: YamlOptions['onDuplicate'];
-  readonly #onMember: YamlOptions['onMember'];
   readonly #lines: LineCounter;
   /** The entry of a collection is undefined until the collection is complete. */
   readonly #anchors = new Map<string, Anchor | undefined>();
@@ -52,7 +49,6 @@ export class YamlBuilder {
     this.#events = events;
     this.#yaml = yaml;
     this.#onDuplicate = options.onDuplicate;
-    this.#onMember = options.onMember;
     this.#lines = new LineCounter(source, options.firstLine);
   }
 
@@ -94,7 +90,6 @@ export class YamlBuilder {
   #sequence(): Json[] {
     const items: Json[] = [];
     while (!this.#isAtEnd()) {
-      this.#onMember?.(items, items.length, this.#lineOfEvent(this.#eventIndex));
       items.push(this.#value());
     }
     return items;
@@ -107,7 +102,6 @@ export class YamlBuilder {
       const key = this.#key();
       const valueIndex = this.#eventIndex;
       if (key !== undefined) {
-        this.#onMember?.(object, key, this.#lineOfEvent(valueIndex - 1));
         this.#set(object, key, this.#value(), valueIndex);
       } else {
         for (const merged of this.#mergedMappings())

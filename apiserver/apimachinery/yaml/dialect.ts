@@ -1,11 +1,20 @@
 // Kubernetes parses a dialect of YAML 1.1, while js-yaml parses YAML 1.2. The two agree on
 // structure and differ on tokens. One pass over the tokens rewrites what only Kubernetes accepts
 // and rejects what only js-yaml accepts. Every token stays on its line.
-import { LineCounter, YamlSyntaxError } from './syntax-error.js';
+import { columnAt, LineCounter, YamlSyntaxError } from './syntax-error.js';
 
-/** Returns the first document of `text` in YAML 1.2 syntax. Throws YamlSyntaxError. */
-export const toYaml12 = (text: string, firstLine: number): string =>
-  new DialectRewriter(text, firstLine).rewrite();
+/** The offsets at which a replaced piece of text ends, before and after the rewriting. */
+export interface Rewrite {
+  readonly inputEnd: number;
+  readonly outputEnd: number;
+}
+
+/**
+ * Returns the first document of `text` in YAML 1.2 syntax, and appends each change to `rewrites`.
+ * Throws YamlSyntaxError.
+ */
+export const toYaml12 = (text: string, firstLine: number, rewrites?: Rewrite[]): string =>
+  new DialectRewriter(text, firstLine, rewrites).rewrite();
 
 /** Limits the spaces that are inserted, which grow with indentation times the number of lines. */
 const maxInsertedSpaces = 16 << 20;
@@ -34,6 +43,7 @@ class DialectRewriter {
   /** The input, with `\n` for every line break. Its offsets are those of `#original`. */
   readonly #text: string;
   readonly #firstLine: number;
+  readonly #rewrites: Rewrite[] | undefined;
   #output = '';
   #copiedUntil = 0;
   #insertedSpaces = 0;
@@ -53,7 +63,8 @@ class DialectRewriter {
   /** Whether that token must be a key, because it is at the indentation of its collection. */
   #isKeyRequired = false;
 
-  constructor(text: string, firstLine: number) {
+  constructor(text: string, firstLine: number, rewrites: Rewrite[] | undefined) {
+    this.#rewrites = rewrites;
     this.#original = text.replace(/^\ufeff/, '').replaceAll(/\r\n?|\x85/g, '\n');
     this.#text = this.#original.replaceAll(unicodeSeparators, '\n');
     this.#firstLine = firstLine;
@@ -365,6 +376,7 @@ class DialectRewriter {
   #replace(start: number, end: number, replacement: string): void {
     this.#output += this.#text.slice(this.#copiedUntil, start) + replacement;
     this.#copiedUntil = end;
+    this.#rewrites?.push({ inputEnd: end, outputEnd: this.#output.length });
   }
 
   #tabError(offset: number): YamlSyntaxError {
@@ -372,7 +384,8 @@ class DialectRewriter {
   }
 
   #error(offset: number, reason: string): YamlSyntaxError {
-    return new YamlSyntaxError(this.#lineAt(offset), reason);
+    const column = columnAt(this.#text, offset);
+    return new YamlSyntaxError(this.#lineAt(offset), reason, { column });
   }
 
   #lineAt(offset: number): number {

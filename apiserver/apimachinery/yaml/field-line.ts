@@ -1,9 +1,8 @@
-// Finds the line of a field in a YAML or JSON document, for error messages.
-import { isJsonObject, type Json } from '../kube-object.js';
-import { parseYamlDocument, YamlSyntaxError } from './yaml.js';
+// Finds the line of a field in a YAML document, for error messages.
+import { SourceMap, type FieldPath } from './source-map.js';
+import { LineCounter, YamlSyntaxError } from './syntax-error.js';
 
-/** The keys and list indexes from the root of a document to a value. */
-export type FieldPath = readonly (string | number)[];
+export type { FieldPath };
 
 /**
  * Returns the line of the field, or else of its closest ancestor that the text has. Returns
@@ -14,26 +13,14 @@ export function findFieldLine(
   firstLine: number,
   path: FieldPath,
 ): number | undefined {
-  const lines = new Map<object, Map<string | number, number>>();
-  let value: Json | undefined;
+  const normalized = text.replace(/^\ufeff/, '').replaceAll(/\r\n?/g, '\n');
   try {
-    value = parseYamlDocument(text, {
-      firstLine,
-      onMember: (parent, key, line) => {
-        lines.set(parent, (lines.get(parent) ?? new Map<typeof key, number>()).set(key, line));
-      },
-    });
+    const { node, depth } = new SourceMap(normalized, 'yaml').find(path);
+    const span = depth === 0 ? undefined : (node.key ?? node.value);
+    return span && new LineCounter(normalized, firstLine).lineAt(span.start);
   } catch (error) {
     // Some JSON, such as several values on one line, is not YAML.
     if (error instanceof YamlSyntaxError) return undefined;
     throw error;
   }
-  let line: number | undefined;
-  for (const key of path) {
-    if (!isJsonObject(value) && !Array.isArray(value)) break;
-    // The members of an alias or of a merged mapping have no line of their own.
-    line = lines.get(value)?.get(key) ?? line;
-    value = Array.isArray(value) ? value[Number(key)] : value[key];
-  }
-  return line;
 }

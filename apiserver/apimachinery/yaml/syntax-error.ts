@@ -4,12 +4,22 @@
 export class YamlSyntaxError extends Error {
   override readonly name = 'YamlSyntaxError';
   readonly line: number;
+  /** From 1. Undefined if only the line is known. */
+  readonly column: number | undefined;
+  /** The message without the line. */
+  readonly reason: string;
 
-  constructor(line: number, reason: string, options?: ErrorOptions) {
+  constructor(line: number, reason: string, options?: ErrorOptions & { column?: number }) {
     super(`line ${line}: ${reason}`, options);
     this.line = line;
+    this.column = options?.column;
+    this.reason = reason;
   }
 }
+
+/** Returns the column of an offset, from 1. */
+export const columnAt = (text: string, offset: number): number =>
+  offset === 0 ? 1 : offset - text.lastIndexOf('\n', offset - 1);
 
 /** Converts offsets into a text to line numbers. Ascending offsets take linear time in total. */
 export class LineCounter {

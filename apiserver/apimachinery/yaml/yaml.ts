@@ -13,7 +13,7 @@ export { YamlSyntaxError } from './syntax-error.js';
 let jsYaml: typeof JsYaml | undefined;
 
 /** The package is loaded on first use, because it costs 10 ms and most servers never read YAML. */
-const loadJsYaml = (): typeof JsYaml =>
+export const loadJsYaml = (): typeof JsYaml =>
   // Safe because the type is the package's own declaration.
   (jsYaml ??= createRequire(import.meta.url)('js-yaml') as typeof JsYaml);
 
@@ -22,14 +22,18 @@ const loadJsYaml = (): typeof JsYaml =>
  * later documents; manifest-reader.ts reads files that have several. Throws YamlSyntaxError.
  */
 export function parseYamlDocument(text: string, options: YamlOptions = {}): Json {
-  const json = options.onMember === undefined ? parseJsonInYaml(text) : undefined;
+  const json = parseJsonInYaml(text);
   if (json !== undefined) return json;
   const { firstLine = 1 } = options;
   const source = toYaml12(text, firstLine);
+  return new YamlBuilder(source, parseYamlEvents(source, firstLine), loadJsYaml(), options).build();
+}
+
+/** Parses YAML 1.2. Throws YamlSyntaxError. */
+export function parseYamlEvents(source: string, firstLine: number): JsYaml.Event[] {
   const yaml = loadJsYaml();
   try {
-    const events = yaml.parseEvents(source, { maxDepth: maxJsonDepth });
-    return new YamlBuilder(source, events, yaml, options).build();
+    return yaml.parseEvents(source, { maxDepth: maxJsonDepth });
   } catch (cause) {
     if (!(cause instanceof yaml.YAMLException)) throw cause;
     throw new YamlSyntaxError(firstLine + (cause.mark?.line ?? 0), cause.reason, { cause });
