@@ -2,15 +2,14 @@
 // server-managed fields, validation and allocation.
 import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 import { badRequest, forbidden, noSuchResource } from '../apimachinery/api-error.js';
-import { nameSuffix, suffixLength } from '../apimachinery/generate-name.js';
 import type { Incremental } from '../apimachinery/incremental.js';
-import type { KubeObject, ObjectMeta } from '../apimachinery/kube-object.js';
+import type { KubeObject } from '../apimachinery/kube-object.js';
 import type { Resource } from '../kinds/resource.js';
 import type { Mutation } from '../storage/index.js';
 import { WriteAdmissionRequest } from './admission-request.js';
 import { recordWrite } from './managed-fields.js';
+import { initializeObject, kindErrors, wipeMetadata, type NameGenerator } from './new-object.js';
 import { ensureNamespaceMatches } from './read-body.js';
-import { dropDisabledFields, findRejectedValues } from './release-rules.js';
 import { ruleErrors, structuralErrors, throwIfTooManyErrors } from './validate.js';
 import type { WriteContext } from './write-context.js';
 import {
@@ -19,7 +18,6 @@ import {
   emitWarnings,
   rejectIfInvalid,
   type WriteAttempt,
-  restoreStatusZeros,
 } from './write-stages.js';
 import type { Stage } from './write-yielder.js';
 
@@ -76,27 +74,6 @@ export function prepareCreate(
   return write.yielder.runStages(stages, attempt)?.then(() => mutation) ?? mutation;
 }
 
-const maxNameLength = 63;
-
-/** Expands `generateName` with one random suffix, so that a repeated attempt gets the same name. */
-export class NameGenerator {
-  readonly #random: () => number;
-  #suffix: string | undefined;
-
-  constructor(random: () => number) {
-    this.#random = random;
-  }
-
-  generate(prefix: string): string {
-    this.#suffix ??= nameSuffix(this.#random);
-    return prefix.slice(0, maxNameLength - suffixLength) + this.#suffix;
-  }
-
-  hasGenerated({ name, generateName = '' }: ObjectMeta): boolean {
-    return this.#suffix !== undefined && name === this.generate(generateName);
-  }
-}
-
 function recordManagedFields(attempt: CreateAttempt): Incremental<void> | undefined {
   const { write, object, ownership } = attempt;
   return ownership === 'record' ? recordWrite(write, undefined, object) : undefined;
@@ -109,18 +86,8 @@ function runMutatingAdmission({ write, admission }: CreateAttempt): MaybePromise
 
 /** Runs after mutating admission, which cannot change the namespace or server-managed metadata. */
 function setServerFields({ write, object, names }: CreateAttempt): void {
-  const { deps, request, resource, context, now } = write;
-  wipeMetadata(object);
-  const { metadata } = object;
-  metadata.uid = deps.newUid();
-  metadata.creationTimestamp = now;
-  const { name = '', generateName = '' } = metadata;
-  if (name === '' && generateName !== '') metadata.name = names.generate(generateName);
-  ensureNamespaceMatches(request, object);
-  dropDisabledFields(deps, resource.schema, object);
-  resource.strategy.prepareForCreate?.(object, context);
-  restoreStatusZeros(write, object);
-  if (resource.hasGeneration) object.metadata.generation = 1;
+  ensureNamespaceMatches(write.request, object);
+  initializeObject(write, object, names);
 }
 
 function validateStructure(attempt: CreateAttempt): void {
@@ -132,12 +99,7 @@ function validateStructure(attempt: CreateAttempt): void {
 
 function validateKind(attempt: CreateAttempt): void {
   const { write, object, errors } = attempt;
-  const { strategy } = write.resource;
-  attempt.errors = errors.concat(
-    strategy.validate?.(object) ?? [],
-    strategy.validateCreate?.(object) ?? [],
-    findRejectedValues(write.deps, write.resource.schema, object),
-  );
+  attempt.errors = errors.concat(kindErrors(write, object));
 }
 
 function validateRules(attempt: CreateAttempt): MaybePromise<void> {
@@ -165,14 +127,4 @@ function rejectIfCrdTerminating(resource: Resource, name: string): void {
   if (state === undefined) throw noSuchResource();
   const why = 'create not allowed while custom resource definition is terminating';
   if (state.isTerminating) throw forbidden(resource, name, why);
-}
-
-/** Removes the server-managed metadata from a new object. */
-export function wipeMetadata({ metadata }: KubeObject): void {
-  delete metadata.resourceVersion;
-  delete metadata['selfLink'];
-  delete metadata.deletionTimestamp;
-  delete metadata.deletionGracePeriodSeconds;
-  delete metadata.uid;
-  delete metadata.creationTimestamp;
 }

@@ -34,7 +34,7 @@ function findersOf(release: Release): Finders {
 }
 
 /** Returns the uses of features that have the effect, and that `stored` does not use. */
-function findNewUses(
+export function findNewUses(
   { release, types }: Deps,
   effect: keyof Finders,
   schemaName: SchemaName,
@@ -91,7 +91,8 @@ export const findRejectedValues = (
       invalid(path, value, feature.message ?? `${description} ${remedy(feature, deps.release)}`),
   );
 
-function remedy(feature: Feature, release: Release): string {
+/** Returns what a feature needs, such as `requires Kubernetes 1.33`. */
+export function remedy(feature: Feature, release: Release): string {
   const { gate, since } = feature;
   if (gate === undefined) return `requires Kubernetes 1.${since}`;
   const { since: introduced = 0, enabled } = gates[gate];

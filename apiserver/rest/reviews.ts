@@ -21,7 +21,7 @@ import { typeOf } from '../schema/compile-type.js';
 import { fillZeros } from '../schema/zero-values.js';
 import { reviewAccess } from './access-reviews.js';
 import { writeParameters } from './query-options.js';
-import { wipeMetadata } from './create-pipeline.js';
+import { wipeMetadata } from './new-object.js';
 import { ownKind, readBody, ensureNamespaceMatches } from './read-body.js';
 import { type RestRequest, type RestReply, objectReply } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';

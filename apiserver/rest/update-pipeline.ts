@@ -17,6 +17,7 @@ import { WriteAdmissionRequest } from './admission-request.js';
 import { parseResourceVersion } from './query-options.js';
 import { throwIfTooManyErrors, ruleErrors, structuralErrors } from './validate.js';
 import { recordWrite } from './managed-fields.js';
+import { restoreStatusZeros } from './new-object.js';
 import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
 import { updateOtherVersionManagers } from './conversion/managed-fields.js';
 import { Ratcheting } from './ratcheting.js';
@@ -28,7 +29,6 @@ import {
   emitWarnings,
   rejectIfInvalid,
   type WriteAttempt,
-  restoreStatusZeros,
 } from './write-stages.js';
 import type { Stage } from './write-yielder.js';
 

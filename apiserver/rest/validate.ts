@@ -22,7 +22,7 @@ interface Updated {
 }
 
 export function structuralErrors(
-  deps: RestDeps,
+  deps: Pick<RestDeps, 'types' | 'validator'>,
   resource: Resource,
   object: KubeObject,
   update?: Updated,
@@ -50,7 +50,7 @@ const blockingReasons: ReadonlySet<FieldError['reason']> = new Set([
 ]);
 
 /** For custom resources, an enum violation is blocking too. */
-const isBlocking = ({ reason }: FieldError, isCustom: boolean): boolean =>
+export const isBlocking = ({ reason }: FieldError, isCustom: boolean): boolean =>
   blockingReasons.has(reason) || (isCustom && reason === 'FieldValueNotSupported');
 
 const notChecked =

@@ -7,8 +7,6 @@ import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 import { crdPreconditions } from './crd-precondition.js';
 import type { WriteContext } from './write-context.js';
 import { throwIfInvalid } from './validate.js';
-import { typeOf } from '../schema/compile-type.js';
-import { fillZeros } from '../schema/zero-values.js';
 
 /** One attempt to write an object. The stages modify `object` and append to `errors`. */
 export interface WriteAttempt {
@@ -61,11 +59,4 @@ function allocationContext({ write, admission }: WriteAttempt): AllocationContex
       return resource === undefined ? [] : (await deps.storage.for(resource).snapshot()).entries;
     },
   };
-}
-
-/** Decoding adds the zero values, but a strategy may then reset the status or add to it. */
-export function restoreStatusZeros({ deps, resource }: WriteContext, object: KubeObject): void {
-  if (resource.isCustom === true) return;
-  const field = typeOf(resource.schema, deps.types).map?.fields.get('status');
-  if (field !== undefined) fillZeros(object['status'], field.type);
 }

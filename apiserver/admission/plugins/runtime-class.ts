@@ -21,18 +21,24 @@ export function runtimeClass(getEntry: EntryGetter): AdmissionPlugin {
     mutate: (request) => {
       const spec = getObject(matchObject(request, '', 'pods'), 'spec');
       if (spec === undefined) return undefined;
-      const name = spec['runtimeClassName'];
-      if (typeof name !== 'string' || name === '') {
-        if (spec['overhead'] !== undefined) deny(request, overheadWithoutClass);
-        return undefined;
-      }
-      return applyRuntimeClass(request, spec, name, getEntry);
+      const violation = findOverheadViolation(spec);
+      if (violation !== undefined) deny(request, violation);
+      const name = stringOrEmpty(spec['runtimeClassName']);
+      return name === '' ? undefined : applyRuntimeClass(request, spec, name, getEntry);
     },
   };
 }
 
 const overheadMismatch = "Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 const overheadWithoutClass = 'Pod Overhead set without corresponding RuntimeClass defined Overhead';
+
+export const findOverheadViolation = ({
+  runtimeClassName,
+  overhead,
+}: JsonObject): string | undefined =>
+  stringOrEmpty(runtimeClassName) === '' && overhead !== undefined
+    ? overheadWithoutClass
+    : undefined;
 
 async function applyRuntimeClass(
   request: AdmissionRequest,

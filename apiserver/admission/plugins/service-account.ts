@@ -90,9 +90,7 @@ export function serviceAccount(
         return undefined;
       }
       const spec = getOrCreateObject(pod, 'spec');
-      spec['serviceAccountName'] =
-        getString(spec, 'serviceAccountName') || getString(spec, 'serviceAccount') || defaultName;
-      spec['serviceAccount'] = spec['serviceAccountName'];
+      defaultServiceAccount(spec);
       return andThen(getServiceAccount(getEntry, deps, request, spec), (account) => {
         applyServiceAccount(account, spec, deps.random);
         enforceMountableSecrets(request, account, spec);
@@ -161,10 +159,20 @@ const mirrorPodRestrictions: readonly (readonly [(spec: JsonObject) => boolean, 
   ],
 ];
 
+export function findMirrorPodViolation(spec: JsonObject): string | undefined {
+  const [, action] = mirrorPodRestrictions.find(([isViolated]) => isViolated(spec)) ?? [];
+  return action === undefined ? undefined : `a mirror pod may not ${action}`;
+}
+
 function validateMirrorPod(request: AdmissionRequest, pod: KubeObject): void {
-  const spec = getObject(pod, 'spec') ?? {};
-  for (const [isViolated, action] of mirrorPodRestrictions)
-    if (isViolated(spec)) throw admissionForbidden(request, `a mirror pod may not ${action}`);
+  const violation = findMirrorPodViolation(getObject(pod, 'spec') ?? {});
+  if (violation !== undefined) throw admissionForbidden(request, violation);
+}
+
+export function defaultServiceAccount(spec: JsonObject): void {
+  spec['serviceAccountName'] =
+    getString(spec, 'serviceAccountName') || getString(spec, 'serviceAccount') || defaultName;
+  spec['serviceAccount'] = spec['serviceAccountName'];
 }
 
 function applyServiceAccount(account: KubeObject, spec: JsonObject, random: () => number): void {

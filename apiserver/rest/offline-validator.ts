@@ -1,0 +1,153 @@
+// Validates a create with the server's own rules, but without a store, a listener or a cluster.
+// Whatever the object refers to is assumed to exist, and any address or port to be available.
+import { findSubjectViolation } from '../admission/plugins/certificate-subject-restriction.js';
+import { findOverheadViolation } from '../admission/plugins/runtime-class.js';
+import {
+  defaultServiceAccount,
+  findMirrorPodViolation,
+} from '../admission/plugins/service-account.js';
+import { getOrCreateObject } from '../apimachinery/field-accessors.js';
+import { runToCompletion } from '../apimachinery/incremental.js';
+import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
+import {
+  dedupeFieldErrors,
+  forbiddenField,
+  maxFieldErrors,
+  type FieldError,
+} from '../apimachinery/validation/field-error.js';
+import { customResourceDefinition } from '../crd/crd-strategy.js';
+import { parseCrd } from '../crd/crd.js';
+import { buildCrdResources } from '../crd/served-resources.js';
+import { builtInKinds } from '../kinds/built-in-kinds.js';
+import { builtInResources } from '../kinds/built-in-resources.js';
+import { isMirrorPod } from '../kinds/core/pod/annotations.js';
+import { initIpFamilies } from '../kinds/core/service/ip-families.js';
+import { getServiceSpec, isExternalName } from '../kinds/core/service/type-predicates.js';
+import type { Resource, StrategyContext } from '../kinds/resource.js';
+import type { Release } from '../releases/release.js';
+import { typeOf } from '../schema/compile-type.js';
+import { fillDefaults, maxDefaultBytes } from '../schema/defaults.js';
+import { loadBuiltInTypes, type TypeRegistry } from '../schema/type-registry.js';
+import { Validator } from '../schema/validator.js';
+import { initializeObject, kindErrors, NameGenerator } from './new-object.js';
+import { isBlocking, structuralErrors } from './validate.js';
+
+export interface OfflineVerdict {
+  readonly errors: readonly FieldError[];
+  /** The violated CEL rules of a custom resource. Unlike in the server, other errors do not block them. */
+  readonly ruleErrors: readonly FieldError[];
+  readonly warnings: readonly string[];
+}
+
+/** No verdict depends on the time, the user or a generated name, so these are fixed. */
+const fixedContext: StrategyContext = {
+  now: '2000-01-01T00:00:00Z',
+  random: () => 0,
+  user: 'user',
+  requester: { name: 'user', uid: '', groups: [], extra: {} },
+};
+
+export class OfflineValidator {
+  readonly release: Release;
+  readonly types: TypeRegistry = loadBuiltInTypes();
+  readonly validator: Validator = new Validator(this.types);
+  readonly newUid = (): string => '00000000-0000-4000-8000-000000000000';
+  readonly #resources = new Map<string, Resource>();
+
+  constructor(release: Release) {
+    this.release = release;
+    const kinds = builtInKinds({
+      release,
+      customResourceDefinition,
+      // Nothing is allocated, so the ranges have no effect.
+      serviceIpRanges: [],
+      nodePortRange: [1, 65535],
+    });
+    for (const resource of builtInResources(kinds))
+      if (release.serves(apiVersionOf(resource.group, resource.version), resource.kind))
+        this.#add(resource);
+  }
+
+  get resources(): Resource[] {
+    return [...this.#resources.values()];
+  }
+
+  find(apiVersion: string, kind: string): Resource | undefined {
+    return this.#resources.get(`${apiVersion} ${kind}`);
+  }
+
+  /** Serves the versions of a valid CRD. They replace those of an earlier CRD. */
+  addCrd(crd: KubeObject): void {
+    const parsed = parseCrd(crd);
+    const { resources, types } = buildCrdResources(
+      { ...parsed, acceptedNames: parsed.names, typeKind: parsed.names.kind },
+      {
+        types: this.types,
+        definition: () => undefined,
+        convertByWebhook: (_, objects) => Promise.resolve([...objects]),
+      },
+    );
+    for (const [name, schema] of types) this.types.put(name, schema);
+    for (const resource of resources) this.#add(resource);
+  }
+
+  #add(resource: Resource): void {
+    const key = `${apiVersionOf(resource.group, resource.version)} ${resource.kind}`;
+    // A CRD cannot take over a built-in kind.
+    if (!this.#resources.has(key) || this.#resources.get(key)?.isCustom === true)
+      this.#resources.set(key, resource);
+  }
+
+  /** Takes a pruned object without values of a wrong type, and completes it as the server would. */
+  validateCreate(resource: Resource, object: KubeObject): OfflineVerdict {
+    const { strategy, isCustom = false, deprecationWarning } = resource;
+    const warnings = deprecationWarning === undefined ? [] : [deprecationWarning];
+    // A review is a question to a running server, so only its field names and types are checked.
+    if (resource.virtual) return { errors: [], ruleErrors: [], warnings };
+    const warn = (text: string): void => {
+      warnings.push(text);
+    };
+    const create = { deps: this, resource, context: { ...fixedContext, warn } };
+    if (isCustom) fillDefaults(object, typeOf(resource.schema, this.types), maxDefaultBytes);
+    strategy.applyDefaults?.(object);
+    if (resource.scope === 'Cluster') delete object.metadata.namespace;
+    else if (!object.metadata.namespace) object.metadata.namespace = 'default';
+    const denials = !isCustom && resource.kind === 'Pod' ? admitPod(object) : [];
+    initializeObject(create, object, new NameGenerator(fixedContext.random));
+
+    const structural = structuralErrors(this, resource, object);
+    if (structural.length >= maxFieldErrors)
+      return { errors: structural, ruleErrors: [], warnings };
+    let errors = structural.concat(kindErrors(create, object), denials);
+    const isBlocked = !isCustom && structural.some((error) => isBlocking(error, isCustom));
+    const cel = isBlocked ? undefined : strategy.validateCel?.(object, undefined, warn);
+    const celErrors = cel === undefined ? [] : runToCompletion(cel);
+    if (!isCustom)
+      errors = errors.concat(celErrors, errors.length === 0 ? findLateErrors(object) : []);
+    if (errors.length === 0) strategy.warnings?.(object, undefined).forEach(warn);
+    return { errors: dedupeFieldErrors(errors), ruleErrors: isCustom ? celErrors : [], warnings };
+  }
+}
+
+const toDenial = (field: string, violation: string | undefined): FieldError[] =>
+  violation === undefined ? [] : [forbiddenField(field, violation)];
+
+/** Applies the parts of the default admission plugins that read no other object. */
+function admitPod(pod: KubeObject): FieldError[] {
+  const spec = getOrCreateObject(pod, 'spec');
+  const overhead = toDenial('spec.overhead', findOverheadViolation(spec));
+  if (isMirrorPod(pod)) return [...overhead, ...toDenial('spec', findMirrorPodViolation(spec))];
+  defaultServiceAccount(spec);
+  return overhead;
+}
+
+/** Returns what validating admission and allocation reject in any cluster. */
+function findLateErrors(object: KubeObject): FieldError[] {
+  if (object.kind === 'CertificateSigningRequest')
+    return toDenial('spec.request', findSubjectViolation(object));
+  if (object.kind !== 'Service') return [];
+  const spec = getServiceSpec(object);
+  return isExternalName(spec)
+    ? []
+    : initIpFamilies(spec, undefined, { families: ['IPv4', 'IPv6'] });
+}
