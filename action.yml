@@ -84,6 +84,7 @@ runs:
         add '' "$TRY_PATH"
         # A path must not be read as a flag.
         args=("${args[@]/#-/./-}")
+        args+=(--confine-to-repository)
         add --config= "$TRY_CONFIG"
         add --each-values= "$TRY_EACH_VALUES"
         add --values= "$TRY_VALUES"

@@ -67,7 +67,7 @@ async function runSingle(
   const { onProgress, writesHtml, output } = printer;
   const settings: TrySettings = {
     ...resolveOptions({ ...only.options, onProgress, signal }, argumentNameOf),
-    changedFrom: only.changedFrom,
+    ...only.settings,
     // With JSON or JUnit, stdout has only the report, so the command writes to stderr.
     // For GitHub, its output must pass through `onProgress`, so it gets no terminal.
     ...(!printer.isForGithub && { terminal: output === 'text' ? 1 : 2 }),

@@ -1,17 +1,61 @@
-// Reads a kustomization and its local bases and components, for the rules that compare what it asks
-// for with what it has rendered. A file that cannot be read counts as empty, because kustomize
-// reports it.
+// Reads a kustomization and its local bases and components.
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
-import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../command.js';
 import { findKustomization, findKustomizationFile } from '../../kustomize.js';
 import type { KustomizationFile } from '../rules/moments.js';
 import { readYamlOrEmpty } from './chart-dependencies.js';
 import { portablePath } from './repository-root.js';
 
+/**
+ * The fields of a kustomization that can name another directory, such as `../../base`. Kustomize
+ * requires every other path to be inside the kustomization's own directory.
+ */
+export const baseFields = [
+  'resources',
+  'bases',
+  'components',
+  'generators',
+  'transformers',
+  'validators',
+];
+
+/**
+ * Collects the strings of the fields, whose case kustomize ignores. For `path`,
+ * `{ patches: [{ path: 'a.yaml' }] }` gives `a.yaml`. `key` is the one under which `value` stands.
+ */
+export function listStrings(
+  value: Json | undefined,
+  fields: readonly string[],
+  key = '',
+): string[] {
+  if (typeof value === 'string')
+    return fields.includes(key.normalize('NFKC').toLowerCase()) ? [value] : [];
+  if (Array.isArray(value)) return value.flatMap((item) => listStrings(item, fields, key));
+  if (!isJsonObject(value)) return [];
+  return Object.entries(value).flatMap(([name, member]) => listStrings(member, fields, name));
+}
+
+/**
+ * Kustomize accepts some files that are not valid YAML, such as one with a broken second document.
+ * The paths in such a file cannot be checked, so it must not reach kustomize.
+ * @throws ManifestError
+ */
+export function readKustomization(file: string): JsonObject {
+  const name = portablePath('.', file);
+  const value = readDocuments(readFileSync(file), name)[0]?.value ?? {};
+  if (!isJsonObject(value)) throw new ManifestError(`${name} is not a map`);
+  return value;
+}
+
+/** The rules compare these files with what was rendered. An invalid one counts as empty. */
 export function readKustomizationFiles(path: string): KustomizationFile[] {
   const files: KustomizationFile[] = [];
   // The loop also visits the directories that it adds.

@@ -213,6 +213,9 @@ export const repositoryOptionTable = {
     'With --changed-since, install only the HelmReleases that the change concerns.',
   ),
   upgradeFromRef: text('REF', 'Like --upgrade-from, with the version in this git commit.'),
+  confineToRepository: onOrOff(
+    'Refuse a link, a base or a dependency that leads out of the repository. The action sets it.',
+  ),
   parallel: {
     type: {
       description: 'an integer of at least 1',

@@ -18,8 +18,16 @@ import { chooseSwitches, type Switches } from './switches.js';
 import type { UrlPrefix } from './url-prefix.js';
 import { isStandardInput, isUrl, listOf, valuesFilesOf } from './values-files.js';
 
+/** The settings that a run over a repository adds to the options of a case. */
+export interface CaseSettings {
+  /** Whether the project's files may come from an untrusted pull request. */
+  readonly isConfined?: boolean;
+  /** With --only-changed, the path of the project's version to compare with. */
+  readonly changedFrom?: string | undefined;
+}
+
 /** The options of a run, validated and with their defaults. */
-export interface TrySettings extends TryOptions {
+export interface TrySettings extends TryOptions, CaseSettings {
   /** The value of `-f`, in which commas separate the paths. */
   readonly filename: string | undefined;
   readonly command: readonly string[];
@@ -39,8 +47,7 @@ export interface TrySettings extends TryOptions {
   readonly checksFreshInstallation?: boolean;
   /** Whether a delivery that fails in the old version is no error, because the change may repair it. */
   readonly toleratesOldFailures: boolean;
-  /** With --only-changed, the path of the project's version to compare with. */
-  readonly changedFrom?: string | undefined;
+
   /** The HelmReleases that are not installed, as `describeObject` names them. */
   readonly leftOutReleases?: ReadonlySet<string>;
   /** The parsed values of `featureGates`. */

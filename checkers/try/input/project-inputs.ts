@@ -3,11 +3,12 @@
 // inputs of `overlays/prod` include `base` if it lists `../../base`. They decide whether a project
 // has changed, and what to copy from git for its old version.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
 import { fallBackOnError } from '../../command.js';
 import { findKustomization, findKustomizationFile } from '../../kustomize.js';
 import { dependenciesOf, readYamlOrEmpty } from './chart-dependencies.js';
+import { baseFields, listStrings, readKustomization } from './kustomization-files.js';
 import { isInside } from './repository-root.js';
 import { chartPathOf, formatOf } from './sources.js';
 
@@ -18,24 +19,10 @@ export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isI
 export const locationOf = (project: string): string =>
   findKustomization(project) ?? chartPathOf(project);
 
-/**
- * The fields of a kustomization that can name another directory, such as `../../base`. Kustomize
- * requires every other path to be inside the kustomization's own directory.
- */
-export const baseFields = [
-  'resources',
-  'bases',
-  'components',
-  'generators',
-  'transformers',
-  'validators',
-];
-
 function basesOf(directory: string): string[] {
   const file = findKustomizationFile(directory);
   if (file === undefined) return [];
-  const kustomization = readYamlOrEmpty(file);
-  return baseFields.flatMap((field) => getStrings(kustomization, field));
+  return listStrings(readYamlOrEmpty(file), baseFields);
 }
 
 /** Whether a base is a `file://` URL, with which kustomize can clone any local repository. */
@@ -58,8 +45,8 @@ function listFiles(
  * node_modules is skipped because walking it takes seconds. A chart is the exception, because Helm
  * reads that directory and follows the links in it.
  */
-const skippedDirectoriesOf = (path: string): string[] =>
-  formatOf(path) === 'chart' ? ['.git'] : ['.git', 'node_modules'];
+const skippedDirectoriesOf = (paths: readonly string[]): string[] =>
+  paths.some((path) => formatOf(path) === 'chart') ? ['.git'] : ['.git', 'node_modules'];
 
 const fluxApiVersion = /\b(kustomize|helm)\.toolkit\.fluxcd\.io\/v/;
 const argoApplication = /\bkind"?:\s*["']?Application\b/;
@@ -71,12 +58,6 @@ function hasGitOpsObject(file: string): boolean {
     fluxApiVersion.test(text) || (text.includes('argoproj.io/v') && argoApplication.test(text))
   );
 }
-
-/** Returns the local dependencies of a chart and the bases of a kustomization. */
-const referencedPathsOf = (path: string): string[] => [
-  ...dependenciesOf(path).flatMap(({ directory }) => directory ?? []),
-  ...basesOf(path).map((base) => resolve(path, base)),
-];
 
 interface ListOptions {
   /** Lets the caller create each path first, as by extracting it from git. */
@@ -102,20 +83,39 @@ export async function listInputs(
     if (!existsSync(path)) continue;
     const realPath = realpathSync.native(path);
     inputs.add(realPath);
+    // A `file://` dependency is relative to the path by which its chart was reached.
+    if (isInside(root, realPath))
+      for (const { directory } of dependenciesOf(path))
+        if (directory !== undefined && (path === realPath || existsSync(directory)))
+          inputs.add(directory);
     // A link is searched when the loop reaches its real path.
     if (realPath !== path || !isInside(root, path)) continue;
-    const skippedNames = skippedDirectoriesOf(path);
+    const skippedNames = skippedDirectoriesOf([...paths, path]);
     const isSkipped = (directory: string): boolean =>
       skippedNames.includes(basename(directory)) || ignored?.has(directory) === true;
     const files = statSync(path).isDirectory()
       ? listFiles(path, isSkipped)
       : [{ path, isLink: false }];
     for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
-    for (const referenced of referencedPathsOf(path)) inputs.add(referenced);
+    for (const base of basesOf(path)) inputs.add(resolve(path, base));
     // Flux and Argo CD objects can point to any path, which is known only after rendering.
     needsWholeRepository ||= files.some((file) => !file.isLink && hasGitOpsObject(file.path));
   }
   if (!needsWholeRepository) return [...inputs];
   await beforeRead?.(root);
   return [...inputs, root];
+}
+
+/** @throws ManifestError for a kustomization whose bases `listInputs` cannot know. */
+export async function requireValidKustomizations(project: string): Promise<void> {
+  // The loop also visits the bases that it adds.
+  const directories = new Set([await realpath(locationOf(project))]);
+  for (const directory of directories) {
+    const file = findKustomizationFile(directory);
+    if (file === undefined) continue;
+    for (const base of listStrings(readKustomization(file), baseFields)) {
+      const path = resolve(directory, base);
+      if (existsSync(path)) directories.add(await realpath(path));
+    }
+  }
 }

@@ -16,6 +16,10 @@ export function isInside(directory: string, path: string): boolean {
   return route.split(sep)[0] !== '..' && !isAbsolute(route);
 }
 
+/** Like `isInside`, but false for git's own files, in which a CI job may keep its token. */
+export const isInWorkTree = (root: string, path: string): boolean =>
+  isInside(root, path) && !relative(root, path).toLowerCase().split(sep).includes('.git');
+
 /** Returns the relative path with forward slashes, also on Windows. */
 export const portablePath = (from: string, to: string): string =>
   relative(from, to).split(sep).join('/');

@@ -5,6 +5,7 @@ import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { addDependencies, MissingDependency } from '../downloads/dependencies.js';
+import { ChartUnavailable } from '../downloads/remote-chart.js';
 import { findAskedApis } from '../input/asked-apis.js';
 import {
   hasSubcharts,
@@ -14,6 +15,7 @@ import {
   unpackChart,
 } from '../input/chart-files.js';
 import type { TrySettings } from '../input/options.js';
+import { isInside } from '../input/repository-root.js';
 import { chartPathOf, isArchive } from '../input/sources.js';
 import { listOf, valuesFilesOf } from '../input/values-files.js';
 import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.js';
@@ -38,10 +40,17 @@ export async function loadChart(
     : resolve(source);
   const { name } = await readChartMetadata(directory);
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
-  const complete = await addDependencies(directory, workspace).catch((error: unknown) => {
-    if (error instanceof MissingDependency) return error;
-    throw error;
-  });
+  // Helm takes the dependencies of an archive only from the archive itself.
+  const confine = (dependency: string): void => {
+    if (isArchive(source) && !isInside(directory, dependency))
+      throw new ChartUnavailable('its file:// repository leads out of the archive');
+  };
+  const complete = await addDependencies(directory, { ...workspace, confine }).catch(
+    (error: unknown) => {
+      if (error instanceof MissingDependency) return error;
+      throw error;
+    },
+  );
   if (complete instanceof MissingDependency) return incompleteChart(source, releaseName, complete);
   const chart = complete.path;
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.

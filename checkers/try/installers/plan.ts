@@ -8,6 +8,7 @@ import { UsageError } from '../../../runtime/flag-parser.js';
 import { ChartStore } from '../downloads/chart-store.js';
 import { readKustomizationFiles } from '../input/kustomization-files.js';
 import type { TrySettings } from '../input/options.js';
+import { requireValidKustomizations } from '../input/project-inputs.js';
 import { formatOf, rejectProjectRoot, rejectRawSources } from '../input/sources.js';
 import { copyValuesFiles } from '../input/values-files.js';
 import type { Trial } from '../trial/trial.js';
@@ -137,6 +138,7 @@ async function loadByFormat(
     case 'chart':
       return loadChart(path, settings, workspace);
     case 'kustomization': {
+      if (settings.isConfined === true) await requireValidKustomizations(path);
       const manifests = await renderWithPositions(path, workspace.directory, settings.signal);
       const kustomization = {
         files: readKustomizationFiles(path),

@@ -20,14 +20,14 @@ const nameOfOption = (option: string): string => option;
 async function serve({
   options,
   old: oldVersion,
-  changedFrom,
+  settings: caseSettings,
   startedAtMs,
 }: CaseRequest): Promise<CaseResult> {
   // These are the --ignore patterns that have matched a problem of this case.
   let matchedPatterns: string[] = [];
   try {
     const settings = resolveOptions({ ...options, signal: stopping.signal }, nameOfOption);
-    const report = await runCase({ ...settings, changedFrom, startedAtMs }, oldVersion, {
+    const report = await runCase({ ...settings, ...caseSettings, startedAtMs }, oldVersion, {
       onReport: (_report, _trial, { unusedPatterns }) => {
         const matched = settings.patterns.filter((pattern) => !unusedPatterns.includes(pattern));
         matchedPatterns = matched.map(({ text }) => text);

@@ -15,20 +15,19 @@ import { parseYamlDocument } from '../../../apiserver/apimachinery/yaml/yaml.js'
 import { parseRelease } from '../../../apiserver/releases/release.js';
 import { SchemaViolation, validateInput } from '../../../apiserver/schema/validate-input.js';
 import { describeFailure } from '../../../client/describe-failure.js';
-import { expandGlob } from '../../../runtime/glob.js';
 import { errorMessage } from '../../../runtime/error-message.js';
 import { UsageError, withUsageError } from '../../../runtime/flag-parser.js';
+import { expandGlob } from '../../../runtime/glob.js';
 import { printable } from '../../../runtime/sanitize.js';
 import { fallBackOnError } from '../../command.js';
 import { parseApi } from '../input/api-versions.js';
 import { parseTimeout } from '../input/option-table.js';
 import { parseGates } from '../input/options.js';
-import { hasFileUrlBase, listInputs, locationOf } from '../input/project-inputs.js';
-import { findRepositoryRoot, isInside } from '../input/repository-root.js';
+import { findRepositoryRoot, isInside, isInWorkTree } from '../input/repository-root.js';
 import { isStandardInput, isUrl, listOf } from '../input/values-files.js';
 import { ignorableNames } from '../rules/all-rules.js';
 import { parseIgnorePattern } from '../rules/shared/ignore-pattern.js';
-import { listIgnoredPaths } from './git.js';
+import { Confinement } from './confinement.js';
 import {
   findValuesFiles,
   isGlob,
@@ -86,14 +85,15 @@ class ConfigReader {
   readonly #document: SourceDocument;
   /** The file's text from the first line of the document on, in which errors are located. */
   readonly #text: string;
-  #ignoredPaths: Promise<ReadonlySet<string>> | undefined;
+  readonly #confinement: Confinement;
 
   constructor(file: string) {
     if (!existsSync(file)) throw new UsageError(`${file} does not exist`);
     this.#file = file;
     this.#repositoryRoot = realpathSync.native(findRepositoryRoot(dirname(file)) ?? dirname(file));
+    this.#confinement = new Confinement(this.#repositoryRoot);
     // An error could otherwise quote a file that a pull request has linked to.
-    if (!isInside(this.#repositoryRoot, realpathSync.native(file)))
+    if (!isInWorkTree(this.#repositoryRoot, realpathSync.native(file)))
       throw new UsageError(`${file} is a link that leaves the repository`);
     const { bytes, documents } = readYamlFile(file);
     const [document, second] = documents;
@@ -175,7 +175,7 @@ class ConfigReader {
     await this.#validateEach([...field, 'ignore'], ignore, parseIgnore);
     await this.#validateEach([...field, 'eachValues'], project.eachValues, async (pattern) => {
       for (const chart of paths)
-        await this.#requireInsideRepository(await findValuesFiles(chart, pattern));
+        await this.#confinement.requireInside(await findValuesFiles(chart, pattern));
     });
     const valuesFiles = await this.#expandAll([...field, 'values'], values);
     const given = onlyGiven({ ...options, values: valuesFiles, ignore: listOf(ignore) });
@@ -200,7 +200,7 @@ class ConfigReader {
     const matches = await this.#parseEach([...field, 'path'], path, async (pattern) => {
       const kept = (await this.#match(pattern)).filter(isKept);
       if (kept.length === 0) throw new Error('exclude leaves out all that it matches');
-      await this.#requireInsideRepository(kept);
+      await this.#confinement.requireInside(kept);
       return kept;
     });
     return matches.flat();
@@ -239,7 +239,7 @@ class ConfigReader {
 
   async #expand(pattern: string): Promise<string[]> {
     const paths = await this.#match(pattern);
-    await this.#requireInsideRepository(paths);
+    await this.#confinement.requireInside(paths);
     return paths;
   }
 
@@ -258,29 +258,6 @@ class ConfigReader {
   /** Turns a path that is relative to the file into one that is relative to the working directory. */
   #relativeToCwd(pattern: string): string {
     return escapeLeadingDash(relative('.', resolve(dirname(this.#file), pattern)) || '.');
-  }
-
-  /**
-   * Rejects a path that leads out of the repository, whether directly or through a symbolic link, a
-   * base of a kustomization or a dependency of a chart.
-   */
-  async #requireInsideRepository(paths: readonly string[]): Promise<void> {
-    // A pull request cannot add what git ignores and does not track, such as the links in a .venv.
-    this.#ignoredPaths ??= listIgnoredPaths(this.#repositoryRoot);
-    const ignored = await this.#ignoredPaths;
-    for (const path of paths) {
-      // Helm and -f split their arguments at commas, and the parts could lead anywhere.
-      if (path.includes(',')) throw new Error(`the path ${path} must not contain a comma`);
-      const inputs = await listInputs([path, locationOf(path)], this.#repositoryRoot, { ignored });
-      const outside = inputs
-        .filter((input) => existsSync(input))
-        .find((input) => !isInside(this.#repositoryRoot, realpathSync.native(input)));
-      if (outside !== undefined)
-        throw new Error(`${relative('.', outside)} leads out of the repository`);
-      const withFileUrl = inputs.find(hasFileUrlBase);
-      if (withFileUrl !== undefined)
-        throw new Error(`${relative('.', withFileUrl) || '.'} has a file:// URL as its base`);
-    }
   }
 
   #errorAt(field: FieldPath, message: string): UsageError {

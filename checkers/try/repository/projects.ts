@@ -2,11 +2,11 @@
 // `charts/web (ci/ha.yaml)` for each file. A project without such files is one case.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative } from 'node:path';
-import { expandGlob } from '../../../runtime/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { expandGlob } from '../../../runtime/glob.js';
 import type { OptionNamer } from '../../option-table.js';
-import { chartOptions, resolveOptions } from '../input/options.js';
 import { readYamlOrEmpty } from '../input/chart-dependencies.js';
+import { chartOptions, resolveOptions, type CaseSettings } from '../input/options.js';
 import { chartPathOf, formatOf, isArchive } from '../input/sources.js';
 import { listOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
@@ -27,6 +27,7 @@ export interface PlannedCase {
   readonly path: string | undefined;
   readonly valuesFile: string | undefined;
   readonly options: TryOptions;
+  readonly settings?: CaseSettings;
 }
 
 /** An empty list counts as not given, except for `phases: []`, which asks for only `install`. */

@@ -21,10 +21,7 @@ import { hasUpgrade, selectCases, type Selection } from './select-cases.js';
 import type { TryCase, TryRepositoryOptions, TryRepositoryReport } from './types.js';
 import { WorkerPool } from './worker-pool.js';
 
-type ScheduledCase = PlannedCase & {
-  readonly old?: OldVersion; /** With --only-changed, the path of the version to compare with. */
-  readonly changedFrom?: string;
-};
+type ScheduledCase = PlannedCase & { readonly old?: OldVersion };
 
 /** The cases that remain to be run, each with its old version. */
 export interface Schedule extends Pick<Selection, 'skipped' | 'parallel'> {
@@ -144,7 +141,11 @@ async function addBaseVersions(
     const { path, options, valuesFile } = planned;
     const isComparable = path !== undefined && !(await isAffected(planned));
     const base = isComparable ? await tree.find(path, options.values, valuesFile) : undefined;
-    cases.push(base?.type === 'found' ? { ...planned, changedFrom: base.path } : planned);
+    cases.push(
+      base?.type === 'found'
+        ? { ...planned, settings: { ...planned.settings, changedFrom: base.path } }
+        : planned,
+    );
   }
   return cases;
 }

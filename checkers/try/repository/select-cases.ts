@@ -8,8 +8,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, normalize, relative, resolve } from 'node:path';
-import { expandGlob } from '../../../runtime/glob.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { expandGlob } from '../../../runtime/glob.js';
 import type { OptionNamer } from '../../option-table.js';
 import { repositoryOptionTable } from '../input/option-table.js';
 import { needsUpgrade, requireOldVersion, resolveOptions } from '../input/options.js';
@@ -17,6 +17,7 @@ import { findRepositoryRoot } from '../input/repository-root.js';
 import { isStandardInput, listOf, valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
 import { defaultConfigFile, loadConfig, type Config } from './config-file.js';
+import { confineCases } from './confinement.js';
 import {
   expandProject,
   findSkipped,
@@ -80,6 +81,16 @@ export async function selectCases(
   request: RepositoryRequest,
   nameOf: OptionNamer,
 ): Promise<Selection> {
+  const selection = await planSelection(request, nameOf);
+  const hasConfig = selection.config !== undefined;
+  const confinesArguments = request.confineToRepository ?? (hasConfig && hasPathOrCommand(request));
+  // The paths of the configuration file were checked when it was read.
+  if (confinesArguments) await confineCases(selection.cases);
+  const settings = { isConfined: confinesArguments || hasConfig };
+  return { ...selection, cases: selection.cases.map((it) => ({ ...it, settings })) };
+}
+
+async function planSelection(request: RepositoryRequest, nameOf: OptionNamer): Promise<Selection> {
   const configFile = configFileOf(request);
   const config = configFile === undefined ? undefined : await loadConfig(configFile);
   const parallel = request.parallel ?? Math.min(maxDefaultParallel, availableParallelism());

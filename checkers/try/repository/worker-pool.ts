@@ -3,6 +3,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import type { CaseSettings } from '../input/options.js';
 import { reportOfRefusal } from '../report/build-report.js';
 import type { TryOptions, TryReport } from '../types.js';
 import type { OldVersion } from './old-version.js';
@@ -12,8 +13,7 @@ export interface CaseRequest {
   readonly options: TryOptions;
   /** The project's version in an earlier commit, from which the case upgrades. */
   readonly old?: OldVersion | undefined;
-  /** With --only-changed, the path of the version to compare with. */
-  readonly changedFrom?: string | undefined;
+  readonly settings?: CaseSettings | undefined;
   /** When the run of all cases began, in Unix time. */
   readonly startedAtMs: number;
 }
@@ -56,11 +56,11 @@ class Worker {
   }
 
   /** If the process ends first, for example for lack of memory, that is the error of the case. */
-  run({ options, old, changedFrom, startedAtMs }: CaseRequest): Promise<CaseResult> {
+  run({ options, old, settings, startedAtMs }: CaseRequest): Promise<CaseResult> {
     return new Promise((resolve) => {
       this.#child.once('message', resolve);
       // The callback ignores a failure to send, because the exit of the process is reported below.
-      this.#child.send({ options, old, changedFrom, startedAtMs }, () => undefined);
+      this.#child.send({ options, old, settings, startedAtMs }, () => undefined);
       void this.#ended.then((end) => {
         const report = reportOfRefusal(`the process of this case ${end}`, options.path);
         resolve({ report, matchedPatterns: [] });

@@ -1,16 +1,12 @@
 // Finds the files that kustomize reads for a kustomization, and checks that all are in the repository.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, resolve } from 'node:path';
-import {
-  isJsonObject,
-  type Json,
-  type JsonObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { fallBackOnError } from '../../../command.js';
 import { findKustomizationFile } from '../../../kustomize.js';
 import { hideUrlSecrets } from '../../downloads/remote-chart.js';
 import { readYamlOrEmpty } from '../../input/chart-dependencies.js';
-import { baseFields } from '../../input/project-inputs.js';
+import { baseFields, listStrings, readKustomization } from '../../input/kustomization-files.js';
 import { isInside } from '../../input/repository-root.js';
 import { digestOf } from '../render-cache.js';
 import { NotRendered } from './not-rendered.js';
@@ -45,18 +41,6 @@ const pluginFields = ['generators', 'transformers', 'validators'];
 /** https://github.com/kubernetes-sigs/kustomize/blob/master/examples/remoteBuild.md */
 const remoteBase = /^(git::|[\w+.-]+:\/\/|[\w.-]+@|github\.com[/:])/i;
 
-/**
- * Collects the strings of the fields, whose case kustomize ignores. For `path`,
- * `{ patches: [{ path: 'a.yaml' }] }` gives `a.yaml`. `key` is the one under which `value` stands.
- */
-function listStrings(value: Json | undefined, fields: readonly string[], key = ''): string[] {
-  if (typeof value === 'string')
-    return fields.includes(key.normalize('NFKC').toLowerCase()) ? [value] : [];
-  if (Array.isArray(value)) return value.flatMap((item) => listStrings(item, fields, key));
-  if (!isJsonObject(value)) return [];
-  return Object.entries(value).flatMap(([name, member]) => listStrings(member, fields, name));
-}
-
 export const isFile = (path: string): boolean =>
   fallBackOnError(false, () => statSync(path).isFile());
 
@@ -72,6 +56,7 @@ export interface BuildInputs {
  * @param kustomization Takes the place of the directory's own kustomization.yaml.
  * @param onNeededFile Is called with each file that a kustomization names.
  * @throws NotRendered if the build needs anything from outside the repository.
+ * @throws ManifestError if a kustomization is invalid.
  */
 export function listBuildInputs(
   directory: string,
@@ -98,7 +83,7 @@ export function listBuildInputs(
       if (realPath !== path) links.set(path, realPath);
       if (contentByDirectory.has(realPath)) continue;
       addNeeded(baseFile);
-      contentByDirectory.set(realPath, readYamlOrEmpty(baseFile));
+      contentByDirectory.set(realPath, readKustomization(baseFile));
     }
     if (listStrings(content, pluginFields).length === 0) continue;
     hasPlugins = true;

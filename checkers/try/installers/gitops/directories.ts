@@ -27,6 +27,7 @@ import { findProgram } from '../../../../runtime/programs.js';
 import { fallBackOnError } from '../../../command.js';
 import { findKustomizationFile, findUnsafeFlags, renderKustomization } from '../../../kustomize.js';
 import { groupKindOf } from '../../../recorder.js';
+import { readKustomization } from '../../input/kustomization-files.js';
 import { portablePath } from '../../input/repository-root.js';
 import { toSource } from '../../trial/origins.js';
 import { createOriginReader, originAnnotation } from '../kustomization.js';
@@ -157,9 +158,7 @@ function editKustomization(
   let own: JsonObject = { resources: entries.map((it) => `./${portablePath(directory, it)}`) };
   if (file !== undefined) {
     onNeededFile?.(file);
-    const bytes = readFileSync(repository.confine(file));
-    const value = readDocuments(bytes, portablePath('.', file))[0]?.value ?? {};
-    if (!isJsonObject(value)) throw new ManifestError(`${portablePath('.', file)} is not a map`);
+    const value = readKustomization(repository.confine(file));
     own = isFlux ? asFluxReads(value) : value;
   }
   const added = Object.entries({ ...fields, buildMetadata: ['originAnnotations'] })

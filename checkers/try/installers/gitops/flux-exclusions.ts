@@ -1,15 +1,14 @@
 // Decides which files of a repository Flux never reads. A `.sourceignore` file in any directory and
 // the GitRepository's `spec.ignore` list them, in the format of `.gitignore`.
 // https://fluxcd.io/flux/components/source/gitrepositories/#excluding-files
-import { readFileSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import ignore from 'ignore';
-import { fallBackOnError } from '../../../command.js';
 import { isInside, portablePath } from '../../input/repository-root.js';
 import { missingPathRule } from '../../rules/installation/inputs.js';
 import { problemOf } from '../../rules/rule.js';
 import { NotRendered } from './not-rendered.js';
 import type { SourceResolver } from './source-resolver.js';
+import ignore from 'ignore';
 
 /** One line, such as `*.bak` or `!/apps/`. */
 interface Rule {
@@ -35,7 +34,10 @@ function readRules(directory: string, root: string): Rule[] {
   const parent = dirname(directory);
   const hasParent = parent !== directory && isInside(root, parent);
   const inherited = hasParent ? readRules(parent, root) : [];
-  const text = fallBackOnError('', () => readFileSync(join(directory, '.sourceignore'), 'utf8'));
+  const file = join(directory, '.sourceignore');
+  // A symbolic link could lead out of the repository.
+  const isRegular = existsSync(file) && lstatSync(file).isFile();
+  const text = isRegular ? readFileSync(file, 'utf8') : '';
   return [...inherited, ...parseRules(text, directory)];
 }
 

@@ -7,7 +7,12 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fallBackOnError } from '../../../command.js';
 import type { PulledChart } from '../../downloads/chart-store.js';
 import { hideUrlSecrets } from '../../downloads/remote-chart.js';
-import { findRepositoryRoot, isInside, portablePath } from '../../input/repository-root.js';
+import {
+  findRepositoryRoot,
+  isInside,
+  isInWorkTree,
+  portablePath,
+} from '../../input/repository-root.js';
 import { missingPathRule } from '../../rules/installation/inputs.js';
 import { problemOf } from '../../rules/rule.js';
 import { correctTypo } from '../../rules/shared/suggest.js';
@@ -128,7 +133,7 @@ export class SourceResolver {
    */
   confine(path: string): string {
     const realPath = fallBackOnError(resolve(path), () => realpathSync.native(path));
-    if (isInside(this.root, realPath)) return realPath;
+    if (isInWorkTree(this.root, realPath)) return realPath;
     throw new NotRendered(`${this.describe(path)} leads out of the repository`);
   }
 
