@@ -77,8 +77,9 @@ function getSigner(ca: KeyPair): Signer {
   return signer;
 }
 
-export function createCa(commonName: string, validity: Validity): KeyPair {
-  const keys = generateKeys();
+/** Here and below, `key` is a private key in PEM to certify. Without it, a new key is generated. */
+export function createCa(commonName: string, validity: Validity, key?: string): KeyPair {
+  const keys = loadOrGenerateKeys(key);
   const signer = { key: createPrivateKey(keys.pem), identifier: keyIdentifier(keys.publicKey) };
   const ca = issue({
     subject: { commonName },
@@ -104,8 +105,9 @@ export function createServerCertificate(
   commonName: string,
   hosts: readonly string[],
   validity: Validity,
+  key?: string,
 ): KeyPair {
-  return createLeaf(ca, caName, { commonName }, validity, [
+  return createLeaf(ca, caName, { subject: { commonName }, validity, key }, [
     extension(oids.extendedUsage, sequence(oid(oids.serverAuth))),
     extension(oids.subjectAltName, sequence(...hosts.map(generalName))),
   ]);
@@ -117,24 +119,29 @@ export function createClientCertificate(
   caName: string,
   subject: Subject,
   validity: Validity,
+  key?: string,
 ): KeyPair {
-  return createLeaf(ca, caName, subject, validity, [
+  return createLeaf(ca, caName, { subject, validity, key }, [
     extension(oids.extendedUsage, sequence(oid(oids.clientAuth))),
   ]);
+}
+
+function loadOrGenerateKeys(key: string | undefined): GeneratedKeys {
+  if (key === undefined) return generateKeys();
+  return { pem: key, publicKey: createPublicKey(key).export({ type: 'spki', format: 'der' }) };
 }
 
 function createLeaf(
   ca: KeyPair,
   caName: string,
-  subject: Subject,
-  validity: Validity,
+  { subject, validity, key }: { subject: Subject; validity: Validity; key: string | undefined },
   extensions: readonly Der[],
 ): KeyPair {
   const signer = getSigner(ca);
   return issue({
     subject,
     issuer: { commonName: caName },
-    keys: generateKeys(),
+    keys: loadOrGenerateKeys(key),
     signingKey: signer.key,
     validity,
     extensions: [

@@ -1,9 +1,9 @@
 // Manages the server's CA, serving certificate and admin certificate. They are generated on first
 // start and stored in <data-dir>/pki with mode 0600. A certificate is reissued when it nears expiry
-// or lacks a required SAN.
+// or lacks a required SAN. It keeps its key, because the clock that calls for the renewal may be wrong.
 import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isRecord } from '../../runtime/fields.js';
 import { dayMs } from '../../runtime/time-units.js';
 import { mastersGroup } from '../apimachinery/user-info.js';
@@ -11,6 +11,7 @@ import { ensureDirectory } from '../../store/index.js';
 import type { CertificateTemplate, KeyPair, Subject, Validity } from './certificates.js';
 import { isIpSan } from './serving-sans.js';
 import { loadOnDemand } from '../../runtime/file-descriptors.js';
+import { syncPath } from '../../runtime/sync-path.js';
 
 const loadCertificates = loadOnDemand(() => import('./certificates.js'));
 
@@ -33,8 +34,8 @@ export interface PkiOptions {
   readonly hosts: readonly string[];
   readonly nowMs: number;
   /**
-   * The PKI in use. Its leaf certificates are renewed near expiry, but its CA is kept, because
-   * clients trust it.
+   * The PKI in use. Its leaf certificates are renewed near expiry, but not its CA certificate, which
+   * has been published.
    */
   readonly current?: Pki;
 }
@@ -50,64 +51,39 @@ export const frontProxyClientName = 'front-proxy-client';
 export const adminName = 'kubernetes-admin';
 
 export async function openPki(options: PkiOptions): Promise<Pki> {
-  const { hosts, nowMs } = options;
-  const [oldCa, oldServing, oldAdmin] = await findPairs(options);
-  const keepsCa = oldCa && (options.current !== undefined || isFresh(oldCa, nowMs));
-  const ca = keepsCa ? oldCa : undefined;
-  const ifUsable = (pair: KeyPair | undefined): KeyPair | undefined =>
-    pair && ca && isFresh(pair, nowMs) && isIssuedBy(pair, ca) ? pair : undefined;
-  const serving = ifUsable(oldServing);
-  const admin = ifUsable(oldAdmin);
-  if (ca && serving && admin && coversHosts(serving, hosts)) {
-    return toPki({ authority: ca, serving, admin });
-  }
-  const { directory } = options;
-  // The two files may have been copied from different servers. No client would accept what they sign.
-  if (ca && directory !== undefined && !hasMatchingKey(ca))
-    throw new Error(
-      `${join(directory, 'ca.key')} is not the key of ${join(directory, 'ca.crt')}; ` +
-        'copy both from the same server, or remove them to generate a new CA',
-    );
-  const pairs = await generateMissing(
-    ca,
-    serving && coversHosts(serving, hosts) ? serving : undefined,
-    admin,
-    options,
-  );
-  if (directory !== undefined && options.persists) {
-    ensureDirectory(directory);
-    await Promise.all([
-      writeNamedPair(directory, 'ca', pairs.authority),
-      writeNamedPair(directory, 'apiserver', pairs.serving),
-      writeNamedPair(directory, 'admin', pairs.admin),
-    ]);
-  }
-  return toPki(pairs);
+  const { directory, hosts, nowMs, current } = options;
+  const ca = current
+    ? { certificate: current.authority, key: current.authorityKey }
+    : await openCa(options, 'ca', caCommonName);
+  const openLeaf = async (
+    fileName: string,
+    inUse: KeyPair | undefined,
+    requiredHosts: readonly string[],
+    issue: (key: string | undefined) => Promise<KeyPair>,
+  ): Promise<KeyPair> => {
+    const stored = inUse ?? (await readNamedPair(directory, fileName));
+    // An operator replaces the CA after a compromise, so the keys that it certified are not kept.
+    const old = stored && isIssuedBy(stored, ca) ? stored : undefined;
+    if (old && isFresh(old, nowMs) && coversHosts(old, requiredHosts)) return old;
+    if (directory !== undefined) checkCaKey(ca, join(directory, 'ca'));
+    const issued = await issue(old?.key);
+    await saveNamedPair(options, fileName, issued);
+    return issued;
+  };
+  const period = validity(nowMs, leafValidityDays);
+  const [serving, admin] = await Promise.all([
+    openLeaf('apiserver', current?.serving, hosts, async (key) => {
+      const { createServerCertificate } = await loadCertificates();
+      return createServerCertificate(ca, caCommonName, 'kube-apiserver', hosts, period, key);
+    }),
+    openLeaf('admin', current?.admin, [], async (key) => {
+      const { createClientCertificate } = await loadCertificates();
+      const subject = { commonName: adminName, organizations: [mastersGroup] };
+      return createClientCertificate(ca, caCommonName, subject, period, key);
+    }),
+  ]);
+  return { authority: ca.certificate, authorityKey: ca.key, serving, admin };
 }
-
-async function findPairs({ directory, current }: PkiOptions): Promise<(KeyPair | undefined)[]> {
-  if (current)
-    return [
-      { certificate: current.authority, key: current.authorityKey },
-      current.serving,
-      current.admin,
-    ];
-  if (directory === undefined) return [];
-  return Promise.all(['ca', 'apiserver', 'admin'].map((name) => readNamedPair(directory, name)));
-}
-
-interface KeyPairs {
-  readonly authority: KeyPair;
-  readonly serving: KeyPair;
-  readonly admin: KeyPair;
-}
-
-const toPki = ({ authority, serving, admin }: KeyPairs): Pki => ({
-  authority: authority.certificate,
-  authorityKey: authority.key,
-  serving,
-  admin,
-});
 
 /**
  * Issues a client certificate from the server's CA. The common name is the user, and each
@@ -123,18 +99,43 @@ export async function issueClientCertificate(
   return createClientCertificate(issuer, caCommonName, subject, validity(nowMs, leafValidityDays));
 }
 
-/** Loads or generates a further CA. Without a directory, it is not stored. */
+/** Loads a CA, and generates or extends it if necessary. */
 export async function openCa(
-  directory: string | undefined,
+  options: Pick<PkiOptions, 'directory' | 'persists' | 'nowMs'>,
   fileName: string,
   commonName: string,
-  nowMs: number,
 ): Promise<KeyPair> {
-  const stored = directory === undefined ? undefined : await readNamedPair(directory, fileName);
-  if (stored && isFresh(stored, nowMs)) return stored;
-  const ca = (await loadCertificates()).createCa(commonName, validity(nowMs, caValidityDays));
-  if (directory !== undefined) await writeNamedPair(directory, fileName, ca);
+  const { directory, nowMs } = options;
+  const stored = await readNamedPair(directory, fileName);
+  if (stored && directory !== undefined) {
+    if (isFresh(stored, nowMs) || !isGeneratedCa(stored, commonName)) return stored;
+    checkCaKey(stored, join(directory, fileName));
+  }
+  // The key is kept even if its certificate is missing.
+  const key = directory && (await readFileIfExists(join(directory, `${fileName}.key`)));
+  const period = extendValidity(stored, validity(nowMs, caValidityDays));
+  const ca = (await loadCertificates()).createCa(commonName, period, key);
+  await saveNamedPair(options, fileName, ca);
   return ca;
+}
+
+/** A CA that the operator has supplied is never changed. */
+function isGeneratedCa({ certificate }: KeyPair, commonName: string): boolean {
+  const { subject, issuer } = new X509Certificate(certificate);
+  return subject === `CN=${commonName}` && issuer === subject;
+}
+
+/**
+ * Returns a period that includes that of `old`. A CA certificate with this period and the same key
+ * and name verifies everything that `old` did, whichever of the two clocks was right.
+ */
+function extendValidity(old: KeyPair | undefined, period: Validity): Validity {
+  if (old === undefined) return period;
+  const { validFrom, validTo } = new X509Certificate(old.certificate);
+  return {
+    notBeforeMs: Math.min(Date.parse(validFrom), period.notBeforeMs),
+    notAfterMs: Math.max(Date.parse(validTo), period.notAfterMs),
+  };
 }
 
 export type CsrSigner = (template: CertificateTemplate) => Promise<string>;
@@ -148,22 +149,6 @@ export function createCsrSigner({ authority, authorityKey }: Pki): CsrSigner {
   };
 }
 
-async function generateMissing(
-  oldCa: KeyPair | undefined,
-  oldServing: KeyPair | undefined,
-  oldAdmin: KeyPair | undefined,
-  { hosts, nowMs }: PkiOptions,
-): Promise<KeyPairs> {
-  const { createCa, createClientCertificate, createServerCertificate } = await loadCertificates();
-  const ca = oldCa ?? createCa(caCommonName, validity(nowMs, caValidityDays));
-  const leafValidity = validity(nowMs, leafValidityDays);
-  const serving =
-    oldServing ?? createServerCertificate(ca, caCommonName, 'kube-apiserver', hosts, leafValidity);
-  const subject = { commonName: adminName, organizations: [mastersGroup] };
-  const admin = oldAdmin ?? createClientCertificate(ca, caCommonName, subject, leafValidity);
-  return { authority: ca, serving, admin };
-}
-
 export const validity = (nowMs: number, days: number): Validity => ({
   notBeforeMs: nowMs - backdateMs,
   notAfterMs: nowMs + days * dayMs,
@@ -174,8 +159,14 @@ export function isFresh(pair: Pick<KeyPair, 'certificate'>, nowMs: number): bool
   return Date.parse(validFrom) <= nowMs && Date.parse(validTo) - renewBeforeMs > nowMs;
 }
 
-const hasMatchingKey = ({ certificate, key }: KeyPair): boolean =>
-  new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key));
+/** The two files may have been copied from different servers. No client would accept what they sign. */
+function checkCaKey({ certificate, key }: KeyPair, basePath: string): void {
+  if (!new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)))
+    throw new Error(
+      `${basePath}.key is not the key of ${basePath}.crt; ` +
+        'copy both from the same server, or remove them to generate a new CA',
+    );
+}
 
 function isIssuedBy(pair: KeyPair, ca: KeyPair): boolean {
   const { publicKey } = new X509Certificate(ca.certificate);
@@ -191,8 +182,13 @@ export function coversHosts(pair: KeyPair, hosts: readonly string[]): boolean {
   );
 }
 
-const readNamedPair = (directory: string, name: string): Promise<KeyPair | undefined> =>
-  readPair(join(directory, `${name}.crt`), join(directory, `${name}.key`));
+const readNamedPair = async (
+  directory: string | undefined,
+  name: string,
+): Promise<KeyPair | undefined> =>
+  directory === undefined
+    ? undefined
+    : readPair(join(directory, `${name}.crt`), join(directory, `${name}.key`));
 
 /** Returns undefined if either file is missing. */
 export async function readPair(
@@ -203,9 +199,9 @@ export async function readPair(
     readFileIfExists(certificatePath),
     readFileIfExists(keyPath),
   ]);
-  if (certificate === undefined || key === undefined) return undefined;
+  if (key === undefined) return undefined;
   try {
-    new X509Certificate(certificate);
+    if (certificate !== undefined) new X509Certificate(certificate);
     createPrivateKey(key);
   } catch (cause) {
     throw new Error(
@@ -213,7 +209,7 @@ export async function readPair(
       { cause },
     );
   }
-  return { certificate, key };
+  return certificate === undefined ? undefined : { certificate, key };
 }
 
 /** Returns undefined if the file does not exist. */
@@ -226,20 +222,39 @@ export async function readFileIfExists(path: string): Promise<string | undefined
   }
 }
 
-async function writeNamedPair(directory: string, name: string, pair: KeyPair): Promise<void> {
-  await Promise.all([
-    writePrivate(join(directory, `${name}.crt`), pair.certificate),
-    writePrivate(join(directory, `${name}.key`), pair.key),
-  ]);
+async function saveNamedPair(
+  { directory, persists }: Pick<PkiOptions, 'directory' | 'persists'>,
+  name: string,
+  pair: KeyPair,
+): Promise<void> {
+  if (directory !== undefined && persists)
+    await savePair(join(directory, `${name}.crt`), join(directory, `${name}.key`), pair);
 }
 
-/** Atomically writes a file that only its owner can read. */
-export async function writePrivate(path: string, content: string): Promise<void> {
+/** A renewal writes only the certificate, so a crash cannot leave a pair that does not match. */
+export async function savePair(
+  certificatePath: string,
+  keyPath: string,
+  pair: KeyPair,
+): Promise<void> {
+  ensureDirectory(dirname(certificatePath));
+  if ((await readFileIfExists(keyPath)) !== pair.key)
+    await writePrivate(keyPath, pair.key, { flush: true });
+  await writePrivate(certificatePath, pair.certificate, { flush: true });
+}
+
+/** Atomically writes a file that only its owner can read. With `flush`, it survives a power loss. */
+export async function writePrivate(
+  path: string,
+  content: string,
+  { flush = false } = {},
+): Promise<void> {
   // Use a unique temporary name, because servers that start together may write the same file.
   const temporaryPath = `${path}.${randomUUID()}.new`;
   try {
-    await writeFile(temporaryPath, content, { mode: 0o600 });
+    await writeFile(temporaryPath, content, { mode: 0o600, flush });
     await rename(temporaryPath, path);
+    if (flush) syncPath(dirname(path));
   } catch (error) {
     await rm(temporaryPath, { force: true });
     throw error;

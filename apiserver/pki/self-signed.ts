@@ -1,11 +1,9 @@
 // Generates a certificate when none is configured (--auto-tls, --peer-auto-tls or an empty
 // --cert-dir). It provides encryption, but authenticates the server only to clients that trust the
-// file. The file includes the throwaway CA and is stored where etcd and kube-apiserver store
-// theirs.
-import { dirname } from 'node:path';
-import { ensureDirectory } from '../../store/index.js';
+// file. The file includes the CA and is stored where etcd and kube-apiserver store theirs. The
+// certificate and its CA share one key, so a client's copy of the file still works after a renewal.
 import type { KeyPair } from './certificates.js';
-import { coversHosts, isFresh, readPair, validity, writePrivate } from './pki.js';
+import { coversHosts, isFresh, readPair, savePair, validity } from './pki.js';
 
 const validityDays = 365;
 
@@ -22,20 +20,19 @@ export async function openSelfSigned(options: SelfSignedOptions): Promise<KeyPai
   const { hosts, nowMs, paths } = options;
   const stored = paths ? await readPair(paths.certificate, paths.key) : undefined;
   if (stored && isFresh(stored, nowMs) && coversHosts(stored, hosts)) return stored;
-  const generated = await generate(options);
-  if (paths) {
-    ensureDirectory(dirname(paths.certificate));
-    await writePrivate(paths.key, generated.key);
-    await writePrivate(paths.certificate, generated.certificate);
-  }
+  const generated = await generate(options, stored?.key);
+  if (paths) await savePair(paths.certificate, paths.key, generated);
   return generated;
 }
 
-async function generate({ commonName, hosts, nowMs }: SelfSignedOptions): Promise<KeyPair> {
+async function generate(
+  { commonName, hosts, nowMs }: SelfSignedOptions,
+  storedKey: string | undefined,
+): Promise<KeyPair> {
   const { createCa, createServerCertificate } = await import('./certificates.js');
   const period = validity(nowMs, validityDays);
   const name = `${commonName}-auto-tls`;
-  const ca = createCa(name, period);
-  const { certificate, key } = createServerCertificate(ca, name, commonName, hosts, period);
+  const ca = createCa(name, period, storedKey);
+  const { certificate, key } = createServerCertificate(ca, name, commonName, hosts, period, ca.key);
   return { certificate: certificate + ca.certificate, key };
 }

@@ -22,6 +22,7 @@ export const logMessages = {
   'failed to reload file': 'error',
   'replaced key withdrawn from the store': 'warn',
   'CA certificate expires soon': 'warn',
+  'CA certificate is not valid yet': 'warn',
   'failed to renew certificates': 'error',
   'failed to write kubeconfig': 'error',
   'etcd cannot be reached yet': 'warn',

@@ -158,7 +158,7 @@ async function openSigningKey({
   const isPersisted = directory !== undefined && path !== undefined && !inMemory;
   if (isPersisted) {
     ensureDirectory(directory);
-    await writePrivate(path, pem);
+    await writePrivate(path, pem, { flush: true });
   }
   return { signing: parseSigningKey(pem), pem, path: isPersisted ? path : undefined };
 }

@@ -24,7 +24,8 @@ export async function openFrontProxyCa(
   onChange: () => void,
 ): Promise<() => Promise<KeyPair>> {
   const directory = inMemory ? undefined : dataDir && join(dataDir, 'pki');
-  const ca = await openCa(directory, 'front-proxy-ca', frontProxyCaName, systemTimeMs());
+  const options = { directory, persists: true, nowMs: systemTimeMs() };
+  const ca = await openCa(options, 'front-proxy-ca', frontProxyCaName);
   credentials.generatedProxyCas = inMemory
     ? [ca.certificate]
     : await publishAndWatch({

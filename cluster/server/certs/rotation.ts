@@ -1,5 +1,5 @@
 // Rotates certificates at runtime: reloads the files that flags name, and renews generated
-// certificates before they expire. The server's CA lasts ten years and is replaced only at startup.
+// certificates before they expire. The server's CA lasts ten years and is extended only at startup.
 import { X509Certificate } from 'node:crypto';
 import { dayMs } from '../../../runtime/time-units.js';
 import type { Config } from '../../flags/config.js';
@@ -157,6 +157,9 @@ function watchKubeletAndProxyFiles(
 
 const parseCaBundle = ([pem = '']: readonly string[]): readonly string[] => [checkCertificate(pem)];
 
+const clockPollIntervalMs = 2_000;
+
+/** Checks the certificates daily, and whenever the wall clock is set, which no timer would notice. */
 async function renewGeneratedCertificates({
   pki,
   trust,
@@ -164,13 +167,22 @@ async function renewGeneratedCertificates({
   lifetime,
   log,
 }: RotationDeps): Promise<void> {
+  // The clock may also be set while the server waits for a quorum, so the first poll always checks.
+  let checkedAtMs = -Infinity;
   for (;;) {
-    await sleep(clock, dayMs, lifetime.signal);
+    await sleep(clock, clockPollIntervalMs, lifetime.signal);
     if (lifetime.signal.aborted) return;
-    if (!isFresh({ certificate: pki.authority }, systemTimeMs()))
-      log('CA certificate expires soon', { at: new X509Certificate(pki.authority).validTo });
+    const nowMs = systemTimeMs();
+    if (nowMs >= checkedAtMs && nowMs < checkedAtMs + dayMs) continue;
+    checkedAtMs = nowMs;
+    if (!isFresh({ certificate: pki.authority }, nowMs)) {
+      const { validFrom, validTo } = new X509Certificate(pki.authority);
+      if (nowMs < Date.parse(validFrom))
+        log('CA certificate is not valid yet', { from: validFrom });
+      else log('CA certificate expires soon', { at: validTo });
+    }
     try {
-      if (await pki.renew(systemTimeMs())) trust.renewed();
+      if (await pki.renew(nowMs)) trust.renewed();
     } catch (error) {
       log('failed to renew certificates', {}, error);
     }

@@ -1,9 +1,12 @@
+import { X509Certificate } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { firstAddress, servingSans } from '../../../apiserver/pki/serving-sans.js';
-import { openPki } from '../../../apiserver/pki/pki.js';
+import { createCa } from '../../../apiserver/pki/certificates.js';
+import { openSelfSigned } from '../../../apiserver/pki/self-signed.js';
+import { isFresh, openCa, openPki, savePair, validity } from '../../../apiserver/pki/pki.js';
 
 const dayMs = 24 * 3600 * 1000;
 const nowMs = Date.parse('2026-03-01T00:00:00Z');
@@ -34,6 +37,17 @@ describe('the certificates of a data dir', () => {
     expect(await readdir(directory)).toEqual(['ca.crt', 'ca.key']);
   });
 
+  it('keep the CA key if ca.crt is deleted, and get new keys if ca.key is', async () => {
+    const open = () => openPki({ directory, persists: true, hosts, nowMs });
+    const first = await open();
+    await rm(join(directory, 'ca.crt'));
+    expect(await open()).toMatchObject({ authorityKey: first.authorityKey, admin: first.admin });
+    await rm(join(directory, 'ca.key'));
+    const replaced = await open();
+    expect(replaced.authorityKey).not.toBe(first.authorityKey);
+    expect(replaced.admin.key).not.toBe(first.admin.key);
+  });
+
   it('are readable by their owner only', async () => {
     await openPki({ directory, persists: true, hosts, nowMs });
     for (const name of await readdir(directory)) {
@@ -62,6 +76,61 @@ describe('the certificates of a data dir', () => {
     await expect(readdir(directory)).rejects.toThrow('ENOENT');
     const persisted = await openPki({ directory, persists: true, hosts, nowMs });
     expect(await openPki({ directory, persists: false, hosts, nowMs })).toEqual(persisted);
+  });
+});
+
+describe.each([-0.1, -3000, 340, 3630, 4018])('a start with the clock off by %d days', (days) => {
+  const wrongMs = nowMs + days * dayMs;
+  const open = (atMs: number) => openPki({ directory, persists: true, hosts, nowMs: atMs });
+  const verifies = (caPem: string, { certificate }: { certificate: string }) => {
+    const [ca, leaf] = [new X509Certificate(caPem), new X509Certificate(certificate)];
+    return (
+      leaf.checkIssued(ca) &&
+      leaf.verify(ca.publicKey) &&
+      isFresh({ certificate }, nowMs) &&
+      isFresh({ certificate: caPem }, nowMs)
+    );
+  };
+
+  it('rewrites no key, and leaves earlier kubeconfigs valid', async () => {
+    const keyFiles = () =>
+      Promise.all(
+        ['ca', 'apiserver', 'admin'].map(
+          async (name) => (await stat(join(directory, `${name}.key`))).mtimeMs,
+        ),
+      );
+    const before = await open(nowMs);
+    const filesBefore = await keyFiles();
+    await open(wrongMs);
+    const after = await open(nowMs);
+    expect(await keyFiles()).toEqual(filesBefore);
+    expect(verifies(before.authority, after.serving)).toBe(true);
+    expect(verifies(after.authority, before.admin)).toBe(true);
+  });
+
+  it('is corrected by the next start if it was the first', async () => {
+    const first = await open(wrongMs);
+    const second = await open(nowMs);
+    expect(second.authorityKey).toBe(first.authorityKey);
+    expect(verifies(second.authority, second.serving)).toBe(true);
+  });
+
+  it("does not change the operator's own CA", async () => {
+    const own = createCa('own', validity(nowMs, 100));
+    await savePair(join(directory, 'ca.crt'), join(directory, 'ca.key'), own);
+    expect(
+      await openCa({ directory, persists: true, nowMs: wrongMs }, 'ca', 'frontdesk-ca'),
+    ).toEqual(own);
+  });
+
+  it("leaves a client's copy of a self-signed certificate valid", async () => {
+    const paths = { certificate: join(directory, 'cert.pem'), key: join(directory, 'key.pem') };
+    const openAt = (atMs: number) =>
+      openSelfSigned({ commonName: 'etcd', hosts, paths, nowMs: atMs });
+    const { certificate } = await openAt(nowMs);
+    await openAt(wrongMs);
+    const trustedCa = certificate.slice(certificate.lastIndexOf('-----BEGIN'));
+    expect(verifies(trustedCa, await openAt(nowMs))).toBe(true);
   });
 });
 
