@@ -1,12 +1,12 @@
 // Saves a snapshot to a directory at a fixed interval, named by time and revision. Old files are
 // deleted only after a new one is complete, and a failed attempt is retried within a minute. After
 // a restart, the schedule continues from the newest file in the directory.
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.js';
 import { ensureDirectory } from '../data-dir.js';
 import type { NodeSnapshot } from '../member-api.js';
-import { partSuffix, saveSnapshot } from './save.js';
+import { partSuffix, saveSnapshot, type SaveResult } from './save.js';
 
 export interface SnapshotSchedule {
   readonly intervalMs: number;
@@ -18,6 +18,8 @@ export interface SnapshotSchedule {
 export interface SnapshotScheduleDeps {
   readonly clock: Clock;
   readonly snapshot: () => Promise<NodeSnapshot>;
+  /** If this is on the same file system as the snapshots, they leave space for it. */
+  readonly dataDir?: string | undefined;
   readonly onFailed?: (error: unknown) => void;
 }
 
@@ -31,6 +33,8 @@ export interface ScheduleStatus {
 }
 
 const maxRetryDelayMs = 60_000;
+/** The space that a snapshot leaves to the store. On a small file system, it leaves a tenth. */
+const maxReservedBytes = 64 * 2 ** 20;
 
 /** Takes snapshots from its creation until `stop`. */
 export class SnapshotScheduler {
@@ -50,14 +54,15 @@ export class SnapshotScheduler {
     this.#schedule = schedule;
     this.#deps = deps;
     const { directory, intervalMs } = schedule;
-    const newest = listSnapshots(directory).at(-1);
+    const nowMs = deps.clock.now();
+    // The age of a file with a date in the future is unknown.
+    const newest = listSnapshots(directory).findLast(({ timeMs }) => timeMs <= nowMs);
     if (newest) {
       const { timeMs, revision } = newest;
       this.#status = { ...this.#status, lastSuccessMs: timeMs, lastRevision: revision };
     }
-    const sinceMs = newest ? this.#deps.clock.now() - newest.timeMs : intervalMs;
-    // Cap the delay at one interval, in case the wall clock was set back.
-    this.#scheduleNext(Math.min(intervalMs, Math.max(0, intervalMs - sinceMs)));
+    const sinceMs = newest ? nowMs - newest.timeMs : intervalMs;
+    this.#scheduleNext(Math.max(0, intervalMs - sinceMs));
   }
 
   status(): ScheduleStatus {
@@ -91,15 +96,15 @@ export class SnapshotScheduler {
     try {
       ensureDirectory(directory);
       const snapshot = await this.#deps.snapshot();
-      const path = join(directory, formatName(clock.now(), snapshot.revision));
-      const { sizeBytes } = await saveSnapshot(path, snapshot);
+      const name = formatName(clock.now(), snapshot.revision);
+      const { sizeBytes } = await this.#save(name, snapshot);
       this.#status = {
         ...this.#status,
         lastSuccessMs: clock.now(),
         lastRevision: snapshot.revision,
         lastSizeBytes: sizeBytes,
       };
-      this.#prune();
+      this.#prune(name, snapshot.revision);
       this.#scheduleNext(intervalMs);
     } catch (error) {
       this.#status = { ...this.#status, failures: this.#status.failures + 1 };
@@ -108,16 +113,55 @@ export class SnapshotScheduler {
     }
   }
 
-  /** Deletes old snapshots and partial files left by a crash. Other files are not touched. */
-  #prune(): void {
-    const { directory, retention } = this.#schedule;
-    const old = listSnapshots(directory).slice(0, -retention);
-    for (const { name } of old) rmSync(join(directory, name), { force: true });
-    for (const name of readdirSync(directory)) {
-      const isPartial = name.endsWith(partSuffix) && parseName(name.slice(0, -partSuffix.length));
-      if (isPartial) rmSync(join(directory, name), { force: true });
+  async #save(name: string, snapshot: NodeSnapshot): Promise<SaveResult> {
+    const { directory } = this.#schedule;
+    try {
+      removePartialSnapshots(directory);
+      checkFreeSpace(directory, this.#deps.dataDir, snapshot.sizeBytes);
+      return await saveSnapshot(join(directory, name), snapshot);
+    } catch (error) {
+      // A snapshot that is never read would keep its read transaction open.
+      await snapshot.chunks[Symbol.asyncIterator]().return?.();
+      throw error;
     }
   }
+
+  /** Deletes the oldest snapshots. Revisions give their order, because a clock can be wrong. */
+  #prune(savedName: string, savedRevision: number): void {
+    const { directory, retention } = this.#schedule;
+    const byTime = listSnapshots(directory).filter(({ name }) => name !== savedName);
+    const surplus = (files: readonly SnapshotName[]): readonly SnapshotName[] =>
+      files.slice(0, Math.max(0, files.length + 1 - retention));
+    const byRevision = byTime
+      .filter(({ revision }) => revision <= savedRevision)
+      .sort((a, b) => a.revision - b.revision);
+    // A higher revision is from before a restore, so only its time relates it to the newer files.
+    const beforeRestore = surplus(byTime).filter(({ revision }) => revision > savedRevision);
+    for (const { name } of [...surplus(byRevision), ...beforeRestore])
+      rmSync(join(directory, name), { force: true });
+  }
+}
+
+/** Deletes the partial files that a crash has left. Other files are not touched. */
+export function removePartialSnapshots(directory: string): void {
+  for (const name of listFiles(directory)) {
+    const isPartial = name.endsWith(partSuffix) && parseName(name.slice(0, -partSuffix.length));
+    if (isPartial) rmSync(join(directory, name), { force: true });
+  }
+}
+
+/** The store stops at its first failed write, so a snapshot must not fill its disk even briefly. */
+function checkFreeSpace(directory: string, dataDir: string | undefined, sizeBytes: number): void {
+  if (dataDir === undefined || statSync(directory).dev !== statSync(dataDir).dev) return;
+  const { bavail, blocks, bsize } = statfsSync(directory);
+  const freeBytes = bavail * bsize;
+  const reservedBytes = Math.min(maxReservedBytes, Math.floor((blocks * bsize) / 10));
+  // A file system that does not know its size reports no blocks.
+  if (blocks > 0 && freeBytes < sizeBytes + reservedBytes)
+    throw new Error(
+      `${directory} has ${freeBytes} bytes free, but the snapshot needs ${sizeBytes} and must leave ${reservedBytes} for the store; ` +
+        'free some space, or put --snapshot-dir on another disk',
+    );
 }
 
 interface SnapshotName {
@@ -143,13 +187,16 @@ function parseName(name: string): SnapshotName | undefined {
   return { name, timeMs, revision: Number(revision) };
 }
 
-/** Lists the snapshots in a directory, oldest first. */
-function listSnapshots(dir: string): readonly SnapshotName[] {
-  let names: readonly string[];
+/** Lists the snapshots in a directory by the time in their names. */
+const listSnapshots = (directory: string): readonly SnapshotName[] =>
+  listFiles(directory)
+    .flatMap((name) => parseName(name) ?? [])
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+
+function listFiles(directory: string): readonly string[] {
   try {
-    names = readdirSync(dir);
+    return readdirSync(directory);
   } catch {
     return []; // If the directory is unreadable, the next save reports the error.
   }
-  return names.flatMap((name) => parseName(name) ?? []).sort((a, b) => (a.name < b.name ? -1 : 1));
 }

@@ -194,6 +194,7 @@ export class Member implements MemberApi {
     if (!snapshots || this.#closed) return;
     this.#snapshots = new SnapshotScheduler(snapshots, {
       clock,
+      dataDir: options.dataDir,
       snapshot: () => this.maintenance.snapshot(),
       ...(onSnapshotFailed && { onFailed: onSnapshotFailed }),
     });

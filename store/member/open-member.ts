@@ -28,6 +28,7 @@ import { faultInjectingTransport } from './fault-injecting-transport.js';
 import { resolveMemberSettings, type MemberOptions, type MemberSettings } from './options.js';
 import { Proposer } from './proposer.js';
 import { scheduler } from '../../runtime/scheduler/scheduler.js';
+import { removePartialSnapshots } from '../backup/schedule.js';
 
 /**
  * Rejects if the data directory is not writable, in use or corrupt, if the cluster flags are
@@ -38,6 +39,7 @@ export async function openMember(options: MemberOptions): Promise<Member> {
   const { dataDir, signal } = options;
   const unlock = dataDir === undefined ? () => undefined : await lockDataDir(dataDir);
   try {
+    freeSnapshotSpace(options);
     if (dataDir !== undefined)
       await (await import('../import-etcd/migrate-data-dir.js')).migrateEtcdDataDir(dataDir);
     const member = await buildMember(resolveMemberSettings(options), unlock);
@@ -60,6 +62,15 @@ export async function openMember(options: MemberOptions): Promise<Member> {
   } catch (error) {
     unlock();
     throw error;
+  }
+}
+
+/** A partial snapshot may take the space that the store needs to start. */
+function freeSnapshotSpace({ snapshots, onSnapshotFailed }: MemberOptions): void {
+  try {
+    if (snapshots) removePartialSnapshots(snapshots.directory);
+  } catch (error) {
+    onSnapshotFailed?.(error);
   }
 }
 

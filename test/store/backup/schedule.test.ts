@@ -133,6 +133,36 @@ describe('scheduled snapshots', () => {
     ]);
   });
 
+  /** Restarts the schedule at another time, and returns the revisions of the files afterwards. */
+  async function takeAt(offsetMinutes: number, count: number): Promise<number[]> {
+    clock = new SteppedClock(startMs + offsetMinutes * minuteMs);
+    const running = schedule(3);
+    expect(running.status().lastSuccessMs ?? 0).toBeLessThanOrEqual(clock.now());
+    for (let i = 0; i < count; i++) await advance(running, 10);
+    await running.stop();
+    return files()
+      .map((name) => Number(/r(\d+)/.exec(name)![1]))
+      .sort((a, b) => a - b);
+  }
+
+  it.each([50_000, -50_000])(
+    'keep the latest data when the clock is off by %d minutes',
+    async (offset) => {
+      expect(await takeAt(0, 3)).toEqual([2, 3, 4]);
+      expect(await takeAt(offset, 3)).toEqual([5, 6, 7]);
+      expect(await takeAt(100, 2)).toEqual([7, 8, 9]);
+    },
+  );
+
+  it('replace the files from before a restore one at a time', async () => {
+    revision = 100;
+    await takeAt(0, 3);
+    revision = 1;
+    backend = memoryBackend();
+    expect(await takeAt(100, 1)).toEqual([2, 102, 103]);
+    expect(await takeAt(200, 2)).toEqual([2, 3, 4]);
+  });
+
   it('finish the snapshot in progress when stopped', async () => {
     const running = schedule();
     const taken = running.run();
