@@ -106,10 +106,11 @@ export class StateReader {
       if (cached) return cached;
       checkRevision(revision, this.#revision, state.compaction.revision);
       const at = revision > 0 ? revision : this.#revision;
-      // Installing a snapshot also invalidates the hash, because NaN differs from every revision.
-      const compactRevision = (): number =>
-        this.#state() === state ? state.compaction.revision : NaN;
-      const hash = await computeHashKv(state, at, compactRevision);
+      const compactedAt = state.compaction.revision;
+      // Installing a snapshot replaces the state.
+      const isCanceled = (): boolean =>
+        this.#state() !== state || state.compaction.revision !== compactedAt;
+      const hash = await computeHashKv(state, { revision: at, compactedAt, isCanceled });
       if (hash) return hash;
     }
   }

@@ -105,8 +105,7 @@ export function loadState(backend: Backend, options: StateOptions, stored: Resto
         buffer,
         clock,
         reads,
-        hash: (revision, compactRevision) =>
-          computeHashKv({ backend, buffer, keyspace, reads }, revision, compactRevision),
+        hash: (request) => computeHashKv({ backend, buffer, keyspace, reads }, request),
       },
       {
         revisions: compacted,

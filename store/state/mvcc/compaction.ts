@@ -3,7 +3,7 @@
 // interrupted compaction resumes at the next start. KeyIndex.compactKey decides what is deleted.
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError } from '../../errors.js';
-import type { KeyHash } from './hash-kv.js';
+import type { HashRequest, KeyHash } from './hash-kv.js';
 import { countCompactable } from './key-index.js';
 import type { Keyspace } from './keyspace.js';
 import { parseRevisionKey, encodeRevisionKey } from './revision.js';
@@ -46,8 +46,8 @@ export interface CompactionDeps {
   readonly buffer: WriteBuffer;
   readonly clock: Clock;
   readonly reads: ActiveReads;
-  /** Computes HashKV, or returns undefined if `compactRevision()` changes meanwhile. */
-  readonly hash: (revision: number, compactRevision: () => number) => Promise<KeyHash | undefined>;
+  /** Computes HashKV, or returns undefined if it is canceled. */
+  readonly hash: (request: HashRequest) => Promise<KeyHash | undefined>;
 }
 
 export class Compaction {
@@ -142,8 +142,7 @@ export class Compaction {
   async #recordHash(revision: number, compactedAt: number): Promise<void> {
     if (revision === this.#unhashed) return;
     try {
-      // NaN differs from every revision, so stopping cancels the hash.
-      const hash = await this.#hash(revision, () => (this.#isStopped ? NaN : compactedAt));
+      const hash = await this.#hash({ revision, compactedAt, isCanceled: () => this.#isStopped });
       if (hash) this.#hashes = [...this.#hashes, hash].slice(-maxHashes);
     } catch {
       // The store is stopping or its disk has failed, which is reported elsewhere.

@@ -33,21 +33,27 @@ export interface HashedState {
   readonly reads: ActiveReads;
 }
 
+export interface HashRequest {
+  readonly revision: number;
+  /** The revision of the last compaction. */
+  readonly compactedAt: number;
+  /** Checked between steps. The caller must cancel if a compaction may delete what is hashed. */
+  readonly isCanceled: () => boolean;
+}
+
 /**
  * Flushes pending writes and hashes the keyspace incrementally.
- * @returns undefined if a concurrent compaction invalidated the hash.
+ * @returns undefined if it was canceled.
  * @throws StoreError 'stopped'.
  */
 export async function computeHashKv(
   { backend, buffer, keyspace, reads }: HashedState,
-  revision: number,
-  compactRevision: () => number,
+  { revision, compactedAt, isCanceled }: HashRequest,
 ): Promise<KeyHash | undefined> {
   const end = reads.begin(revision);
-  const compactedAt = compactRevision();
   const isInvalidated = (): boolean => {
     reads.check();
-    return compactRevision() !== compactedAt;
+    return isCanceled();
   };
   try {
     // The revision may belong to a log entry that is still being applied and cannot be flushed yet.
