@@ -4,8 +4,9 @@
 // version performs the round.
 import { encodeUtf8 } from '../runtime/utf8.js';
 import { StoreError, type KeyValueStore, type Revision } from '../store/index.js';
-import type { Clock } from '../runtime/clock.js';
+import { isStoreFull } from '../apiserver/storage/store-errors.js';
 import { stopOnAbort } from './framework/leader-election.js';
+import type { ControllerContext } from './framework/types.js';
 
 export const defaultCompactionIntervalMs = 5 * 60_000;
 
@@ -22,8 +23,7 @@ interface Round {
 /** Starts periodic compaction. An interval of 0 disables it. */
 export function startCompactor(
   store: KeyValueStore,
-  clock: Clock,
-  signal: AbortSignal,
+  { clock, signal, report }: Pick<ControllerContext, 'clock' | 'signal' | 'report'>,
   intervalMs: number = defaultCompactionIntervalMs,
 ): void {
   if (intervalMs === 0) return;
@@ -31,13 +31,16 @@ export function startCompactor(
   let cancel = (): void => undefined;
   const round = async (): Promise<void> => {
     try {
-      const { next, target } = await claimRound(store, last);
+      const { next, target } = await claimRound(store, last).catch((error: unknown) => {
+        if (!isStoreFull(error)) throw error;
+        return unclaimedRound(store, last);
+      });
       // Saved before compacting, so that one failed compaction does not block all later ones.
       last = next;
       if (target > 0) await store.compact(target);
     } catch (error) {
-      // Another server compacted further, or the store has no leader. The next round retries.
-      if (!(error instanceof StoreError)) throw error;
+      const isAlreadyCompacted = error instanceof StoreError && error.code === 'compacted';
+      if (!isAlreadyCompacted) report(error);
     }
     if (!signal.aborted) schedule();
   };
@@ -68,4 +71,16 @@ async function claimRound(
   const [current] = responses;
   const version = current?.type === 'range' ? (current.kvs[0]?.version ?? 0) : 0;
   return { next: { number: version, revision }, target: 0 };
+}
+
+/**
+ * A full store rejects the claim, and only compaction frees its space. The target is still one
+ * interval old, so it does no harm if several servers compact.
+ */
+async function unclaimedRound(
+  store: KeyValueStore,
+  last: Round,
+): Promise<{ next: Round; target: Revision }> {
+  const { revision } = await store.range({ key: compactRevKey });
+  return { next: { number: last.number, revision }, target: last.revision };
 }

@@ -30,6 +30,7 @@ async function deleteExpiredEvents(context: ControllerContext): Promise<void> {
   const client = loopbackClient(api, eventCleanerName);
   const entries = await api.lister(events).list(undefined, anyVersion);
   const nowMs = clock.now();
+  let firstRejection: ApiError | undefined;
   await inParallel(entries, async (entry) => {
     await yieldBeforeItem(entry.sizeBytes);
     if (signal.aborted || lastWriteTime(entry, nowMs, nowMs - ttlMs) >= nowMs - ttlMs) return;
@@ -40,8 +41,10 @@ async function deleteExpiredEvents(context: ControllerContext): Promise<void> {
     } catch (error) {
       // A rejected deletion must not stop the others.
       if (!(error instanceof ApiError)) throw error;
+      firstRejection ??= error;
     }
   });
+  if (firstRejection) throw firstRejection;
 }
 
 /** The tolerated clock skew of the server that handled the last write. */

@@ -104,8 +104,8 @@ const controllers: readonly Controller[] = [
   { name: eventCleanerName, start: startEventCleaner },
   {
     name: 'compactor',
-    start: ({ api, clock, signal, compactEveryMs }) => {
-      startCompactor(api.storage.store, clock, signal, compactEveryMs);
+    start: (context) => {
+      startCompactor(context.api.storage.store, context, context.compactEveryMs);
     },
   },
 ];

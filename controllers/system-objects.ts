@@ -7,9 +7,6 @@ import { runPeriodically } from './framework/periodic.js';
 const serviceIntervalMs = 10_000;
 const namespacesIntervalMs = 60_000;
 
-/** A failure means that the store is unavailable, which is logged elsewhere. */
-const retryAtNextInterval = (): void => undefined;
-
 /** Resolves when the addresses are published. */
 export async function startKubernetesService(context: ControllerContext): Promise<void> {
   const { api, address, liveServers } = context;
@@ -17,12 +14,12 @@ export async function startKubernetesService(context: ControllerContext): Promis
   const publish = async (): Promise<void> =>
     api.storage.publishAddress(address, (await liveServers?.()) ?? [address]);
   await publish();
-  runPeriodically(context, serviceIntervalMs, () => publish().catch(retryAtNextInterval));
+  runPeriodically(context, serviceIntervalMs, publish);
 }
 
 /** Starts with a delay, because bootstrap has just created the namespaces. */
 export function startSystemNamespaces(context: ControllerContext): void {
   runPeriodically(context, namespacesIntervalMs, () =>
-    context.api.storage.seedMissing(systemNamespaces).catch(retryAtNextInterval),
+    context.api.storage.seedMissing(systemNamespaces),
   );
 }

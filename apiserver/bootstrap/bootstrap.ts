@@ -7,8 +7,9 @@ import { localApiServices } from '../kinds/apiregistration/local-api-services.js
 import type { ApiDeps } from '../api-deps.js';
 import { bootstrapFlowControlObjects } from '../kinds/flowcontrol/bootstrap-config.js';
 import type { Release } from '../releases/release.js';
+import { isStoreFull } from '../storage/store-errors.js';
 import { defaultRbac } from './default-rbac.js';
-import { asSeedTemplate, nowPlaceholder, seed } from './seed.js';
+import { asSeedTemplate, nowPlaceholder, seed, seedMissing } from './seed.js';
 
 /** The objects common to all clusters of a release. Built once per process. */
 const commonObjectsByRelease = new WeakMap<Release, readonly KubeObject[]>();
@@ -24,12 +25,19 @@ export async function bootstrap(
   commonObjectsByRelease.set(release, commonObjects);
   const now = formatTime(deps.clock.now());
   const services = localApiServices(deps.resources.served, now);
-  await seed(deps, [
+  const objects = [
     ...commonObjects,
     ...services,
     legacyTokenTrackingConfigMap(now),
     ...extraObjects,
-  ]);
+  ];
+  try {
+    await seed(deps, objects);
+  } catch (error) {
+    if (!isStoreFull(error)) throw error;
+    // A full store rejects a transaction with a put, even if all the objects exist.
+    await seedMissing(deps, objects);
+  }
 }
 
 /** Records when tracking of legacy token use began. The legacy token cleaner reads it. */

@@ -16,6 +16,8 @@ import type { ServerEndpoint } from './kubernetes-service.js';
 const ttlSeconds = 8;
 const renewIntervalMs = 2_000;
 const pollIntervalMs = 1_000;
+/** A single failure is usually a conflict with another server, or an election. */
+const failuresBeforeReport = 5;
 /** Without a quorum, the lease expires on its own, and the shutdown must not wait for it. */
 const withdrawTimeoutMs = 500;
 
@@ -28,7 +30,7 @@ export interface RegistrationDeps {
   /** Whether other servers can share the store now. A server that is alone stores nothing. */
   readonly isShared: () => Promise<boolean>;
   readonly publish: (servers: readonly ServerEndpoint[]) => Promise<void>;
-  /** Receives unexpected errors. An outage of the store is not one. */
+  /** Receives unexpected errors at once, and those of the store or the API if they persist. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -40,6 +42,8 @@ export class ServerRegistration {
   readonly #prefix: string;
   readonly #withdrawn = new AbortController();
   #isShared = false;
+  /** The number of failures since the last successful poll. */
+  #failures = 0;
   #lease: bigint | undefined;
   /** The keys for which this server last published the Service. */
   #publishedKeys = '';
@@ -53,7 +57,10 @@ export class ServerRegistration {
 
   /** Resolves after the first attempt to register, and goes on until `withdraw` is called. */
   async start(): Promise<void> {
-    const sync = (): Promise<void> => (this.#syncing = this.#sync().catch(this.#report));
+    const sync = (): Promise<void> =>
+      (this.#syncing = this.#sync().then(() => {
+        this.#failures = 0;
+      }, this.#report));
     await sync();
     void this.#repeat(pollIntervalMs, sync);
     // A renewal does not wait for the previous one, which may be stuck at a frozen Raft leader.
@@ -147,7 +154,8 @@ export class ServerRegistration {
 
   readonly #report = (error: unknown): void => {
     // The API layer maps a StoreError to an ApiError. The next poll tries again.
-    if (!(error instanceof StoreError || error instanceof ApiError)) this.#deps.onError(error);
+    const isRejection = error instanceof StoreError || error instanceof ApiError;
+    if (!isRejection || ++this.#failures >= failuresBeforeReport) this.#deps.onError(error);
   };
 }
 

@@ -42,18 +42,18 @@ export function startInformer(options: InformerOptions): Informer {
   const synced = new Promise<void>((resolve) => {
     onSynced = resolve;
   });
-  const withSafeHandler = { ...options, onChange: ignoreErrors(options.onChange) };
+  const withSafeHandler = { ...options, onChange: reportErrors(options) };
   return { synced, ended: runInformer(withSafeHandler, onSynced).finally(onSynced) };
 }
 
 /** A value written directly to the store may be malformed, and must not block other objects. */
-const ignoreErrors =
-  (onChange: InformerOptions['onChange']): InformerOptions['onChange'] =>
+const reportErrors =
+  ({ onChange, cache }: InformerOptions): InformerOptions['onChange'] =>
   (change) => {
     try {
       onChange(change);
-    } catch {
-      // Skip the object.
+    } catch (error) {
+      cache()?.reportFailure(error);
     }
   };
 
@@ -68,8 +68,9 @@ async function runInformer(options: InformerOptions, onSynced: () => void): Prom
     }
     try {
       previous = await listAndWatch(options, cache, previous, onSynced);
-    } catch {
+    } catch (error) {
       // The cache cannot be loaded, for example because the store has no leader.
+      cache.reportFailure(error);
       await sleep(clock, retryMs, signal);
     }
   }

@@ -57,9 +57,11 @@ export function toWriteError(error: unknown): unknown {
     : mapped;
 }
 
-/** Returns true if a write was rejected because of the NOSPACE alarm. */
-export const isStoreFull = (error: unknown): boolean =>
-  error instanceof ApiError && error.cause instanceof StoreError && error.cause.code === 'no-space';
+/** Returns true for the StoreError of a full store, or an API error that wraps it. */
+export function isStoreFull(error: unknown): boolean {
+  const found = error instanceof ApiError ? error.cause : error;
+  return found instanceof StoreError && found.code === 'no-space';
+}
 
 function unavailable(error: StoreError): ApiError {
   // Omit retryAfterSeconds, with which kubectl would keep retrying for 90 seconds.

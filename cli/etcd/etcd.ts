@@ -16,6 +16,7 @@ import { clusterLogLine } from './cluster-log.js';
 import { EtcdLog, type LogFields } from './log.js';
 import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';
 import { versionText } from './version.js';
+import { createRepeatLimiter } from '../../runtime/repeat-limiter.js';
 
 const defaultLogSettings: LogSettings = { level: 'info', outputs: ['stderr'], format: 'json' };
 
@@ -110,6 +111,7 @@ async function openEtcdMember(
     systemClock,
     rejectionLogger(log, 'rejected connection on peer endpoint'),
   );
+  const isNew = createRepeatLimiter(systemClock);
   return openMember({
     ...memberOptions(member, dataDir),
     ...(transport && { transport }),
@@ -122,6 +124,10 @@ async function openEtcdMember(
       log.write(level, msg, fields);
     },
     onFatal: (error) => exitFatally(log, 'the store failed', error),
+    onTaskFailed: (task, error) => {
+      if (isNew(task))
+        log.write('error', 'background task failed', { task, error: formatError(error) });
+    },
     onSnapshotFailed: (error) => {
       log.write('error', 'scheduled snapshot failed', { error: formatError(error) });
     },

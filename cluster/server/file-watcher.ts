@@ -35,10 +35,16 @@ export async function watchFiles<T>(
   const { paths, flag, clock, signal, log, read, onChange } = options;
   const fields = { flag, file: paths.join(', ') };
   let lastContents: readonly string[] | undefined = contentsInUse;
+  let failedReads = 0;
   for (;;) {
     await sleep(clock, pollIntervalMs, signal);
     if (signal.aborted) return;
-    const contents = await readFiles(paths).catch(() => undefined);
+    const contents = await readFiles(paths).catch((error: unknown) => {
+      // A file that is being replaced can be missing once.
+      if (++failedReads === 2) log('failed to reload file', fields, error);
+      return undefined;
+    });
+    if (contents !== undefined) failedReads = 0;
     // A file that is missing or being replaced does not affect the value in use.
     if (contents === undefined || contents.every((text, index) => text === lastContents?.[index]))
       continue;

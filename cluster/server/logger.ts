@@ -3,6 +3,8 @@
 // audit log.
 import { inspect } from 'node:util';
 import type { Clock } from '../../runtime/clock.js';
+import { errorMessage } from '../../runtime/error-message.js';
+import { createRepeatLimiter } from '../../runtime/repeat-limiter.js';
 
 /** Every log message and its level. docs/guides/monitor-a-server.md explains those that need it. */
 export const logMessages = {
@@ -17,6 +19,7 @@ export const logMessages = {
   'response failed': 'error',
   'health check failed': 'warn',
   'controller failed': 'error',
+  'background task failed': 'error',
   'workloads do not run without --simulated-nodes': 'info',
   'file reloaded': 'info',
   'failed to reload file': 'error',
@@ -61,12 +64,18 @@ export interface LogLine {
   readonly [field: string]: string;
 }
 
-export const createLogger =
-  (write: (line: LogLine) => void, clock: Pick<Clock, 'now'>): Log =>
-  (message, fields = {}, error) => {
+/** These failures are retried, so an identical line is written only once a minute. */
+const retriedFailures: readonly LogMessage[] = ['controller failed', 'background task failed'];
+
+export function createLogger(write: (line: LogLine) => void, clock: Pick<Clock, 'now'>): Log {
+  const isNew = createRepeatLimiter(clock);
+  return (message, fields = {}, error) => {
+    if (retriedFailures.includes(message) && !isNew(JSON.stringify([fields, errorMessage(error)])))
+      return;
     const time = new Date(clock.now()).toISOString();
     write({ time, level: logMessages[message], message, ...fields, ...errorFields(error) });
   };
+}
 
 function errorFields(error: unknown): { stack?: string; cause?: string } {
   if (error === undefined) return {};

@@ -39,6 +39,7 @@ import { serveApi, type ServedApi } from './serving/serve-api.js';
 import { prepareForTests, readTestRules } from './serving/test-controls.js';
 import { ShutdownStack } from './shutdown-stack.js';
 import { hintAtSimulation } from './simulation-hint.js';
+import { deferWhileFull } from './storage-backend/defer-while-full.js';
 import { openEncryption } from './storage-backend/encryption.js';
 import { openStore } from './storage-backend/open-store.js';
 import {
@@ -125,6 +126,7 @@ async function serve(
     pki,
   );
   const deps = createApi(await withDetectedLayout(config, context), context, access);
+  deps.caches.onFailure = logTaskFailure(context);
   bootstrapTokens.open(createObjectFinder(deps));
   const caBundle = await prepareCluster(config, context, deps, pki, controllers);
   startAuthorizers({ resources: deps.resources, caches: deps.caches, signal });
@@ -195,7 +197,7 @@ async function prepareCluster(
   pki: Pki,
   controllers: readonly Controller[],
 ): Promise<CaBundle> {
-  const { host, clock, lifetime, starting } = context;
+  const { host, clock, lifetime, starting, log } = context;
   const withRetry = <T>(step: () => Promise<T>): Promise<T> =>
     retryUntilStoreAvailable(step, clock, starting);
   await withRetry(() => deps.caches.start(lifetime.signal));
@@ -203,7 +205,9 @@ async function prepareCluster(
   await withRetry(() => host.openServiceAccountTokens(config, context, deps));
   const enabled = [...coreControllers, ...controllers];
   const seeds = enabled.flatMap((controller) => controller.seeds?.({ rootCa: caBundle }) ?? []);
-  await withRetry(() => bootstrap(deps, [...seeds, ...(context.simulation?.seeds() ?? [])]));
+  const createDefaults = () => bootstrap(deps, [...seeds, ...(context.simulation?.seeds() ?? [])]);
+  const deferDeps = { clock, log, signal: lifetime.signal };
+  await withRetry(() => deferWhileFull('create the default objects', createDefaults, deferDeps));
   await withRetry(() => serveCrds(deps, lifetime.signal));
   return caBundle;
 }
@@ -255,6 +259,13 @@ const logControllerFailure =
   (controller: string, error: unknown, about?: string): void => {
     if (!isTransientStoreError(error))
       log('controller failed', { controller, ...(about !== undefined && { about }) }, error);
+  };
+
+const logTaskFailure =
+  ({ log, lifetime }: ServerContext) =>
+  (task: string, error: unknown): void => {
+    if (!lifetime.signal.aborted && !isTransientStoreError(error))
+      log('background task failed', { task }, error);
   };
 
 /** Names the flag whose URL cannot be bound. The store reports only the address. */

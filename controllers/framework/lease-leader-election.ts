@@ -20,6 +20,8 @@ export interface LeaseOptions {
   readonly signal: AbortSignal;
   /** Called with the identity of each leader, including this server, after the first one seen. */
   readonly onNewLeader?: (identity: string) => void;
+  /** Called when a campaign fails, which is retried. */
+  readonly onError?: (error: unknown) => void;
 }
 
 export interface LeaseLeadership extends Leadership {
@@ -105,6 +107,7 @@ class LeaseElector implements LeaseLeadership {
       } catch (error) {
         // The store is unavailable, so no server can lead. The loop retries.
         if (!(error instanceof StoreError)) throw error;
+        this.#options.onError?.(error);
         await this.resign();
       }
       this.#setLeader(false);

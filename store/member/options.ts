@@ -77,6 +77,8 @@ export interface MemberOptions {
   readonly snapshots?: SnapshotSchedule;
   /** Called when a scheduled snapshot fails. The snapshot is retried. */
   readonly onSnapshotFailed?: (error: unknown) => void;
+  /** Called each time that another background task fails. The task is retried. */
+  readonly onTaskFailed?: (task: string, error: unknown) => void;
   /** etcd's --auth-token: `simple`, or `jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m`. */
   readonly authToken?: string;
   /** etcd's --auth-token-ttl, in milliseconds: how long an unused simple token stays valid. */

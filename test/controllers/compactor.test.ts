@@ -17,6 +17,12 @@ class CompactorFixture {
   readonly clock = new SteppedClock(1_700_000_000_000);
   readonly store = openInMemoryStore(this.clock);
   readonly lifetime = new AbortController();
+  readonly errors: unknown[] = [];
+  readonly context = {
+    clock: this.clock,
+    signal: this.lifetime.signal,
+    report: (error: unknown) => this.errors.push(error),
+  };
 
   /** Writes a key and returns the new revision. */
   async write(): Promise<number> {
@@ -43,9 +49,9 @@ class CompactorFixture {
 }
 
 it('retains five minutes of history, even after an idle period', async () => {
-  const { clock, store, lifetime } = fixture;
+  const { store, context } = fixture;
   await fixture.write();
-  startCompactor(store, clock, lifetime.signal);
+  startCompactor(store, context);
   await fixture.settle();
   const { revision: first } = await store.status();
   await fixture.write();
@@ -61,8 +67,8 @@ it('retains five minutes of history, even after an idle period', async () => {
 });
 
 it('coordinates with other servers through compact_rev_key', async () => {
-  const { clock, store, lifetime } = fixture;
-  for (let server = 0; server < 3; server++) startCompactor(store, clock, lifetime.signal);
+  const { store, context } = fixture;
+  for (let server = 0; server < 3; server++) startCompactor(store, context);
   await fixture.settle();
   const { revision: first } = await store.status();
   await fixture.write();
@@ -73,22 +79,41 @@ it('coordinates with other servers through compact_rev_key', async () => {
 });
 
 it('resumes from compact_rev_key on a server that starts later', async () => {
-  const { clock, store, lifetime } = fixture;
-  startCompactor(store, clock, lifetime.signal);
+  const { store, context } = fixture;
+  startCompactor(store, context);
   await fixture.settle();
   await fixture.write();
   await fixture.round();
   const { compactRevision } = await store.status();
-  startCompactor(store, clock, lifetime.signal);
+  startCompactor(store, context);
   await fixture.settle();
   expect((await store.status()).compactRevision).toBe(compactRevision);
 });
 
 it('never compacts when the interval is 0', async () => {
-  const { clock, store, lifetime } = fixture;
-  startCompactor(store, clock, lifetime.signal, 0);
+  const { store, context } = fixture;
+  startCompactor(store, context, 0);
   const written = await fixture.write();
   await fixture.round();
   await fixture.round();
   expect((await store.status()).revision).toBe(written);
+});
+
+it('compacts a full store, which rejects the write to compact_rev_key', async () => {
+  const { store, context } = fixture;
+  const written = await fixture.write();
+  store.command({ type: 'alarm', action: 'activate', alarm: 'nospace', member: 1n });
+  startCompactor(store, context);
+  await fixture.settle();
+  expect(await fixture.round()).toBe(written);
+  expect(await fixture.round()).toBe(written);
+  expect(fixture.errors).toEqual([]);
+});
+
+it('reports a round that fails', async () => {
+  const { store, context } = fixture;
+  store.command({ type: 'alarm', action: 'activate', alarm: 'corrupt', member: 1n });
+  startCompactor(store, context);
+  await fixture.settle();
+  expect(fixture.errors).toMatchObject([{ code: 'corrupt' }]);
 });

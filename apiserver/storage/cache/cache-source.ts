@@ -13,6 +13,8 @@ export interface CacheSource {
   readonly revision: number;
   /** Reads the store's current revision, and drops all caches if the store has gone back. */
   storeRevision(): Promise<number>;
+  /** Reports a failure that no request receives. */
+  onFailure(task: string, error: unknown): void;
   reached(revision: number): Promise<void>;
 }
 

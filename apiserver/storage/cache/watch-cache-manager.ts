@@ -61,6 +61,7 @@ export class WatchCacheManager implements CacheSource {
   readonly layout: KeyLayout;
   readonly revisionFetcher: RevisionFetcher;
   readonly trace: Tracer;
+  onFailure: CacheSource['onFailure'] = () => undefined;
   readonly #limits: CacheLimits;
   readonly #rootPrefix: string;
   /** Storage path -> the caches of the versions served from it (nearly always one). */
@@ -220,6 +221,7 @@ export class WatchCacheManager implements CacheSource {
       } catch (error) {
         // The revision was compacted or the store has no leader. Restart from the current revision.
         isCompacted = error instanceof StoreError && error.code === 'compacted';
+        if (!isCompacted && !epoch.signal.aborted) this.onFailure('watch the store', error);
       }
       // storeRevision() has already dropped the caches and set the revision to continue from.
       if (epoch.signal.aborted && !signal.aborted) continue;
@@ -298,7 +300,8 @@ export class WatchCacheManager implements CacheSource {
 function applyTo(cache: WatchCache, event: WatchEvent, path: string): void {
   try {
     cache.apply(event, path);
-  } catch {
+  } catch (error) {
+    cache.reportFailure(error);
     cache.reset();
   }
 }

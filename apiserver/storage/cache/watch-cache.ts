@@ -173,6 +173,11 @@ export class WatchCache {
     return new StoredEntry(this.#reader, key, revision, value);
   }
 
+  /** Reports an error of the cache or of one of its informers. */
+  reportFailure(error: unknown): void {
+    this.#source.onFailure(`watch ${this.kind.prefix}`, error);
+  }
+
   tooLarge(requested: number): ApiError {
     return tooLargeVersion(requested, this.revision);
   }

@@ -13,6 +13,8 @@ export interface PublishOptions {
   readonly pem: string;
   /** True if the private key is stored in a data directory. */
   readonly isPersistent: boolean;
+  /** Called when the lease cannot be kept alive, which is retried. */
+  readonly onError: (error: unknown) => void;
 }
 
 const ttlSeconds = 60;
@@ -55,7 +57,8 @@ async function keepAlive(options: PublishOptions, initialLease: bigint): Promise
       if (signal.aborted) return;
       // Publish again if the lease expired during an outage. Other errors are retried next time.
       if (error instanceof StoreError && error.code === 'lease-not-found')
-        lease = await putLeased(options).catch(() => lease);
+        lease = (await putLeased(options).catch(options.onError)) ?? lease;
+      else options.onError(error);
     }
   }
 }

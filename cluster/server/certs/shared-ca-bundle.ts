@@ -10,6 +10,7 @@ import { encodeKey } from '../../../apiserver/storage/keys.js';
 import { sleep, type Clock } from '../../../runtime/clock.js';
 import { prefixEnd, type KeyValueStore } from '../../../store/index.js';
 import type { Log } from '../logger.js';
+import { deferWhileFull } from '../storage-backend/defer-while-full.js';
 import { publishPem } from './ca-publisher.js';
 import { recordRotation, withdrawReplaced, type PublishedKeyRecord } from './published-keys.js';
 
@@ -49,13 +50,20 @@ const retryMs = 1000;
 const prefixOf = ({ root, pemType = caCertificates }: SharedPemOptions): string =>
   `${root}/${pemType.keyPrefix}/`;
 
+const keyOf = (options: SharedPemOptions, pem: string): string =>
+  prefixOf(options) + (options.pemType ?? caCertificates).nameOf(pem);
+
+const taskOf = (options: SharedPemOptions): string => `share the keys in ${prefixOf(options)}`;
+
 /**
  * Publishes this server's entry and returns all entries. Watches for changes until the signal
  * aborts.
  */
 export async function publishAndWatch(options: SharedPemOptions): Promise<readonly string[]> {
   const { signal } = options;
-  await publish(options, options.getOwnPem(), withdrawReplaced);
+  const ownPem = options.getOwnPem();
+  await updateRecord(options, ownPem, withdrawReplaced);
+  await deferWhileFull(taskOf(options), () => publish(options, ownPem), options);
   const initial = await readEntries(options);
   void watchEntries(options, initial.revision);
   signal.throwIfAborted();
@@ -63,21 +71,37 @@ export async function publishAndWatch(options: SharedPemOptions): Promise<readon
 }
 
 /** Publishes the next entry before a rotation. Earlier entries stay published. */
-export const publishNext = (options: SharedPemOptions, next: string): Promise<void> =>
-  publish(options, next, recordRotation);
+export async function publishNext(options: SharedPemOptions, next: string): Promise<void> {
+  await updateRecord(options, next, recordRotation);
+  await publish(options, next);
+}
 
-async function publish(
+/** The data directory records what was published, so that a restart can withdraw a replaced key. */
+async function updateRecord(
   options: SharedPemOptions,
-  ownPem: string,
-  updateRecord?: (published: PublishedKeyRecord) => Promise<void>,
+  pem: string,
+  update: (published: PublishedKeyRecord) => Promise<void>,
 ): Promise<void> {
   const { dataDir, pemType = caCertificates } = options;
-  const key = prefixOf(options) + pemType.nameOf(ownPem);
-  // The data directory records what was published, so that a restart can withdraw a replaced key.
   if (dataDir !== undefined)
-    await updateRecord?.({ ...options, dataDir, key, keyType: pemType.keyPrefix.slice(1) });
-  await publishPem({ ...options, pem: ownPem, key, isPersistent: dataDir !== undefined });
+    await update({
+      ...options,
+      dataDir,
+      key: keyOf(options, pem),
+      keyType: pemType.keyPrefix.slice(1),
+    });
 }
+
+const publish = (options: SharedPemOptions, pem: string): Promise<void> =>
+  publishPem({
+    ...options,
+    pem,
+    key: keyOf(options, pem),
+    isPersistent: options.dataDir !== undefined,
+    onError: (error) => {
+      reportFailure(options, error);
+    },
+  });
 
 async function readEntries(
   options: SharedPemOptions,
@@ -90,7 +114,8 @@ async function readEntries(
   const pems = kvs.map(({ value }) => decodeUtf8(value));
   const ownPem = options.getOwnPem();
   // Publish again if another server that had the same key withdrew it while this one still uses it.
-  if (!pems.includes(ownPem) && pems.length < maxSharedEntries) await publish(options, ownPem);
+  if (!pems.includes(ownPem) && pems.length < maxSharedEntries)
+    await deferWhileFull(taskOf(options), () => publish(options, ownPem), options);
   const others = pems.filter((pem) => pem !== ownPem && pemType.isValid(pem, clock.now()));
   return { all: [ownPem, ...others], revision };
 }
@@ -108,7 +133,7 @@ async function watchEntries(options: SharedPemOptions, startAfterRevision: numbe
         onChange(latest.all);
       }
     } catch {
-      // The store has no leader, or the revision was compacted.
+      // The store has no leader, or the revision was compacted. `relist` reports a lasting error.
     }
     // The watch has ended, so relist after a delay.
     if (signal.aborted) return;
@@ -123,9 +148,15 @@ async function relist(options: SharedPemOptions, revision: number): Promise<numb
     const latest = await readEntries(options);
     options.onChange(latest.all);
     return latest.revision;
-  } catch {
+  } catch (error) {
+    reportFailure(options, error);
     return revision;
   }
+}
+
+function reportFailure(options: SharedPemOptions, error: unknown): void {
+  if (!options.signal.aborted)
+    options.log('background task failed', { task: taskOf(options) }, error);
 }
 
 /** Rejects leaf certificates and expired CAs. */

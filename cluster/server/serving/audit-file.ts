@@ -51,6 +51,9 @@ async function createAuditLog(
   try {
     const file = await RotatingLogFile.open(path, rotation, clock);
     const log = new AuditLog(file, policy);
+    file.onFailure = (error) => {
+      logger('background task failed', { task: 'write the audit log' }, error);
+    };
     file.onLinesDropped = (lines) => {
       log.dropped += lines;
     };

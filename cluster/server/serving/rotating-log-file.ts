@@ -18,6 +18,8 @@ export class RotatingLogFile extends Writable {
    * lines are still attempted.
    */
   onLinesDropped: (lines: number) => void = () => undefined;
+  /** Called when a write fails, or the compression or pruning of backups. */
+  onFailure: (error: unknown) => void = () => undefined;
   readonly #path: string;
   readonly #rotation: AuditRotation;
   readonly #clock: Pick<Clock, 'now'>;
@@ -56,7 +58,8 @@ export class RotatingLogFile extends Writable {
 
   override _writev(chunks: Chunks, done: Done): void {
     this.#append(chunks)
-      .catch(() => {
+      .catch((error: unknown) => {
+        this.onFailure(error);
         this.onLinesDropped(chunks.length);
       })
       .then(() => {
@@ -108,7 +111,7 @@ export class RotatingLogFile extends Writable {
     // Another process may have moved the file.
     await rename(this.#path, backup).catch(() => undefined);
     // If cleanup fails, the next rotation prunes again.
-    this.#cleanup = this.#cleanup.then(() => this.#compressAndPrune(backup)).catch(() => undefined);
+    this.#cleanup = this.#cleanup.then(() => this.#compressAndPrune(backup)).catch(this.onFailure);
   }
 
   async #compressAndPrune(backup: string): Promise<void> {

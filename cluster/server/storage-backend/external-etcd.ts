@@ -45,6 +45,10 @@ export async function openEtcdStore(
     key: `${keyRoot}/.leaders/controllers`,
     identity,
     signal: campaigning.signal,
+    onError: (error) => {
+      if (!campaigning.signal.aborted)
+        log('background task failed', { task: 'elect the controller leader' }, error);
+    },
     onNewLeader: (leader) => {
       log('controller leader changed', { leader, self: identity });
     },

@@ -34,6 +34,9 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     onFatal: (error) => {
       fail(error);
     },
+    onTaskFailed: (task, error) => {
+      log('background task failed', { task }, error);
+    },
     onSnapshotFailed: (error) => {
       log('scheduled snapshot failed', {}, error);
     },

@@ -85,6 +85,7 @@ export function startAutoCompaction(
   policy: AutoCompactionPolicy,
   clock: Clock,
   store: CompactableStore,
+  onError: (error: unknown) => void,
 ): () => void {
   const state = new AutoCompaction(policy, clock.monotonic());
   const compact = async (target: number): Promise<void> => {
@@ -92,7 +93,10 @@ export function startAutoCompaction(
       await store.compact(target);
     } catch (error) {
       // 'compacted' counts as success. Any other error is retried at the next check.
-      if (!(error instanceof StoreError) || error.code !== 'compacted') return;
+      if (!(error instanceof StoreError) || error.code !== 'compacted') {
+        onError(error);
+        return;
+      }
     }
     state.onCompacted(clock.monotonic(), target);
   };

@@ -10,6 +10,7 @@ import type { BaseMemberDeps } from '../member-deps.js';
 import { startAutoCompaction } from './auto-compaction.js';
 import { LeaseExpiry } from './lease-expiry.js';
 import { MembershipChanges } from './membership-changes.js';
+import { reportTaskFailure } from '../task-failure.js';
 
 export class Leader {
   readonly #deps: BaseMemberDeps;
@@ -24,18 +25,23 @@ export class Leader {
   }
 
   start(): void {
-    this.#leases.start();
+    this.#leases.start(reportTaskFailure(this.#deps.options, 'expire leases'));
     const { options, clock, replica, machine, proposer } = this.#deps;
     if (!options.autoCompaction) return;
-    this.#stopCompaction = startAutoCompaction(options.autoCompaction, clock, {
-      get isLeading() {
-        return replica.isLeading;
+    this.#stopCompaction = startAutoCompaction(
+      options.autoCompaction,
+      clock,
+      {
+        get isLeading() {
+          return replica.isLeading;
+        },
+        get revision() {
+          return machine.revision;
+        },
+        compact: (revision) => proposer.write({ type: 'compact', revision }, 'compact'),
       },
-      get revision() {
-        return machine.revision;
-      },
-      compact: (revision) => proposer.write({ type: 'compact', revision }, 'compact'),
-    });
+      reportTaskFailure(options, 'compact the history'),
+    );
   }
 
   stop(): void {

@@ -21,6 +21,7 @@ export class LeaseExpiry {
   readonly #electionMs: number;
   readonly #checkpointMs: number;
   readonly #revoking = new Set<bigint>();
+  #onError: (error: unknown) => void = () => undefined;
   #cancel: () => void = () => undefined;
   #stopListening: () => void = () => undefined;
   /** The term in which the deadlines were set, or 0 if this member is not the leader. */
@@ -44,7 +45,9 @@ export class LeaseExpiry {
     this.#checkpointMs = checkpointMs;
   }
 
-  start(): void {
+  /** @param onError receives the error of a revocation or a checkpoint. */
+  start(onError = this.#onError): void {
+    this.#onError = onError;
     this.#stopListening = this.#replica.onStateChange(() => {
       this.#syncLeadership();
     });
@@ -128,7 +131,7 @@ export class LeaseExpiry {
       this.#replica
         .propose({ type: 'lease-revoke', id }, term)
         // If the revoke fails, the lease is still expired and the next round tries again.
-        .catch(() => undefined)
+        .catch(this.#onError)
         .finally(() => this.#revoking.delete(id))
         .catch(() => undefined);
     }
@@ -141,7 +144,7 @@ export class LeaseExpiry {
     for (const { id, remainingSeconds } of this.#replica.machine.leases.checkpoints(nowMs)) {
       this.#replica
         .propose({ type: 'lease-checkpoint', id, remainingSeconds }, this.#leadingTerm)
-        .catch(() => undefined);
+        .catch(this.#onError);
     }
   }
 }

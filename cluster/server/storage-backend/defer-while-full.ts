@@ -1,0 +1,29 @@
+// A server must start on a full store, because its operator frees space through the API.
+import { isStoreFull } from '../../../apiserver/storage/store-errors.js';
+import { sleep, type Clock } from '../../../runtime/clock.js';
+import type { Log } from '../logger.js';
+
+const retryMs = 5_000;
+
+/** Runs an idempotent write. If the store is full, it resolves and retries in the background. */
+export async function deferWhileFull(
+  task: string,
+  write: () => Promise<void>,
+  {
+    clock,
+    signal,
+    log,
+  }: { readonly clock: Clock; readonly signal: AbortSignal; readonly log: Log },
+): Promise<void> {
+  const retry = async (error: unknown): Promise<void> => {
+    if (!signal.aborted) log('background task failed', { task }, error);
+    await sleep(clock, retryMs, signal);
+    if (!signal.aborted) write().catch(retry);
+  };
+  try {
+    await write();
+  } catch (error) {
+    if (!isStoreFull(error)) throw error;
+    void retry(error);
+  }
+}
