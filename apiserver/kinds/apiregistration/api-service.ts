@@ -13,8 +13,9 @@ import {
   evenIfUnset,
 } from '../validation/validators.js';
 import { getObject, getBool, isSet, getString } from '../../apimachinery/field-accessors.js';
-import { withStatus } from '../validation/status.js';
+import { keepStatus } from '../validation/status.js';
 import { between, oneOf } from '../validation/value-validators.js';
+import { localAvailability } from './local-api-services.js';
 
 const spec = objectValidator(
   {
@@ -69,7 +70,13 @@ export const apiService: Kind = {
 
   nameFormat: 'path-segment',
   applyDefaults: defaults({ spec: defaults({ service: defaults({ port: 443 }) }) }),
-  ...withStatus(),
+  prepareForCreate: (object, { now }) => {
+    const isLocal = !isSet(object, 'spec', 'service');
+    object['status'] = isLocal
+      ? { conditions: [{ type: 'Available', ...localAvailability, lastTransitionTime: now }] }
+      : {};
+  },
+  prepareForUpdate: keepStatus,
   validate: createValidator(checkName, { spec: evenIfUnset(spec) }),
   validateStatusUpdate: createValidator({
     status: { conditions: eachItem({ status: oneOf('True', 'False', 'Unknown') }) },

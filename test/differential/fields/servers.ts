@@ -38,7 +38,8 @@ export async function withOurServer(release, use) {
     ...sharedFlags,
     'kubernetes-version': release,
     'in-memory': true,
-    controllers: '',
+    // kube-apiserver runs this controller itself.
+    controllers: 'flowschema-status-controller',
   };
   const server = await ServerProcess.start(
     Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
