@@ -8,7 +8,7 @@ import type { Server } from '@grpc/grpc-js';
 import { http2ServersOf, ignoreAbortedStreams } from '../../runtime/net/http2-aborted-streams.js';
 import { coalesceChunks } from '../../runtime/net/coalesce-chunks.js';
 import { StreamGate } from './stream-gate.js';
-import { abortOnSlowReader } from './slow-reader-timeout.js';
+import { abortOnSlowReader, resetSlowStream } from './slow-reader-timeout.js';
 import { extendDeadline } from './grpc-deadline.js';
 import type { UnaryRoute } from './unary-call.js';
 
@@ -53,7 +53,7 @@ export function routeStreams(grpc: Server, options: RouteOptions): void {
           return;
         }
         abortOnSlowReader(stream, slowReaderTimeoutMs, () => {
-          stream.close(constants.NGHTTP2_CANCEL);
+          resetSlowStream(stream, constants.NGHTTP2_CANCEL, slowReaderTimeoutMs);
         });
         extendDeadline(headers);
         for (const listener of listeners) listener.call(server, stream, headers, ...more);

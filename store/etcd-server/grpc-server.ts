@@ -25,6 +25,7 @@ import {
 import { LeaderGuard } from './require-leader.js';
 import { countHandled } from './metrics.js';
 import { routeStreams } from './grpc-http-mux.js';
+import { allowForcedClose } from './slow-reader-timeout.js';
 import { createUnaryRoutes } from './unary-call.js';
 
 export interface GrpcOptions extends GrpcCallOptions {
@@ -96,6 +97,7 @@ export class GrpcServer {
     const unary = createUnaryRoutes(handlers, options);
     routeStreams(this.#server, { unary, plain, slowReaderTimeoutMs });
     this.#inject = (socket) => {
+      allowForcedClose(socket);
       injector.injectConnection(socket);
     };
   }

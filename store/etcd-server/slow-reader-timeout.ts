@@ -1,5 +1,8 @@
 // Aborts a response that the client has stopped reading, to free its memory. An idle stream with no
 // buffered data is not affected.
+import type { ServerHttp2Stream } from 'node:http2';
+import type { Socket } from 'node:net';
+import { systemTimer } from '../../runtime/timer.js';
 
 /**
  * Node may take twice this long to detect the timeout. The kernel buffers megabytes for a slow
@@ -24,4 +27,24 @@ export function abortOnSlowReader(
   response.on('timeout', () => {
     if (response.writableLength > 0) abort();
   });
+}
+
+/** `session.socket` forbids destroy(), and destroying the session waits for the blocked write. */
+const destroyKey = Symbol('destroy');
+type DestroyableSocket = Socket & { [destroyKey]?: () => void };
+
+/** Call this for each HTTP/2 connection, so that `resetSlowStream` can close it. */
+export function allowForcedClose(socket: DestroyableSocket): void {
+  socket[destroyKey] = () => socket.destroy();
+}
+
+/**
+ * Resets a stream. If the client has stopped reading its socket, the reset cannot be sent either,
+ * so the whole connection is closed after `graceMs`.
+ */
+export function resetSlowStream(stream: ServerHttp2Stream, code: number, graceMs: number): void {
+  const socket: DestroyableSocket | undefined = stream.session?.socket;
+  const destroy = socket?.[destroyKey];
+  if (destroy) stream.once('close', systemTimer.after(graceMs, destroy));
+  stream.close(code);
 }

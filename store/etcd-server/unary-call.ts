@@ -21,7 +21,7 @@ import { parseServerTimeoutMs } from './grpc-deadline.js';
 import { CallError, statusCode, type MethodHandler } from './handler-types.js';
 import { countHandled, type MethodCounts } from './metrics.js';
 import { schema } from './schema.js';
-import { abortOnSlowReader } from './slow-reader-timeout.js';
+import { abortOnSlowReader, resetSlowStream } from './slow-reader-timeout.js';
 import { prefixBytes, UnaryRequest } from './unary-request.js';
 
 export type UnaryRoute = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
@@ -171,7 +171,8 @@ class UnaryCall extends GrpcCall {
     abortOnSlowReader(stream, this.options.slowReaderTimeoutMs, () => {
       // etcd's Go client repeats a canceled call, which must not happen to an applied write.
       const isWrite = writePath.test(this.#handler.method.path);
-      stream.close(isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL);
+      const code = isWrite ? constants.NGHTTP2_INTERNAL_ERROR : constants.NGHTTP2_CANCEL;
+      resetSlowStream(stream, code, this.options.slowReaderTimeoutMs);
     });
     stream.respond(responseHeaders, responseOptions);
     stream.on('wantTrailers', () => {

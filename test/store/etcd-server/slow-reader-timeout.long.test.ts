@@ -1,7 +1,11 @@
 // Tests clients that stop reading, over gRPC and through the gateway.
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { once } from 'node:events';
+import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
+import { Duplex } from 'node:stream';
+import { encodeGrpcFrame } from '../../../store/consensus/peers/connection.js';
+import { until } from '../../support/until.js';
 import { systemClock } from '../../../runtime/clock.js';
 import { base64, runApi, type RunningApi } from './running-api.js';
 import { RawClient } from './raw-client.js';
@@ -51,3 +55,46 @@ it('cancels a watch whose client stops reading, even after an idle period', asyn
   while (await stream.next());
   expect(stream.failure?.code).toBe(1);
 });
+
+// Both requests cover the keys from "a" to "b", and the watch starts at revision 1.
+it.each([
+  ['Watch/Watch', '0a080a01611201621801'],
+  ['KV/Range', '0a0161120162'],
+])(
+  'closes the connection of a %s call whose client stops reading its socket',
+  async (method, hex) => {
+    const { metrics } = running.api;
+    const { hostname, port } = new URL(running.url);
+    const socket = connect(Number(port), hostname).on('error', () => undefined);
+    const relay = new Duplex({
+      read: () => undefined,
+      write: (chunk, _encoding, done) => void socket.write(chunk, done),
+    });
+    socket.on('data', (chunk) => {
+      if (socket.bytesRead > 10_000) socket.pause();
+      else relay.push(chunk);
+    });
+    // With large windows, it is the socket that blocks and not HTTP/2's flow control.
+    const settings = { initialWindowSize: 2 ** 30 };
+    const session = connectHttp2(running.url, { settings, createConnection: () => relay });
+    try {
+      await once(session, 'connect');
+      session.setLocalWindowSize(2 ** 30);
+      await until(() => metrics.connections === 2);
+      const call = session.request({
+        ':method': 'POST',
+        ':path': `/etcdserverpb.${method}`,
+        'content-type': 'application/grpc',
+        te: 'trailers',
+      });
+      call.write(encodeGrpcFrame(Buffer.from(hex, 'hex')));
+      if (method === 'KV/Range') call.end();
+      await until(() => socket.isPaused());
+      await until(() => metrics.connections === 1 && metrics.watchStreams === 0);
+      expect(socket.bytesRead).toBeLessThan(1_000_000);
+    } finally {
+      session.destroy();
+      socket.destroy();
+    }
+  },
+);
