@@ -71,6 +71,10 @@ const table = {
   'no-password-user': [2, 'auth: authentication failed, password was given for no password user'],
   // A WAL from an earlier version can contain a library call with an argument of the wrong type.
   'malformed-command': [2, 'etcdserver: request has a field of the wrong type'],
+  'no-peer-listener': [
+    9,
+    'etcdserver: restart this member with --listen-peer-urls before you add another',
+  ],
   'name-too-long': [2, 'auth: user or role name exceeds 32768 bytes'],
   'password-too-long': [2, 'bcrypt: password length exceeds 72 bytes'],
 } as const satisfies Record<string, readonly [number, string]>;

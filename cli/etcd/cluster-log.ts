@@ -29,6 +29,15 @@ export function clusterLogLine(
       );
       return line(formatClusterEvent(event), { 'unreachable-members': unreachable }, 'warn');
     }
+    case 'not-ready':
+    case 'member-unreachable':
+    case 'peer-urls-outdated':
+      return line(formatClusterEvent(event), clusterFields, 'warn');
+    case 'member-reachable':
+    case 'peer-urls-updated':
+      return line(formatClusterEvent(event), clusterFields);
+    case 'hash-mismatch':
+      return line(formatClusterEvent(event), clusterFields, 'error');
     case 'elected':
     case 'leader-lost': {
       const { leader, term, type } = event;

@@ -37,7 +37,6 @@ const ignoredFlags: Readonly<Record<string, string>> = {
   'distributed-tracing-service-name': 'NAME',
   'distributed-tracing-instance-id': 'ID',
   'distributed-tracing-sampling-rate': 'RATE',
-  'corrupt-check-time': 'DURATION',
   'compact-hash-check-time': 'DURATION',
   'compaction-batch-limit': 'COUNT',
   'compaction-sleep-interval': 'DURATION',

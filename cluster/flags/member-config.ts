@@ -69,6 +69,7 @@ export interface MemberConfig {
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly snapshotEntries: number;
+  readonly corruptCheckMs: number;
   /** If undefined, scheduled snapshots are disabled. */
   readonly snapshots: SnapshotConfig | undefined;
   readonly peers: PeerConfig;
@@ -90,6 +91,7 @@ export function memberConfig(values: StoreValues): MemberConfig {
     heartbeatMs: requireFlag(values, 'heartbeat-interval'),
     electionMs: requireFlag(values, 'election-timeout'),
     snapshotEntries: requireFlag(values, 'snapshot-count'),
+    corruptCheckMs: requireFlag(values, 'corrupt-check-time'),
     snapshots: snapshotConfig(values),
     peers: peerConfig(values),
     clients: clientConfig(values),

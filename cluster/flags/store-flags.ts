@@ -113,6 +113,12 @@ export const clusterFlags = {
     help: 'Token that distinguishes clusters that are bootstrapped with the same peer URLs.',
     parse: nonEmpty,
   },
+  'corrupt-check-time': {
+    value: 'DURATION',
+    default: '0s',
+    help: "Interval at which the leader compares the members' hashes and raises the CORRUPT alarm on a mismatch, which rejects all writes. With 0s, it compares them at most once a minute and only logs a mismatch.",
+    parse: durationIn(0, Number.MAX_SAFE_INTEGER),
+  },
   'peer-cert-file': fileFlag(
     'Certificate for https peer URLs. It serves as both the server and the client certificate.',
   ),

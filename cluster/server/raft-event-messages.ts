@@ -12,6 +12,23 @@ export function formatClusterEvent(event: ClusterEvent): string {
       return `leader ${nameOf(event.leader)} of term ${event.term} is lost`;
     case 'no-majority':
       return `no majority, cannot reach ${formatMembers(event.unreachable)}`;
+    case 'not-ready':
+      return `not ready: ${event.reason}`;
+    case 'member-unreachable':
+      return `cannot reach ${formatMembers([event.member])}: ${event.reason}`;
+    case 'member-reachable':
+      return `member ${nameOf(event.member)} is reachable again`;
+    case 'peer-urls-updated':
+      return `peer URL changed from ${event.member.peerUrls.join()} to ${event.peerUrls.join()}`;
+    case 'peer-urls-outdated':
+      return (
+        `the member list has this member at ${event.member.peerUrls.join()}. If it has moved, ` +
+        `run etcdctl member update ${event.member.id.toString(16)} --peer-urls=${event.peerUrls.join()}`
+      );
+    case 'hash-mismatch':
+      return event.members.length === 0
+        ? `hash mismatch at revision ${event.revision}: no majority of members has the same data`
+        : `hash mismatch at revision ${event.revision}: the data of ${formatMembers(event.members)} differs from the majority's`;
     case 'snapshot-sent':
       return `snapshot of ${megabytes(event.bytes)} sent to ${nameOf(event.other)}`;
     case 'snapshot-received':

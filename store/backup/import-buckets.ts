@@ -1,6 +1,7 @@
 // Copies the buckets of a bbolt file into a member's backend, except for the original cluster's
 // membership and Raft log position. Entries are committed in batches, so memory use does not depend
 // on the file size.
+import { historyIdKey, historyIdWrite, partialHistoryId } from '../state/history-id.js';
 import { memberWrite } from '../state/members.js';
 import { encodeRevisionKey } from '../state/mvcc/revision.js';
 import type { MemberInfo } from '../member-api.js';
@@ -21,8 +22,8 @@ export interface ImportBucketsOptions {
   readonly index: number;
   readonly term: number;
   readonly members: readonly MemberInfo[];
-  /** Whether to copy 'members_removed'. It is false for a new cluster, which has new member IDs. */
-  readonly keepsRemovedMembers: boolean;
+  /** False if the member keeps its IDs and log position, and with them 'members_removed'. */
+  readonly isNewCluster: boolean;
   /**
    * Added to the revision, which is then marked as compacted so that no watcher can miss the gap.
    * Zero disables this.
@@ -71,6 +72,7 @@ export async function importBuckets(
     revision += options.bumpRevision;
     batch.push(...revisionBumpWrites(revision));
   }
+  if (options.isNewCluster) batch.push(historyIdWrite(partialHistoryId(revision)));
   await backend.commit([...batch, ...newClusterWrites(options)]);
   const isKnown = (name: string): boolean => bucketNames.some((bucket) => bucket === name);
   return { revision, unknownBuckets: file.bucketNames.filter((name) => !isKnown(name)) };
@@ -82,7 +84,8 @@ function belongsToOldCluster(
   options: ImportBucketsOptions,
 ): boolean {
   if (bucket === 'members') return true;
-  if (bucket === 'members_removed') return !options.keepsRemovedMembers;
+  if (bucket === 'members_removed') return options.isNewCluster;
+  if (bucket === 'cluster') return historyIdKey.compare(key) === 0;
   if (bucket !== 'meta') return false;
   const { index, term, confState } = metaKey;
   return [index, term, confState].some((name) => name.compare(key) === 0);

@@ -97,7 +97,7 @@ function planRestore(options: NewMember): Omit<MemberDirOptions, 'source'> {
       clusterId: computeClusterId(members.map(({ id }) => id)),
     },
     hardState: { term: bootstrapPosition.term, vote: 0n, commit: bootstrapPosition.index },
-    importOptions: { ...bootstrapPosition, members, keepsRemovedMembers: false, bumpRevision },
+    importOptions: { ...bootstrapPosition, members, isNewCluster: true, bumpRevision },
   };
 }
 

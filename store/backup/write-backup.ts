@@ -5,6 +5,7 @@
 import { Buffer } from 'node:buffer';
 import { decodeRole, decodeUser } from '../auth/codec.js';
 import type { NodeSnapshot } from '../member-api.js';
+import { historyIdKey } from '../state/history-id.js';
 import { isShortenedKey, storedKey } from '../backend/stored-key.js';
 import {
   bucketNames,
@@ -75,6 +76,7 @@ function streamChunks(
 function collectBuckets(view: BackendView): readonly BucketSource[] {
   const rewritten: Partial<Record<BucketName, readonly BucketEntry[]>> = {
     meta: metaEntries(view),
+    cluster: [...view.scan('cluster')].filter(({ key }) => historyIdKey.compare(key) !== 0),
     authUsers: withFullNames(view.scan('authUsers'), decodeUser),
     authRoles: withFullNames(view.scan('authRoles'), decodeRole),
   };

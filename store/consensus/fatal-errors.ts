@@ -42,6 +42,16 @@ export function dataLostError(member: MemberId): Error {
   );
 }
 
+/** @param peers the names of the members that outnumber this one. */
+export function differentHistoryError(peers: readonly string[]): Error {
+  return errorWithoutStack(
+    `this member's data has a different history than that of ${peers.join(' and ')}: ` +
+      'one side was created again from empty data directories or from a snapshot. The data directory is intact. ' +
+      'To keep its data, stop the other members and run frontdesk etcd --force-new-cluster on it. ' +
+      'To keep their data, remove this member from the cluster, move its data directory aside and add it again',
+  );
+}
+
 function errorWithoutStack(message: string): Error {
   const error = new Error(message);
   error.stack = message;

@@ -9,6 +9,10 @@ export type PeerRequest =
   | { readonly type: 'lease-time-to-live'; readonly id: bigint; readonly withKeys: boolean }
   /** Replies with 'lease-ids', ordered by expiry. */
   | { readonly type: 'lease-ids' }
+  /** Any member replies with 'history-id', or 'none'. Versions up to 0.4.0 fail. */
+  | { readonly type: 'history-id' }
+  /** Any member replies with 'hash-kv'. Versions up to 0.4.0 fail. */
+  | { readonly type: 'hash-kv'; readonly revision: number }
   /**
    * Replies with 'members'. This is the only request allowed without a member ID: a joining member
    * uses it to discover its own.
@@ -28,6 +32,8 @@ export type PeerRequest =
 
 export type PeerReply =
   | { readonly type: 'none' }
+  | { readonly type: 'history-id'; readonly historyId: string }
+  | { readonly type: 'hash-kv'; readonly hash: number; readonly compactRevision: number }
   | {
       readonly type: 'lease';
       readonly id: bigint;

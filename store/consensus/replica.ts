@@ -6,8 +6,9 @@ import type { MemberInfo } from '../member-api.js';
 import type { Command, CommandResult } from '../state/command.js';
 import { hasStarted } from '../state/members.js';
 import type { StateMachine } from '../state/state-machine.js';
-import { dataLostError } from './fatal-errors.js';
+import { dataLostError, differentHistoryError } from './fatal-errors.js';
 import { Driver } from './driver.js';
+import { HistoryConflicts } from './history-conflicts.js';
 import { advanceInitialElectionTicks } from './initial-tick-advance.js';
 import {
   createReplicaComponents,
@@ -169,6 +170,12 @@ export class Replica {
     return this.membership.learners.includes(this.identity.memberId);
   }
 
+  get otherMembers(): readonly MemberInfo[] {
+    const known = this.machine.members.list();
+    const all = known.length > 0 ? known : this.#seedMembers;
+    return all.filter(({ id }) => id !== this.identity.memberId);
+  }
+
   /**
    * Returns the followers' replication progress, or an empty list unless this member is the leader.
    */
@@ -258,14 +265,11 @@ export class Replica {
   /** Passes the current member list to the transport. */
   refreshPeers(): void {
     const { members } = this.machine;
-    const known = members.list();
-    const others = (known.length > 0 ? known : this.#seedMembers)
-      .filter(({ id }) => id !== this.identity.memberId)
-      .map((member) => ({
-        id: member.id,
-        urls: member.peerUrls,
-        isStarted: hasStarted(member),
-      }));
+    const others = this.otherMembers.map((member) => ({
+      id: member.id,
+      urls: member.peerUrls,
+      isStarted: hasStarted(member),
+    }));
     this.#deps.transport.setPeers(others, members.removed);
     this.#checkRemoved();
   }
@@ -330,6 +334,10 @@ export class Replica {
 
   #handlers(handleRequest: PeerRequestHandler): TransportHandlers {
     const { snapshots, entryTracer } = this.#components;
+    const conflicts = new HistoryConflicts(this.#deps.clock);
+    // Initial members start at index 1. One that has published its name has a longer log, and has
+    // the history ID on disk.
+    const isEmpty = (): boolean => this.lastIndex <= 1 || this.machine.members.isHistoryNew;
     return {
       messages: (messages) => {
         for (const message of messages) entryTracer.onMessage(message);
@@ -349,10 +357,17 @@ export class Replica {
       removed: () => {
         this.#resolveRemoved();
       },
-      // Initial members start at index 1. One that has published its name has a longer log.
-      isEmpty: () => this.lastIndex <= 1,
+      isEmpty,
       lostData: () => {
-        this.#driver.fail(dataLostError(this.identity.memberId));
+        // A slow peer may reject a call that this member made before it first started.
+        if (isEmpty()) this.#driver.fail(dataLostError(this.identity.memberId));
+      },
+      historyId: () => this.machine.members.historyId,
+      historyConflict: (member) => {
+        conflicts.record(member);
+        if (!conflicts.isOutnumbered(this.membership.voters)) return;
+        const names = conflicts.peers.map((id) => this.machine.members.nameOf(id));
+        this.#driver.fail(differentHistoryError(names.sort()));
       },
     };
   }

@@ -25,9 +25,14 @@ export interface Peer {
 }
 
 export interface Transport {
+  /** True if it keeps members with different history IDs apart. Otherwise no ID is assigned. */
+  readonly checksHistory?: boolean;
   /** Starts delivering to `handlers`. Call it once, before sending. Rejects if it cannot listen. */
   start(self: LogIdentity, handlers: TransportHandlers): Promise<void>;
-  /** Replaces the list of other members. Calls from `removed` members are rejected as such. */
+  /**
+   * Replaces the list of other members. Calls from `removed` members are rejected as such. It is
+   * also called when the history ID has changed.
+   */
   setPeers(peers: readonly Peer[], removed: readonly MemberId[]): void;
   /** Never blocks or throws. Known losses are reported through `handlers.unreachable`. */
   send(messages: readonly Message[]): void;
@@ -60,14 +65,18 @@ export interface TransportHandlers {
   snapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** Handles a peer request and may throw StoreError. `from` is undefined for `requestUrl`. */
   handleRequest(request: PeerRequest, from: MemberId | undefined): Promise<PeerReply>;
-  /** Called when a message to `member` was lost. */
-  unreachable(member: MemberId): void;
+  /** Called when a message to `member` was lost, with the reason if a connection failed. */
+  unreachable(member: MemberId, reason?: string): void;
   /** Called when a peer reports that this member was removed from the cluster. */
   removed(): void;
-  /** Returns true while the log has only its initial state. This is announced to peers. */
+  /** Returns true while the member has only its initial state. This is announced to peers. */
   isEmpty(): boolean;
-  /** Called when a peer rejects this member because it has run before but now has an empty log. */
+  /** Called when a peer knows that this member has run before, although it is empty now. */
   lostData(): void;
+  /** Returns this member's history ID, which is announced to peers. See state/history-id.ts. */
+  historyId(): string | undefined;
+  /** Called whenever a call to or from `member` is rejected because its history differs. */
+  historyConflict(member: MemberId): void;
 }
 
 /** The transport of a standalone member. It sends and receives nothing. */

@@ -45,7 +45,7 @@ export async function migrateEtcdDataDir(dataDir: string): Promise<MigratedDataD
   try {
     etcd = await readEtcdMember(member, source);
     const { identity, hardState, index, term, members } = etcd;
-    const importOptions = { index, term, members, keepsRemovedMembers: true, bumpRevision: 0 };
+    const importOptions = { index, term, members, isNewCluster: false, bumpRevision: 0 };
     imported = await populateMemberDir(next, { source, identity, hardState, importOptions });
   } catch (error) {
     fs.rmSync(next, { recursive: true, force: true });

@@ -2,13 +2,16 @@
 // a running one. The rules and messages follow etcd. All initial members need the same flags,
 // because IDs are derived from them. A joining member learns its ID from its peers. A member that
 // lost its data cannot return under its old ID, because it has lost its votes.
+import { errorMessage } from '../../runtime/error-message.js';
 import { StoreError } from '../errors.js';
+import { historyIdWrite, partialHistoryId } from '../state/history-id.js';
 import { hasStarted, memberWrite } from '../state/members.js';
 import type { MemberInfo } from '../member-api.js';
 import { computeClusterId, computeMemberId } from '../consensus/identity.js';
 import type { ReplicaStart } from '../consensus/replica-deps.js';
 import type { Transport } from '../consensus/transport.js';
 import type { MemberSettings } from './options.js';
+import { sameUrls } from './peer-urls.js';
 
 /** The cluster flags are inconsistent with each other or with what the peers report. */
 export class BootstrapError extends Error {
@@ -54,11 +57,13 @@ export async function bootstrapNewCluster(
         `member ${self.id.toString(16)} has already been bootstrapped: remove it and add it again`,
       );
   }
+  const writes = members.map(memberWrite);
+  if (transport.checksHistory) writes.push(historyIdWrite(partialHistoryId(1)));
   return {
     type: 'bootstrap',
     identity: { memberId: self.id, clusterId: computeClusterId(voters) },
     voters,
-    writes: members.map(memberWrite),
+    writes,
   };
 }
 
@@ -98,7 +103,8 @@ export async function fetchMembersFromPeers(
       // A peer that is still joining has an empty member list.
       if (response.members.length > 0) return response;
     } catch (error) {
-      reasons.push(`${url}: ${String(error)}`);
+      const cause = error instanceof StoreError ? (error.cause ?? error) : error;
+      reasons.push(`${url}: ${errorMessage(cause)}`);
     }
   }
   throw new BootstrapError(
@@ -112,6 +118,28 @@ export function resumeFromWal(plan: BootstrapPlan): ReplicaStart {
   const voters = [memberId];
   const identity = { memberId, clusterId: computeClusterId(voters) };
   return { type: 'bootstrap', identity, voters, writes: [] };
+}
+
+/**
+ * Rejects a copy of another member's data directory, which would vote as that member. A member may
+ * change both its name and its address, unless the old and the new name are two separate members.
+ * @param stored the member to which the data directory belongs.
+ * @throws BootstrapError
+ */
+export function checkDataDirOwner(
+  { name, peerUrls, initialCluster }: BootstrapPlan,
+  stored: MemberInfo,
+  others: readonly MemberInfo[],
+): void {
+  if (stored.name === name || sameUrls(stored.peerUrls, peerUrls)) return;
+  const isAnotherMember =
+    (initialCluster.has(stored.name) && initialCluster.has(name)) ||
+    others.some((other) => other.name === name && sameUrls(other.peerUrls, peerUrls));
+  if (!isAnotherMember) return;
+  throw new BootstrapError(
+    `the data directory belongs to member ${stored.name}, not to ${name}: a member cannot start from a copy of another one. ` +
+      `Start ${name} on its own data directory, or add it as a new member with an empty one`,
+  );
 }
 
 async function fetchMembers(
@@ -158,9 +186,4 @@ function matchMembers(plan: BootstrapPlan, members: readonly MemberInfo[]): Memb
       `the cluster has no member at ${plan.peerUrls.join(',')}: add it first`,
     );
   return self;
-}
-
-function sameUrls(a: readonly string[], b: readonly string[]): boolean {
-  const sorted = b.toSorted();
-  return a.length === b.length && a.toSorted().every((url, i) => url === sorted[i]);
 }

@@ -13,6 +13,23 @@ export type ClusterEvent =
   | { readonly type: 'leader-lost'; readonly leader: MemberInfo; readonly term: number }
   /** There is no leader, and too few members are reachable to elect one. */
   | { readonly type: 'no-majority'; readonly unreachable: readonly MemberInfo[] }
+  /** The member is still starting, for a reason other than unreachable members. */
+  | { readonly type: 'not-ready'; readonly reason: string }
+  | { readonly type: 'member-unreachable'; readonly member: MemberInfo; readonly reason: string }
+  /** A member that was reported as unreachable is connected again. */
+  | { readonly type: 'member-reachable'; readonly member: MemberInfo }
+  /** This member advertises `peerUrls`, and `member` is the entry that the member list had. */
+  | {
+      readonly type: 'peer-urls-updated' | 'peer-urls-outdated';
+      readonly member: MemberInfo;
+      readonly peerUrls: readonly string[];
+    }
+  /** `members` differ from the majority. The list is empty if no majority has the same hash. */
+  | {
+      readonly type: 'hash-mismatch';
+      readonly revision: number;
+      readonly members: readonly MemberInfo[];
+    }
   /** `other` is the recipient or the sender, and `index` is the snapshot's log index. */
   | {
       readonly type: 'snapshot-sent' | 'snapshot-received';

@@ -22,11 +22,25 @@ export interface ClusterMonitorDeps {
 const checkIntervalMs = 1_000;
 /** An election that finishes within this time is not reported as an outage. */
 const leaderlessGraceMs = 1_000;
+/** A peer is reported after this many checks in a row without a connection. */
+const maxMissedChecks = 3;
+/** A member that is still starting reports why after this many checks, and then periodically. */
+const notReadyChecks = { first: 5, every: 30 };
+
+interface PeerOutage {
+  missedChecks: number;
+  reason: string;
+  /** A peer with several URLs alternates between reasons, and each is reported once. */
+  readonly reported: Set<string>;
+}
 
 export class ClusterMonitor implements TransportObserver {
   readonly #deps: ClusterMonitorDeps;
   /** Every member seen so far, so that removed members can still be named. */
   readonly #known = new Map<MemberId, MemberInfo>();
+  readonly #outages = new Map<MemberId, PeerOutage>();
+  #isReady = false;
+  #startupChecks = 0;
   #members: readonly MemberInfo[];
   #leader: { readonly id: MemberId; readonly term: number } | undefined;
   #leaderlessSinceMs: number;
@@ -49,6 +63,8 @@ export class ClusterMonitor implements TransportObserver {
     const { clock, replica } = this.#deps;
     const poll = (): void => {
       this.#check();
+      this.#checkPeers();
+      this.#checkStartup();
       this.#cancel = clock.after(checkIntervalMs, poll);
     };
     this.#stopListening = replica.onStateChange(() => {
@@ -60,6 +76,14 @@ export class ClusterMonitor implements TransportObserver {
   stop(): void {
     this.#cancel();
     this.#stopListening();
+  }
+
+  onReady(): void {
+    this.#isReady = true;
+  }
+
+  onConnectionFailed(member: MemberId, reason: string): void {
+    this.#outageOf(member).reason = reason;
   }
 
   onMembersChanged(): void {
@@ -132,6 +156,47 @@ export class ClusterMonitor implements TransportObserver {
       type: this.#hadLeader ? 'no-majority' : 'waiting',
       unreachable: unreachable.map((id) => this.#getMember(id)),
     });
+  }
+
+  #checkPeers(): void {
+    const { replica, transport, onEvent } = this.#deps;
+    for (const member of replica.otherMembers) {
+      const outage = this.#outageOf(member.id);
+      const { reason, reported } = outage;
+      if (transport.activeSince(member.id) !== undefined) {
+        this.#outages.delete(member.id);
+        if (reported.size > 0) onEvent({ type: 'member-reachable', member });
+      } else if (++outage.missedChecks >= maxMissedChecks && !reported.has(reason)) {
+        reported.add(reason);
+        onEvent({ type: 'member-unreachable', member, reason });
+      }
+    }
+  }
+
+  #outageOf(member: MemberId): PeerOutage {
+    const outage = this.#outages.get(member) ?? {
+      missedChecks: 0,
+      reason: 'not connected',
+      reported: new Set(),
+    };
+    this.#outages.set(member, outage);
+    return outage;
+  }
+
+  #checkStartup(): void {
+    // The 'waiting' event already explains a start without a quorum.
+    if (this.#isReady || this.#reportedUnreachable !== '') return;
+    if (this.#startupChecks++ % notReadyChecks.every === notReadyChecks.first)
+      this.#deps.onEvent({ type: 'not-ready', reason: this.#explainStartup() });
+  }
+
+  #explainStartup(): string {
+    const { hasLeader, leader, appliedIndex, identity, machine } = this.#deps.replica;
+    if (this.#isReceiving) return 'receiving a snapshot from the leader';
+    if (hasLeader)
+      return `catching up with leader ${machine.members.nameOf(leader)}, at log entry ${appliedIndex}`;
+    const urls = machine.members.get(identity.memberId)?.peerUrls.join() ?? 'its peer URL';
+    return `no leader has contacted this member. Check that the others can reach it at ${urls}, and that no copy of it is running`;
   }
 
   #checkCompaction(): void {

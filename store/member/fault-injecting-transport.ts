@@ -10,6 +10,7 @@ export function faultInjectingTransport(transport: Transport, faults: FaultInjec
     faults.isPartitioned ? Promise.reject(new StoreError('timeout')) : call();
   let unreachable: (member: MemberId) => void = () => undefined;
   return {
+    checksHistory: transport.checksHistory === true,
     start(self, handlers) {
       unreachable = (member) => {
         handlers.unreachable(member);

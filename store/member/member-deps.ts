@@ -5,6 +5,7 @@ import type { Replica } from '../consensus/replica.js';
 import type { Transport } from '../consensus/transport.js';
 import { StoreError } from '../errors.js';
 import type { StateMachine } from '../state/state-machine.js';
+import type { ClusterEvent } from './cluster-events.js';
 import type { MemberCounters } from './counters.js';
 import type { MemberSettings } from './options.js';
 import type { Proposer } from './proposer.js';
@@ -19,6 +20,7 @@ export interface BaseMemberDeps {
   readonly counters: MemberCounters;
   readonly clock: Clock;
   readonly random: () => number;
+  readonly onEvent: (event: ClusterEvent) => void;
 }
 
 export interface MemberDeps extends BaseMemberDeps {

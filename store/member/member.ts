@@ -4,6 +4,8 @@
 import assert from 'node:assert/strict';
 import { scheduleMetrics } from '../backup/schedule-metrics.js';
 import { SnapshotScheduler } from '../backup/schedule.js';
+import { sleep } from '../../runtime/clock.js';
+import { assignHistoryId, backfillHistoryId } from '../consensus/assign-history-id.js';
 import { StoreError } from '../errors.js';
 import type { Revision } from '../kv.js';
 import type { MetricFamily } from '../../runtime/metrics.js';
@@ -22,13 +24,16 @@ import type { ResetKeyValue } from '../state/command.js';
 import { Cluster } from './cluster.js';
 import { findUnreachableVoters, type ClusterMonitor } from './cluster-monitor.js';
 import { forwardToLeader } from './leader/forward-to-leader.js';
+import { HashCheck } from './leader/hash-check.js';
 import { Leader } from './leader/leader.js';
 import { Maintenance } from './maintenance.js';
 import { openAuth } from './member-auth.js';
 import { MemberStore } from './member-store.js';
-import { memberMetrics } from './metrics.js';
+import { memberMetrics, peerMetrics } from './metrics.js';
 import type { MemberDeps, BaseMemberDeps } from './member-deps.js';
-import { publishAttributes } from './publish-attributes.js';
+import { publishAttributes, reconcilePeerUrls } from './publish-attributes.js';
+
+const promotionPollMs = 100;
 
 export class Member implements MemberApi {
   readonly name: string;
@@ -40,6 +45,8 @@ export class Member implements MemberApi {
   readonly removed: Promise<void>;
   readonly #deps: MemberDeps;
   readonly #leader: Leader;
+  readonly #hashCheck: HashCheck;
+  readonly #stopping = new AbortController();
   readonly #monitor: ClusterMonitor | undefined;
   readonly #release: () => void;
   #snapshots: SnapshotScheduler | undefined;
@@ -58,6 +65,7 @@ export class Member implements MemberApi {
     };
     this.#deps = deps;
     this.#leader = leader;
+    this.#hashCheck = new HashCheck(deps, deps.options.corruptCheckMs);
     this.#monitor = monitor;
     this.#release = release;
     this.name = deps.options.name;
@@ -88,11 +96,35 @@ export class Member implements MemberApi {
     this.#monitor?.start();
     // A member that was removed while it was down never becomes ready, so `removed` also ends the
     // wait.
-    await Promise.race([
-      replica.whenReady().then(() => publishAttributes(this.#deps)),
-      this.removed,
-    ]);
+    await Promise.race([this.#becomeReady(), this.removed]);
     this.#scheduleSnapshots();
+  }
+
+  async #becomeReady(): Promise<void> {
+    const deps = this.#deps;
+    const { replica, transport, options } = deps;
+    const { signal } = this.#stopping;
+    await replica.whenReady();
+    if (transport.checksHistory) await assignHistoryId(deps);
+    await publishAttributes(deps);
+    this.#monitor?.onReady();
+    if (!options.transport) return;
+    await reconcilePeerUrls(deps);
+    if (transport.checksHistory) backfillHistoryId(deps, signal).catch(options.onFatal);
+    this.#hashCheck.run(signal).catch(options.onFatal);
+    if (options.waitsForPromotion && replica.isLearner) await this.#waitForPromotion();
+  }
+
+  async #waitForPromotion(): Promise<void> {
+    const { replica, clock, onEvent } = this.#deps;
+    const { signal } = this.#stopping;
+    const id = replica.identity.memberId.toString(16);
+    const reason = `this member is a learner and has caught up: run etcdctl member promote ${id}`;
+    onEvent({ type: 'not-ready', reason });
+    while (replica.isLearner) {
+      await sleep(clock, promotionPollMs, signal);
+      if (signal.aborted) throw new StoreError('stopped');
+    }
   }
 
   header(): NodeHeader {
@@ -122,8 +154,7 @@ export class Member implements MemberApi {
   }
 
   nameOf(member: bigint): string {
-    const known = this.#deps.machine.members.list().find(({ id }) => id === member);
-    return known === undefined || known.name === '' ? member.toString(16) : known.name;
+    return this.#deps.machine.members.nameOf(member);
   }
 
   get hasLeader(): boolean {
@@ -150,7 +181,11 @@ export class Member implements MemberApi {
 
   metrics(): readonly MetricFamily[] {
     const snapshotMetrics = this.#snapshots ? scheduleMetrics(this.#snapshots.status()) : [];
-    return [...memberMetrics(this.#deps), ...snapshotMetrics];
+    return [
+      ...memberMetrics(this.#deps),
+      ...peerMetrics(this.#deps, this.#hashCheck),
+      ...snapshotMetrics,
+    ];
   }
 
   onLeaderChange(listener: (leader: bigint) => void): () => void {
@@ -201,6 +236,7 @@ export class Member implements MemberApi {
   }
 
   async #shutDown(): Promise<void> {
+    this.#stopping.abort();
     this.#monitor?.stop();
     this.#leader.stop();
     try {

@@ -1,5 +1,6 @@
 // A member's Prometheus metrics, under etcd's names. docs/guides/work-with-etcd.md lists the ones that are missing.
 import { metric, type MetricFamily } from '../../runtime/metrics.js';
+import type { HashCheck } from './leader/hash-check.js';
 import type { BaseMemberDeps } from './member-deps.js';
 
 export function memberMetrics(deps: BaseMemberDeps): readonly MetricFamily[] {
@@ -85,5 +86,34 @@ function dataMetrics({ machine }: BaseMemberDeps): readonly MetricFamily[] {
       status.compactRevision,
     ),
     gauge('debugging_auth_revision', 'The current revision of auth store.', machine.auth.revision),
+  ];
+}
+
+export function peerMetrics(
+  { replica, transport }: BaseMemberDeps,
+  hashCheck: HashCheck,
+): readonly MetricFamily[] {
+  return [
+    metric(
+      'gauge',
+      'etcd_network_active_peers',
+      'Whether this member is connected to the peer. 1 if it is, 0 otherwise.',
+      replica.otherMembers.map(({ id }) => ({
+        labels: { Local: replica.identity.memberId.toString(16), Remote: id.toString(16) },
+        value: Number(transport.activeSince(id) !== undefined),
+      })),
+    ),
+    metric(
+      'counter',
+      'frontdesk_store_hash_checks_total',
+      "The number of times that this member, as the leader, compared the members' hashes.",
+      hashCheck.completedCount,
+    ),
+    metric(
+      'gauge',
+      'frontdesk_store_hash_mismatch_members',
+      "On the leader, the number of members whose last hash differed from the leader's.",
+      hashCheck.mismatchCount,
+    ),
   ];
 }

@@ -1,5 +1,5 @@
-// A Transport decorator that reports membership changes, completed snapshot transfers and snapshots
-// that could not be stored.
+// A Transport decorator that reports membership changes, failed connections, completed snapshot
+// transfers and snapshots that could not be stored.
 import { errorMessage } from '../../runtime/error-message.js';
 import type { MemberId } from '../consensus/raft/message.js';
 import { SnapshotRejectedError } from '../consensus/snapshot/receiver.js';
@@ -20,6 +20,7 @@ export interface FailedSnapshotTransfer {
 
 export interface TransportObserver {
   onMembersChanged(): void;
+  onConnectionFailed(member: MemberId, reason: string): void;
   /**
    * Called with true when a snapshot starts to arrive, and with false once it is installed or
    * fails.
@@ -34,9 +35,14 @@ export function observedTransport(
   observer: () => TransportObserver | undefined,
 ): Transport {
   return {
+    checksHistory: transport.checksHistory === true,
     start: (self, handlers) =>
       transport.start(self, {
         ...handlers,
+        unreachable(member, reason) {
+          if (reason !== undefined) observer()?.onConnectionFailed(member, reason);
+          handlers.unreachable(member);
+        },
         async snapshot(message, chunks) {
           const counted = new CountedChunks(chunks);
           observer()?.onReceiving(true);

@@ -13,6 +13,7 @@ import { StoreError } from '../errors.js';
 import type { MemberInfo } from '../member-api.js';
 import {
   bootstrapNewCluster,
+  checkDataDirOwner,
   joinCluster,
   fetchMembersFromPeers,
   resumeFromWal,
@@ -104,17 +105,17 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
     start,
   );
   try {
+    const stored = replica.machine.members.get(replica.identity.memberId);
+    if (stored && !options.forceNewCluster) checkDataDirOwner(plan, stored, replica.otherMembers);
     // The member joined, but stopped before it received its first snapshot.
     const needsMemberList = replica.membership.voters.length === 0 && members.length === 0;
     replica.setSeedMembers(
       needsMemberList ? (await fetchMembersFromPeers(plan, transport)).members : members,
     );
-    if (onClusterEvent) {
-      const onEvent = (event: ClusterEvent): void => {
-        onClusterEvent(event, replica.identity);
-      };
-      monitor = new ClusterMonitor({ replica, transport, clock, onEvent });
-    }
+    const onEvent = (event: ClusterEvent): void => {
+      onClusterEvent?.(event, replica.identity);
+    };
+    if (onClusterEvent) monitor = new ClusterMonitor({ replica, transport, clock, onEvent });
     const { machine } = replica;
     const proposer = new Proposer(replica, counters, options);
     const deps = {
@@ -126,6 +127,7 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
       counters,
       clock,
       random,
+      onEvent,
     };
     return new Member(deps, monitor, release);
   } catch (error) {

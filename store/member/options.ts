@@ -49,6 +49,15 @@ export interface MemberOptions {
    * etcd's --strict-reconfig-check: rejects changes that could lose the quorum. Defaults to true.
    */
   readonly strictReconfigCheck?: boolean;
+  /**
+   * etcd's --corrupt-check-time: the interval of the hash check, at which a mismatch also raises the
+   * CORRUPT alarm. If it is zero or absent, the leader picks the interval and only reports.
+   */
+  readonly corruptCheckMs?: number;
+  /** Whether the only voter replaces its URLs in the member list with `peerUrls`. etcd does not. */
+  readonly updatesPeerUrls?: boolean;
+  /** Whether a learner, which serves neither watches nor writes, opens only once it is promoted. */
+  readonly waitsForPromotion?: boolean;
   /** Aborts opening, which otherwise waits indefinitely for a quorum. */
   readonly signal?: AbortSignal;
   /** etcd's --snapshot-count: the number of entries between log compactions. Defaults to 1,000. */

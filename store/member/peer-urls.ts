@@ -18,3 +18,11 @@ export function normalizePeerUrls(urls: readonly string[]): readonly string[] {
   if (urls.length === 0 || !urls.every(isPeerUrl)) throw new StoreError('member-bad-urls');
   return [...urls].sort();
 }
+
+export function sameUrls(a: readonly string[], b: readonly string[]): boolean {
+  const sorted = b.toSorted();
+  return a.length === b.length && a.toSorted().every((url, i) => url === sorted[i]);
+}
+
+/** A wildcard address and port 0 can be bound, but a peer cannot connect to them. */
+export const isDialable = (url: string): boolean => !/\/\/(0\.0\.0\.0|\[::\]):|:0\/?$/.test(url);

@@ -4,6 +4,7 @@ import { sleep } from '../../runtime/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import { hasStarted } from '../state/members.js';
 import type { BaseMemberDeps } from './member-deps.js';
+import { isDialable, sameUrls } from './peer-urls.js';
 
 /** Errors from an election or from overload, which are retried. */
 const transientCodes: readonly StoreErrorCode[] = [
@@ -48,4 +49,22 @@ export async function publishAttributes(
       await sleep(clock, retryMs);
     }
   }
+}
+
+/**
+ * Corrects the member list if the only voter has moved, because a new member could not join it at
+ * its old URLs. Any other difference is only reported.
+ */
+export async function reconcilePeerUrls(deps: BaseMemberDeps): Promise<void> {
+  const { machine, replica, options, onEvent } = deps;
+  const member = machine.members.get(replica.identity.memberId);
+  const peerUrls = options.peerUrls.toSorted();
+  if (!member || sameUrls(member.peerUrls, peerUrls) || !peerUrls.every(isDialable)) return;
+  const isOnlyVoter = replica.membership.voters.length === 1 && !replica.isLearner;
+  if (!isOnlyVoter || !options.updatesPeerUrls) {
+    onEvent({ type: 'peer-urls-outdated', member, peerUrls });
+    return;
+  }
+  await replica.propose({ type: 'member-update', id: member.id, peerUrls });
+  onEvent({ type: 'peer-urls-updated', member, peerUrls });
 }

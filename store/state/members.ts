@@ -5,6 +5,7 @@ import { Buffer } from 'node:buffer';
 import { StoreError } from '../errors.js';
 import type { Caller, MemberInfo } from '../member-api.js';
 import type { Backend, BackendWrite } from '../backend/backend.js';
+import { historyIdKey, historyIdWrite, isCompleteHistoryId } from './history-id.js';
 
 /** The cluster version reported to etcd's tools. */
 export const clusterVersion = '3.6.0';
@@ -34,12 +35,18 @@ export type MemberCommand =
       readonly peerUrls: readonly string[];
       /** If absent, permissions are not checked. */
       readonly caller?: Caller;
+      /**
+       * Proposes the cluster's history ID instead, with an `id` of 0. Versions up to 0.4.0 find no
+       * such member and go on, whereas a new command type would stop them.
+       */
+      readonly historyId?: string;
     };
 
 export class Members {
   readonly #byId = new Map<bigint, MemberInfo>();
   readonly #removed = new Set<bigint>();
   #clusterVersion: string | undefined;
+  #historyId: string | undefined;
 
   constructor(backend: Pick<Backend, 'get' | 'scan'>) {
     for (const { key, value } of backend.scan('members')) {
@@ -49,6 +56,8 @@ export class Members {
     for (const { key } of backend.scan('members_removed')) this.#removed.add(decodeMemberKey(key));
     const version = backend.get('cluster', versionKey);
     this.#clusterVersion = version && Buffer.from(version).toString('utf8');
+    const historyId = backend.get('cluster', historyIdKey);
+    this.#historyId = historyId && Buffer.from(historyId).toString('utf8');
   }
 
   /** Returns the members sorted by ID. */
@@ -60,6 +69,12 @@ export class Members {
     return this.#byId.get(id);
   }
 
+  /** Returns the ID in hexadecimal if the member is unknown or has no name yet. */
+  nameOf(id: bigint): string {
+    const name = this.get(id)?.name ?? '';
+    return name === '' ? id.toString(16) : name;
+  }
+
   /** The IDs of removed members, which can never rejoin. */
   get removed(): readonly bigint[] {
     return [...this.#removed];
@@ -68,6 +83,17 @@ export class Members {
   /** Undefined until the first member has started. */
   get clusterVersion(): string | undefined {
     return this.#clusterVersion;
+  }
+
+  /** True from a bootstrap or a restore until the history ID is complete or a member has started. */
+  get isHistoryNew(): boolean {
+    const id = this.#historyId;
+    return id !== undefined && !isCompleteHistoryId(id) && !this.list().some(hasStarted);
+  }
+
+  /** Undefined if a version without history IDs started the cluster, until it is backfilled. */
+  get historyId(): string | undefined {
+    return isCompleteHistoryId(this.#historyId) || this.isHistoryNew ? this.#historyId : undefined;
   }
 
   /**
@@ -96,6 +122,7 @@ export class Members {
       );
       return [...writes, ...this.#setVersion()];
     }
+    if (command.historyId !== undefined) return this.#setHistoryId(command.historyId);
     if (!member) throw new StoreError('member-not-found');
     this.checkPeerUrls(peerUrls, id);
     return this.#put({ ...member, peerUrls });
@@ -121,6 +148,12 @@ export class Members {
       { bucket: 'members', key },
       { bucket: 'members_removed', key, value: Buffer.from('removed') },
     ];
+  }
+
+  #setHistoryId(id: string): readonly BackendWrite[] {
+    if (isCompleteHistoryId(this.#historyId)) return [];
+    this.#historyId = id;
+    return [historyIdWrite(id)];
   }
 
   #setVersion(): readonly BackendWrite[] {

@@ -1,10 +1,12 @@
 // `npm run chaos [-- --seconds=N --members=N --seed=N]` kills, pauses and partitions real processes
 // while clients write, read and watch. Exits with 1 on a lost write, a non-linearizable history, a
-// gap in a watch, an unexpected member exit, a cluster that does not recover or a duplicate Pod.
+// gap in a watch, an unexpected member exit, a hash mismatch, a cluster that does not recover or a
+// duplicate Pod.
 import { parseArgs } from 'node:util';
 import { connectEtcd } from '../../store/index.js';
 import { EtcdLoader } from '../bench/etcd/loader.js';
 import { Random } from '../store-simulation/random.js';
+import { until } from '../support/until.js';
 import { runClient, Watcher, type Progress } from './clients.js';
 import { nextFault } from './faults.js';
 import { History } from './history.js';
@@ -61,6 +63,7 @@ try {
   clientStop.abort();
   await Promise.all(clients);
   await finish();
+  await waitForHashCheck();
   await pauseControllers();
 } catch (error) {
   faults.push(String(error));
@@ -75,7 +78,7 @@ print(
   `${answered} operations answered, ${unknown} without an answer, ${history.acknowledgedPuts().length} acknowledged puts; ` +
     `revision ${watchers[0]?.last ?? 0}; ${resumes} watches resumed`,
 );
-faults.push(...findViolations(history, watchers));
+faults.push(...members.falseAlarms.slice(0, 1), ...findViolations(history, watchers));
 for (const fault of faults) print(`FAILED: ${fault}`);
 if (faults.length > 0)
   members.endpoints.forEach((_, i) => {
@@ -160,6 +163,20 @@ async function finish(): Promise<void> {
     }
     await pause(100);
   }
+}
+
+/** Waits until the leader has compared the hashes of the final state. */
+async function waitForHashCheck(): Promise<void> {
+  const countChecks = async (): Promise<number> => {
+    let count = 0;
+    for (const endpoint of members.endpoints) {
+      const metrics = await (await fetch(`${endpoint}/metrics`)).text();
+      count += Number(/^frontdesk_store_hash_checks_total (\d+)/m.exec(metrics)?.[1]);
+    }
+    return count;
+  };
+  const before = await countChecks();
+  await until(async () => (await countChecks()) > before + 1, recoveryTimeoutMs);
 }
 
 /** Runs on a cluster of its own, because `frontdesk etcd` has no controllers. */

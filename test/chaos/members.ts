@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { frontdeskEtcd } from '../support/etcd-process.js';
 import { EtcdLoader } from '../bench/etcd/loader.js';
 import { PeerLinks } from './peer-links.js';
@@ -17,6 +18,8 @@ export class Members {
   readonly size: number;
   readonly links: PeerLinks;
   readonly endpoints: readonly string[];
+  /** Log lines that accuse a member of having different data, which no injected fault causes. */
+  readonly falseAlarms: string[] = [];
   readonly #dir: string;
   readonly #peerPorts: readonly number[];
   readonly #running: (ChildProcess | undefined)[];
@@ -89,6 +92,7 @@ export class Members {
         `--initial-advertise-peer-urls=${this.links.urlOf(member)}`,
         `--initial-cluster=${cluster}`,
         '--snapshot-count=500',
+        '--corrupt-check-time=1s',
         ...(this.#added.has(member) ? ['--initial-cluster-state=existing'] : []),
       ],
       { stdio: ['ignore', 'ignore', 'pipe'] },
@@ -96,6 +100,9 @@ export class Members {
     this.#running[member] = child;
     child.stderr.on('data', (chunk: Buffer) => {
       this.#logs[member] = `${this.#logs[member] ?? ''}${chunk.toString()}`.slice(-maxLogBytes);
+    });
+    createInterface(child.stderr).on('line', (line) => {
+      if (/hash mismatch|different history/.test(line)) this.falseAlarms.push(line);
     });
     child.once('close', () => {
       if (this.#running[member] === child) this.#running[member] = undefined;

@@ -71,6 +71,12 @@ export class Cluster implements MemberAccess, WatchAccess {
     return this.#add(this.#nextId++, 'join');
   }
 
+  /** Replaces an initial member's machine with one that has an empty disk and the same flags. */
+  wipe(id: MemberId): Machine {
+    this.machines.get(id)?.kill();
+    return this.#add(id, 'bootstrap');
+  }
+
   /** Proposes a change. Returns undefined if it was rejected or its outcome is unknown. */
   async change(change: ConfChange): Promise<Membership | undefined> {
     const { leader } = this;

@@ -41,6 +41,10 @@ export class Machine {
   life: Incarnation | undefined;
   /** Whether the member has learned, from a peer or its own log, that it was removed. */
   isRemoved = false;
+  /** Receives a fatal error that no disk fault explains. By default, it fails the run. */
+  onUnexpectedExit = (error: unknown): void => {
+    this.#world.fail(error);
+  };
   readonly #world: World;
   readonly #network: Network;
   readonly #options: MachineOptions;
@@ -166,6 +170,7 @@ export class Machine {
         },
       },
       this.#options.start,
+      life.died.signal,
     );
     if (!process.isAlive) return;
     life.node = node;
@@ -184,7 +189,7 @@ export class Machine {
     }
     const code = diskErrorOf(error);
     this.#end(`fatal error: ${asError(error).message}`);
-    if (code === '') this.#world.fail(error);
+    if (code === '') this.onUnexpectedExit(error);
     // After a failed fsync even the kernel does not know the disk's contents, so reboot the
     // machine.
     else if (code === 'EIO') this.disk.losePower();

@@ -1,4 +1,5 @@
 // Builds member records and membership changes for a simulated cluster. The URLs are never dialed.
+import { historyIdWrite, partialHistoryId } from '../../store/state/history-id.js';
 import { encodeMember, memberWrite } from '../../store/state/members.js';
 import type { MemberInfo } from '../../store/member-api.js';
 import type { ConfChange, MemberId } from '../../store/consensus/raft/message.js';
@@ -10,7 +11,7 @@ function infoOf(id: MemberId, isLearner: boolean): MemberInfo {
 }
 
 export function initialMemberWrites(ids: readonly MemberId[]): readonly BackendWrite[] {
-  return ids.map((id) => memberWrite(infoOf(id, false)));
+  return [...ids.map((id) => memberWrite(infoOf(id, false))), historyIdWrite(partialHistoryId(1))];
 }
 
 export function changeOf(type: ConfChange['type'], member: MemberId): ConfChange {

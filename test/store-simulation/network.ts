@@ -12,6 +12,7 @@ import type {
 } from '../../store/consensus/transport.js';
 import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
 import { StoreError } from '../../store/errors.js';
+import { historiesConflict } from '../../store/state/history-id.js';
 import { messageText } from '../store/consensus/raft/transcript-text.js';
 import type { Process } from './process.js';
 import type { Random } from './random.js';
@@ -22,6 +23,15 @@ interface Endpoint {
   readonly handlers: TransportHandlers;
   /** The members that this member knows to be removed. */
   removed: readonly MemberId[];
+  peers: readonly Peer[];
+}
+
+/** What a member announces in the headers of a call. */
+interface Caller {
+  readonly id: MemberId;
+  readonly endpoint: Endpoint | undefined;
+  readonly isEmpty: boolean;
+  readonly historyId: string | undefined;
 }
 
 export interface NetworkFaults {
@@ -41,6 +51,8 @@ const dialEveryMs = 500;
 export class Network {
   /** Lets the checkers observe every Raft message as it is sent. */
   onSend: (message: Message) => void = () => undefined;
+  /** Called when a member rejects another because their history IDs conflict. */
+  onHistoryConflict: (from: MemberId, to: MemberId) => void = () => undefined;
   faults = noFaults;
   readonly #world: World;
   readonly #random: Random;
@@ -89,14 +101,14 @@ export class Network {
     let known: readonly Peer[] = [];
     return {
       start: (_self, handlers) => {
-        this.#endpoints.set(id, { process, handlers, removed: [] });
+        this.#endpoints.set(id, { process, handlers, removed: [], peers: [] });
         this.#dial(id, () => known, firstDialMs);
         return Promise.resolve();
       },
       setPeers: (peers, removed) => {
         known = peers;
         const endpoint = this.#endpoints.get(id);
-        if (endpoint) endpoint.removed = removed;
+        if (endpoint) Object.assign(endpoint, { peers, removed });
       },
       send: (messages) => {
         if (process.isAlive) for (const message of messages) this.#send(message);
@@ -127,19 +139,55 @@ export class Network {
       this.#lose(from, to, isLost ? 0.3 : 0.7);
       return;
     }
+    const caller = this.#callerOf(from);
     for (let i = 0; i < copies; i++) {
       // A leader with a smaller message size limit would have sent two messages.
       const parts = this.#random.chance(splitRate) ? halvesOf(message) : [message];
       for (const part of parts) {
         const copy = copyOf(part);
         this.#world.schedule(this.#delayMs(from, to), () => {
-          this.#arrive(copy);
+          this.#arrive(copy, caller);
         });
       }
     }
   }
 
-  #arrive(message: Message): void {
+  #callerOf(id: MemberId): Caller {
+    const endpoint = this.#endpoints.get(id);
+    const isEmpty = endpoint?.handlers.isEmpty() === true;
+    return { id, endpoint, isEmpty, historyId: endpoint?.handlers.historyId() };
+  }
+
+  /** Applies the real listener's checks for lost data and for a different history. */
+  #admit({ id, endpoint, isEmpty, historyId }: Caller, to: MemberId, target: Endpoint): boolean {
+    const tellCaller = (tell: (handlers: TransportHandlers) => void): void => {
+      this.#deliver(to, id, (current) => {
+        if (current === endpoint) tell(current.handlers);
+      });
+    };
+    if (isEmpty && target.peers.some((peer) => peer.id === id && peer.isStarted)) {
+      tellCaller((handlers) => {
+        handlers.lostData();
+      });
+      return false;
+    }
+    if (
+      endpoint?.peers.some((peer) => peer.id === to && peer.isStarted) &&
+      target.handlers.isEmpty()
+    ) {
+      target.handlers.lostData();
+      return false;
+    }
+    if (!historiesConflict(historyId, target.handlers.historyId())) return true;
+    this.onHistoryConflict(id, to);
+    tellCaller((handlers) => {
+      handlers.historyConflict(to);
+    });
+    target.handlers.historyConflict(id);
+    return false;
+  }
+
+  #arrive(message: Message, caller: Caller): void {
     const { from, to } = message;
     const target = this.#endpoints.get(to);
     if (!target?.process.isAlive || this.isCut(from, to)) {
@@ -148,6 +196,7 @@ export class Network {
     }
     this.#noteActive(from, to);
     target.process.later(0, () => {
+      if (!this.#admit(caller, to, target)) return;
       this.#world.trace(messageText(message));
       // As in the real transport, a receiver error closes the stream and is not propagated.
       try {
@@ -183,7 +232,12 @@ export class Network {
       const isRemoved = peers().some((peer) => {
         const isOpen = !this.isCut(id, peer.id) && !this.isCut(peer.id, id);
         const other = isOpen ? this.#endpoints.get(peer.id) : undefined;
-        if (other?.process.isAlive && peer.id !== id) this.#noteActive(id, peer.id);
+        if (
+          other?.process.isAlive &&
+          peer.id !== id &&
+          this.#admit(this.#callerOf(id), peer.id, other)
+        )
+          this.#noteActive(id, peer.id);
         return other?.removed.includes(id);
       });
       if (isRemoved) endpoint.handlers.removed();
@@ -213,7 +267,9 @@ export class Network {
           settle();
         });
       };
+      const announced = this.#callerOf(from);
       this.#deliver(from, to, (target) => {
+        if (!this.#admit(announced, to, target)) return;
         const pending = handle(target);
         pending.then(
           (value) => {

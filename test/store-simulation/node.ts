@@ -13,6 +13,8 @@ import type {
 import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.js';
 import { openReplica } from '../../store/consensus/open-replica.js';
 import type { Replica } from '../../store/consensus/replica.js';
+import { assignHistoryId } from '../../store/consensus/assign-history-id.js';
+import { HashCheck, readHashKv } from '../../store/member/leader/hash-check.js';
 import { LeaseExpiry } from '../../store/member/leader/lease-expiry.js';
 import { simulatedMachines } from './taps.js';
 
@@ -50,16 +52,42 @@ const options: ReplicaOptions = {
   },
 };
 
+const hashCheckMs = 400;
 const peerTimeoutMs = 2_000;
 
 /** Rejects if the data on disk is inconsistent. */
-export async function openNode(deps: ReplicaDeps, start: ReplicaStart): Promise<SimulatedNode> {
+export async function openNode(
+  deps: ReplicaDeps,
+  start: ReplicaStart,
+  died = new AbortController().signal,
+): Promise<SimulatedNode> {
   const replica = await openReplica(deps, options, start);
   simulatedMachines.add(replica.machine);
   const leases = new LeaseExpiry(replica, deps.clock, options.electionMs, leaseCheckpointMs);
-  await replica.start((request) => handlePeerRequest(leases, request));
+  await replica.start((request) =>
+    request.type === 'hash-kv'
+      ? readHashKv(replica, request.revision)
+      : handlePeerRequest(leases, request),
+  );
   leases.start();
+  publish(replica, deps).catch((error: unknown) => {
+    if (!(error instanceof StoreError)) deps.fatal(error);
+  });
+  const onEvent = (): void => {
+    deps.fatal(new Error('the hash check found a mismatch'));
+  };
+  const hashCheck = new HashCheck({ ...deps, replica, onEvent }, hashCheckMs);
+  hashCheck.run(died).catch(deps.fatal);
   return { replica, machine: replica.machine, store: storeOf(replica, leases, deps) };
+}
+
+/** Takes the steps by which a real member becomes started. */
+async function publish(replica: Replica, deps: ReplicaDeps): Promise<void> {
+  await replica.whenReady();
+  await assignHistoryId({ ...deps, replica });
+  const id = replica.identity.memberId;
+  const name = `m${String(id)}`;
+  await replica.propose({ type: 'member-publish', id, name, clientUrls: [], peerUrls: [] });
 }
 
 function storeOf(replica: Replica, leases: LeaseExpiry, { transport }: ReplicaDeps): ClientStore {

@@ -104,6 +104,9 @@ class Simulation {
         this.#raft.sent(message);
       });
     };
+    this.#cluster.network.onHistoryConflict = (from, to) => {
+      world.fail(new Error(`${String(to)} refuses ${String(from)}, which has the same history`));
+    };
     const drawnKinds = faultKinds.filter(() => random.chance(0.4));
     const drawnMs = random.pick([200, 400, 800]) ?? 400;
     const { kinds = drawnKinds, everyMs = drawnMs } = focus;

@@ -4,6 +4,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { itSlow } from '../support/slow.js';
 import { firstSeeds, runFixedSeeds } from './fixed-seeds.js';
+import { runMajorityWipe } from './majority-wipe.js';
 import { runSimulation, shortRun } from './run.js';
 import { openInMemoryStore } from '../support/in-memory-store.js';
 
@@ -13,6 +14,12 @@ describe('a cluster under faults', () => {
     runFixedSeeds,
     60_000,
   );
+
+  itSlow('keeps the survivors apart from a wiped majority, with their data intact', async () => {
+    const outcomes = new Set();
+    for (let seed = 1; seed <= 25; seed++) outcomes.add(await runMajorityWipe(seed));
+    expect([...outcomes].sort()).toEqual(['survivors stopped', 'wiped members stopped']);
+  });
 
   it('produces the same trace for the same seed and a different one for another seed', async () => {
     const hashes = new Set<number>();

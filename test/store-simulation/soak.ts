@@ -3,6 +3,7 @@
 // Usage: node dist/test/store-simulation/soak.js [--seconds=N] [--seed=N] [--runs=N] [--trace]
 import { parseArgs } from 'node:util';
 import { longRun, runSimulation, shortRun, type RunResult } from './run.js';
+import { runMajorityWipe } from './majority-wipe.js';
 
 const { values } = parseArgs({
   options: {
@@ -29,6 +30,7 @@ async function main(): Promise<void> {
     const print = values.trace ? console.log : undefined;
     const result = await runSimulation(seed, { ...options, ...(print && { print }) });
     if (result.failure) fail(result);
+    await runMajorityWipe(seed, print);
     total.runs++;
     total.events += result.events;
     total.answered += result.answered;

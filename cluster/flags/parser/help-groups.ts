@@ -91,6 +91,7 @@ export const flagGroups: readonly FlagGroup[] = [
       'force-new-cluster',
       'strict-reconfig-check',
       'max-learners',
+      'corrupt-check-time',
       'heartbeat-interval',
       'election-timeout',
       'initial-election-tick-advance',

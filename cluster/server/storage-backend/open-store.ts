@@ -26,6 +26,8 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     clock,
     random,
     trace,
+    updatesPeerUrls: true,
+    waitsForPromotion: true,
     ...(storage && { storage }),
     ...(deps.initialRevision !== undefined && { initialRevision: deps.initialRevision }),
     ...(faultInjector && { faultInjector }),

@@ -63,6 +63,8 @@ export class Connection {
   readonly #session: ClientHttp2Session;
   readonly #options: ConnectionOptions;
   #isOpen = false;
+  /** Why the connection failed, for the operator's log. */
+  #failure: string | undefined;
   #missedChecks = 0;
   #cancelCheck: () => void = () => undefined;
 
@@ -72,7 +74,10 @@ export class Connection {
     this.#options = options;
     this.#session = connect(authority, {
       maxSessionMemory: sessionMemoryMb,
-      createConnection: () => openSocket(url, tls),
+      createConnection: () =>
+        openSocket(url, tls).on('error', (error) => {
+          this.#failure ??= describeSocketError(error);
+        }),
     });
     // Errors are reported through the calls, which fail when the connection closes.
     this.#session.on('error', () => undefined);
@@ -84,6 +89,11 @@ export class Connection {
       this.#cancelCheck();
     });
     this.#scheduleCheck();
+  }
+
+  /** False once the connection is closing, when no call can be started. */
+  get isUsable(): boolean {
+    return !this.#session.closed && !this.#session.destroyed;
   }
 
   /**
@@ -101,7 +111,7 @@ export class Connection {
       },
       { endStream: false },
     );
-    return { stream, response: readResponse(stream) };
+    return { stream, response: readResponse(stream, () => this.#describeFailure()) };
   }
 
   async unaryCall(
@@ -133,11 +143,19 @@ export class Connection {
     });
   }
 
+  #describeFailure(): string {
+    if (this.#failure !== undefined) return this.#failure;
+    if (this.#isOpen || this.#options.tls === undefined) return 'the connection broke';
+    // In TLS 1.3, a server checks the client's certificate after the client's handshake has ended.
+    return "the peer closed the connection: it may not accept this member's certificate";
+  }
+
   #scheduleCheck(): void {
     const { clock, livenessTimeoutMs } = this.#options;
     this.#cancelCheck = clock.after(livenessTimeoutMs / checksPerTimeout, () => {
       this.#missedChecks++;
       if (this.#missedChecks >= (this.#isOpen ? maxSilentChecks : maxHandshakeChecks)) {
+        this.#failure ??= 'the peer does not respond';
         this.destroy();
         return;
       }
@@ -149,6 +167,14 @@ export class Connection {
       this.#scheduleCheck();
     });
   }
+}
+
+/** OpenSSL's messages span lines and name its source files, so only their reason is kept. */
+function describeSocketError(error: NodeJS.ErrnoException): string {
+  const reason = /SSL routines:[^:]*:([^:]+)/.exec(error.message)?.[1];
+  if (reason !== undefined) return `TLS handshake failed: ${reason}`;
+  // The error for a host name with several addresses has only a code.
+  return error.message || String(error.code);
 }
 
 function openSocket(url: string, tls: Partial<PeerTls> = {}): Socket {
@@ -194,7 +220,7 @@ export function encodeGrpcFrame(message: Uint8Array): Buffer {
   return frame;
 }
 
-function readResponse(stream: ClientHttp2Stream): Promise<Buffer> {
+function readResponse(stream: ClientHttp2Stream, describeFailure: () => string): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let metadata: Readonly<Record<string, unknown>> = {};
   let isEnded = false;
@@ -222,7 +248,7 @@ function readResponse(stream: ClientHttp2Stream): Promise<Buffer> {
     });
     stream.on('error', () => undefined);
     stream.once('close', () => {
-      reject(new PeerCallError(unavailable, 'the connection broke'));
+      reject(new PeerCallError(unavailable, describeFailure()));
     });
   });
   // Callers that only write do not have to await the response.

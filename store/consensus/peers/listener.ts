@@ -13,6 +13,7 @@ import {
 } from '@grpc/grpc-js';
 import { Buffer } from 'node:buffer';
 import { StoreError } from '../../errors.js';
+import { historiesConflict } from '../../state/history-id.js';
 import {
   http2ServersOf,
   ignoreAbortedStreams,
@@ -25,7 +26,10 @@ import type { TransportHandlers } from '../transport.js';
 import { decodeMessages } from './message-codec.js';
 import {
   versionMetadata,
+  hasStartedHeader,
+  historyConflictStatus,
   identifyPeer,
+  parseHistoryHeader,
   methods,
   outcomes,
   rejectedStatus,
@@ -102,7 +106,23 @@ const toStatus = (error: unknown): Partial<StatusObject> =>
 function checkCaller(deps: PeerListenerDeps, metadata: Metadata): MemberId | undefined {
   const caller = identifyPeer(metadata, deps.self, deps);
   if ('rejection' in caller) throw new RejectedCallError(caller.rejection);
+  if (caller.from === undefined) return undefined;
+  if (hasStartedHeader(metadata) && deps.handlers.isEmpty()) {
+    deps.handlers.lostData();
+    throw new RejectedCallError(rejectedStatus('it has lost its data'));
+  }
+  checkHistory(deps, caller.from, parseHistoryHeader(metadata));
   return caller.from;
+}
+
+function checkHistory(
+  { handlers }: PeerListenerDeps,
+  from: MemberId,
+  historyId: string | undefined,
+): void {
+  if (!historiesConflict(historyId, handlers.historyId())) return;
+  handlers.historyConflict(from);
+  throw new RejectedCallError(historyConflictStatus);
 }
 
 function checkMember(deps: PeerListenerDeps, metadata: Metadata): MemberId {
@@ -123,6 +143,7 @@ function receiveMessages(deps: PeerListenerDeps, call: Incoming, done: Done): vo
   // The response headers tell the sender that the stream is established.
   call.sendMetadata(versionMetadata());
   deps.onPeerConnected(from, parseUrlsHeader(call.metadata));
+  const historyId = parseHistoryHeader(call.metadata);
   let isEnded = false;
   const end = (error?: unknown): void => {
     if (isEnded) return;
@@ -133,6 +154,8 @@ function receiveMessages(deps: PeerListenerDeps, call: Incoming, done: Done): vo
   call.on('data', (frame: Buffer) => {
     if (isEnded) return;
     try {
+      // This member may have obtained its own ID after it accepted the stream.
+      checkHistory(deps, from, historyId);
       const { memberId } = deps.self;
       const messages = decodeMessages(frame);
       // The sender was removed after it opened the stream and does not know yet. Only its vote

@@ -21,8 +21,10 @@ import {
   maxFrameBytes,
   identityHeaders,
   isDataLossError,
+  isHistoryConflictError,
   isRemovedError,
   methods,
+  startedHeader,
   urlsHeader,
 } from './service.js';
 import { streamSnapshot } from './snapshot-call.js';
@@ -37,11 +39,14 @@ export interface PeerLinkDeps {
   readonly clock: Clock;
   /** See ConnectionOptions. */
   readonly livenessTimeoutMs: number;
-  readonly unreachable: () => void;
+  readonly unreachable: (reason?: string) => void;
   readonly onRemoved: () => void;
   /** See TransportHandlers.isEmpty. The peer uses it to detect that this member lost its data. */
   readonly isEmpty: () => boolean;
+  readonly isPeerStarted: () => boolean;
   readonly onDataLost: () => void;
+  readonly historyId: () => string | undefined;
+  readonly onHistoryConflict: () => void;
 }
 
 const maxQueueBytes = 16 << 20;
@@ -51,6 +56,8 @@ const redialAfterMs = 100;
 interface Session {
   readonly connection: Connection;
   readonly stream: ClientHttp2Stream;
+  /** The history ID that this member announced when it opened the stream. */
+  readonly historyId: string | undefined;
   /** When the peer accepted the stream. */
   activeSinceMs: number | undefined;
   /** The protocol version that the peer announced. See service.ts. */
@@ -114,9 +121,9 @@ export class PeerLink {
     timeoutMs: number,
     headers: Readonly<Record<string, string>> = {},
   ): Promise<Buffer> {
-    const { self, to, isEmpty } = this.#deps;
+    const { self, to, isEmpty, historyId } = this.#deps;
     if (!this.#session) return Promise.reject(new PeerCallError(unavailable, 'not connected'));
-    const all = { ...identityHeaders(self, to, isEmpty()), ...headers };
+    const all = { ...identityHeaders(self, to, isEmpty(), historyId()), ...headers };
     const response = this.#session.connection.unaryCall(path, all, request, timeoutMs);
     this.#calls.add(response);
     const forget = (): void => {
@@ -127,11 +134,17 @@ export class PeerLink {
   }
 
   async sendSnapshot(message: SnapshotMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const { self, to, isEmpty, clock } = this.#deps;
     if (!this.#session) throw new PeerCallError(unavailable, 'not connected');
-    const headers = identityHeaders(self, to, isEmpty());
-    const call = this.#session.connection.open(methods.snapshot.path, headers);
-    await streamSnapshot(call, message, chunks, clock);
+    const call = this.#session.connection.open(methods.snapshot.path, this.#streamHeaders());
+    await streamSnapshot(call, message, chunks, this.#deps.clock);
+  }
+
+  /** Replaces the message stream if the history ID has changed. Pending calls are not affected. */
+  announceHistory(): void {
+    const previous = this.#session;
+    if (!previous?.connection.isUsable || previous.historyId === this.#deps.historyId()) return;
+    previous.stream.end();
+    this.#flush(this.#openStream(previous.connection, previous));
   }
 
   /**
@@ -154,18 +167,24 @@ export class PeerLink {
   }
 
   #dial(): void {
-    const { self, to, isEmpty, urls, ownUrls, tls, clock, livenessTimeoutMs } = this.#deps;
+    const { urls, tls, clock, livenessTimeoutMs } = this.#deps;
     const url = urls[this.#urlIndex % Math.max(1, urls.length)] ?? 'http://invalid:1';
-    const connection = new Connection({ url, tls, clock, livenessTimeoutMs });
+    this.#openStream(new Connection({ url, tls, clock, livenessTimeoutMs }));
+  }
+
+  #openStream(connection: Connection, previous?: Session): Session {
+    const { ownUrls, clock } = this.#deps;
+    const historyId = this.#deps.historyId();
     const { stream, response } = connection.open(methods.messages.path, {
-      ...identityHeaders(self, to, isEmpty()),
+      ...this.#streamHeaders(),
       ...urlsHeader(ownUrls),
     });
     const session: Session = {
       connection,
       stream,
-      activeSinceMs: undefined,
-      version: 0,
+      historyId,
+      activeSinceMs: previous?.activeSinceMs,
+      version: previous?.version ?? 0,
       isBlocked: false,
     };
     this.#session = session;
@@ -173,7 +192,7 @@ export class PeerLink {
     // them.
     stream.on('response', (headers) => {
       if (headers['grpc-status'] !== undefined) return;
-      session.activeSinceMs = clock.monotonic();
+      session.activeSinceMs ??= clock.monotonic();
       session.version = parseAnnouncedVersion(headers);
     });
     stream.on('drain', () => {
@@ -188,6 +207,15 @@ export class PeerLink {
         this.#onDisconnect(session, error);
       },
     );
+    return session;
+  }
+
+  #streamHeaders(): Readonly<Record<string, string>> {
+    const { self, to, isEmpty, historyId, isPeerStarted } = this.#deps;
+    return {
+      ...identityHeaders(self, to, isEmpty(), historyId()),
+      ...(isPeerStarted() && startedHeader),
+    };
   }
 
   #flush(session: Session): void {
@@ -222,13 +250,14 @@ export class PeerLink {
     if (error instanceof PeerCallError) {
       if (isRemovedError(error)) this.#deps.onRemoved();
       if (isDataLossError(error)) this.#deps.onDataLost();
+      if (isHistoryConflictError(error)) this.#deps.onHistoryConflict();
       // The URL is unreachable or now belongs to another member, so try the next one.
       this.#urlIndex++;
     }
     this.#cancelDial = this.#deps.clock.after(redialAfterMs, () => {
       this.#dial();
     });
-    this.#deps.unreachable();
+    this.#deps.unreachable(error instanceof PeerCallError ? error.message : undefined);
   }
 
   #dropQueue(): void {

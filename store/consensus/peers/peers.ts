@@ -1,7 +1,7 @@
 // The gRPC peer transport. Each member dials every other member and uses that connection for all it
 // sends: one long-lived stream of Raft messages, plus snapshots, forwarded proposals and peer
-// requests. Calls carry cluster and member IDs, and those from another cluster or a removed member
-// are rejected.
+// requests. Calls carry cluster and member IDs, and those from another cluster, another history or
+// a removed member are rejected.
 import type { Server } from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import type { Clock } from '../../../runtime/clock.js';
@@ -49,6 +49,7 @@ const defaultElectionMs = 1_000;
 const maxAdvertisedPeers = 64;
 
 export class Peers implements Transport {
+  readonly checksHistory = true;
   readonly #options: PeersOptions;
   readonly #links = new Map<MemberId, PeerLink>();
   /** Links to removed or moved members that are still waiting for responses. */
@@ -104,6 +105,7 @@ export class Peers implements Transport {
     this.#started = new Set(peers.filter((peer) => peer.isStarted).map(({ id }) => id));
     for (const id of removed) this.#advertisedUrls.delete(id);
     this.#reconcileLinks();
+    for (const link of this.#links.values()) link.announceHistory();
   }
 
   send(messages: readonly Message[]): void {
@@ -222,15 +224,20 @@ export class Peers implements Transport {
       tls,
       clock,
       livenessTimeoutMs: this.#livenessTimeoutMs,
-      unreachable: () => {
-        if (!this.#isStopped) this.#handlers?.unreachable(to);
+      unreachable: (reason) => {
+        if (!this.#isStopped) this.#handlers?.unreachable(to, reason);
       },
       onRemoved: () => {
         if (!this.#isStopped) this.#handlers?.removed();
       },
       isEmpty: () => this.#handlers?.isEmpty() === true,
+      isPeerStarted: () => this.#started.has(to),
       onDataLost: () => {
         if (!this.#isStopped) this.#handlers?.lostData();
+      },
+      historyId: () => this.#handlers?.historyId(),
+      onHistoryConflict: () => {
+        if (!this.#isStopped) this.#handlers?.historyConflict(to);
       },
     });
   }

@@ -56,6 +56,8 @@ const key = {
   version: 'version',
   term: 'term',
   log: 'log',
+  history: 'history-id',
+  recipient: 'recipient',
   urls: 'urls',
 } as const;
 
@@ -84,6 +86,8 @@ export function parseTermHeader(metadata: Metadata): number | undefined {
 }
 
 const emptyLog = 'empty';
+const clusterMismatchMessage =
+  'cluster ID mismatch: it was created with a different --initial-cluster or --initial-cluster-token';
 const removedMessage = 'the member has been removed from the cluster';
 
 /** Returns the headers that identify the caller and the intended recipient. */
@@ -91,6 +95,7 @@ export function identityHeaders(
   self: LogIdentity,
   to: MemberId,
   isEmpty: boolean,
+  historyId?: string,
 ): Readonly<Record<string, string>> {
   return {
     [key.cluster]: self.clusterId.toString(16),
@@ -98,8 +103,20 @@ export function identityHeaders(
     [key.to]: to.toString(16),
     [key.version]: String(version),
     ...(isEmpty && { [key.log]: emptyLog }),
+    ...(historyId !== undefined && { [key.history]: historyId }),
   };
 }
+
+export const parseHistoryHeader = (metadata: Metadata): string | undefined =>
+  metadata.get(key.history)[0]?.toString();
+
+const started = 'started';
+
+/** Tells the recipient that it has run before, so that it accepts nothing if it has lost its data. */
+export const startedHeader = { [key.recipient]: started } as const;
+
+export const hasStartedHeader = (metadata: Metadata): boolean =>
+  metadata.get(key.recipient)[0] === started;
 
 const maxUrls = 16;
 /** Allows printable ASCII characters except the comma. */
@@ -137,7 +154,7 @@ export function identifyPeer(
   const from = read(key.from);
   if (from === undefined) return { from };
   if (read(key.cluster) !== self.clusterId)
-    return { rejection: rejectedStatus('cluster ID mismatch') };
+    return { rejection: rejectedStatus(clusterMismatchMessage) };
   if (read(key.to) !== self.memberId)
     return { rejection: rejectedStatus('another member listens here') };
   if (isRemoved(from)) return { rejection: removedStatus };
@@ -167,10 +184,20 @@ export const dataLossStatus: Partial<StatusObject> = {
   details: 'the member has already been bootstrapped',
 };
 
+/** The response to a member whose history ID conflicts with the recipient's. */
+export const historyConflictStatus: Partial<StatusObject> = {
+  code: status.ABORTED,
+  details: 'its data has a different history',
+};
+
+const aborted: number = status.ABORTED;
 const permissionDenied: number = status.PERMISSION_DENIED;
 const dataLoss: number = status.DATA_LOSS;
 
 export const isDataLossError = (failure: PeerCallError): boolean => failure.status === dataLoss;
+
+export const isHistoryConflictError = (failure: PeerCallError): boolean =>
+  failure.status === aborted;
 
 export const isRemovedError = (failure: PeerCallError): boolean =>
   failure.status === permissionDenied && failure.message === removedMessage;

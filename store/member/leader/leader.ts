@@ -2,12 +2,14 @@
 // has one instance, which acts only while the member is the leader. Lease deadlines exist only on
 // the leader, so it handles renewals and TTL queries, after confirming its leadership
 // (etcd-io/etcd#20418).
+import { readHistoryId } from '../../consensus/assign-history-id.js';
 import type { PeerReply, PeerRequest } from '../../consensus/peer-request.js';
 import { StoreError } from '../../errors.js';
 import type { Lease } from '../../kv.js';
 import { stringToKey } from '../../backend/sorted-map.js';
 import type { BaseMemberDeps } from '../member-deps.js';
 import { startAutoCompaction } from './auto-compaction.js';
+import { readHashKv } from './hash-check.js';
 import { LeaseExpiry } from './lease-expiry.js';
 import { MembershipChanges } from './membership-changes.js';
 import { reportTaskFailure } from '../task-failure.js';
@@ -59,6 +61,10 @@ export class Leader {
       case 'lease-time-to-live':
       case 'lease-ids':
         return this.#handleLeaseRequest(request);
+      case 'history-id':
+        return readHistoryId(this.#deps.replica);
+      case 'hash-kv':
+        return readHashKv(this.#deps.replica, request.revision);
       default:
         return this.#changes.handleRequest(request);
     }

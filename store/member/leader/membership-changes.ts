@@ -54,6 +54,9 @@ export class MembershipChanges {
     const id = computeMemberId(peerUrls, options.clusterToken, addedAtSeconds);
     if (members.get(id) || members.removed.includes(id)) throw new StoreError('member-exists');
     if (options.strictReconfigCheck) checkAdd(members.list(), isLearner, this.#health());
+    // Such a voter could never join, so the quorum would be lost for good.
+    if (options.strictReconfigCheck && !isLearner && !options.transport)
+      throw new StoreError('no-peer-listener');
     const context = encodeMember({ id, name: '', peerUrls, clientUrls: [], isLearner });
     await this.#propose({
       type: isLearner ? 'add-learner' : 'add-voter',

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import type { ClusterEvent, Member, MemberInfo, MemberOptions } from '../../../store/index.js';
+import { Peers } from '../../../store/consensus/peers/peers.js';
 import { putOp, txnOf } from '../../contracts/operations.js';
 import { until } from '../../support/until.js';
-import { TestNodes, retryOn } from './test-nodes.js';
+import { TestNodes, fastClock, metricValues, retryOn } from './test-nodes.js';
 
 let nodes: TestNodes;
 beforeEach(() => {
@@ -22,6 +23,7 @@ function formatEvent(event: ClusterEvent): string {
   if ('leader' in event) return `${event.type} ${event.leader.name}`;
   if ('other' in event) return `${event.type} ${names([event.other])}`;
   if ('member' in event) return `${event.type} ${names([event.member])}`;
+  if ('reason' in event) return `${event.type} ${event.reason}`;
   return `${event.type} ${event.revision}`;
 }
 
@@ -71,4 +73,39 @@ it('a member reports elections, compactions, membership changes and quorum loss'
   expect([count('waiting b c'), count('no-majority b c')]).toEqual([1, 1]);
   await start('b');
   await until(() => a.hasLeader);
+});
+
+it('the leader reports a dead follower once with the reason, and its return', async () => {
+  await nodes.bootstrap('a', 'b', 'c');
+  const { name } = await nodes.follower();
+  const leader = await nodes.leader();
+  const activePeers = () => metricValues(leader, 'etcd_network_active_peers').sort();
+  await until(() => activePeers().join() === '1,1');
+  const logStart = nodes.log.length;
+  const lines = () =>
+    nodes.log.slice(logStart).filter((line) => line.startsWith(`${leader.name}: cannot`));
+  await nodes.stop(name);
+  await until(() => lines().length > 0);
+  expect(activePeers()).toEqual([0, 1]);
+  await nodes.start(name);
+  await until(() =>
+    nodes.log.slice(logStart).includes(`${leader.name}: member ${name} is reachable again`),
+  );
+  const url = nodes.urlOf(name);
+  expect(lines()).toEqual([
+    `${leader.name}: cannot reach ${name} (${url}): connect ECONNREFUSED ${new URL(url).host}`,
+  ]);
+});
+
+it('a member that the others cannot reach says why it is not ready', async () => {
+  await nodes.bootstrap('a', 'b', 'c');
+  await nodes.stop('c');
+  const stop = new AbortController();
+  const transport = new Peers({ listenUrls: [], clock: fastClock, electionMs: 5_000 });
+  const logStart = nodes.log.length;
+  const starting = nodes.start('c', { transport, signal: stop.signal });
+  const expected = `c: not ready: no leader has contacted this member. Check that the others can reach it at ${nodes.urlOf('c')}`;
+  await until(() => nodes.log.slice(logStart).some((line) => line.startsWith(expected)));
+  stop.abort();
+  await expect(starting).rejects.toMatchObject({ code: 'stopped' });
 });

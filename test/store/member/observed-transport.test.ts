@@ -55,6 +55,8 @@ it('reports a snapshot that fails on a full disk, but not one that the receiver 
       removed: () => undefined,
       isEmpty: () => false,
       lostData: () => undefined,
+      historyId: () => undefined,
+      historyConflict: () => undefined,
     },
   );
   const send = () => handlers.snapshot?.(message, snapshotChunks(memoryBackend().view(), 1_000));

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openMember, type Member, type MemberOptions } from '../../../store/index.js';
 import { systemClock, type Clock } from '../../../runtime/clock.js';
+import { formatClusterEvent } from '../../../cluster/server/raft-event-messages.js';
 import { Peers } from '../../../store/consensus/peers/peers.js';
 import { freePorts } from '../../support/free-ports.js';
 import { until } from '../../support/until.js';
@@ -24,6 +25,8 @@ export class TestNodes {
   readonly urls = new Map<string, string>();
   /** The errors passed to onFatal. */
   readonly failures: unknown[] = [];
+  /** The cluster events of all members, as `NAME: MESSAGE`. */
+  readonly log: string[] = [];
 
   /** Assigns a peer URL with a free port to each name. */
   async allocateUrls(...names: readonly string[]): Promise<void> {
@@ -62,6 +65,9 @@ export class TestNodes {
       clock: fastClock,
       onFatal: (error) => {
         this.failures.push(error);
+      },
+      onClusterEvent: (event) => {
+        this.log.push(`${name}: ${formatClusterEvent(event)}`);
       },
       ...options,
     });
@@ -137,3 +143,9 @@ export async function valueOf(
   const [kv] = kvs;
   return kv && Buffer.from(kv.value).toString();
 }
+
+export const metricValues = (member: Member, name: string): number[] =>
+  member
+    .metrics()
+    .flatMap((family) => (family.name === name ? family.lines : []))
+    .map(({ value }) => value);

@@ -2,7 +2,7 @@
 // clients keep writing.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
@@ -55,7 +55,7 @@ async function clusterFlags() {
   return new Map(names.map((name, i) => [name, flagsOf(name, i)]));
 }
 
-for (const commit of ['6aae9dd', '3bf1aeac']) {
+for (const commit of ['6aae9dd', '3bf1aeac', 'f2188568']) {
   const [describeIfPossible, prefix] = hasHistory(commit)
     ? [describe, '']
     : [describe.skip, `NOT RUN, needs commit ${commit} (git fetch --unshallow): `];
@@ -67,6 +67,7 @@ for (const commit of ['6aae9dd', '3bf1aeac']) {
     }, 120_000);
 
     const members = new Map();
+    let log = '';
     afterEach(async () => {
       for (const member of members.values()) await member.stop('SIGKILL');
       members.clear();
@@ -84,9 +85,11 @@ for (const commit of ['6aae9dd', '3bf1aeac']) {
           `--advertise-client-urls=${url}`,
           '--heartbeat-interval=50',
           '--election-timeout=500',
+          '--corrupt-check-time=200ms',
         ],
-        { stdio: 'ignore' },
+        { stdio: ['ignore', 'ignore', 'pipe'] },
       );
+      child.stderr.on('data', (chunk) => (log += String(chunk)));
       const closed = once(child, 'close');
       const stop = (signal) => {
         child.kill(signal);
@@ -98,7 +101,10 @@ for (const commit of ['6aae9dd', '3bf1aeac']) {
           ({ ok }) => ok,
           () => false,
         );
-      await until(isHealthy, 60_000);
+      await until(async () => child.exitCode !== null || (await isHealthy()), 60_000);
+      if (child.exitCode === null) return;
+      await closed;
+      throw new Error(`${name} exited: ${log.slice(-2000)}`);
     }
 
     async function callKv(name, method, body) {
@@ -119,7 +125,7 @@ for (const commit of ['6aae9dd', '3bf1aeac']) {
       });
     }
 
-    it('loses and rejects no etcd write', async () => {
+    it('loses and rejects no etcd write, and gives the cluster a history ID', async () => {
       const flags = await clusterFlags();
       const urls = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
       const start = (name, main) =>
@@ -158,6 +164,24 @@ for (const commit of ['6aae9dd', '3bf1aeac']) {
         const found = kvs.map(({ key }) => Buffer.from(key, 'base64').toString());
         expect(found.sort()).toEqual([...written].sort());
       }
+
+      // A backup omits the ID, so look for it in the database file.
+      const dataDirOf = (name) => join(directory, commit, `etcd-${name}`);
+      const hasId = (name) =>
+        readFileSync(join(dataDirOf(name), 'member/snap/db')).includes('historyId');
+      await until(() => names.every(hasId), 30_000);
+      // A member can be rolled back and upgraded again.
+      for (const main of commit === 'f2188568' ? [earlier, program] : []) {
+        await members.get('a').stop('SIGTERM');
+        await start('a', main);
+        await put('a', 'rollback');
+      }
+      expect(log).not.toMatch(/hash mismatch|different history/);
+
+      for (const name of names) await members.get(name).stop('SIGKILL');
+      for (const name of ['b', 'c']) rmSync(dataDirOf(name), { recursive: true });
+      await Promise.all([start('b', program), start('c', program)]);
+      await expect(start('a', program)).rejects.toThrow('a different history than that of b and c');
     }, 180_000);
 
     it('admits Pods through every member, also while an old member is the leader', async () => {

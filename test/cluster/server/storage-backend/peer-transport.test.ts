@@ -23,6 +23,8 @@ const handlers: Parameters<Transport['start']>[1] = {
   removed: () => undefined,
   isEmpty: () => false,
   lostData: () => undefined,
+  historyId: () => undefined,
+  historyConflict: () => undefined,
 };
 
 it('a member with a server-only certificate dials peers with a separate client certificate', async () => {

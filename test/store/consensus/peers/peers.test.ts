@@ -52,6 +52,8 @@ const start = async (
     removed: () => heard.events.push('removed'),
     isEmpty: () => false,
     lostData: () => heard.events.push('lost its data'),
+    historyId: () => undefined,
+    historyConflict: () => undefined,
     ...handlers,
   });
   return { peers, heard, url: peers.urls[0]! };
