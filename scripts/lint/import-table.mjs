@@ -16,10 +16,15 @@ const checkerBase = [
   'apiserver',
   'runtime',
 ];
+
+/** @param {string} directory */
+const filesIn = (directory) =>
+  readdirSync(fromRoot(directory))
+    .filter((name) => name.endsWith('.ts') && name !== 'index.ts')
+    .map((name) => `${directory}/${name.slice(0, -'.ts'.length)}`);
+
 /** The modules at the top of checkers/, which both engines share. */
-const checkerCores = readdirSync(fromRoot('checkers'))
-  .filter((name) => name.endsWith('.ts') && name !== 'index.ts')
-  .map((name) => `checkers/${name.slice(0, -'.ts'.length)}`);
+const checkerCores = filesIn('checkers');
 
 const tryStages = [
   'snapshot',
@@ -37,6 +42,9 @@ const tryStages = [
 const tryPublicTypes = ['types', 'rule-names', 'repository/types'].map(
   (it) => `checkers/try/${it}`,
 );
+
+const tryBase = [...checkerBase, ...checkerCores, ...tryPublicTypes];
+const gitOpsStages = ['model', 'render', 'flux', 'argo', 'reconcile'];
 
 const controllerStages = [
   'model',
@@ -328,7 +336,12 @@ export const mayImport = {
   ],
   checkers: checkerBase,
   'checkers/index': [...checkerBase, 'checkers'],
-  ...inStages('checkers/try', tryStages, [...checkerBase, ...checkerCores, ...tryPublicTypes]),
+  ...inStages('checkers/try', tryStages, tryBase),
+  ...inStages('checkers/try/installers/gitops', gitOpsStages, [
+    ...tryBase,
+    ...tryStages.slice(0, tryStages.indexOf('installers')).map((it) => `checkers/try/${it}`),
+    ...filesIn('checkers/try/installers'),
+  ]),
   ...inStages('checkers/test-controller', controllerStages, [...checkerBase, ...checkerCores]),
   cli: [
     ...apiBase,

@@ -14,18 +14,18 @@ import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { Trial } from '../../trial/trial.js';
 import { digestOf } from '../render-cache.js';
 import type { ProjectStep } from '../step.js';
-import { collectDeliveries, gitOpsKindOf } from './collect.js';
-import { closureOf, definedKindOf, DeliveryGraph } from './delivery-graph.js';
-import type { FollowedObject, GitOpsContext, ProjectContext } from './delivery.js';
-import { fluxHelmRelease } from './flux-helm-release.js';
+import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
+import { closureOf, definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
+import type { Delivery, GitOpsContext, ProjectContext } from './model/delivery.js';
+import { fluxHelmRelease } from './flux/flux-helm-release.js';
 import { withFlux } from './follow.js';
-import { previewRelease } from './releases.js';
+import { previewRelease } from './reconcile/releases.js';
 
 /** One version of a project, with its deliveries, of which none has been applied. */
 export interface Survey {
   readonly context: GitOpsContext;
   readonly projectObjects: readonly KubeObject[];
-  readonly deliveries: readonly FollowedObject[];
+  readonly deliveries: readonly Delivery[];
 }
 
 /** `install` applies only the project's own objects. */
@@ -42,13 +42,13 @@ export async function survey(
   return { context, projectObjects, deliveries };
 }
 
-const isRelease = ({ kind }: FollowedObject): boolean => kind === fluxHelmRelease;
+const isRelease = ({ kind }: Delivery): boolean => kind === fluxHelmRelease;
 
 /**
  * Returns the keys of the delivery and of those that deliver it. If these change, as when a
  * Kustomization is renamed, pruning may delete an object that is itself unchanged.
  */
-const ancestryOf = (delivery: FollowedObject | undefined): string[] =>
+const ancestryOf = (delivery: Delivery | undefined): string[] =>
   delivery === undefined ? [] : [delivery.key, ...ancestryOf(delivery.parent)];
 
 interface Declaration {
@@ -71,7 +71,7 @@ function namespaceOf(object: KubeObject, crds: readonly KubeObject[], trial: Tri
 }
 
 function declare(
-  objects: readonly { readonly object: KubeObject; readonly delivery?: FollowedObject }[],
+  objects: readonly { readonly object: KubeObject; readonly delivery?: Delivery }[],
   trial: Trial,
 ): Map<string, Declaration> {
   const crds = objects.map(({ object }) => object).filter(isCrd);
@@ -156,17 +156,17 @@ function findChangedReleases(old: Survey, current: Survey): Set<string> {
 }
 
 /** Adds the dependents of the deliveries, and then the dependencies of all of them. */
-function withRelatives(keys: ReadonlySet<string>, { deliveries }: Survey): Set<FollowedObject> {
+function withRelatives(keys: ReadonlySet<string>, { deliveries }: Survey): Set<Delivery> {
   const graph = new DeliveryGraph(deliveries);
-  const children = new Map<FollowedObject | undefined, FollowedObject[]>();
+  const children = new Map<Delivery | undefined, Delivery[]>();
   for (const delivery of deliveries) append(children, delivery.parent, delivery);
   // A release also depends on the releases in the Kustomizations for which its own ones wait.
-  const dependenciesOf = (delivery: FollowedObject): FollowedObject[] => {
+  const dependenciesOf = (delivery: Delivery): Delivery[] => {
     const ancestors = closureOf([delivery], ({ parent }) => (parent ? [parent] : []));
     const direct = [...ancestors].flatMap((it) => graph.dependenciesOf(it));
     return [...closureOf(direct, (it) => children.get(it) ?? [])];
   };
-  const dependents = new Map<FollowedObject, FollowedObject[]>();
+  const dependents = new Map<Delivery, Delivery[]>();
   for (const delivery of deliveries)
     for (const dependency of dependenciesOf(delivery)) append(dependents, dependency, delivery);
   const changed = deliveries.filter(({ key }) => keys.has(key));

@@ -8,13 +8,13 @@ import { misspelledFieldRule } from '../../rules/installation/deliveries.js';
 import type { Omission } from '../../rules/moments.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
-import type { FollowedObject, GitOpsContext } from './delivery.js';
-import type { Reconciled } from './reconciliation.js';
-import type { SourceResolver } from './source-resolver.js';
-import { listUncheckedFields } from './spec-fields.js';
+import type { Delivery, GitOpsContext } from './model/delivery.js';
+import type { Reconciled } from './reconcile/reconciliation.js';
+import type { SourceResolver } from './model/source-resolver.js';
+import { listUncheckedFields } from './model/spec-fields.js';
 
 export function listProblems(
-  all: readonly FollowedObject[],
+  all: readonly Delivery[],
   reconciled: Reconciled,
   trial: Trial,
 ): RuleProblem[] {
@@ -29,7 +29,7 @@ export function listProblems(
 }
 
 /** With the real CRD, the server rejects an unknown field. */
-function findMisspelledFields({ manifest, kind }: FollowedObject, trial: Trial): RuleProblem[] {
+function findMisspelledFields({ manifest, kind }: Delivery, trial: Trial): RuleProblem[] {
   if (!hasStandInCrd(trial, groupKindOf(manifest))) return [];
   return listUncheckedFields(manifest, kind.fields)
     .filter(({ intended }) => intended !== undefined)
@@ -43,15 +43,14 @@ function findMisspelledFields({ manifest, kind }: FollowedObject, trial: Trial):
 
 /** `isUnchanged` tells whether a delivery is the same as in the old version. */
 export function recordCoverage(
-  all: readonly FollowedObject[],
+  all: readonly Delivery[],
   { results, explainHeldBack }: Reconciled,
-  isUnchanged: (delivery: FollowedObject) => boolean,
+  isUnchanged: (delivery: Delivery) => boolean,
   { trial, repository }: GitOpsContext,
 ): void {
   const { gitOps, settings } = trial;
   const rendered = all.filter(({ locations }) => locations.length > 0);
-  const wasTried = (it: FollowedObject): boolean =>
-    (results.get(it)?.type ?? 'absent') !== 'absent';
+  const wasTried = (it: Delivery): boolean => (results.get(it)?.type ?? 'absent') !== 'absent';
   const applied = rendered.filter((it) => wasTried(it) && it.errors.length === 0);
   const heldBack = rendered.filter((it) => !wasTried(it));
   const failed = all.filter((it) => ['failed', 'hidden'].includes(results.get(it)?.type ?? ''));
@@ -87,7 +86,7 @@ export function recordCoverage(
 }
 
 /** Returns a line of "Not checked" for each set of absent sources of `substituteFrom`. */
-function describeUnknownVariables(all: readonly FollowedObject[]): string[] {
+function describeUnknownVariables(all: readonly Delivery[]): string[] {
   const namesBySources = new Map<string, string[]>();
   for (const { absentSources, uses } of all.flatMap(({ variables }) => variables ?? [])) {
     const sources = absentSources.map((it) => describeObject({ apiVersion: '', ...it })).join(', ');
@@ -100,13 +99,13 @@ function describeUnknownVariables(all: readonly FollowedObject[]): string[] {
   );
 }
 
-const omissionOf = ({ object, kind, manifest }: FollowedObject, reason: string): Omission => ({
+const omissionOf = ({ object, kind, manifest }: Delivery, reason: string): Omission => ({
   object,
   reason,
   targetNamespace: kind.targetNamespaceOf(manifest),
 });
 
-function notApplied(delivery: FollowedObject, reason: string): Omission {
+function notApplied(delivery: Delivery, reason: string): Omission {
   const { objects } = delivery;
   // An operator may create further objects for a custom resource, whose group is not built in.
   const isBuiltIn = (it: KubeObject): boolean => /^[^.]*$|\.k8s\.io$/.test(groupKindOf(it).group);
@@ -115,7 +114,7 @@ function notApplied(delivery: FollowedObject, reason: string): Omission {
   return { ...omissionOf(delivery, reason), isRenderable: true, objectNames };
 }
 
-function describeSources({ key, locations }: FollowedObject, repository: SourceResolver): string[] {
+function describeSources({ key, locations }: Delivery, repository: SourceResolver): string[] {
   return locations.map(({ path, assumedUrl, pulled }) => {
     const assumption =
       assumedUrl === undefined ? '' : `, assuming that ${assumedUrl} is this repository`;
@@ -124,7 +123,7 @@ function describeSources({ key, locations }: FollowedObject, repository: SourceR
 }
 
 function listUnrenderedSources(
-  delivery: FollowedObject,
+  delivery: Delivery,
   isUnchanged: boolean,
   { gitOps }: Trial,
 ): Omission[] {

@@ -11,14 +11,14 @@ import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
 import { deleteObjects, resultOf } from '../manifests.js';
 import type { Project, ProjectStep, StepError, StepResult } from '../step.js';
-import { collectDeliveries, gitOpsKindOf } from './collect.js';
+import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
 import { listProblems, recordCoverage } from './coverage.js';
-import type { FollowedObject, GitOpsContext, ProjectContext } from './delivery.js';
-import { findFluxInstallation } from './flux-installation.js';
-import { listUnsubstituted } from './flux-variables.js';
-import { Inventories } from './inventories.js';
-import { Reconciliation, type Reconciled } from './reconciliation.js';
-import { errorsOf, uninstallReleases } from './releases.js';
+import type { Delivery, GitOpsContext, ProjectContext } from './model/delivery.js';
+import { findFluxInstallation } from './model/flux-installation.js';
+import { listUnsubstituted } from './flux/flux-variables.js';
+import { Inventories } from './reconcile/inventories.js';
+import { Reconciliation, type Reconciled } from './reconcile/reconciliation.js';
+import { errorsOf, uninstallReleases } from './reconcile/releases.js';
 import { hasSameDigest, listUncheckedChanges, type DeliveredVersion } from './unchecked-changes.js';
 
 /** The deliveries of a trial's most recent step. */
@@ -151,7 +151,7 @@ const isUnchanged = (object: KubeObject, { byKey }: Version): boolean => {
   return earlier !== undefined && equalJson(earlier.declared['spec'], object['spec']);
 };
 
-function hasFailedAsItIs(delivery: FollowedObject, previous: Version): boolean {
+function hasFailedAsItIs(delivery: Delivery, previous: Version): boolean {
   const earlier = previous.byKey.get(delivery.key);
   const hasFailed =
     earlier !== undefined && previous.reconciled.results.get(earlier)?.type === 'failed';

@@ -5,19 +5,19 @@ import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
 import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import { hasHiddenValue } from '../../rules/shared/hidden-values.js';
-import type { FollowedObject } from './delivery.js';
-import { describeAbsence } from './flux-variables.js';
-import { Suspended, type NotRendered } from './not-rendered.js';
-import type { Reconciled } from './reconciliation.js';
+import type { Delivery } from './model/delivery.js';
+import { describeAbsence } from './flux/flux-variables.js';
+import { Suspended, type NotRendered } from './model/not-rendered.js';
+import type { Reconciled } from './reconcile/reconciliation.js';
 
 /** The deliveries of one version, and what has become of them. */
 export interface DeliveredVersion {
-  readonly byKey: ReadonlyMap<string, FollowedObject>;
+  readonly byKey: ReadonlyMap<string, Delivery>;
   readonly reconciled: Reconciled;
 }
 
 export const hasSameDigest = (
-  { key, digest }: FollowedObject,
+  { key, digest }: Delivery,
   other: DeliveredVersion | undefined,
 ): boolean => digest !== undefined && digest === other?.byKey.get(key)?.digest;
 
@@ -27,7 +27,7 @@ export function listUncheckedChanges(
   old: DeliveredVersion,
   isFailureExcused: boolean,
 ): RuleProblem[] {
-  const explain = (delivery: FollowedObject): string | undefined => {
+  const explain = (delivery: Delivery): string | undefined => {
     const earlier = old.byKey.get(delivery.key);
     const omitted = explainOmission(delivery, earlier);
     if (omitted !== undefined) return omitted;
@@ -53,7 +53,7 @@ export function listUncheckedChanges(
 }
 
 /** Below a delivery that is no longer rendered, it is not known which objects remain. */
-function isRemoved({ key, parent }: FollowedObject, version: DeliveredVersion): boolean {
+function isRemoved({ key, parent }: Delivery, version: DeliveredVersion): boolean {
   if (version.byKey.has(key)) return false;
   if (parent === undefined) return true;
   const current = version.byKey.get(parent.key);
@@ -62,10 +62,7 @@ function isRemoved({ key, parent }: FollowedObject, version: DeliveredVersion): 
 }
 
 /** Explains why one of the two versions was not rendered, if the change touches the delivery. */
-function explainOmission(
-  delivery: FollowedObject,
-  earlier: FollowedObject | undefined,
-): string | undefined {
+function explainOmission(delivery: Delivery, earlier: Delivery | undefined): string | undefined {
   const { omissions = [] } = delivery;
   if (omissions.length === 0) return earlier && explainOldOmission(earlier);
   const hasOldOmissions = (earlier?.omissions ?? []).length > 0;
@@ -82,8 +79,8 @@ function explainOmission(
   return `its new version was not rendered, because ${reasonOf(omission, delivery)}`;
 }
 
-function isTouched(delivery: FollowedObject, earlier: FollowedObject): boolean {
-  const specOf = ({ manifest }: FollowedObject) => ({
+function isTouched(delivery: Delivery, earlier: Delivery): boolean {
+  const specOf = ({ manifest }: Delivery) => ({
     ...getObject(manifest, 'spec'),
     suspend: false,
   });
@@ -92,16 +89,16 @@ function isTouched(delivery: FollowedObject, earlier: FollowedObject): boolean {
   return before !== undefined && after !== undefined && before !== after;
 }
 
-function explainOldOmission(earlier: FollowedObject): string | undefined {
+function explainOldOmission(earlier: Delivery): string | undefined {
   const [omission] = earlier.omissions ?? [];
   return omission && `its old version was not rendered, because ${reasonOf(omission, earlier)}`;
 }
 
 /** A finding that quotes a substitute would become a note. */
-const reasonOf = ({ message }: NotRendered, delivery: FollowedObject): string =>
+const reasonOf = ({ message }: NotRendered, delivery: Delivery): string =>
   hasHiddenValue(message) ? describeHiddenValue(delivery) : message;
 
-function describeHiddenValue(delivery: FollowedObject): string {
+function describeHiddenValue(delivery: Delivery): string {
   const [source] = [delivery, delivery.parent].flatMap((it) => it?.variables?.absentSources ?? []);
   return source === undefined
     ? 'it needs a value that SOPS has encrypted'
@@ -114,9 +111,9 @@ function describeHiddenValue(delivery: FollowedObject): string {
  */
 function explainHiddenValue(
   which: 'old' | 'new',
-  delivery: FollowedObject,
+  delivery: Delivery,
   { reconciled }: DeliveredVersion,
-  other: FollowedObject | undefined,
+  other: Delivery | undefined,
 ): string | undefined {
   const result = reconciled.results.get(delivery);
   const reason = `was not applied, because ${describeHiddenValue(delivery)}`;
@@ -130,7 +127,7 @@ function explainHiddenValue(
   return `the ${which} version of ${label} ${reason}`;
 }
 
-function explainOldFailure(earlier: FollowedObject, old: DeliveredVersion): string | undefined {
+function explainOldFailure(earlier: Delivery, old: DeliveredVersion): string | undefined {
   const result = old.reconciled.results.get(earlier);
   if (result === undefined)
     return `its old version was not applied, because ${old.reconciled.explainHeldBack(earlier)}`;

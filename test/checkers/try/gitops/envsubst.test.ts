@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { envsubst } from '../../../../checkers/try/installers/gitops/envsubst.js';
+import { envsubst } from '../../../../checkers/try/installers/gitops/flux/envsubst.js';
 import { expansions, invalidExpressions, variables } from './expressions.js';
 
 const expand = (text: string) => envsubst(text, (name) => variables[name] ?? '');

@@ -14,30 +14,35 @@ import {
   getString,
   getStrings,
   isSet,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
-import { digestOf } from '../render-cache.js';
-import { prepareRelease } from './charts.js';
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.js';
+import { digestOf } from '../../render-cache.js';
+import { prepareRelease } from '../render/charts.js';
 import {
   passivePolicy,
-  type Delivery,
+  type DeliveryContent,
   type FluxRelease,
   type GitOpsContext,
   type GitOpsKind,
   type HelmAction,
   type SyncPolicy,
-} from './delivery.js';
-import { requireKustomize } from './directories.js';
-import { listHiddenFields } from './encryption.js';
+} from '../model/delivery.js';
+import { requireKustomize } from '../render/directories.js';
+import { listHiddenFields } from '../model/encryption.js';
 import { describeExclusion, isExcluded } from './flux-exclusions.js';
 import { requireActive } from './flux-kustomization.js';
-import { dependenciesOf, describeSource, locateInSource, targetOf } from './flux-sources.js';
+import {
+  dependenciesOf,
+  describeSource,
+  locateInSource,
+  targetOf,
+} from '../render/flux-sources.js';
 import { InvalidValues, readValues } from './flux-values.js';
-import { NotRendered } from './not-rendered.js';
-import { findFluxChart, locateRemoteChart } from './remote-charts.js';
-import type { Location } from './source-resolver.js';
+import { NotRendered } from '../model/not-rendered.js';
+import { findFluxChart, locateRemoteChart } from '../render/remote-charts.js';
+import type { Location } from '../model/source-resolver.js';
 
 const maxReleaseNameLength = 53;
 const hashLength = 12;
@@ -170,7 +175,7 @@ function postRenderOf(spec: JsonObject): FluxRelease['postRender'] {
 }
 
 /** @throws NotRendered if the release is suspended, for another cluster, or not reproducible. */
-async function load(object: KubeObject, context: GitOpsContext): Promise<Delivery> {
+async function load(object: KubeObject, context: GitOpsContext): Promise<DeliveryContent> {
   requireActive(object);
   const spec = getObject(object, 'spec') ?? {};
   const chart = findChart(object, context);

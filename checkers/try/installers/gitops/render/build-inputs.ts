@@ -1,16 +1,16 @@
 // Finds the files that kustomize reads for a kustomization, and checks that all are in the repository.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, resolve } from 'node:path';
-import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { fallBackOnError } from '../../../command.js';
-import { findKustomizationFile } from '../../../kustomize.js';
-import { hideUrlSecrets } from '../../downloads/remote-chart.js';
-import { readYamlOrEmpty } from '../../input/chart-dependencies.js';
-import { baseFields, listStrings, readKustomization } from '../../input/kustomization-files.js';
-import { isInside } from '../../input/repository-root.js';
-import { digestOf } from '../render-cache.js';
-import { NotRendered } from './not-rendered.js';
-import type { SourceResolver } from './source-resolver.js';
+import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { fallBackOnError } from '../../../../command.js';
+import { findKustomizationFile } from '../../../../kustomize.js';
+import { hideUrlSecrets } from '../../../downloads/remote-chart.js';
+import { readYamlOrEmpty } from '../../../input/chart-dependencies.js';
+import { baseFields, listStrings, readKustomization } from '../../../input/kustomization-files.js';
+import { isInside } from '../../../input/repository-root.js';
+import { digestOf } from '../../render-cache.js';
+import { NotRendered } from '../model/not-rendered.js';
+import type { SourceResolver } from '../model/source-resolver.js';
 
 /**
  * Lists the files below a directory, apart from those of git. A directory for which `isLeaf` is true

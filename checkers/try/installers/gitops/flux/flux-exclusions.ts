@@ -3,11 +3,11 @@
 // https://fluxcd.io/flux/components/source/gitrepositories/#excluding-files
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isInside, portablePath } from '../../input/repository-root.js';
-import { missingPathRule } from '../../rules/installation/inputs.js';
-import { problemOf } from '../../rules/rule.js';
-import { NotRendered } from './not-rendered.js';
-import type { SourceResolver } from './source-resolver.js';
+import { isInside, portablePath } from '../../../input/repository-root.js';
+import { missingPathRule } from '../../../rules/installation/inputs.js';
+import { problemOf } from '../../../rules/rule.js';
+import { NotRendered } from '../model/not-rendered.js';
+import type { SourceResolver } from '../model/source-resolver.js';
 import ignore from 'ignore';
 
 /** One line, such as `*.bak` or `!/apps/`. */

@@ -5,20 +5,20 @@ import {
   getObject,
   getString,
   isSet,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import {
   ChartUnavailable,
   parseTag,
   parseVersion,
   type ChartVersion,
   type RemoteChart,
-} from '../../downloads/remote-chart.js';
-import { getText } from '../../input/chart-dependencies.js';
-import type { GitOpsContext } from './delivery.js';
+} from '../../../downloads/remote-chart.js';
+import { getText } from '../../../input/chart-dependencies.js';
+import type { GitOpsContext } from '../model/delivery.js';
 import { targetOf } from './flux-sources.js';
-import { NotDownloaded, NotPublished, NotRendered } from './not-rendered.js';
-import type { Location } from './source-resolver.js';
+import { NotDownloaded, NotPublished, NotRendered } from '../model/not-rendered.js';
+import type { Location } from '../model/source-resolver.js';
 
 /** Splits a URL such as `oci://registry.example.com/charts/web`, which ends with the chart's name. */
 function splitOciUrl(url: string): Pick<RemoteChart, 'repository' | 'name'> {

@@ -1,4 +1,4 @@
-// Renders the manifests that Argo CD would apply for an Application, which are its `Delivery`. For
+// Renders the manifests that Argo CD would apply for an Application, which are its `DeliveryContent`. For
 // example, a source with `path: charts/shop` in the user's own repository is rendered with
 // `helm template`. A source that cannot be reproduced here, such as one with a plugin,
 // throws `NotRendered`, and the report lists it as not checked.
@@ -12,30 +12,30 @@ import {
   getString,
   getStrings,
   isSet,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { findKustomization } from '../../../kustomize.js';
-import { groupKindOf } from '../../../recorder.js';
-import { hideUrlSecrets } from '../../downloads/remote-chart.js';
-import { portablePath } from '../../input/repository-root.js';
-import { isUrl } from '../../input/values-files.js';
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import { findKustomization } from '../../../../kustomize.js';
+import { groupKindOf } from '../../../../recorder.js';
+import { hideUrlSecrets } from '../../../downloads/remote-chart.js';
+import { portablePath } from '../../../input/repository-root.js';
+import { isUrl } from '../../../input/values-files.js';
 import { isPartOfSync, syncOptionsOf, syncPolicyOf } from './argo-sync.js';
-import { listEntries } from './build-inputs.js';
-import { assignment, prepareRelease } from './charts.js';
+import { listEntries } from '../render/build-inputs.js';
+import { assignment, prepareRelease } from '../render/charts.js';
 import {
   passivePolicy,
   withMetadata,
-  type Delivery,
+  type DeliveryContent,
   type GitOpsContext,
   type GitOpsKind,
   type Rendering,
-} from './delivery.js';
-import { hasManifests, readFiles, renderOverlay } from './directories.js';
-import { NotRendered } from './not-rendered.js';
-import { findArgoChart, locateRemoteChart } from './remote-charts.js';
-import { isSameUrl, type GitSource, type Location } from './source-resolver.js';
+} from '../model/delivery.js';
+import { hasManifests, readFiles, renderOverlay } from '../render/directories.js';
+import { NotRendered } from '../model/not-rendered.js';
+import { findArgoChart, locateRemoteChart } from '../render/remote-charts.js';
+import { isSameUrl, type GitSource, type Location } from '../model/source-resolver.js';
 
 const group = 'argoproj.io';
 
@@ -318,7 +318,7 @@ function inNamespace(manifest: SourceManifest, namespace: string): SourceManifes
   return needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
 }
 
-async function load(application: KubeObject, context: GitOpsContext): Promise<Delivery> {
+async function load(application: KubeObject, context: GitOpsContext): Promise<DeliveryContent> {
   requireSimulatedCluster(application, context);
   const renderings = [];
   // One source that cannot be rendered does not keep the others from being checked.

@@ -10,32 +10,32 @@ import {
   getObjects,
   getString,
   getStringMap,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import {
   ManifestError,
   readManifests,
   type SourceManifest,
-} from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
-import { append } from '../../../append.js';
-import { variableNotExpandedRule } from '../../rules/installation/variable-not-expanded.js';
-import { problemOf, type RuleProblem, type Target } from '../../rules/rule.js';
-import { hiddenValueFor } from '../../rules/shared/hidden-values.js';
-import { correctTypo, suggest } from '../../rules/shared/suggest.js';
-import { toSource } from '../../trial/origins.js';
+} from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.js';
+import { append } from '../../../../append.js';
+import { variableNotExpandedRule } from '../../../rules/installation/variable-not-expanded.js';
+import { problemOf, type RuleProblem, type Target } from '../../../rules/rule.js';
+import { hiddenValueFor } from '../../../rules/shared/hidden-values.js';
+import { correctTypo, suggest } from '../../../rules/shared/suggest.js';
+import { toSource } from '../../../trial/origins.js';
 import type {
+  DeliveryContent,
   Delivery,
-  FollowedObject,
   GitOpsContext,
   UsedVariables,
   VariableUse,
-} from './delivery.js';
-import { isEncrypted } from './encryption.js';
+} from '../model/delivery.js';
+import { isEncrypted } from '../model/encryption.js';
 import { envsubst, ExpressionError } from './envsubst.js';
-import { describeMissingData, readData, targetOf } from './flux-sources.js';
-import { NotRendered } from './not-rendered.js';
+import { describeMissingData, readData, targetOf } from '../render/flux-sources.js';
+import { NotRendered } from '../model/not-rendered.js';
 
 interface Variables {
   readonly values: ReadonlyMap<string, string>;
@@ -45,7 +45,7 @@ interface Variables {
   readonly isAlways: boolean;
 }
 
-type Substituted = Required<Pick<Delivery, 'manifests' | 'errors' | 'problems'>>;
+type Substituted = Required<Pick<DeliveryContent, 'manifests' | 'errors' | 'problems'>>;
 
 export const describeAbsence = ({ kind, name }: Target): string =>
   `it needs ${kind} "${name}", which is not in the project; pass it with -f`;
@@ -88,7 +88,7 @@ function isDisabledFor({ object: { metadata } }: SourceManifest): boolean {
 export function substituteVariables(
   manifests: readonly SourceManifest[],
   variables: Variables,
-): Substituted & Pick<Delivery, 'variables'> {
+): Substituted & Pick<DeliveryContent, 'variables'> {
   const { absentSources } = variables;
   const hasVariables = variables.values.size > 0 || absentSources.length > 0;
   if (!(hasVariables || variables.isAlways)) return { manifests, errors: [], problems: [] };
@@ -179,7 +179,10 @@ function describeUndefined(name: string, manifest: SourceManifest, variables: Va
  * @throws NotRendered if the change needs a further absent source, or if the value of a variable is
  * known in only one version.
  */
-export function requireSameSubstitutes({ variables }: Delivery, earlier: Delivery): void {
+export function requireSameSubstitutes(
+  { variables }: DeliveryContent,
+  earlier: DeliveryContent,
+): void {
   if (variables === undefined || earlier.locations.length === 0) return;
   const { absentSources: oldSources = [], uses: oldUses = [] } = earlier.variables ?? {};
   const added = variables.absentSources.find(
@@ -204,14 +207,14 @@ export function requireSameSubstitutes({ variables }: Delivery, earlier: Deliver
 
 /** Reports each variable that the old version replaced in an object, and that now stays as typed. */
 export function listUnsubstituted(
-  deliveries: readonly FollowedObject[],
-  oldDeliveries: readonly FollowedObject[],
+  deliveries: readonly Delivery[],
+  oldDeliveries: readonly Delivery[],
 ): RuleProblem[] {
   const oldUses = new Map<string, (VariableUse & { readonly key: string })[]>();
   for (const { key, variables } of oldDeliveries)
     for (const use of variables?.uses ?? []) append(oldUses, use.objectLabel, { ...use, key });
   // An object may have moved to another Kustomization. A namesake in a third one is not that object.
-  const hasObject = (all: readonly FollowedObject[], key: string, label: string): boolean =>
+  const hasObject = (all: readonly Delivery[], key: string, label: string): boolean =>
     all.some((it) => it.key === key && it.manifests.some((each) => labelOf(each) === label));
   return deliveries
     .filter(({ variables, policy }) => variables === undefined && policy.tool === 'Flux')

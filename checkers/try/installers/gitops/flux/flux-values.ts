@@ -6,23 +6,23 @@ import {
   getObject,
   getObjects,
   getString,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { ownValue } from '../../../../apiserver/apimachinery/json/json.js';
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { ownValue } from '../../../../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import { readDocuments } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../../command.js';
-import { missingKeyRule } from '../../rules/installation/missing-key.js';
-import { problemOf } from '../../rules/rule.js';
-import { hiddenValueFor } from '../../rules/shared/hidden-values.js';
-import type { GitOpsContext } from './delivery.js';
-import { isEncrypted } from './encryption.js';
-import { readData } from './flux-sources.js';
-import { NotRendered } from './not-rendered.js';
+} from '../../../../../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import { fallBackOnError } from '../../../../command.js';
+import { missingKeyRule } from '../../../rules/installation/missing-key.js';
+import { problemOf } from '../../../rules/rule.js';
+import { hiddenValueFor } from '../../../rules/shared/hidden-values.js';
+import type { GitOpsContext } from '../model/delivery.js';
+import { isEncrypted } from '../model/encryption.js';
+import { readData } from '../render/flux-sources.js';
+import { NotRendered } from '../model/not-rendered.js';
 
 /** Flux cannot read the values. The message quotes none of them. */
 export class InvalidValues extends Error {}

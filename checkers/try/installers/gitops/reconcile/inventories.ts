@@ -1,27 +1,27 @@
 // Remembers what each delivery has put into the cluster, and deletes what Flux or Argo CD would: an
 // object that has left a delivery, and everything of a delivery whose own object has been deleted.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#prune
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { groupKindOf } from '../../../recorder.js';
-import type { Trial } from '../../trial/trial.js';
-import type { StepError } from '../step.js';
+import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { groupKindOf } from '../../../../recorder.js';
+import type { Trial } from '../../../trial/trial.js';
+import type { StepError } from '../../step.js';
 import { deleteObject, findLive } from './apply-objects.js';
 import { gitOpsKindOf } from './collect.js';
 import { targetOfObject } from './delivery-graph.js';
-import type { FluxRelease, FollowedObject } from './delivery.js';
+import type { FluxRelease, Delivery } from '../model/delivery.js';
 import { uninstallReleases } from './releases.js';
 import { waitForDeletions } from './waits.js';
 
 export interface Inventory {
   /** The version that was last reconciled, whose policy applies when it is deleted. */
-  delivery: FollowedObject;
+  delivery: Delivery;
   /** The applied manifests, by `keyOf`. Helm keeps track of a release's objects itself. */
   objects: Map<string, KubeObject>;
   /** The release that is installed. */
   release?: FluxRelease | undefined;
   /** Set if the last installation of its release has failed, which leaves a record in the cluster. */
-  failedInstallation?: FollowedObject | undefined;
+  failedInstallation?: Delivery | undefined;
   /** The digest of the version that was last applied without an error. */
   appliedDigest?: string | undefined;
 }
@@ -48,12 +48,12 @@ export class Inventories {
     return [groupKindOf(object).group, kind, namespace, name].join('/');
   };
 
-  find(delivery: FollowedObject): Inventory | undefined {
+  find(delivery: Delivery): Inventory | undefined {
     return this.#byDelivery.get(delivery.key);
   }
 
   /** Returns the delivery's inventory, which is empty at first. */
-  open(delivery: FollowedObject): Inventory {
+  open(delivery: Delivery): Inventory {
     const inventory = this.find(delivery) ?? { delivery, objects: new Map() };
     inventory.delivery = delivery;
     this.#byDelivery.set(delivery.key, inventory);

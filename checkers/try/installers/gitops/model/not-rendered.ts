@@ -1,6 +1,6 @@
 // The error for a Flux or Argo CD source that `try` cannot render, such as a suspended one.
 // It does not stop the run: the rule `source-not-rendered` reports it.
-import type { RuleProblem } from '../../rules/rule.js';
+import type { RuleProblem } from '../../../rules/rule.js';
 
 /** The message completes "not rendered, because". */
 export class NotRendered extends Error {

@@ -1,17 +1,17 @@
 // Works out which deliveries must come before which. A delivery follows the one that has its Flux or
 // Argo CD object, and starts only when those of its `dependsOn` are ready.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#dependencies
-import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
-import { append } from '../../../append.js';
-import { groupKindOf, type GroupKind } from '../../../recorder.js';
-import type { Target } from '../../rules/rule.js';
-import type { FollowedObject } from './delivery.js';
+import { getString } from '../../../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
+import { append } from '../../../../append.js';
+import { groupKindOf, type GroupKind } from '../../../../recorder.js';
+import type { Target } from '../../../rules/rule.js';
+import type { Delivery } from '../model/delivery.js';
 
 /** A CRD or a Namespace that one delivery needs, and another one has. */
 export interface Need {
-  readonly provider: FollowedObject;
+  readonly provider: Delivery;
   readonly definition: KubeObject;
 }
 
@@ -49,16 +49,16 @@ export function closureOf<T>(start: Iterable<T>, next: (item: T) => Iterable<T>)
 }
 
 export class DeliveryGraph {
-  readonly all: readonly FollowedObject[];
-  readonly #byTarget: ReadonlyMap<string, FollowedObject>;
+  readonly all: readonly Delivery[];
+  readonly #byTarget: ReadonlyMap<string, Delivery>;
   readonly #definitions = new Map<string, Need[]>();
-  readonly #awaited = new Map<FollowedObject, FollowedObject[]>();
-  readonly #predecessors = new Map<FollowedObject, Set<FollowedObject>>();
+  readonly #awaited = new Map<Delivery, Delivery[]>();
+  readonly #predecessors = new Map<Delivery, Set<Delivery>>();
 
-  constructor(all: readonly FollowedObject[]) {
+  constructor(all: readonly Delivery[]) {
     this.all = all;
     this.#byTarget = new Map(all.map((it) => [keyOfTarget(it.object), it]));
-    const define = (provider: FollowedObject, definition: KubeObject): void => {
+    const define = (provider: Delivery, definition: KubeObject): void => {
       append(this.#definitions, keyOfDefinition(definition), { provider, definition });
     };
     for (const provider of all)
@@ -73,24 +73,24 @@ export class DeliveryGraph {
   }
 
   /** An object that the project lacks is left out, because the user's cluster may have it. */
-  #find(targets: readonly Target[]): FollowedObject[] {
+  #find(targets: readonly Target[]): Delivery[] {
     return targets.flatMap((target) => this.#byTarget.get(keyOfTarget(target)) ?? []);
   }
 
-  dependenciesOf(delivery: FollowedObject): FollowedObject[] {
+  dependenciesOf(delivery: Delivery): Delivery[] {
     return this.#find(delivery.policy.dependencies);
   }
 
   /** Returns the objects that must be healthy before the delivery is ready. */
-  healthChecksOf({ policy: { awaited, ignoresJobs }, objects }: FollowedObject): readonly Target[] {
+  healthChecksOf({ policy: { awaited, ignoresJobs }, objects }: Delivery): readonly Target[] {
     if (awaited !== 'all') return awaited;
     return objects.filter(({ kind }) => ignoresJobs !== true || kind !== 'Job').map(targetOfObject);
   }
 
   /** Returns the delivery's dependencies, and the deliveries for whose health those wait. */
-  awaitedBy(delivery: FollowedObject): readonly FollowedObject[] {
+  awaitedBy(delivery: Delivery): readonly Delivery[] {
     // Helm does not wait for the Flux objects in a chart.
-    const next = (it: FollowedObject) => (it.release ? [] : this.#find(this.healthChecksOf(it)));
+    const next = (it: Delivery) => (it.release ? [] : this.#find(this.healthChecksOf(it)));
     const awaited = this.#awaited.get(delivery) ?? [
       ...closureOf(this.dependenciesOf(delivery), next),
     ];
@@ -99,19 +99,16 @@ export class DeliveryGraph {
   }
 
   /** Whether `first` must be applied before `second`. In a cycle, a delivery precedes itself. */
-  precedes(first: FollowedObject, second: FollowedObject): boolean {
-    const before = (it: FollowedObject) => [
-      ...this.awaitedBy(it),
-      ...(it.parent ? [it.parent] : []),
-    ];
+  precedes(first: Delivery, second: Delivery): boolean {
+    const before = (it: Delivery) => [...this.awaitedBy(it), ...(it.parent ? [it.parent] : [])];
     const predecessors = this.#predecessors.get(second) ?? closureOf(before(second), before);
     this.#predecessors.set(second, predecessors);
     return predecessors.has(first);
   }
 
   /** Returns each group of deliveries that wait for one another. */
-  findCycles(): FollowedObject[][] {
-    const cycles: FollowedObject[][] = [];
+  findCycles(): Delivery[][] {
+    const cycles: Delivery[][] = [];
     for (const delivery of this.all) {
       if (!this.precedes(delivery, delivery)) continue;
       const cycle = cycles.find(
@@ -124,7 +121,7 @@ export class DeliveryGraph {
   }
 
   /** Returns, for each CRD and Namespace that the delivery needs from others, those that have it. */
-  needsOf(delivery: FollowedObject): Need[][] {
+  needsOf(delivery: Delivery): Need[][] {
     const keys = new Set([
       ...delivery.objects.map((it) => keyOfKind(groupKindOf(it))),
       ...delivery.objects.map(({ metadata }) => metadata.namespace ?? ''),

@@ -4,18 +4,18 @@
 // `NotRendered`, because no Git repository is cloned.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { fallBackOnError } from '../../../command.js';
-import type { PulledChart } from '../../downloads/chart-store.js';
-import { hideUrlSecrets } from '../../downloads/remote-chart.js';
+import { fallBackOnError } from '../../../../command.js';
+import type { PulledChart } from '../../../downloads/chart-store.js';
+import { hideUrlSecrets } from '../../../downloads/remote-chart.js';
 import {
   findRepositoryRoot,
   isInside,
   isInWorkTree,
   portablePath,
-} from '../../input/repository-root.js';
-import { missingPathRule } from '../../rules/installation/inputs.js';
-import { problemOf } from '../../rules/rule.js';
-import { correctTypo } from '../../rules/shared/suggest.js';
+} from '../../../input/repository-root.js';
+import { missingPathRule } from '../../../rules/installation/inputs.js';
+import { problemOf } from '../../../rules/rule.js';
+import { correctTypo } from '../../../rules/shared/suggest.js';
 import { NotRendered } from './not-rendered.js';
 
 /** A Git repository, as a GitOps object names it. */

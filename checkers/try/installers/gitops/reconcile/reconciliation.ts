@@ -3,28 +3,28 @@
 //
 // Flux and Argo CD retry until everything that a delivery needs exists. To reach the same result
 // with few attempts, a delivery also waits for those that have its CRDs and Namespaces, if it can.
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { adminName } from '../../../../apiserver/pki/pki.js';
-import { isCrd } from '../../../../client/apply/apply-order.js';
-import { inParallel } from '../../../../runtime/in-parallel.js';
-import { describeObject } from '../../../report.js';
-import { hasStandInCrd, waitUntilServed } from '../../prerequisites/stand-ins.js';
-import { deliveryFailedRule, impossibleOrderRule } from '../../rules/installation/deliveries.js';
-import type { UnappliedCrd } from '../../rules/moments.js';
-import { problemOf, type RuleProblem } from '../../rules/rule.js';
-import { hiddenValuePrefix } from '../../rules/shared/hidden-values.js';
-import type { Trial } from '../../trial/trial.js';
-import type { StepError } from '../step.js';
+import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { adminName } from '../../../../../apiserver/pki/pki.js';
+import { isCrd } from '../../../../../client/apply/apply-order.js';
+import { inParallel } from '../../../../../runtime/in-parallel.js';
+import { describeObject } from '../../../../report.js';
+import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.js';
+import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.js';
+import type { UnappliedCrd } from '../../../rules/moments.js';
+import { problemOf, type RuleProblem } from '../../../rules/rule.js';
+import { hiddenValuePrefix } from '../../../rules/shared/hidden-values.js';
+import type { Trial } from '../../../trial/trial.js';
+import type { StepError } from '../../step.js';
 import { applyDelivery, findLive, listRecovered, type Outcome } from './apply-objects.js';
 import { definedKindOf, DeliveryGraph, namespaceObject, type Need } from './delivery-graph.js';
 import {
   maxParallelPrograms,
   type FluxRelease,
-  type FollowedObject,
+  type Delivery,
   type GitOpsContext,
-} from './delivery.js';
-import { isAboutHiddenValue } from './encryption.js';
+} from '../model/delivery.js';
+import { isAboutHiddenValue } from '../model/encryption.js';
 import type { Deletions, Inventories } from './inventories.js';
 import { Pruning } from './pruning.js';
 import { deployRelease, forgetFailedRelease, uninstallReleases } from './releases.js';
@@ -40,7 +40,7 @@ export interface ReconciliationOptions {
   /** Whether a Flux or Argo CD object that has left the project's own manifests is deleted. */
   readonly prunesProject: boolean;
   /** The deliveries that have failed with the same content, and are not tried again. */
-  readonly knownFailures: ReadonlySet<FollowedObject>;
+  readonly knownFailures: ReadonlySet<Delivery>;
 }
 
 export type DeliveryResult = Outcome & {
@@ -54,9 +54,9 @@ export type DeliveryResult = Outcome & {
 
 export interface Reconciled extends Outcome {
   /** A delivery that is missing here has been held back. */
-  readonly results: ReadonlyMap<FollowedObject, DeliveryResult>;
+  readonly results: ReadonlyMap<Delivery, DeliveryResult>;
   /** Names what has held a delivery back. */
-  readonly explainHeldBack: (delivery: FollowedObject) => string;
+  readonly explainHeldBack: (delivery: Delivery) => string;
 }
 
 const unchanged: DeliveryResult = { type: 'unchanged', errors: [], problems: [] };
@@ -69,24 +69,20 @@ export class Reconciliation {
   readonly #trial: Trial;
   readonly #options: ReconciliationOptions;
   readonly #graph: DeliveryGraph;
-  readonly #results = new Map<FollowedObject, DeliveryResult>();
+  readonly #results = new Map<Delivery, DeliveryResult>();
   readonly #errors: StepError[] = [];
   readonly #problems: RuleProblem[] = [];
   readonly #pruning: Pruning;
-  readonly #needs: ReadonlyMap<FollowedObject, Need[][]>;
+  readonly #needs: ReadonlyMap<Delivery, Need[][]>;
   /** The deliveries whose health no longer holds their dependents back. */
-  readonly #passedHealthChecks = new Set<FollowedObject>();
+  readonly #passedHealthChecks = new Set<Delivery>();
   /** The workloads that were not ready when the dependents of their delivery had to start. */
-  readonly #blocking: (UnreadyWorkload & { readonly delivery: FollowedObject })[] = [];
+  readonly #blocking: (UnreadyWorkload & { readonly delivery: Delivery })[] = [];
   /** Counts the deliveries that have been applied. A retry is useful only after it has grown. */
   #appliedCount = 0;
-  readonly #appliedCountAtFailure = new Map<FollowedObject, number>();
+  readonly #appliedCountAtFailure = new Map<Delivery, number>();
 
-  constructor(
-    all: readonly FollowedObject[],
-    context: GitOpsContext,
-    options: ReconciliationOptions,
-  ) {
+  constructor(all: readonly Delivery[], context: GitOpsContext, options: ReconciliationOptions) {
     const { inventories, project } = options;
     this.#context = context;
     this.#trial = context.trial;
@@ -133,7 +129,7 @@ export class Reconciliation {
     );
     if (retries.length > 0) return this.#reconcileAll(retries.map(([delivery]) => delivery));
 
-    const unready = new Map<FollowedObject, UnreadyWorkload[]>();
+    const unready = new Map<Delivery, UnreadyWorkload[]>();
     for (const delivery of new Set(startable.flatMap((it) => this.#pendingHealthChecksOf(it)))) {
       const workloads = await waitForHealth(this.#trial, this.#graph.healthChecksOf(delivery));
       unready.set(delivery, workloads);
@@ -153,18 +149,18 @@ export class Reconciliation {
   }
 
   /** The dependencies within a cycle are ignored, so that its deliveries are still checked. */
-  #prerequisitesOf(delivery: FollowedObject): FollowedObject[] {
+  #prerequisitesOf(delivery: Delivery): Delivery[] {
     return this.#graph.awaitedBy(delivery).filter((it) => !this.#graph.precedes(delivery, it));
   }
 
-  #isStartable(delivery: FollowedObject): boolean {
-    const hasSucceeded = (it: FollowedObject): boolean =>
+  #isStartable(delivery: Delivery): boolean {
+    const hasSucceeded = (it: Delivery): boolean =>
       (this.#results.get(it)?.type ?? 'failed') !== 'failed';
     return this.#isObjectApplied(delivery) && this.#prerequisitesOf(delivery).every(hasSucceeded);
   }
 
   /** Whether the server has accepted the delivery's own Flux or Argo CD object. */
-  #isObjectApplied({ parent, key }: FollowedObject): boolean {
+  #isObjectApplied({ parent, key }: Delivery): boolean {
     const isRejectedBy = (errors: readonly StepError[]): boolean =>
       errors.some(
         (it) => it.type === 'object' && describeObject({ apiVersion: '', ...it.object }) === key,
@@ -178,7 +174,7 @@ export class Reconciliation {
     );
   }
 
-  #explainHeldBack(delivery: FollowedObject): string {
+  #explainHeldBack(delivery: Delivery): string {
     const failed = this.#graph.all.find(
       (it) => this.#results.get(it)?.type === 'failed' && this.#graph.precedes(it, delivery),
     );
@@ -187,22 +183,22 @@ export class Reconciliation {
       : `it depends on ${failed.key}, which has failed`;
   }
 
-  #pendingHealthChecksOf(delivery: FollowedObject): FollowedObject[] {
+  #pendingHealthChecksOf(delivery: Delivery): Delivery[] {
     if (!this.#hasWork(delivery)) return [];
     return this.#prerequisitesOf(delivery).filter((it) => !this.#passedHealthChecks.has(it));
   }
 
-  #unmetNeedsOf(delivery: FollowedObject): Need[][] {
+  #unmetNeedsOf(delivery: Delivery): Need[][] {
     const needs = this.#needs.get(delivery) ?? [];
     return needs.filter((choices) => !choices.some(({ provider }) => this.#results.has(provider)));
   }
 
-  #digestOf({ release, digest }: FollowedObject): string | undefined {
+  #digestOf({ release, digest }: Delivery): string | undefined {
     if (release === undefined) return digest;
     return release.digest + (release.followsCommits ? this.#context.repository.root : '');
   }
 
-  #hasWork(delivery: FollowedObject): boolean {
+  #hasWork(delivery: Delivery): boolean {
     if (delivery.locations.length === 0 && delivery.errors.length === 0) return false;
     const inventory = this.#options.inventories.find(delivery);
     const digest = this.#digestOf(delivery);
@@ -227,7 +223,7 @@ export class Reconciliation {
   }
 
   /** Applies the CRDs and Namespaces whose own deliveries cannot run first. */
-  async #meetNeeds(delivery: FollowedObject): Promise<void> {
+  async #meetNeeds(delivery: Delivery): Promise<void> {
     const trial = this.#trial;
     for (const choices of this.#unmetNeedsOf(delivery)) {
       const [need] = choices;
@@ -245,7 +241,7 @@ export class Reconciliation {
     }
   }
 
-  #reportImpossibleNeed({ object }: FollowedObject, { provider, definition }: Need): void {
+  #reportImpossibleNeed({ object }: Delivery, { provider, definition }: Need): void {
     const { group, kind } = definedKindOf(definition);
     const isDeclared = this.#trial.settings.apis.some((api) => api.group === group);
     if (isCrd(definition) && (isDeclared || fluxGroup.test(group))) return;
@@ -279,7 +275,7 @@ export class Reconciliation {
   }
 
   /** Manifests come first, because only they are retried. Releases then run in parallel. */
-  async #reconcileAll(deliveries: readonly FollowedObject[]): Promise<true> {
+  async #reconcileAll(deliveries: readonly Delivery[]): Promise<true> {
     const withManifests = deliveries.filter(({ release }) => release === undefined);
     for (const delivery of withManifests) await this.#reconcile(delivery);
     if (withManifests.length > 0) return true;
@@ -299,7 +295,7 @@ export class Reconciliation {
     return true;
   }
 
-  async #reconcile(delivery: FollowedObject): Promise<void> {
+  async #reconcile(delivery: Delivery): Promise<void> {
     const result = await this.#apply(delivery);
     this.#results.set(delivery, result);
     if (result.type === 'applied') this.#appliedCount += 1;
@@ -308,7 +304,7 @@ export class Reconciliation {
     else this.#appliedCountAtFailure.delete(delivery);
   }
 
-  async #apply(delivery: FollowedObject): Promise<DeliveryResult> {
+  async #apply(delivery: Delivery): Promise<DeliveryResult> {
     const trial = this.#trial;
     const { release, createdNamespace } = delivery;
     if (this.#options.knownFailures.has(delivery)) return { ...unchanged, type: 'failed' };
@@ -332,7 +328,7 @@ export class Reconciliation {
     return result;
   }
 
-  async #deploy(delivery: FollowedObject, release: FluxRelease): Promise<DeliveryResult> {
+  async #deploy(delivery: Delivery, release: FluxRelease): Promise<DeliveryResult> {
     const trial = this.#trial;
     const inventory = this.#options.inventories.open(delivery);
     if (inventory.release !== undefined && inventory.release.identity !== release.identity) {
@@ -370,7 +366,7 @@ export class Reconciliation {
     return { type: 'hidden', errors: [], problems };
   }
 
-  async #sync(delivery: FollowedObject): Promise<DeliveryResult> {
+  async #sync(delivery: Delivery): Promise<DeliveryResult> {
     const { inventories } = this.#options;
     const { policy, manifests, omissions = [] } = delivery;
     const outcome = await applyDelivery(delivery, this.#trial);

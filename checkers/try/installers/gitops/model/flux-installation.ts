@@ -3,9 +3,9 @@ import {
   getObjects,
   getString,
   getStrings,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { podSpecOfManifest } from '../../snapshot/pods.js';
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { podSpecOfManifest } from '../../../snapshot/pods.js';
 
 /** Without a known release, each field has the value that rejects less. */
 export interface FluxInstallation {

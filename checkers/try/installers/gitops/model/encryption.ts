@@ -1,13 +1,13 @@
 // Handles the values that SOPS has encrypted, which have the form `ENC[…]`.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#decryption
-import { getObject, isSet } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { getObject, isSet } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { hasHiddenValue, hiddenValueFor } from '../../rules/shared/hidden-values.js';
+} from '../../../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import { hasHiddenValue, hiddenValueFor } from '../../../rules/shared/hidden-values.js';
 
 export const isEncrypted = (text: string): boolean => text.includes('ENC[');
 

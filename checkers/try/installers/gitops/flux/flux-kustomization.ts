@@ -13,34 +13,44 @@ import {
   getString,
   getStrings,
   isSet,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import {
   ManifestError,
   type SourceManifest,
-} from '../../../../apiserver/apimachinery/manifest-reader.js';
-import type { ManifestSet } from '../../../../client/manifests/manifests.js';
-import { inApplyOrder } from '../../../../client/apply/apply-order.js';
-import { findKustomization, findKustomizationFile } from '../../../kustomize.js';
-import { portablePath } from '../../input/repository-root.js';
-import { toSource } from '../../trial/origins.js';
-import type { StepError } from '../step.js';
-import { listEntries } from './build-inputs.js';
+} from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import type { ManifestSet } from '../../../../../client/manifests/manifests.js';
+import { inApplyOrder } from '../../../../../client/apply/apply-order.js';
+import { findKustomization, findKustomizationFile } from '../../../../kustomize.js';
+import { portablePath } from '../../../input/repository-root.js';
+import { toSource } from '../../../trial/origins.js';
+import type { StepError } from '../../step.js';
+import { listEntries } from '../render/build-inputs.js';
 import {
   withCommonMetadata,
   type ApplyOptions,
-  type Delivery,
+  type DeliveryContent,
   type GitOpsContext,
   type GitOpsKind,
   type Rendering,
   type SyncPolicy,
-} from './delivery.js';
-import { hasManifests, readFiles, renderOverlay, type RenderContext } from './directories.js';
-import { withoutEncryption } from './encryption.js';
+} from '../model/delivery.js';
+import {
+  hasManifests,
+  readFiles,
+  renderOverlay,
+  type RenderContext,
+} from '../render/directories.js';
+import { withoutEncryption } from '../model/encryption.js';
 import { describeExclusion, isExcluded, isExcludedByDefault } from './flux-exclusions.js';
-import { dependenciesOf, describeSource, locateInSource, targetOf } from './flux-sources.js';
+import {
+  dependenciesOf,
+  describeSource,
+  locateInSource,
+  targetOf,
+} from '../render/flux-sources.js';
 import { readVariables, substituteVariables } from './flux-variables.js';
-import { NotRendered, Suspended } from './not-rendered.js';
+import { NotRendered, Suspended } from '../model/not-rendered.js';
 
 /**
  * Renders the directory's kustomization. If it has none, Flux takes the kustomizations and the YAML
@@ -123,7 +133,7 @@ const describeUndecrypted = ({ source, position }: SourceManifest): StepError =>
   source: toSource(position),
 });
 
-async function load(object: KubeObject, context: GitOpsContext): Promise<Delivery> {
+async function load(object: KubeObject, context: GitOpsContext): Promise<DeliveryContent> {
   requireActive(object);
   const spec = getObject(object, 'spec') ?? {};
   const reference = getObject(spec, 'sourceRef');

@@ -3,18 +3,18 @@
 // https://fluxcd.io/flux/components/helm/helmreleases/#post-renderers
 import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isSet } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
-import { UsageError } from '../../../../runtime/flag-parser.js';
-import { renderKustomization } from '../../../kustomize.js';
-import { provideDeclaredApis, provideStandIns } from '../../prerequisites/stand-ins.js';
-import { withoutUnservedApis } from '../../prerequisites/unserved-apis.js';
-import { listCapabilities, type HelmOperation } from '../helm.js';
-import type { StepResult } from '../step.js';
-import { withCommonMetadata, type FluxRelease, type GitOpsContext } from './delivery.js';
+import { isSet } from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.js';
+import { UsageError } from '../../../../../runtime/flag-parser.js';
+import { renderKustomization } from '../../../../kustomize.js';
+import { provideDeclaredApis, provideStandIns } from '../../../prerequisites/stand-ins.js';
+import { withoutUnservedApis } from '../../../prerequisites/unserved-apis.js';
+import { listCapabilities, type HelmOperation } from '../../helm.js';
+import type { StepResult } from '../../step.js';
+import { withCommonMetadata, type FluxRelease, type GitOpsContext } from '../model/delivery.js';
 
 /** `ownApis` are those of the chart's CRDs, which an installation finds in its capabilities. */
 export async function deployPostRendered(

@@ -11,20 +11,20 @@ import {
   getString,
   getStringMap,
   isSet,
-} from '../../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { hideUrlSecrets } from '../../downloads/remote-chart.js';
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { hideUrlSecrets } from '../../../downloads/remote-chart.js';
 import {
   missingConfigMapRule,
   missingSecretRule,
-} from '../../rules/installation/missing-objects.js';
-import { problemOf, type Target } from '../../rules/rule.js';
-import { correctTypo } from '../../rules/shared/suggest.js';
+} from '../../../rules/installation/missing-objects.js';
+import { problemOf, type Target } from '../../../rules/rule.js';
+import { correctTypo } from '../../../rules/shared/suggest.js';
 import { digestOfFiles } from './build-inputs.js';
-import type { GitOpsContext } from './delivery.js';
-import { NotRendered } from './not-rendered.js';
-import { isSameUrl, type GitSource, type Location } from './source-resolver.js';
+import type { GitOpsContext } from '../model/delivery.js';
+import { NotRendered } from '../model/not-rendered.js';
+import { isSameUrl, type GitSource, type Location } from '../model/source-resolver.js';
 
 /** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
 export function targetOf(reference: JsonObject | undefined, referrer: KubeObject) {

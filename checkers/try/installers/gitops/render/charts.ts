@@ -4,20 +4,20 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { copyFile, cp, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { findProgram } from '../../../../runtime/programs.js';
-import { fallBackOnError } from '../../../command.js';
-import type { PulledChart } from '../../downloads/chart-store.js';
-import { addDependencies, unchanged, type CompleteChart } from '../../downloads/dependencies.js';
-import { findAskedApis } from '../../input/asked-apis.js';
-import { readChartMetadata, unpackChart } from '../../input/chart-files.js';
-import { isInside, portablePath } from '../../input/repository-root.js';
-import { isArchive } from '../../input/sources.js';
-import { HelmRelease } from '../helm.js';
-import { digestOf } from '../render-cache.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { findProgram } from '../../../../../runtime/programs.js';
+import { fallBackOnError } from '../../../../command.js';
+import type { PulledChart } from '../../../downloads/chart-store.js';
+import { addDependencies, unchanged, type CompleteChart } from '../../../downloads/dependencies.js';
+import { findAskedApis } from '../../../input/asked-apis.js';
+import { readChartMetadata, unpackChart } from '../../../input/chart-files.js';
+import { isInside, portablePath } from '../../../input/repository-root.js';
+import { isArchive } from '../../../input/sources.js';
+import { HelmRelease } from '../../helm.js';
+import { digestOf } from '../../render-cache.js';
 import { isFile } from './build-inputs.js';
-import type { GitOpsContext, Release } from './delivery.js';
-import { NotRendered } from './not-rendered.js';
+import type { GitOpsContext, Release } from '../model/delivery.js';
+import { NotRendered } from '../model/not-rendered.js';
 import { rethrowAsNotRendered } from './remote-charts.js';
 
 export interface ChartRequest {

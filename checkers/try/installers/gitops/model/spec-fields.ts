@@ -1,11 +1,11 @@
 // Compares the `spec` of a Flux or Argo CD object with the table of its kind's fields.
-import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { getObject } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import { closestTo } from '../../../../runtime/suggest.js';
+} from '../../../../../apiserver/apimachinery/kube-object.js';
+import { closestTo } from '../../../../../runtime/suggest.js';
 
 /**
  * Each text lists paths, separated by spaces. `a.{b,c}` stands for `a.b` and `a.c`. A path goes

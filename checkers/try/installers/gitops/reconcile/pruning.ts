@@ -1,10 +1,10 @@
 // Decides which objects an upgrade deletes. An object that moves to another delivery survives only if
 // that one is certain to apply it first. Otherwise the two race, and this takes the worse outcome.
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { append } from '../../../append.js';
-import { pluralize } from '../../../report.js';
-import type { Trial } from '../../trial/trial.js';
-import type { FollowedObject } from './delivery.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { append } from '../../../../append.js';
+import { pluralize } from '../../../../report.js';
+import type { Trial } from '../../../trial/trial.js';
+import type { Delivery } from '../model/delivery.js';
 import type { DeliveryGraph } from './delivery-graph.js';
 import type { AdoptionCheck, Deletions, Inventories } from './inventories.js';
 
@@ -29,9 +29,9 @@ export class Pruning {
   readonly #trial: Trial;
   readonly #projectKeys: ReadonlySet<string>;
   /** The deliveries that have each object in the new version. */
-  readonly #declarers = new Map<string, FollowedObject[]>();
+  readonly #declarers = new Map<string, Delivery[]>();
   /** The objects that each delivery had before this version. */
-  readonly #earlierKeys = new Map<FollowedObject, ReadonlySet<string>>();
+  readonly #earlierKeys = new Map<Delivery, ReadonlySet<string>>();
 
   /** `projectObjects` are the project's own manifests, which are applied before any delivery. */
   constructor(
@@ -52,7 +52,7 @@ export class Pruning {
   }
 
   /** Deletes the objects that have left a delivery, as far as its policy allows. */
-  async prune(delivery: FollowedObject, dropped: readonly KubeObject[]): Promise<Deletions> {
+  async prune(delivery: Delivery, dropped: readonly KubeObject[]): Promise<Deletions> {
     const isAdopted = this.#adoptionCheckFor(delivery);
     let keptCount = 0;
     const deletions = await this.#inventories.delete(dropped, (live, key) => {
@@ -88,13 +88,13 @@ export class Pruning {
   }
 
   /** Removes the deliveries of deleted objects. `pruner` is the delivery that has deleted them. */
-  finalize(pruner?: FollowedObject): Promise<Deletions> {
+  finalize(pruner?: Delivery): Promise<Deletions> {
     return this.#inventories.finalize(this.#adoptionCheckFor(pruner));
   }
 
-  #adoptionCheckFor(pruner: FollowedObject | undefined): AdoptionCheck {
+  #adoptionCheckFor(pruner: Delivery | undefined): AdoptionCheck {
     // Helm leaves the labels by which a Kustomization recognizes its objects.
-    const appliesFirst = (other: FollowedObject): boolean =>
+    const appliesFirst = (other: Delivery): boolean =>
       pruner !== undefined &&
       (other === pruner || (other.release === undefined && this.#graph.precedes(other, pruner)));
     return (key) =>

@@ -7,36 +7,40 @@
 import { readFileSync, statSync } from 'node:fs';
 import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
-import { getObjects, isEmpty } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
+import { getObjects, isEmpty } from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
   type Json,
   type JsonObject,
   type KubeObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
+} from '../../../../../apiserver/apimachinery/kube-object.js';
 import {
   ManifestError,
   readDocuments,
   readManifests,
-} from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { localInputs } from '../../../../client/manifests/local-manifests.js';
-import { readManifestSet } from '../../../../client/manifests/manifests.js';
-import { UsageError } from '../../../../runtime/flag-parser.js';
-import { findProgram } from '../../../../runtime/programs.js';
-import { fallBackOnError } from '../../../command.js';
-import { findKustomizationFile, findUnsafeFlags, renderKustomization } from '../../../kustomize.js';
-import { groupKindOf } from '../../../recorder.js';
-import { readKustomization } from '../../input/kustomization-files.js';
-import { portablePath } from '../../input/repository-root.js';
-import { toSource } from '../../trial/origins.js';
-import { createOriginReader, originAnnotation } from '../kustomization.js';
-import { digestOf } from '../render-cache.js';
-import type { StepError } from '../step.js';
+} from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import { localInputs } from '../../../../../client/manifests/local-manifests.js';
+import { readManifestSet } from '../../../../../client/manifests/manifests.js';
+import { UsageError } from '../../../../../runtime/flag-parser.js';
+import { findProgram } from '../../../../../runtime/programs.js';
+import { fallBackOnError } from '../../../../command.js';
+import {
+  findKustomizationFile,
+  findUnsafeFlags,
+  renderKustomization,
+} from '../../../../kustomize.js';
+import { groupKindOf } from '../../../../recorder.js';
+import { readKustomization } from '../../../input/kustomization-files.js';
+import { portablePath } from '../../../input/repository-root.js';
+import { toSource } from '../../../trial/origins.js';
+import { createOriginReader, originAnnotation } from '../../kustomization.js';
+import { digestOf } from '../../render-cache.js';
+import type { StepError } from '../../step.js';
 import { listBuildInputs, type BuildInputs } from './build-inputs.js';
-import type { GitOpsContext, Rendering } from './delivery.js';
-import { NotRendered } from './not-rendered.js';
-import type { SourceResolver } from './source-resolver.js';
+import type { GitOpsContext, Rendering } from '../model/delivery.js';
+import { NotRendered } from '../model/not-rendered.js';
+import type { SourceResolver } from '../model/source-resolver.js';
 
 /** Rendering needs no cluster, so this omits the `trial`, which holds it. */
 export type RenderContext = Pick<GitOpsContext, 'repository' | 'directory' | 'cache'> & {

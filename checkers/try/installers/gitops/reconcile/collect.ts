@@ -4,26 +4,26 @@
 // applied yet. To "follow" an object is to try to render it, which may fail.
 //
 // The manifests are read from `trial.origins`, which lists every manifest of the run in order.
-import { getObject, getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
-import { stringifyJson } from '../../../../apiserver/apimachinery/json/json.js';
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { inParallel } from '../../../../runtime/in-parallel.js';
-import { groupKindOf, isKind } from '../../../recorder.js';
-import { describeObject } from '../../../report.js';
-import { digestOf } from '../render-cache.js';
-import { argoApplication, argoApplicationSet } from './argo-application.js';
+import { getObject, getObjects } from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { inParallel } from '../../../../../runtime/in-parallel.js';
+import { groupKindOf, isKind } from '../../../../recorder.js';
+import { describeObject } from '../../../../report.js';
+import { digestOf } from '../../render-cache.js';
+import { argoApplication, argoApplicationSet } from '../argo/argo-application.js';
 import {
   maxParallelPrograms,
+  type DeliveryContent,
   type Delivery,
-  type FollowedObject,
   type GitOpsContext,
   type GitOpsKind,
-} from './delivery.js';
-import { fluxHelmRelease } from './flux-helm-release.js';
-import { fluxKustomization } from './flux-kustomization.js';
-import { dependenciesOf, targetOf } from './flux-sources.js';
-import { requireSameSubstitutes } from './flux-variables.js';
-import { NotRendered } from './not-rendered.js';
+} from '../model/delivery.js';
+import { fluxHelmRelease } from '../flux/flux-helm-release.js';
+import { fluxKustomization } from '../flux/flux-kustomization.js';
+import { dependenciesOf, targetOf } from '../render/flux-sources.js';
+import { requireSameSubstitutes } from '../flux/flux-variables.js';
+import { NotRendered } from '../model/not-rendered.js';
 import { previewRelease } from './releases.js';
 
 const gitOpsKinds = [fluxKustomization, fluxHelmRelease, argoApplication, argoApplicationSet];
@@ -37,30 +37,30 @@ export interface CollectOptions {
   /** The keys of the objects that are not rendered, and get an empty delivery. */
   readonly leftOut?: ReadonlySet<string>;
   /** The deliveries of the version from which the project is upgraded, by their keys. */
-  readonly old?: ReadonlyMap<string, FollowedObject> | undefined;
+  readonly old?: ReadonlyMap<string, Delivery> | undefined;
   /** Whether Helm renders each release, to find its objects. Default: true. */
   readonly previewsReleases?: boolean;
 }
 
 interface Found extends Pick<
-  FollowedObject,
+  Delivery,
   'key' | 'object' | 'kind' | 'parent' | 'declared' | 'manifest'
 > {
   /** The number of rendered objects when its last attempt failed. */
   failedAtCount?: number;
 }
 
-const emptyDelivery: Delivery = { locations: [], manifests: [], errors: [] };
+const noContent: DeliveryContent = { locations: [], manifests: [], errors: [] };
 
 /** Resolves to the outcome for each object. A parent comes before the objects that it delivers. */
 export async function collectDeliveries(
   context: GitOpsContext,
   options: CollectOptions,
-): Promise<FollowedObject[]> {
+): Promise<Delivery[]> {
   const { origins } = context.trial;
   const found = new Map<string, Found>();
-  const outcomes = new Map<string, FollowedObject>();
-  const discover = (manifests: readonly KubeObject[], parent?: FollowedObject): void => {
+  const outcomes = new Map<string, Delivery>();
+  const discover = (manifests: readonly KubeObject[], parent?: Delivery): void => {
     for (const manifest of manifests) {
       const kind = gitOpsKindOf(manifest);
       if (kind === undefined) continue;
@@ -141,7 +141,8 @@ function chooseIncomplete(all: Found[], countMissingData: (item: Found) => numbe
   return first.filter((it) => countMissingData(it) === fewest);
 }
 
-type Rendered = (Delivery & { readonly preview?: Delivery['manifests'] }) | NotRendered;
+type Rendered =
+  (DeliveryContent & { readonly preview?: DeliveryContent['manifests'] }) | NotRendered;
 
 /** Renders in parallel. The results have the order of the batch, so that each run is the same. */
 async function renderAll(
@@ -149,7 +150,7 @@ async function renderAll(
   context: GitOpsContext,
   { leftOut, old, previewsReleases = true }: CollectOptions,
 ): Promise<Map<Found, Rendered>> {
-  const results = new Map<Found, Rendered>(batch.map((item) => [item, emptyDelivery]));
+  const results = new Map<Found, Rendered>(batch.map((item) => [item, noContent]));
   const render = async (item: Found): Promise<void> => {
     if (leftOut?.has(item.key) === true) return;
     try {
@@ -169,11 +170,11 @@ async function renderAll(
 }
 
 /** Appends the delivered manifests to `trial.origins`, where other objects find them. */
-function toOutcome(item: Found, rendered: Rendered, context: GitOpsContext): FollowedObject {
+function toOutcome(item: Found, rendered: Rendered, context: GitOpsContext): Delivery {
   const { trial } = context;
   const { key, object, kind, parent, declared, manifest } = item;
   const { preview = [], ...delivery }: Exclude<Rendered, NotRendered> =
-    rendered instanceof NotRendered ? { ...emptyDelivery, omissions: [rendered] } : rendered;
+    rendered instanceof NotRendered ? { ...noContent, omissions: [rendered] } : rendered;
   const firstIndex = trial.origins.count;
   const namespace = delivery.release?.namespace ?? trial.settings.namespace;
   for (const it of [...delivery.manifests, ...preview])

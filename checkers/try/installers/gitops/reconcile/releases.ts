@@ -1,21 +1,21 @@
 // Installs, upgrades and uninstalls the release of a HelmRelease, with the user's Helm in place of
 // helm-controller. https://fluxcd.io/flux/components/helm/helmreleases/#install-configuration
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { append } from '../../../append.js';
-import { capabilitiesOfCrd } from '../../prerequisites/capabilities.js';
-import { provideStandIns } from '../../prerequisites/stand-ins.js';
-import { isUnservedApi } from '../../prerequisites/unserved-apis.js';
-import type { UnappliedCrd } from '../../rules/moments.js';
-import { findUnfinishedHooks } from '../../snapshot/waiting-for.js';
-import type { Trial } from '../../trial/trial.js';
-import { listCapabilities, type HelmOperation } from '../helm.js';
-import { applyManifests } from '../manifests.js';
-import type { StepError, StepResult } from '../step.js';
-import { findUnappliedCrds } from '../unapplied-crds.js';
+import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import { append } from '../../../../append.js';
+import { capabilitiesOfCrd } from '../../../prerequisites/capabilities.js';
+import { provideStandIns } from '../../../prerequisites/stand-ins.js';
+import { isUnservedApi } from '../../../prerequisites/unserved-apis.js';
+import type { UnappliedCrd } from '../../../rules/moments.js';
+import { findUnfinishedHooks } from '../../../snapshot/waiting-for.js';
+import type { Trial } from '../../../trial/trial.js';
+import { listCapabilities, type HelmOperation } from '../../helm.js';
+import { applyManifests } from '../../manifests.js';
+import type { StepError, StepResult } from '../../step.js';
+import { findUnappliedCrds } from '../../unapplied-crds.js';
 import { findLive } from './apply-objects.js';
-import type { FluxRelease, GitOpsContext } from './delivery.js';
-import { deployPostRendered } from './post-render.js';
+import type { FluxRelease, GitOpsContext } from '../model/delivery.js';
+import { deployPostRendered } from '../render/post-render.js';
 
 type Verb = HelmOperation['verb'];
 

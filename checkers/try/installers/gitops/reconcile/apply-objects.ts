@@ -2,34 +2,34 @@
 //
 // Both tools stop at the first invalid object, and Argo CD at a wave that is not healthy. This goes
 // on, so that the report has the mistakes of the other objects too.
-import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
-import { getObject, getStringMap } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
+import { getObject, getStringMap } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   type Json,
   type KubeObject,
-} from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import { adminName } from '../../../../apiserver/pki/pki.js';
-import { isTooLargeForClientSideApply } from '../../../../client/apply/apply-object.js';
-import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
-import { errorMessage } from '../../../../runtime/error-message.js';
-import { append } from '../../../append.js';
-import { groupKindOf, isKind } from '../../../recorder.js';
-import { describeObject } from '../../../report.js';
-import { hasStandInCrd, waitUntilServed } from '../../prerequisites/stand-ins.js';
-import { deliveryFailedRule, impossibleOrderRule } from '../../rules/installation/deliveries.js';
-import { hookFailedRule } from '../../rules/installation/hook-failed.js';
-import { tooLargeForApplyRule } from '../../rules/installation/inputs.js';
-import { immutableText } from '../../rules/later-phases/rejections.js';
-import { problemOf, type RuleProblem } from '../../rules/rule.js';
-import { hiddenValuePrefix } from '../../rules/shared/hidden-values.js';
-import type { Trial } from '../../trial/trial.js';
-import { applyManifests, type ApplyFunction } from '../manifests.js';
-import type { StepError } from '../step.js';
+} from '../../../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import { adminName } from '../../../../../apiserver/pki/pki.js';
+import { isTooLargeForClientSideApply } from '../../../../../client/apply/apply-object.js';
+import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
+import { errorMessage } from '../../../../../runtime/error-message.js';
+import { append } from '../../../../append.js';
+import { groupKindOf, isKind } from '../../../../recorder.js';
+import { describeObject } from '../../../../report.js';
+import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.js';
+import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.js';
+import { hookFailedRule } from '../../../rules/installation/hook-failed.js';
+import { tooLargeForApplyRule } from '../../../rules/installation/inputs.js';
+import { immutableText } from '../../../rules/later-phases/rejections.js';
+import { problemOf, type RuleProblem } from '../../../rules/rule.js';
+import { hiddenValuePrefix } from '../../../rules/shared/hidden-values.js';
+import type { Trial } from '../../../trial/trial.js';
+import { applyManifests, type ApplyFunction } from '../../manifests.js';
+import type { StepError } from '../../step.js';
 import { definedKindOf } from './delivery-graph.js';
-import type { ApplyOptions, FollowedObject, SyncPolicy } from './delivery.js';
-import { isAboutHiddenValue, listHiddenFields, withoutHiddenFields } from './encryption.js';
+import type { ApplyOptions, Delivery, SyncPolicy } from '../model/delivery.js';
+import { isAboutHiddenValue, listHiddenFields, withoutHiddenFields } from '../model/encryption.js';
 import { waitForDeletions, waitForHealth, type UnreadyWorkload } from './waits.js';
 
 export interface Outcome {
@@ -60,7 +60,7 @@ export async function deleteObject({ cluster }: Trial, object: KubeObject): Prom
 }
 
 /** Groups the manifests into the stages of a sync. Flux has only one besides the definitions. */
-function stagesOf({ manifests, policy }: FollowedObject): SourceManifest[][] {
+function stagesOf({ manifests, policy }: Delivery): SourceManifest[][] {
   const byStage = new Map<number, SourceManifest[]>();
   // A bare Pod is rejected unless its ServiceAccount exists.
   const isPod = ({ object }: SourceManifest): number => Number(object.kind === 'Pod');
@@ -72,7 +72,7 @@ function stagesOf({ manifests, policy }: FollowedObject): SourceManifest[][] {
   return [...byStage].sort(([a], [b]) => a - b).map(([, stage]) => stage);
 }
 
-export async function applyDelivery(delivery: FollowedObject, trial: Trial): Promise<Outcome> {
+export async function applyDelivery(delivery: Delivery, trial: Trial): Promise<Outcome> {
   const applier = new ObjectApplier(delivery.policy, trial);
   const errors: StepError[] = [];
   const blocking: UnreadyWorkload[] = [];
@@ -107,7 +107,7 @@ export async function listRecovered<T extends UnreadyWorkload>(
 
 function describeBlockedSync(
   { object, description }: UnreadyWorkload,
-  { key, policy }: FollowedObject,
+  { key, policy }: Delivery,
   { origins }: Trial,
 ): RuleProblem {
   const manifest = origins.findManifest(object);

@@ -1,17 +1,17 @@
-// The types and helpers that the readers of Flux and Argo CD objects share. A `Delivery` is what
-// the controller of such an object would put into the cluster: manifests, a Helm release, or both.
+// The types and helpers that the readers of Flux and Argo CD objects share. A `Delivery` is one such
+// object with its `DeliveryContent`: the manifests or the Helm release that its controller would apply.
 // For example, a Flux Kustomization with `path: ./apps` delivers the manifests of that directory.
 import { availableParallelism } from 'node:os';
-import { getStringMap } from '../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../../apiserver/apimachinery/manifest-reader.js';
-import type { ObjectName } from '../../../report.js';
-import type { ChartStore } from '../../downloads/chart-store.js';
-import type { RuleProblem, Target } from '../../rules/rule.js';
-import type { Trial } from '../../trial/trial.js';
-import type { HelmOperation, HelmRelease } from '../helm.js';
-import type { RenderCache } from '../render-cache.js';
-import type { StepError } from '../step.js';
+import { getStringMap } from '../../../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import type { ObjectName } from '../../../../report.js';
+import type { ChartStore } from '../../../downloads/chart-store.js';
+import type { RuleProblem, Target } from '../../../rules/rule.js';
+import type { Trial } from '../../../trial/trial.js';
+import type { HelmOperation, HelmRelease } from '../../helm.js';
+import type { RenderCache } from '../../render-cache.js';
+import type { StepError } from '../../step.js';
 import type { FluxInstallation } from './flux-installation.js';
 import type { NotRendered } from './not-rendered.js';
 import type { Location, SourceResolver } from './source-resolver.js';
@@ -94,7 +94,7 @@ export interface VariableUse {
   readonly value: 'defined' | 'default' | 'unknown';
 }
 
-export interface Delivery extends Rendering {
+export interface DeliveryContent extends Rendering {
   /** The paths in the repository from which it was rendered. */
   readonly locations: readonly Location[];
   readonly release?: FluxRelease;
@@ -149,7 +149,7 @@ export interface GitOpsKind {
   readonly group: string;
   readonly kind: string;
   /** @throws NotRendered if the source cannot be rendered here, as for a suspended one. */
-  readonly load: (object: KubeObject, context: GitOpsContext) => Promise<Delivery>;
+  readonly load: (object: KubeObject, context: GitOpsContext) => Promise<DeliveryContent>;
   readonly policyOf: (object: KubeObject) => SyncPolicy;
   /** The namespace of the delivered objects, or `''` if they may be in any. */
   readonly targetNamespaceOf: (object: KubeObject) => string;
@@ -167,7 +167,7 @@ export interface GitOpsKind {
 }
 
 /** The outcome for one Flux or Argo CD object: what it delivers, or why it was not rendered. */
-export interface FollowedObject extends Delivery {
+export interface Delivery extends DeliveryContent {
   /** For example, `Kustomization flux-system/apps`. */
   readonly key: string;
   readonly object: ObjectName;
@@ -177,7 +177,7 @@ export interface FollowedObject extends Delivery {
   readonly kind: GitOpsKind;
   readonly policy: SyncPolicy;
   /** The delivery that has this object. It is undefined if the project itself has it. */
-  readonly parent: FollowedObject | undefined;
+  readonly parent: Delivery | undefined;
   /** The objects that it delivers, including those of a release's chart, each with a namespace. */
   readonly objects: readonly KubeObject[];
   /** Equal digests mean that nothing has changed. It is undefined if that cannot be known. */
