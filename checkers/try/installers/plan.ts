@@ -15,9 +15,8 @@ import type { Trial } from '../trial/trial.js';
 import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
 import { survey, type Survey } from './gitops/changed-releases.js';
-import type { ProjectContext } from './gitops/model/delivery.js';
 import { readClusterDirectory } from './gitops/flux/flux-kustomization.js';
-import { followGitOps } from './gitops/follow.js';
+import { followGitOps, type ProjectVersion } from './gitops/follow.js';
 import { SourceResolver } from './gitops/model/source-resolver.js';
 import type { Workspace } from './helm.js';
 import { renderWithPositions } from './kustomization.js';
@@ -46,24 +45,27 @@ export async function loadPlan(settings: TrySettings, directory: string): Promis
     charts: new ChartStore(settings, directory),
     cache: new RenderCache(),
   };
-  // The manifests of -f are the project under test only if there is neither a path nor a command.
-  let project = filesProject;
-  const current = path === undefined ? undefined : await loadVersion(path, settings, workspace);
-  if (current !== undefined) project = followGitOps(current.project, current.context);
-  else if (command.length > 0) project = commandProject(command);
-  if (project === undefined) throw new UsageError('nothing to try');
-  const isOnlyFiles = project === filesProject;
-  return {
-    prepare: isOnlyFiles ? undefined : filesProject?.install,
-    installOld: await loadOldVersion(project, settings, workspace),
-    project,
-    surveys: current && (await loadSurveys(current, settings, workspace)),
-  };
+  const installBefore = settings.before === undefined ? undefined : shellCommand(settings.before);
+  if (path === undefined) {
+    if (command.length > 0)
+      return {
+        prepare: filesProject?.install,
+        installOld: installBefore,
+        project: commandProject(command),
+      };
+    if (filesProject === undefined) throw new UsageError('nothing to try');
+    return { prepare: undefined, installOld: installBefore, project: filesProject };
+  }
+  const current = await loadVersion(path, settings, workspace);
+  const old = await loadOldVersion(current.project, settings, workspace);
+  const { project, installOld = installBefore } = followGitOps(current, old);
+  const surveys = await loadSurveys(current, settings, workspace);
+  return { prepare: filesProject?.install, installOld, project, surveys };
 }
 
 /** Without a readable version to compare with, nothing is left out. */
 async function loadSurveys(
-  current: Version,
+  current: ProjectVersion,
   settings: TrySettings,
   workspace: Workspace,
 ): Promise<Plan['surveys']> {
@@ -73,11 +75,7 @@ async function loadSurveys(
   const old = await loadVersion(changedFrom, { ...settings, releaseName }, workspace).catch(
     () => undefined,
   );
-  const surveyOf =
-    ({ project, context }: Version) =>
-    (trial: Trial) =>
-      survey(project.install, context, trial);
-  return old && { old: surveyOf(old), current: surveyOf(current) };
+  return old && { old: (trial) => survey(old, trial), current: (trial) => survey(current, trial) };
 }
 
 /** Warnings go to `settings.log`, whose output the command line sanitizes for the terminal. */
@@ -105,17 +103,11 @@ async function loadFilenameOption(
   return manifestProject(files, filename);
 }
 
-/** One version of a project, without what its Flux and Argo CD objects deliver. */
-interface Version {
-  readonly project: Project;
-  readonly context: ProjectContext;
-}
-
 async function loadVersion(
   path: string,
   settings: TrySettings,
   workspace: Workspace,
-): Promise<Version> {
+): Promise<ProjectVersion> {
   const currentVersionPath = settings.path ?? settings.kustomize;
   const repository = new SourceResolver(path, currentVersionPath);
   const { directory, charts, cache } = workspace;
@@ -157,12 +149,10 @@ async function loadOldVersion(
   { releaseName }: Project,
   settings: TrySettings,
   workspace: Workspace,
-): Promise<ProjectStep | undefined> {
-  const { before, upgradeFrom } = settings;
-  if (before !== undefined) return shellCommand(before);
+): Promise<ProjectVersion | undefined> {
+  const { upgradeFrom } = settings;
   if (upgradeFrom === undefined) return undefined;
   const values = settings.oldValues ?? settings.values;
   // The old chart gets the release name of the new one, so that Helm can upgrade it.
-  const old = await loadVersion(upgradeFrom, { ...settings, releaseName, values }, workspace);
-  return followGitOps(old.project, old.context, { isOldVersion: true }).install;
+  return loadVersion(upgradeFrom, { ...settings, releaseName, values }, workspace);
 }

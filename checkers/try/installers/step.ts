@@ -28,6 +28,10 @@ export type StepError = ToolError & {
       }
   );
 
+/** Returns the whole text of the tool or the server, without frontdesk's advice. */
+export const toolTextOf = (error: StepError): string =>
+  error.type === 'helm' ? error.fullText : error.message;
+
 /** The input of a step. The rules check it once the cluster has settled. */
 export interface StepInput {
   readonly manifests?: AppliedManifests;

@@ -13,12 +13,11 @@ import { groupKindOf, isKind } from '../../../recorder.js';
 import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { Trial } from '../../trial/trial.js';
 import { digestOf } from '../render-cache.js';
-import type { ProjectStep } from '../step.js';
+import { fluxHelmRelease } from './flux/flux-helm-release.js';
+import { applyEntrypoint, gitOpsContextOf, type ProjectVersion } from './follow.js';
+import type { Delivery, GitOpsContext } from './model/delivery.js';
 import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
 import { closureOf, definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
-import type { Delivery, GitOpsContext, ProjectContext } from './model/delivery.js';
-import { fluxHelmRelease } from './flux/flux-helm-release.js';
-import { withFlux } from './follow.js';
 import { previewRelease } from './reconcile/releases.js';
 
 /** One version of a project, with its deliveries, of which none has been applied. */
@@ -28,16 +27,10 @@ export interface Survey {
   readonly deliveries: readonly Delivery[];
 }
 
-/** `install` applies only the project's own objects. */
-export async function survey(
-  install: ProjectStep,
-  project: ProjectContext,
-  trial: Trial,
-): Promise<Survey> {
-  const firstIndex = trial.origins.count;
-  await install(trial);
-  const projectObjects = trial.origins.listManifests(firstIndex);
-  const context = withFlux({ ...project, trial });
+export async function survey(version: ProjectVersion, trial: Trial): Promise<Survey> {
+  const entrypoint = await applyEntrypoint(version.project.install, version, trial);
+  const { firstIndex, objects: projectObjects } = entrypoint;
+  const context = gitOpsContextOf(entrypoint);
   const deliveries = await collectDeliveries(context, { firstIndex, previewsReleases: false });
   return { context, projectObjects, deliveries };
 }

@@ -9,9 +9,10 @@ import type { Omission } from '../../rules/moments.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
 import type { Delivery, GitOpsContext } from './model/delivery.js';
-import type { Reconciled } from './reconcile/reconciliation.js';
 import type { SourceResolver } from './model/source-resolver.js';
 import { listUncheckedFields } from './model/spec-fields.js';
+import { notAppliedReason } from './reconcile/next-action.js';
+import type { Reconciled } from './reconcile/reconciliation.js';
 
 export function listProblems(
   all: readonly Delivery[],
@@ -24,7 +25,7 @@ export function listProblems(
     const own = [...problems, ...omissions.flatMap(({ problem }) => problem ?? [])];
     return [...own, ...findMisspelledFields(delivery, trial)].map((it) => ({ ...it, object }));
   });
-  const ofResults = [...reconciled.results.values()].flatMap(({ problems }) => problems);
+  const ofResults = [...reconciled.attempts.values()].flatMap(({ problems }) => problems);
   return [...ofSources, ...ofResults, ...reconciled.problems];
 }
 
@@ -44,23 +45,26 @@ function findMisspelledFields({ manifest, kind }: Delivery, trial: Trial): RuleP
 /** `isUnchanged` tells whether a delivery is the same as in the old version. */
 export function recordCoverage(
   all: readonly Delivery[],
-  { results, explainHeldBack }: Reconciled,
+  { attempts, stateOf }: Reconciled,
   isUnchanged: (delivery: Delivery) => boolean,
   { trial, repository }: GitOpsContext,
 ): void {
   const { gitOps, settings } = trial;
   const rendered = all.filter(({ locations }) => locations.length > 0);
-  const wasTried = (it: Delivery): boolean => (results.get(it)?.type ?? 'absent') !== 'absent';
+  const wasTried = (it: Delivery): boolean => !['held-back', 'absent'].includes(stateOf(it).type);
   const applied = rendered.filter((it) => wasTried(it) && it.errors.length === 0);
   const heldBack = rendered.filter((it) => !wasTried(it));
-  const failed = all.filter((it) => ['failed', 'hidden'].includes(results.get(it)?.type ?? ''));
+  const failed = all.filter((it) => ['failed', 'hidden'].includes(stateOf(it).type));
   const leftOut = all.filter(({ key }) => settings.leftOutReleases?.has(key));
   gitOps.hasDeliveries ||= rendered.length + leftOut.length > 0;
   gitOps.checked = applied.flatMap((it) => describeSources(it, repository));
   gitOps.notRendered = all.flatMap((it) => listUnrenderedSources(it, isUnchanged(it), trial));
-  gitOps.heldBack = heldBack.map((it) => notApplied(it, explainHeldBack(it)));
+  gitOps.heldBack = heldBack.map((it) => {
+    const state = stateOf(it);
+    return notApplied(it, state.type === 'held-back' ? state.reason : notAppliedReason);
+  });
   gitOps.failed = failed.map((it) => notApplied(it, 'it has failed'));
-  gitOps.partial = [...results].flatMap(([delivery, { unapplied = [] }]) =>
+  gitOps.partial = [...attempts].flatMap(([delivery, { unapplied = [] }]) =>
     unapplied.length === 0
       ? []
       : notApplied({ ...delivery, objects: unapplied }, 'a value is unknown'),

@@ -7,132 +7,209 @@ import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.
 import { describeObject } from '../../../report.js';
 import { portablePath } from '../../input/repository-root.js';
 import { deliveryFailedRule } from '../../rules/installation/deliveries.js';
-import { problemOf, type RuleProblem } from '../../rules/rule.js';
+import { problemOf } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
 import { deleteObjects, resultOf } from '../manifests.js';
-import type { Project, ProjectStep, StepError, StepResult } from '../step.js';
-import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
+import {
+  toolTextOf,
+  type Project,
+  type ProjectStep,
+  type StepError,
+  type StepResult,
+} from '../step.js';
 import { listProblems, recordCoverage } from './coverage.js';
+import { listUnsubstituted } from './flux/flux-variables.js';
 import type { Delivery, GitOpsContext, ProjectContext } from './model/delivery.js';
 import { findFluxInstallation } from './model/flux-installation.js';
-import { listUnsubstituted } from './flux/flux-variables.js';
+import type { Outcome } from './reconcile/apply-objects.js';
+import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
 import { Inventories } from './reconcile/inventories.js';
 import { Reconciliation, type Reconciled } from './reconcile/reconciliation.js';
 import { errorsOf, uninstallReleases } from './reconcile/releases.js';
 import { hasSameDigest, listUncheckedChanges, type DeliveredVersion } from './unchecked-changes.js';
 
-/** The deliveries of a trial's most recent step. */
-interface Version extends DeliveredVersion {
-  readonly role: Role;
-  /** The index in `trial.origins` of its first manifest. */
+/** One version of a project, without what its Flux and Argo CD objects deliver. */
+export interface ProjectVersion {
+  readonly project: Project;
+  readonly context: ProjectContext;
+}
+
+/** The project's own manifests, after a step has applied them. */
+interface Entrypoint extends ProjectVersion {
+  readonly trial: Trial;
+  readonly result: StepResult;
+  readonly objects: readonly KubeObject[];
+  /** The index in `trial.origins` of the first object. */
   readonly firstIndex: number;
+}
+
+/** The deliveries of one step, after their reconciliation. */
+interface Version extends DeliveredVersion {
+  readonly entrypoint: Entrypoint;
   readonly inventories: Inventories;
-  /** The old version, if one was installed. After a repeated upgrade, it is not the previous one. */
-  readonly old: Version | undefined;
+  readonly errors: readonly StepError[];
   /** The `signatureOf` each error. */
   readonly signatures: ReadonlySet<string>;
 }
 
-const versionByTrial = new WeakMap<Trial, Version>();
-
-/** `self` is the upgrade of the current version to a copy of itself. */
-type Role = 'old' | 'current' | 'self';
-
-/** Returns the project with steps that also do the work of Flux and Argo CD. */
-export function followGitOps(
-  project: Project,
-  context: ProjectContext,
-  { isOldVersion = false } = {},
-): Project {
-  const { install, upgrade, upgradeSelf = upgrade, installAs, uninstall } = project;
-  // Helm itself deletes what leaves a chart.
-  const prunesProject = project.releaseName === undefined;
-  const wrap =
-    (step: ProjectStep, role: Role): ProjectStep =>
-    (trial) =>
-      runAndDeliver(step, { ...context, trial }, { role, prunesProject });
-  return {
-    ...project,
-    install: wrap(install, isOldVersion ? 'old' : 'current'),
-    upgrade: wrap(upgrade, 'current'),
-    upgradeSelf: wrap(upgradeSelf, 'self'),
-    ...(installAs && { installAs: (name) => wrap(installAs(name), 'current') }),
-    ...(uninstall && { uninstall: (trial) => uninstallAll(trial, uninstall) }),
-  };
+/** The versions that one trial has had. */
+interface History {
+  /** The version from which the project is upgraded. */
+  readonly old?: Version | undefined;
+  /** The current version, once it has been delivered. */
+  readonly current?: Version;
 }
 
-type StepContext = ProjectContext & Pick<GitOpsContext, 'trial'>;
+/** Delivers a version after its entrypoint, and returns the step's result and the new history. */
+type Transition = (
+  entrypoint: Entrypoint,
+  history: History,
+) => Promise<{ result: StepResult; history: History }>;
 
-export const withFlux = (context: StepContext): GitOpsContext => ({
-  ...context,
-  flux: findFluxInstallation(context.trial.origins.listCurrentManifests()),
-});
+/** Returns the steps of both versions, extended with the work of Flux and Argo CD. */
+export function followGitOps(
+  current: ProjectVersion,
+  old: ProjectVersion | undefined,
+): { project: Project; installOld: ProjectStep | undefined } {
+  // The side installations run the same steps in trials of their own.
+  const histories = new Map<Trial, History>();
+  const extend =
+    (step: ProjectStep, transition: Transition, version = current): ProjectStep =>
+    async (trial) => {
+      const entrypoint = await applyEntrypoint(step, version, trial);
+      const hasDeliveries = histories.has(trial) || entrypoint.objects.some(gitOpsKindOf);
+      if (!hasDeliveries || !isApplied(entrypoint.result)) return entrypoint.result;
+      const { result, history } = await transition(entrypoint, histories.get(trial) ?? {});
+      histories.set(trial, history);
+      return result;
+    };
+  const { install, upgrade, upgradeSelf = upgrade, installAs, uninstall } = current.project;
+  const project: Project = {
+    ...current.project,
+    install: extend(install, deliverCurrent),
+    upgrade: extend(upgrade, deliverCurrent),
+    upgradeSelf: extend(upgradeSelf, deliverCopy),
+    ...(installAs && { installAs: (name) => extend(installAs(name), deliverCurrent) }),
+    ...(uninstall && {
+      uninstall: (trial) => uninstallAll(trial, uninstall, histories.get(trial) ?? {}),
+    }),
+  };
+  return { project, installOld: old && extend(old.project.install, deliverOld, old) };
+}
 
-async function runAndDeliver(
+export async function applyEntrypoint(
   step: ProjectStep,
-  stepContext: StepContext,
-  { role, prunesProject }: { role: Role; prunesProject: boolean },
-): Promise<StepResult> {
-  const { trial } = stepContext;
-  const previous = versionByTrial.get(trial);
+  version: ProjectVersion,
+  trial: Trial,
+): Promise<Entrypoint> {
   // `trial.origins` lists every manifest that the run has seen, and the step appends its own.
   const firstIndex = trial.origins.count;
   const result = await step(trial);
-  const project = { objects: trial.origins.listManifests(firstIndex), errors: errorsOf(result) };
-  const gitOpsObjects = project.objects.filter(gitOpsKindOf);
-  // Only after the rejection of single objects is it known which of the others have been applied.
-  const isApplied =
-    result.ok ||
-    (project.errors.length > 0 && project.errors.every(({ type }) => type === 'object'));
-  if (!isApplied || (gitOpsObjects.length === 0 && previous === undefined)) return result;
-  // Neither Flux nor Argo CD acts if its objects and the repository stay the same.
-  if (role === 'self' && previous && gitOpsObjects.every((it) => isUnchanged(it, previous))) {
-    if (trial.gitOps.hasDeliveries)
-      trial.stepLog.notChecked.push('an upgrade of what Flux or Argo CD delivers');
-    const errors = project.errors.filter(
-      (it) => !previous.signatures.has(signatureOf(it, stepContext)),
-    );
-    return { ...partialResultOf(errors), input: result.input };
-  }
+  return {
+    ...version,
+    trial,
+    result,
+    firstIndex,
+    objects: trial.origins.listManifests(firstIndex),
+  };
+}
 
-  if (previous !== undefined) trial.origins.supersede(previous.firstIndex, firstIndex);
-  const context = withFlux(stepContext);
+/** Only after the rejection of single objects is it known which of the others have been applied. */
+const isApplied = (result: StepResult): boolean =>
+  result.ok || (result.errors.length > 0 && result.errors.every(({ type }) => type === 'object'));
+
+export const gitOpsContextOf = ({ context, trial }: Entrypoint): GitOpsContext => ({
+  ...context,
+  trial,
+  flux: findFluxInstallation(trial.origins.listCurrentManifests()),
+});
+
+const deliverOld: Transition = async (entrypoint) => {
+  const old = await deliver(entrypoint, {});
+  const errors = entrypoint.trial.settings.toleratesOldFailures ? [] : old.errors;
+  return { result: toStepResult(old, { errors, problems: [] }), history: { old } };
+};
+
+/** Installs the current version, upgrades the old one to it, or repeats that upgrade. */
+const deliverCurrent: Transition = async (entrypoint, history) => {
+  if (history.current !== undefined) {
+    forgetUpgrades(history.current);
+    return deliverAgain(entrypoint, history);
+  }
+  const { old } = history;
+  const current = await deliver(entrypoint, history);
+  const outcome = old ? judgeUpgrade(current, old) : { errors: current.errors, problems: [] };
+  return { result: toStepResult(current, outcome), history: { old, current } };
+};
+
+/** Upgrades the current version to a copy of itself. */
+const deliverCopy: Transition = async (entrypoint, history) => {
+  const { trial, objects, result } = entrypoint;
+  const { current } = history;
+  if (
+    current === undefined ||
+    !objects.filter(gitOpsKindOf).every((it) => isUnchanged(it, current))
+  )
+    return deliverAgain(entrypoint, history);
+  // Neither Flux nor Argo CD acts if its objects and the repository stay the same.
+  if (trial.gitOps.hasDeliveries)
+    trial.stepLog.notChecked.push('an upgrade of what Flux or Argo CD delivers');
+  const errors = errorsOf(result).filter((it) => !hadError(current, it, entrypoint));
+  return { result: { ...partialResultOf(errors), input: result.input }, history };
+};
+
+/** The errors of the earlier delivery of the current version are not reported again. */
+const deliverAgain: Transition = async (entrypoint, history) => {
+  const current = await deliver(entrypoint, history);
+  const errors = current.errors.filter((it) => !hadError(history.current, it, entrypoint));
+  return {
+    result: toStepResult(current, { errors, problems: [] }),
+    history: { ...history, current },
+  };
+};
+
+/** Renders and reconciles the deliveries, and records them for the report. */
+async function deliver(entrypoint: Entrypoint, { old, current }: History): Promise<Version> {
+  const { trial, firstIndex, objects, result } = entrypoint;
+  const installed = current ?? old;
+  if (installed !== undefined) trial.origins.supersede(installed.entrypoint.firstIndex, firstIndex);
+  const context = gitOpsContextOf(entrypoint);
   const leftOut = trial.settings.leftOutReleases;
-  const old = previous?.role === 'old' ? previous : previous?.old;
   const all = await collectDeliveries(context, {
     firstIndex,
     old: old?.byKey,
     ...(leftOut && { leftOut }),
   });
-  const inventories = previous?.inventories ?? new Inventories(trial);
-  const isRepeat = previous !== undefined && previous.role !== 'old';
-  if (isRepeat && role === 'current') forgetUpgrades(previous);
-  const knownFailures = new Set(isRepeat ? all.filter((it) => hasFailedAsItIs(it, previous)) : []);
-  const options = { inventories, project, prunesProject, knownFailures };
-  const reconciled = await new Reconciliation(all, context, options).run();
+  const inventories = installed?.inventories ?? new Inventories(trial);
+  const reconciled = await new Reconciliation(all, context, {
+    inventories,
+    project: { objects, errors: errorsOf(result) },
+    // Helm itself deletes what leaves a chart.
+    prunesProject: entrypoint.project.releaseName === undefined,
+    knownFailures: new Set(all.filter((it) => current && hasFailedAsItIs(it, current))),
+  }).run();
 
-  const errors = listErrors(project.errors, reconciled);
-  const signatures = new Set(errors.map((it) => signatureOf(it, context)));
-  const byKey = new Map(all.map((it) => [it.key, it]));
-  const version = { role, firstIndex, inventories, byKey, old, reconciled, signatures };
-  versionByTrial.set(trial, version);
   recordCoverage(all, reconciled, (it) => hasSameDigest(it, old), context);
-  for (const error of project.errors)
+  for (const error of errorsOf(result))
     if (error.type === 'object')
       trial.gitOps.failedObjects.add(describeObject({ apiVersion: '', ...error.object }));
+  const errors = listErrors(errorsOf(result), reconciled);
+  const signatures = new Set(errors.map((it) => signatureOf(it, context)));
+  const byKey = new Map(all.map((it) => [it.key, it]));
+  return { entrypoint, inventories, byKey, reconciled, errors, signatures };
+}
 
-  const reported = selectErrors(errors, version, previous, context);
-  const results = [...reconciled.results.values()];
-  const input = {
-    ...result.input,
-    unappliedCrds: [result.input, ...results].flatMap((it) => it?.unappliedCrds ?? []),
-    problems: [
-      ...(result.input?.problems ?? []),
-      ...listProblems(all, reconciled, trial),
-      ...reported.problems,
-    ],
-  };
-  return { ...partialResultOf(reported.errors), input };
+function toStepResult({ entrypoint, byKey, reconciled }: Version, reported: Outcome): StepResult {
+  const { input } = entrypoint.result;
+  const unappliedCrds = [input, ...reconciled.attempts.values()].flatMap(
+    (it) => it?.unappliedCrds ?? [],
+  );
+  const problems = [
+    ...(input?.problems ?? []),
+    ...listProblems([...byKey.values()], reconciled, entrypoint.trial),
+    ...reported.problems,
+  ];
+  return { ...partialResultOf(reported.errors), input: { ...input, unappliedCrds, problems } };
 }
 
 const partialResultOf = (errors: readonly StepError[]): StepResult =>
@@ -153,14 +230,13 @@ const isUnchanged = (object: KubeObject, { byKey }: Version): boolean => {
 
 function hasFailedAsItIs(delivery: Delivery, previous: Version): boolean {
   const earlier = previous.byKey.get(delivery.key);
-  const hasFailed =
-    earlier !== undefined && previous.reconciled.results.get(earlier)?.type === 'failed';
+  const hasFailed = earlier !== undefined && previous.reconciled.stateOf(earlier).type === 'failed';
   return hasFailed && hasSameDigest(delivery, previous);
 }
 
 /** An upgrade is repeated to find random values, so Helm must run again for what it has upgraded. */
 function forgetUpgrades({ reconciled, inventories }: Version): void {
-  for (const [delivery, { type }] of reconciled.results) {
+  for (const [delivery, { type }] of reconciled.attempts) {
     const inventory = inventories.find(delivery);
     if (inventory !== undefined && type === 'applied' && delivery.release)
       inventory.appliedDigest = undefined;
@@ -169,7 +245,7 @@ function forgetUpgrades({ reconciled, inventories }: Version): void {
 
 /** Names the Flux or Argo CD object in each error that does not name an object of its own. */
 function listErrors(projectErrors: readonly StepError[], reconciled: Reconciled) {
-  const ofDeliveries = [...reconciled.results]
+  const ofDeliveries = [...reconciled.attempts]
     .sort(([a], [b]) => a.key.localeCompare(b.key))
     .flatMap(([{ key, object }, { errors }]) =>
       errors.map((error) => ({
@@ -189,27 +265,29 @@ function listErrors(projectErrors: readonly StepError[], reconciled: Reconciled)
 
 /** Returns the text of an error without what differs between two checkouts: the root, and lines. */
 function signatureOf(error: StepError, { repository }: ProjectContext): string {
-  const text = error.type === 'helm' ? error.fullText : error.message;
+  const text = toolTextOf(error);
   const root = portablePath('.', repository.root);
   const relative = root === '' ? text : text.replaceAll(`${root}/`, '');
   return `${describeObject(error.delivery)} ${relative.replace(/\bline \d+/g, '')}`;
 }
 
+/** Whether an earlier version had an error of the version with this entrypoint. */
+const hadError = (
+  earlier: Version | undefined,
+  error: StepError,
+  { context }: Entrypoint,
+): boolean => earlier?.signatures.has(signatureOf(error, context)) === true;
+
 /** Returns the errors that fail the step, and problems for those that the old version had too. */
-function selectErrors(
-  errors: readonly StepError[],
-  version: Version,
-  previous: Version | undefined,
-  context: GitOpsContext,
-): { errors: readonly StepError[]; problems: RuleProblem[] } {
-  const { toleratesOldFailures, onlyNewFindings = false } = context.trial.settings;
-  if (version.role === 'old') return { errors: toleratesOldFailures ? [] : errors, problems: [] };
-  const isKnown = (it: StepError): boolean =>
-    previous?.signatures.has(signatureOf(it, context)) === true;
+function judgeUpgrade(current: Version, old: Version): Outcome {
+  const { entrypoint, errors } = current;
+  const { onlyNewFindings = false } = entrypoint.trial.settings;
+  const isKnown = (error: StepError): boolean => hadError(old, error, entrypoint);
   const others = errors.filter((it) => !isKnown(it));
-  if (previous?.role !== 'old') return { errors: others, problems: [] };
-  const problems = listUncheckedChanges(version, previous, onlyNewFindings && others.length === 0);
-  problems.push(...listUnsubstituted([...version.byKey.values()], [...previous.byKey.values()]));
+  const problems = [
+    ...listUncheckedChanges(current, old, onlyNewFindings && others.length === 0),
+    ...listUnsubstituted([...current.byKey.values()], [...old.byKey.values()]),
+  ];
   if (!onlyNewFindings) return { errors, problems };
   for (const { message, source, delivery: object } of errors.filter(isKnown))
     problems.push({
@@ -220,9 +298,13 @@ function selectErrors(
 }
 
 /** Removes the delivered Helm releases, then the project, and then the other delivered objects. */
-async function uninstallAll(trial: Trial, uninstallProject: ProjectStep): Promise<StepResult> {
+async function uninstallAll(
+  trial: Trial,
+  uninstallProject: ProjectStep,
+  { old, current = old }: History,
+): Promise<StepResult> {
   if (!trial.gitOps.hasDeliveries) return uninstallProject(trial);
-  const inventories = versionByTrial.get(trial)?.inventories.all ?? [];
+  const inventories = current?.inventories.all ?? [];
   const releases = inventories.flatMap(({ release }) => release ?? []).reverse();
   const errors = await uninstallReleases(releases, trial);
   errors.push(...errorsOf(await uninstallProject(trial)));

@@ -32,8 +32,9 @@ export function listUncheckedChanges(
     const omitted = explainOmission(delivery, earlier);
     if (omitted !== undefined) return omitted;
     if (delivery.locations.length === 0 || hasSameDigest(delivery, old)) return undefined;
-    if (isFailureExcused && !version.reconciled.results.has(delivery))
-      return `it was not applied, because ${version.reconciled.explainHeldBack(delivery)}`;
+    const state = version.reconciled.stateOf(delivery);
+    if (isFailureExcused && state.type === 'held-back')
+      return `it was not applied, because ${state.reason}`;
     return (
       explainHiddenValue('new', delivery, version, earlier) ??
       (earlier &&
@@ -115,7 +116,7 @@ function explainHiddenValue(
   { reconciled }: DeliveredVersion,
   other: Delivery | undefined,
 ): string | undefined {
-  const result = reconciled.results.get(delivery);
+  const result = reconciled.attempts.get(delivery);
   const reason = `was not applied, because ${describeHiddenValue(delivery)}`;
   if (result?.type === 'hidden') return `its ${which} version ${reason}`;
   const changed = result?.unapplied?.find(
@@ -128,10 +129,10 @@ function explainHiddenValue(
 }
 
 function explainOldFailure(earlier: Delivery, old: DeliveredVersion): string | undefined {
-  const result = old.reconciled.results.get(earlier);
-  if (result === undefined)
-    return `its old version was not applied, because ${old.reconciled.explainHeldBack(earlier)}`;
+  const state = old.reconciled.stateOf(earlier);
+  if (state.type === 'held-back') return `its old version was not applied, because ${state.reason}`;
+  if (state.type !== 'failed') return undefined;
   // Beside a rejected object, the others of a Kustomization have been applied.
-  const error = result.errors.find(({ type }) => type !== 'object');
+  const error = state.errors.find(({ type }) => type !== 'object');
   return error && `its old version cannot be installed: ${error.message.split('\n')[0] ?? ''}`;
 }

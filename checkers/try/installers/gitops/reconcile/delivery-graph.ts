@@ -52,6 +52,7 @@ export class DeliveryGraph {
   readonly all: readonly Delivery[];
   readonly #byTarget: ReadonlyMap<string, Delivery>;
   readonly #definitions = new Map<string, Need[]>();
+  readonly #needs = new Map<Delivery, Need[][]>();
   readonly #awaited = new Map<Delivery, Delivery[]>();
   readonly #predecessors = new Map<Delivery, Set<Delivery>>();
 
@@ -122,6 +123,12 @@ export class DeliveryGraph {
 
   /** Returns, for each CRD and Namespace that the delivery needs from others, those that have it. */
   needsOf(delivery: Delivery): Need[][] {
+    const needs = this.#needs.get(delivery) ?? this.#findNeeds(delivery);
+    this.#needs.set(delivery, needs);
+    return needs;
+  }
+
+  #findNeeds(delivery: Delivery): Need[][] {
     const keys = new Set([
       ...delivery.objects.map((it) => keyOfKind(groupKindOf(it))),
       ...delivery.objects.map(({ metadata }) => metadata.namespace ?? ''),

@@ -1,34 +1,42 @@
-// Brings the cluster to one version of all deliveries, in the order of delivery-graph.ts. A failure
-// holds back only the deliveries that depend on it.
-//
-// Flux and Argo CD retry until everything that a delivery needs exists. To reach the same result
-// with few attempts, a delivery also waits for those that have its CRDs and Namespaces, if it can.
+// Brings the cluster to one version of all deliveries, by taking the actions that next-action.ts
+// chooses. A failure holds back only the deliveries that depend on it.
 import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { adminName } from '../../../../../apiserver/pki/pki.js';
 import { isCrd } from '../../../../../client/apply/apply-order.js';
 import { inParallel } from '../../../../../runtime/in-parallel.js';
-import { describeObject } from '../../../../report.js';
 import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.js';
 import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.js';
-import type { UnappliedCrd } from '../../../rules/moments.js';
 import { problemOf, type RuleProblem } from '../../../rules/rule.js';
 import { hiddenValuePrefix } from '../../../rules/shared/hidden-values.js';
 import type { Trial } from '../../../trial/trial.js';
-import type { StepError } from '../../step.js';
-import { applyDelivery, findLive, listRecovered, type Outcome } from './apply-objects.js';
-import { definedKindOf, DeliveryGraph, namespaceObject, type Need } from './delivery-graph.js';
+import { toolTextOf, type StepError } from '../../step.js';
 import {
   maxParallelPrograms,
-  type FluxRelease,
   type Delivery,
+  type FluxRelease,
   type GitOpsContext,
 } from '../model/delivery.js';
 import { isAboutHiddenValue } from '../model/encryption.js';
+import { applyDelivery, findLive, listRecovered, type Outcome } from './apply-objects.js';
+import { definedKindOf, DeliveryGraph, namespaceObject, type Need } from './delivery-graph.js';
+import {
+  isAttempted,
+  type Attempted,
+  type DeliveryState,
+  type StateLookup,
+} from './delivery-state.js';
 import type { Deletions, Inventories } from './inventories.js';
+import {
+  chooseNextAction,
+  explainHeldBack,
+  unmetNeedsOf,
+  type Action,
+  type Progress,
+} from './next-action.js';
 import { Pruning } from './pruning.js';
 import { deployRelease, forgetFailedRelease, uninstallReleases } from './releases.js';
-import { waitForDeletions, waitForHealth, type UnreadyWorkload } from './waits.js';
+import { waitForDeletions, waitForHealth } from './waits.js';
 
 export interface ReconciliationOptions {
   readonly inventories: Inventories;
@@ -43,23 +51,14 @@ export interface ReconciliationOptions {
   readonly knownFailures: ReadonlySet<Delivery>;
 }
 
-export type DeliveryResult = Outcome & {
-  /**
-   * `hidden` means that a release has failed for the substitute of an unknown value, and `absent`
-   * that the cluster lacks the delivery's own object.
-   */
-  readonly type: 'applied' | 'unchanged' | 'failed' | 'hidden' | 'absent';
-  readonly unappliedCrds?: readonly UnappliedCrd[];
-};
-
+/** Its `errors` and `problems` are those that belong to no single delivery. */
 export interface Reconciled extends Outcome {
-  /** A delivery that is missing here has been held back. */
-  readonly results: ReadonlyMap<Delivery, DeliveryResult>;
-  /** Names what has held a delivery back. */
-  readonly explainHeldBack: (delivery: Delivery) => string;
+  readonly stateOf: StateLookup;
+  /** The deliveries that were not held back. */
+  readonly attempts: ReadonlyMap<Delivery, Attempted>;
 }
 
-const unchanged: DeliveryResult = { type: 'unchanged', errors: [], problems: [] };
+const unchanged: Attempted = { type: 'unchanged', errors: [], problems: [] };
 
 /** Flux cannot run without the CRDs of these groups, so every cluster with Flux has them. */
 const fluxGroup = /\.toolkit\.fluxcd\.io$|^fluxcd\.controlplane\.io$/;
@@ -69,18 +68,11 @@ export class Reconciliation {
   readonly #trial: Trial;
   readonly #options: ReconciliationOptions;
   readonly #graph: DeliveryGraph;
-  readonly #results = new Map<Delivery, DeliveryResult>();
+  readonly #states = new Map<Delivery, DeliveryState>();
   readonly #errors: StepError[] = [];
   readonly #problems: RuleProblem[] = [];
   readonly #pruning: Pruning;
-  readonly #needs: ReadonlyMap<Delivery, Need[][]>;
-  /** The deliveries whose health no longer holds their dependents back. */
-  readonly #passedHealthChecks = new Set<Delivery>();
-  /** The workloads that were not ready when the dependents of their delivery had to start. */
-  readonly #blocking: (UnreadyWorkload & { readonly delivery: Delivery })[] = [];
-  /** Counts the deliveries that have been applied. A retry is useful only after it has grown. */
-  #appliedCount = 0;
-  readonly #appliedCountAtFailure = new Map<Delivery, number>();
+  readonly #progress: Progress;
 
   constructor(all: readonly Delivery[], context: GitOpsContext, options: ReconciliationOptions) {
     const { inventories, project } = options;
@@ -88,18 +80,83 @@ export class Reconciliation {
     this.#trial = context.trial;
     this.#options = options;
     this.#graph = new DeliveryGraph(all);
-    this.#needs = new Map(all.map((it) => [it, this.#graph.needsOf(it)]));
+    this.#progress = {
+      graph: this.#graph,
+      stateOf: this.#stateOf,
+      hasWork: (delivery) => this.#hasWork(delivery),
+      projectErrors: project.errors,
+    };
     this.#pruning = new Pruning(this.#graph, inventories, project.objects, context.trial);
   }
 
   async run(): Promise<Reconciled> {
     this.#reportCycles();
     this.#noteDeletions(await this.#pruning.pruneProject(this.#options.prunesProject));
-    while (await this.#advance());
-    for (const { object, description, delivery } of await listRecovered(
-      this.#blocking,
-      this.#trial,
-    ))
+    let action: Action;
+    do {
+      this.#trial.settings.signal?.throwIfAborted();
+      action = chooseNextAction(this.#progress);
+      await this.#take(action);
+    } while (action.type !== 'finish');
+    await this.#reportImpossibleWaits();
+    return {
+      stateOf: this.#stateOf,
+      attempts: this.#attempts,
+      errors: this.#errors,
+      problems: this.#problems,
+    };
+  }
+
+  readonly #stateOf: StateLookup = (delivery) => this.#states.get(delivery) ?? { type: 'pending' };
+
+  get #attempts(): Map<Delivery, Attempted> {
+    return new Map(
+      [...this.#states].flatMap(([delivery, state]) =>
+        isAttempted(state) ? [[delivery, state]] : [],
+      ),
+    );
+  }
+
+  #update(delivery: Delivery, fields: Pick<Attempted, 'health' | 'retry'>): void {
+    const state = this.#stateOf(delivery);
+    if (isAttempted(state)) this.#states.set(delivery, { ...state, ...fields });
+  }
+
+  async #take({ type, deliveries }: Action): Promise<void> {
+    switch (type) {
+      case 'apply':
+        return this.#reconcileAll(deliveries);
+      case 'provide-and-apply':
+        for (const delivery of deliveries) await this.#meetNeeds(delivery);
+        return this.#reconcileAll(deliveries);
+      case 'check-health':
+        for (const delivery of deliveries) {
+          const unready = await waitForHealth(this.#trial, this.#graph.healthChecksOf(delivery));
+          this.#update(delivery, {
+            health: { type: unready.length === 0 ? 'healthy' : 'unhealthy', unready },
+          });
+        }
+        return;
+      case 'waive-health':
+        for (const [delivery, { health }] of this.#attempts)
+          if (health !== undefined && deliveries.includes(delivery))
+            this.#update(delivery, { health: { ...health, type: 'waived' } });
+        return;
+      case 'finish':
+        for (const delivery of deliveries)
+          this.#states.set(delivery, {
+            type: 'held-back',
+            reason: explainHeldBack(delivery, this.#progress),
+          });
+    }
+  }
+
+  /** Reports the workloads that have become ready only after the deliveries that wait for them. */
+  async #reportImpossibleWaits(): Promise<void> {
+    const waived = [...this.#attempts].flatMap(([delivery, { health }]) =>
+      health?.type === 'waived' ? health.unready.map((it) => ({ ...it, delivery })) : [],
+    );
+    for (const { object, description, delivery } of await listRecovered(waived, this.#trial))
       this.#problems.push(
         problemOf(impossibleOrderRule, {
           object,
@@ -107,90 +164,6 @@ export class Reconciliation {
           advice: '; deliver that object earlier, or remove the dependency',
         }),
       );
-    return {
-      results: this.#results,
-      errors: this.#errors,
-      problems: this.#problems,
-      explainHeldBack: (delivery) => this.#explainHeldBack(delivery),
-    };
-  }
-
-  /** Takes the safest step that is possible. Resolves to false if there is none. */
-  async #advance(): Promise<boolean> {
-    this.#trial.settings.signal?.throwIfAborted();
-    const startable = this.#graph.all.filter(
-      (it) => !this.#results.has(it) && this.#isStartable(it),
-    );
-    const healthy = startable.filter((it) => this.#pendingHealthChecksOf(it).length === 0);
-    const provided = healthy.filter((it) => this.#unmetNeedsOf(it).length === 0);
-    if (provided.length > 0) return this.#reconcileAll(provided);
-    const retries = [...this.#appliedCountAtFailure].filter(
-      ([, count]) => count < this.#appliedCount,
-    );
-    if (retries.length > 0) return this.#reconcileAll(retries.map(([delivery]) => delivery));
-
-    const unready = new Map<Delivery, UnreadyWorkload[]>();
-    for (const delivery of new Set(startable.flatMap((it) => this.#pendingHealthChecksOf(it)))) {
-      const workloads = await waitForHealth(this.#trial, this.#graph.healthChecksOf(delivery));
-      unready.set(delivery, workloads);
-      if (workloads.length === 0) this.#passedHealthChecks.add(delivery);
-    }
-    if ([...unready.values()].some((it) => it.length === 0)) return true;
-    if (healthy.length > 0) {
-      for (const delivery of healthy) await this.#meetNeeds(delivery);
-      return this.#reconcileAll(healthy);
-    }
-    // The cause may lie in a source that was not rendered, so the dependents are still checked.
-    for (const [delivery, workloads] of unready) {
-      this.#blocking.push(...workloads.map((it) => ({ ...it, delivery })));
-      this.#passedHealthChecks.add(delivery);
-    }
-    return unready.size > 0;
-  }
-
-  /** The dependencies within a cycle are ignored, so that its deliveries are still checked. */
-  #prerequisitesOf(delivery: Delivery): Delivery[] {
-    return this.#graph.awaitedBy(delivery).filter((it) => !this.#graph.precedes(delivery, it));
-  }
-
-  #isStartable(delivery: Delivery): boolean {
-    const hasSucceeded = (it: Delivery): boolean =>
-      (this.#results.get(it)?.type ?? 'failed') !== 'failed';
-    return this.#isObjectApplied(delivery) && this.#prerequisitesOf(delivery).every(hasSucceeded);
-  }
-
-  /** Whether the server has accepted the delivery's own Flux or Argo CD object. */
-  #isObjectApplied({ parent, key }: Delivery): boolean {
-    const isRejectedBy = (errors: readonly StepError[]): boolean =>
-      errors.some(
-        (it) => it.type === 'object' && describeObject({ apiVersion: '', ...it.object }) === key,
-      );
-    if (parent === undefined) return !isRejectedBy(this.#options.project.errors);
-    const result = this.#results.get(parent);
-    if (result === undefined || result.type === 'hidden' || result.type === 'absent') return false;
-    if (result.type !== 'failed') return true;
-    return (
-      parent.release === undefined && parent.errors.length === 0 && !isRejectedBy(result.errors)
-    );
-  }
-
-  #explainHeldBack(delivery: Delivery): string {
-    const failed = this.#graph.all.find(
-      (it) => this.#results.get(it)?.type === 'failed' && this.#graph.precedes(it, delivery),
-    );
-    return failed === undefined
-      ? 'it, or what it depends on, was not applied'
-      : `it depends on ${failed.key}, which has failed`;
-  }
-
-  #pendingHealthChecksOf(delivery: Delivery): Delivery[] {
-    if (!this.#hasWork(delivery)) return [];
-    return this.#prerequisitesOf(delivery).filter((it) => !this.#passedHealthChecks.has(it));
-  }
-
-  #unmetNeedsOf(delivery: Delivery): Need[][] {
-    const needs = this.#needs.get(delivery) ?? [];
-    return needs.filter((choices) => !choices.some(({ provider }) => this.#results.has(provider)));
   }
 
   #digestOf({ release, digest }: Delivery): string | undefined {
@@ -225,7 +198,7 @@ export class Reconciliation {
   /** Applies the CRDs and Namespaces whose own deliveries cannot run first. */
   async #meetNeeds(delivery: Delivery): Promise<void> {
     const trial = this.#trial;
-    for (const choices of this.#unmetNeedsOf(delivery)) {
+    for (const choices of unmetNeedsOf(delivery, this.#progress)) {
       const [need] = choices;
       if (need === undefined) continue;
       const { definition } = need;
@@ -275,10 +248,10 @@ export class Reconciliation {
   }
 
   /** Manifests come first, because only they are retried. Releases then run in parallel. */
-  async #reconcileAll(deliveries: readonly Delivery[]): Promise<true> {
+  async #reconcileAll(deliveries: readonly Delivery[]): Promise<void> {
     const withManifests = deliveries.filter(({ release }) => release === undefined);
     for (const delivery of withManifests) await this.#reconcile(delivery);
-    if (withManifests.length > 0) return true;
+    if (withManifests.length > 0) return;
     // Two releases that create the same object would race, so the second waits for the next round.
     const { keyOf } = this.#options.inventories;
     const takenKeys = new Set<string>();
@@ -289,22 +262,23 @@ export class Reconciliation {
       return isFree;
     });
     await inParallel(batch, (delivery) => this.#reconcile(delivery), maxParallelPrograms);
-    const hasUpgraded = batch.some((it) => this.#results.get(it)?.unappliedCrds !== undefined);
+    const hasUpgraded = batch.some((it) => this.#attempts.get(it)?.unappliedCrds !== undefined);
     // A chart may have dropped a Flux object.
     if (hasUpgraded) this.#noteDeletions(await this.#pruning.finalize());
-    return true;
   }
 
   async #reconcile(delivery: Delivery): Promise<void> {
     const result = await this.#apply(delivery);
-    this.#results.set(delivery, result);
-    if (result.type === 'applied') this.#appliedCount += 1;
+    // What has been applied may be what another delivery lacked.
+    for (const [other, { health, retry }] of this.#attempts) {
+      if (health?.type === 'unhealthy') this.#update(other, { health: undefined });
+      if (retry !== undefined && result.type === 'applied') this.#update(other, { retry: 'due' });
+    }
     const isRetried = result.errors.some(({ type }) => type === 'object') && !delivery.release;
-    if (isRetried) this.#appliedCountAtFailure.set(delivery, this.#appliedCount);
-    else this.#appliedCountAtFailure.delete(delivery);
+    this.#states.set(delivery, isRetried ? { ...result, retry: 'waiting' } : result);
   }
 
-  async #apply(delivery: Delivery): Promise<DeliveryResult> {
+  async #apply(delivery: Delivery): Promise<Attempted> {
     const trial = this.#trial;
     const { release, createdNamespace } = delivery;
     if (this.#options.knownFailures.has(delivery)) return { ...unchanged, type: 'failed' };
@@ -328,7 +302,7 @@ export class Reconciliation {
     return result;
   }
 
-  async #deploy(delivery: Delivery, release: FluxRelease): Promise<DeliveryResult> {
+  async #deploy(delivery: Delivery, release: FluxRelease): Promise<Attempted> {
     const trial = this.#trial;
     const inventory = this.#options.inventories.open(delivery);
     if (inventory.release !== undefined && inventory.release.identity !== release.identity) {
@@ -351,9 +325,9 @@ export class Reconciliation {
     inventory.failedInstallation = hasFailed && verb === 'install' ? delivery : undefined;
     if (!hasFailed) inventory.release = release;
     const upgrade = verb === 'upgrade' ? { unappliedCrds } : {};
-    const isHidden = ({ message }: StepError): boolean =>
+    const isHidden = (error: StepError): boolean =>
       release.hiddenFields.length > 0 &&
-      isAboutHiddenValue(message.split('\nto see ')[0] ?? '', release.hiddenFields);
+      isAboutHiddenValue(toolTextOf(error), release.hiddenFields);
     if (!hasFailed || !errors.every(isHidden))
       return { type: hasFailed ? 'failed' : 'applied', errors, problems: [], ...upgrade };
     const problems = errors.map(({ message }) =>
@@ -366,7 +340,7 @@ export class Reconciliation {
     return { type: 'hidden', errors: [], problems };
   }
 
-  async #sync(delivery: Delivery): Promise<DeliveryResult> {
+  async #sync(delivery: Delivery): Promise<Attempted> {
     const { inventories } = this.#options;
     const { policy, manifests, omissions = [] } = delivery;
     const outcome = await applyDelivery(delivery, this.#trial);
@@ -396,8 +370,8 @@ export class Reconciliation {
     for (const delivery of this.#graph.all) {
       const objects = [delivery.manifest, ...delivery.objects];
       const isAffected = objects.some((it) => deletedKeys.has(inventories.keyOf(it)));
-      if (!isAffected || this.#results.get(delivery)?.type === 'failed') continue;
-      this.#results.delete(delivery);
+      if (!isAffected || this.#stateOf(delivery).type === 'failed') continue;
+      this.#states.set(delivery, { type: 'pending' });
       const inventory = inventories.find(delivery);
       if (inventory !== undefined) inventory.appliedDigest = undefined;
     }

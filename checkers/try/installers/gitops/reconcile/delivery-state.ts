@@ -1,0 +1,39 @@
+// The states that a delivery goes through in one reconciliation.
+import type { UnappliedCrd } from '../../../rules/moments.js';
+import type { Delivery } from '../model/delivery.js';
+import type { Outcome } from './apply-objects.js';
+import type { UnreadyWorkload } from './waits.js';
+
+export type DeliveryState =
+  /** It has not been tried yet, or must be applied again. */
+  | { readonly type: 'pending' }
+  /** The reconciliation has ended without trying it. */
+  | { readonly type: 'held-back'; readonly reason: string }
+  | Attempted;
+
+export interface Attempted extends Outcome {
+  /**
+   * `hidden` means that a release has failed for the substitute of an unknown value, and `absent`
+   * that the cluster lacks the delivery's own object.
+   */
+  readonly type: 'applied' | 'unchanged' | 'failed' | 'hidden' | 'absent';
+  /**
+   * The workloads that were not ready at its last health check. It is undefined if a check is due.
+   * `waived` means that its dependents start although some are not ready.
+   */
+  readonly health?:
+    | {
+        readonly type: 'healthy' | 'unhealthy' | 'waived';
+        readonly unready: readonly UnreadyWorkload[];
+      }
+    | undefined;
+  /** For a failure that another delivery may cure, whether one has been applied since. */
+  readonly retry?: 'waiting' | 'due';
+  /** Set if its release has been upgraded. */
+  readonly unappliedCrds?: readonly UnappliedCrd[];
+}
+
+export type StateLookup = (delivery: Delivery) => DeliveryState;
+
+export const isAttempted = (state: DeliveryState): state is Attempted =>
+  state.type !== 'pending' && state.type !== 'held-back';
