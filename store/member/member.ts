@@ -32,6 +32,7 @@ import { MemberStore } from './member-store.js';
 import { memberMetrics, peerMetrics } from './metrics.js';
 import type { MemberDeps, BaseMemberDeps } from './member-deps.js';
 import { publishAttributes, reconcilePeerUrls } from './publish-attributes.js';
+import { reportTaskFailure } from './task-failure.js';
 
 const promotionPollMs = 100;
 
@@ -111,7 +112,7 @@ export class Member implements MemberApi {
     if (!options.transport) return;
     await reconcilePeerUrls(deps);
     if (transport.checksHistory) backfillHistoryId(deps, signal).catch(options.onFatal);
-    this.#hashCheck.run(signal).catch(options.onFatal);
+    void this.#hashCheck.run(signal, reportTaskFailure(options, "compare the members' hashes"));
     if (options.waitsForPromotion && replica.isLearner) await this.#waitForPromotion();
   }
 

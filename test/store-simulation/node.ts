@@ -77,7 +77,7 @@ export async function openNode(
     deps.fatal(new Error('the hash check found a mismatch'));
   };
   const hashCheck = new HashCheck({ ...deps, replica, onEvent }, hashCheckMs);
-  hashCheck.run(died).catch(deps.fatal);
+  void hashCheck.run(died, deps.fatal);
   return { replica, machine: replica.machine, store: storeOf(replica, leases, deps) };
 }
 

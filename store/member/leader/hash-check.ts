@@ -44,7 +44,8 @@ export class HashCheck {
     return isLeader ? otherMembers.filter(({ id }) => this.#differing.has(id)).length : 0;
   }
 
-  async run(signal: AbortSignal): Promise<void> {
+  /** Runs until `signal` aborts. `onError` receives the error of a check that could not finish. */
+  async run(signal: AbortSignal, onError: (error: unknown) => void): Promise<void> {
     const { replica, clock } = this.#deps;
     for (;;) {
       const defaultMs = Math.max(minDefaultIntervalMs, this.#lastHashMs / maxDefaultTimeShare);
@@ -54,8 +55,8 @@ export class HashCheck {
       try {
         await this.#check();
       } catch (error) {
-        // A compaction, an election or a shutdown has interrupted this check.
-        if (!(error instanceof StoreError)) throw error;
+        // A StoreError means that a compaction, an election or a shutdown interrupted the check.
+        if (!(error instanceof StoreError)) onError(error);
       }
     }
   }
