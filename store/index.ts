@@ -21,5 +21,6 @@ export type { Member } from './member/member.js';
 export type { MemberOptions } from './member/options.js';
 export type { MemberStorage } from './member/member-storage.js';
 export * from './lazy-imports.js';
+export type { PeerTls } from './consensus/peers/peers.js';
 export type { Transport } from './consensus/transport.js';
 export { WalCorruptionError } from './consensus/wal/frame.js';

@@ -4,7 +4,11 @@ import { join } from 'node:path';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { memberOptions } from '../../cluster/flags/member-options.js';
 import { isSecure } from '../../cluster/flags/parser/url-parsers.js';
-import { tlsMaterial, readListenerTls } from '../../cluster/server/certs/listener-tls.js';
+import {
+  openClientListenerTls,
+  type TlsReloadDeps,
+} from '../../cluster/server/certs/reload-listener-tls.js';
+import { logMessages } from '../../cluster/server/logger.js';
 import { openTransport } from '../../cluster/server/storage-backend/peer-transport.js';
 import { openMember, startEtcdApi, type Member } from '../../store/index.js';
 import { systemClock } from '../../runtime/clock.js';
@@ -78,7 +82,7 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
   }
   let api: { close(): Promise<void> };
   try {
-    api = await serveClients(settings, node, log);
+    api = await serveClients(settings, node, log, shutdown.signal);
   } catch (error) {
     await node.close();
     throw error;
@@ -108,7 +112,7 @@ async function openEtcdMember(
   const transport = await openTransport(
     member,
     dataDir,
-    systemClock,
+    tlsReloadDeps(log, signal),
     rejectionLogger(log, 'rejected connection on peer endpoint'),
   );
   const isNew = createRepeatLimiter(systemClock);
@@ -138,20 +142,24 @@ async function serveClients(
   settings: EtcdSettings,
   node: Member,
   log: EtcdLog,
+  signal: AbortSignal,
 ): Promise<{ close(): Promise<void> }> {
   const { member, api, httpUrls } = settings;
-  const tls = await readListenerTls({
-    listenerType: 'client',
-    files: member.clients.tls,
-    listenUrls: [...member.clients.listenUrls, ...member.clients.metricsUrls, ...httpUrls],
-    directory: join(settings.dataDir, 'fixtures', 'client'),
-  });
+  const tls = await openClientListenerTls(
+    {
+      listenerType: 'client',
+      files: member.clients.tls,
+      listenUrls: [...member.clients.listenUrls, ...member.clients.metricsUrls, ...httpUrls],
+      directory: join(settings.dataDir, 'fixtures', 'client'),
+    },
+    tlsReloadDeps(log, signal),
+  );
   const server = await startEtcdApi(node, {
     listenClientUrls: member.clients.listenUrls,
     listenMetricsUrls: member.clients.metricsUrls,
     listenHttpUrls: httpUrls,
     rejected: rejectionLogger(log, 'rejected connection on client endpoint'),
-    ...(tls && { tls: tlsMaterial(tls) }),
+    ...(tls && { tls }),
     electionMs: member.electionMs,
     maxRequestBytes: member.maxRequestBytes,
     ...api,
@@ -167,6 +175,15 @@ async function serveClients(
   markStartupComplete();
   return server;
 }
+
+const tlsReloadDeps = (log: EtcdLog, signal: AbortSignal): TlsReloadDeps => ({
+  clock: systemClock,
+  signal,
+  log: (message, fields, error) => {
+    const reason = error === undefined ? undefined : formatError(error);
+    log.write(logMessages[message], message, { ...fields, error: reason });
+  },
+});
 
 const rejectionLogger =
   (log: EtcdLog, message: string) =>

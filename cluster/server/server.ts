@@ -84,7 +84,7 @@ export async function startServer(
   const lifetime = new ShutdownStack();
   try {
     const encrypted = await openEncryption(config, { ...serverDeps, signal: lifetime.signal });
-    const openedStore = await openStore(config, { ...serverDeps, trace, signal });
+    const openedStore = await openStore(config, { ...serverDeps, trace, signal, lifetime });
     lifetime.defer(() => openedStore.store.close());
     const context: ServerContext = {
       ...serverDeps,

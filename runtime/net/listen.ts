@@ -38,6 +38,8 @@ export interface ListenerTls extends TlsRules {
   readonly trustedCa?: Uint8Array;
   /** Rejects clients without a certificate signed by `trustedCa`. */
   readonly clientCertAuth: boolean;
+  /** Returns the certificate, key and CA bundle for a new connection, if they can be renewed. */
+  readonly latest?: () => ListenerTls;
 }
 
 export interface ListenOptions {
@@ -167,6 +169,14 @@ function tlsServer(tls: ListenerTls, options: ListenOptions): TlsServer {
   if (trustedCa !== undefined) trustIntermediateCas(server);
   limitKeyUpdates(server);
   new HandshakeQueue(server, systemClock, firstByteTimeoutMs);
+  let inUse = tls;
+  server.prependListener('connection', () => {
+    const latest = tls.latest?.() ?? tls;
+    if (latest === inUse) return;
+    inUse = latest;
+    server.setSecureContext(serverTlsOptions({ ...latest, ca: latest.trustedCa }));
+    if (trustedCa !== undefined) trustIntermediateCas(server);
+  });
   server.on('tlsClientError', (error, socket) => {
     rejected?.(formatRemoteAddress(socket), error.message);
     socket.destroy(); // Node.js does not close the socket after a handshake timeout.

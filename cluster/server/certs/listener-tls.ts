@@ -3,6 +3,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { createSecureContext } from 'node:tls';
 import type { KeyPair } from '../../../apiserver/pki/certificates.js';
 import { isUnspecified } from '../../../apiserver/pki/serving-sans.js';
 import { openSelfSigned, type SelfSignedOptions } from '../../../apiserver/pki/self-signed.js';
@@ -11,7 +12,7 @@ import type { TlsFiles } from '../../flags/member-config.js';
 import { hostAndPort, isSecure, isSocketFile } from '../../flags/parser/url-parsers.js';
 import { systemTimeMs } from '../../../runtime/clock.js';
 import type { TlsRules } from '../../../runtime/net/listen.js';
-import { readFlagFile, readFlagFileText } from '../flag-files.js';
+import { flagFileError, readFlagFile, readFlagFileText } from '../flag-files.js';
 import { checkCertificate } from './credential-files.js';
 import { readTlsRules } from './peer-verification.js';
 import type { ListenerTls as StoreListenerTls } from '../../../runtime/net/listen.js';
@@ -91,6 +92,12 @@ export async function readKeyPair(
   }
   if (!isMatching) {
     throw new UsageError(`--${prefix}key-file ${key}: not the key of --${prefix}cert-file`);
+  }
+  try {
+    // OpenSSL also rejects a weak key or a truncated chain, which must not reach a running listener.
+    createSecureContext({ cert: certificatePem, key: keyPem });
+  } catch (error) {
+    throw flagFileError(`${prefix}cert-file`, certificate, error);
   }
   return { certificate: certificatePem, key: keyPem };
 }

@@ -6,7 +6,9 @@ import { isSecure } from '../../flags/parser/url-parsers.js';
 import { startEtcdApi } from '../../../store/index.js';
 import type { Pki } from '../../../apiserver/pki/pki.js';
 import type { ServerContext } from '../server-context.js';
-import { readListenerTls, tlsMaterial, type ListenerTls } from '../certs/listener-tls.js';
+import type { ListenerTls } from '../../../runtime/net/listen.js';
+import { tlsMaterial } from '../certs/listener-tls.js';
+import { openClientListenerTls } from '../certs/reload-listener-tls.js';
 import { administratorsOnly } from '../certs/peer-verification.js';
 import type { CaBundle } from '../certs/ca-bundle.js';
 
@@ -33,7 +35,7 @@ export async function serveEtcdClients(
     startEtcdApi(node, {
       listenClientUrls: listenUrls,
       listenMetricsUrls: metricsUrls,
-      ...(tls && { tls: tlsMaterial(tls) }),
+      ...(tls && { tls }),
       electionMs,
       maxRequestBytes,
       clock,
@@ -44,8 +46,11 @@ export async function serveEtcdClients(
     });
   if (usesServerPki && urls.some(isSecure)) return serveWithCaReload(open, context, pki, caBundle);
   const tlsRequest = { files: clients.tls, listenUrls: urls, directory: undefined };
+  const reloadDeps = { clock, log, signal: lifetime.signal };
   const server = await open(
-    usesServerPki ? undefined : await readListenerTls({ listenerType: 'client', ...tlsRequest }),
+    usesServerPki
+      ? undefined
+      : await openClientListenerTls({ listenerType: 'client', ...tlsRequest }, reloadDeps),
   );
   lifetime.defer(() => server.close(graceMs));
 }
@@ -91,9 +96,10 @@ async function serveWithCaReload(
 const tlsFromServerPki = (
   serving: Pki['serving'],
   caCertificates: readonly string[],
-): ListenerTls => ({
-  ...serving,
-  trusted: caCertificates.join(''),
-  requiresClientCert: true,
-  rules: { checkCertificate: administratorsOnly },
-});
+): ListenerTls =>
+  tlsMaterial({
+    ...serving,
+    trusted: caCertificates.join(''),
+    requiresClientCert: true,
+    rules: { checkCertificate: administratorsOnly },
+  });

@@ -20,7 +20,11 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
   failed.catch(() => undefined);
   const { storage } = host;
   const dataDir = config.inMemory || storage ? undefined : config.dataDir;
-  const transport = await host.openTransport(config.store, dataDir, clock);
+  const transport = await host.openTransport(config.store, dataDir, {
+    clock,
+    log,
+    signal: deps.lifetime.signal,
+  });
   const opening = openMember({
     ...memberOptions(config.store, dataDir),
     clock,

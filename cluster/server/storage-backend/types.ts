@@ -49,6 +49,8 @@ export interface OpenStoreDeps {
   readonly random: () => number;
   /** Cancels the wait for a quorum. */
   readonly signal: AbortSignal | undefined;
+  /** Its signal aborts when the server stops. */
+  readonly lifetime: { readonly signal: AbortSignal };
   readonly log: Log;
   readonly trace: Tracer;
   readonly faultInjector?: FaultInjector | undefined;

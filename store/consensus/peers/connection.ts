@@ -24,6 +24,8 @@ export interface PeerTls extends TlsRules {
   readonly ca?: Buffer;
   /** Skips verification for etcd's --peer-auto-tls, whose self-signed certificates only encrypt. */
   readonly insecureSkipVerify?: boolean;
+  /** Returns the settings for a new connection, if the certificates can be renewed. */
+  readonly latest?: () => PeerTls;
 }
 
 export interface ConnectionOptions {
@@ -75,7 +77,7 @@ export class Connection {
     this.#session = connect(authority, {
       maxSessionMemory: sessionMemoryMb,
       createConnection: () =>
-        openSocket(url, tls).on('error', (error) => {
+        openSocket(url, tls?.latest?.() ?? tls).on('error', (error) => {
           this.#failure ??= describeSocketError(error);
         }),
     });

@@ -50,10 +50,12 @@ it('a member with a server-only certificate dials peers with a separate client c
   const clientKeyPair = await filesOf('client', client);
   const ports = await freePorts(3);
   const urls = ports.map((port) => `https://127.0.0.1:${port}`);
+  const stop = new AbortController();
+  const deps = { clock: systemClock, log: () => undefined, signal: stop.signal };
   const open = async (at: number, tls: TlsFiles): Promise<Transport> => {
     // Safe because the transport reads no other fields.
     const peers = { listenUrls: [urls[at]!], tls } as unknown as PeerConfig;
-    const transport = await openTransport({ peers, electionMs: 1000 }, undefined, systemClock);
+    const transport = await openTransport({ peers, electionMs: 1000 }, undefined, deps);
     await transport!.start({ clusterId: 1n, memberId: BigInt(at + 1) }, handlers);
     return transport!;
   };
@@ -70,5 +72,6 @@ it('a member with a server-only certificate dials peers with a separate client c
   expect(await requestLeaseIds(second!)).toEqual({ type: 'lease-ids', ids: [] });
   await expect(requestLeaseIds(third!)).rejects.toMatchObject({ code: 'timeout' });
   await Promise.all(opened.map((transport) => transport.stop()));
+  stop.abort();
   await rm(tempDir, { recursive: true, force: true });
 });
