@@ -1,6 +1,8 @@
-// A server must start on a full store, because its operator frees space through the API.
+// A server must start on a full store, because its operator frees space through the API. The same
+// holds under the CORRUPT alarm, which the operator clears through the etcd API.
 import { isStoreFull } from '../../../apiserver/storage/store-errors.js';
 import { sleep, type Clock } from '../../../runtime/clock.js';
+import { StoreError } from '../../../store/index.js';
 import type { Log } from '../logger.js';
 
 const retryMs = 5_000;
@@ -23,7 +25,12 @@ export async function deferWhileFull(
   try {
     await write();
   } catch (error) {
-    if (!isStoreFull(error)) throw error;
+    if (!isStoreFull(error) && !isCorruptAlarm(error)) throw error;
     void retry(error);
   }
+}
+
+function isCorruptAlarm(error: unknown): boolean {
+  const found = error instanceof Error ? (error.cause ?? error) : error;
+  return found instanceof StoreError && found.code === 'corrupt';
 }
