@@ -50,7 +50,7 @@ stage_data-safety() {
   need_packages etcd etcdctl
   run_tests \
     test/store/{crash.,upgrade/,backup/,import-etcd/,consensus/snapshot.} \
-    test/store/member/{growing-cluster,hash-kv-etcd}. \
+    test/store/member/{different-data,growing-cluster,hash-kv-etcd}. \
     test/store-simulation/more-seeds. \
     test/contracts/member. \
     test/e2e/{durability,serve-cluster}.
