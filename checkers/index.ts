@@ -1,7 +1,9 @@
 // The checkers' part of the library. The code of a checker is loaded at its first call.
+import { asClusterError } from '../cluster/cluster-error.js';
 import type { TestControllerOptions, TestControllerReport } from './test-controller/model/types.js';
 import type { TryRepositoryOptions, TryRepositoryReport } from './try/repository/types.js';
 import type { TryOptions, TryReport } from './try/types.js';
+import type { ValidateOptions, ValidateReport } from './validate/types.js';
 
 export type {
   CheckerReport,
@@ -15,6 +17,22 @@ export type {
 export type * from './test-controller/model/types.js';
 export type * from './try/repository/types.js';
 export type * from './try/types.js';
+export type * from './validate/types.js';
+
+/**
+ * Checks manifests with the API server's rules, without starting a server, as `frontdesk validate`
+ * does. The promise resolves even if an object is invalid or a file cannot be read.
+ * @throws ClusterError if an option is invalid.
+ * @example
+ *   const { diagnostics, errors } = await validateManifests({ paths: 'deploy/' });
+ *   expect([...diagnostics, ...errors]).toEqual([]);
+ */
+export async function validateManifests(options: ValidateOptions): Promise<ValidateReport> {
+  const { runValidate } = await import('./validate/run.js');
+  return runValidate(options, (option) => option).catch((error: unknown) => {
+    throw asClusterError(error);
+  });
+}
 
 /**
  * Installs a project in a temporary cluster with simulated nodes, and reports what would break in a

@@ -35,7 +35,7 @@ export const isServerCommand = (argv: readonly string[]): boolean =>
   serverCommands.includes(splitCommand(argv)[0]);
 
 export const isCheckerCommand = (name: string): boolean =>
-  ['try', 'test-controller'].includes(name);
+  ['validate', 'try', 'test-controller'].includes(name);
 
-export const startsCluster = (argv: readonly string[]): boolean =>
+export const runsFromBundle = (argv: readonly string[]): boolean =>
   isServerCommand(argv) || isCheckerCommand(splitCommand(argv)[0]);

@@ -1,14 +1,14 @@
 #!/usr/bin/env node
-// The CLI entry point. Commands that start a cluster load a single bundle with a V8 code cache
+// The CLI entry point. The servers and the checkers load a single bundle with a V8 code cache
 // (process/load-bundle.ts). Other commands import only the modules that they need.
 import module from 'node:module';
-import { isServerCommand, splitCommand, startsCluster } from './command-name.js';
+import { isServerCommand, splitCommand, runsFromBundle } from './command-name.js';
 
 const exitGraceMs = 1000;
 
 const argv = process.argv.slice(2);
 const { program } =
-  (startsCluster(argv) ? await loadFromBundle() : undefined) ?? (await loadFromModules());
+  (runsFromBundle(argv) ? await loadFromBundle() : undefined) ?? (await loadFromModules());
 
 // Setting exitCode instead of calling exit() lets pending writes to a pipe finish.
 process.exitCode = await program(argv);

@@ -240,7 +240,14 @@ export const mayImport = {
     'apiserver/webhook-client',
     'store/index',
   ],
-  client: [...apiBase, 'apiserver/kubeconfig', 'apiserver/patch', 'apiserver/schema'],
+  client: [
+    ...apiBase,
+    'client/diagnostics',
+    'apiserver/kubeconfig',
+    'apiserver/patch',
+    'apiserver/schema',
+  ],
+  'client/diagnostics': [...apiBase, 'apiserver/schema', 'apiserver/kinds', 'apiserver/rest'],
   // Controllers and simulated nodes reach the REST layer only through ControllerApi.
   controllers: [
     ...apiBase,
@@ -342,6 +349,7 @@ export const mayImport = {
     ...tryStages.slice(0, tryStages.indexOf('installers')).map((it) => `checkers/try/${it}`),
     ...filesIn('checkers/try/installers'),
   ]),
+  'checkers/validate': [...checkerBase, ...checkerCores, 'checkers/try/input/repository-root'],
   ...inStages('checkers/test-controller', controllerStages, [...checkerBase, ...checkerCores]),
   cli: [
     ...apiBase,

@@ -1,0 +1,61 @@
+// The options of `validate`, from which its flags and the type checks of the library derive.
+import { parseRelease } from '../../apiserver/releases/release.js';
+import { featureGates } from '../../cluster/flags/feature-gates.js';
+import { switchFlag, textFlag } from '../../cluster/flags/parser/flag-builders.js';
+import { nonEmpty } from '../../cluster/flags/parser/value-parsers.js';
+import { kubernetesVersionFlag } from '../../cluster/flags/runtime-config.js';
+import { aSignal, aString, oneOfTypes, stringOrStrings } from '../../runtime/option-validation.js';
+import { separateValues, type Option, type OptionTable } from '../option-table.js';
+import { parseSchemaLocation } from './schema-location.js';
+import type { ValidateOptions } from './types.js';
+
+const repeatable = (value: string, help: string): Required<Pick<Option, 'type' | 'flag'>> => ({
+  type: stringOrStrings,
+  flag: { ...textFlag(value, `${help} Repeatable.`), ...separateValues },
+});
+
+const onOrOff = (help: string): Option => ({
+  type: oneOfTypes('true or false', 'boolean'),
+  flag: switchFlag(help),
+});
+
+const kustomize = repeatable(
+  'DIR',
+  'Render a kustomization with kubectl or kustomize, and check the result.',
+);
+
+export const validateOptionTable = {
+  paths: { type: stringOrStrings, parseEach: nonEmpty },
+  kustomize: { ...kustomize, flag: { ...kustomize.flag, shorthand: 'k' }, parseEach: nonEmpty },
+  exclude: {
+    ...repeatable('GLOB', 'Files to leave out, as a pattern of .gitignore.'),
+    parseEach: nonEmpty,
+  },
+  skip: {
+    ...repeatable('KIND', 'Kinds to leave out, such as Secret,apps/v1/Deployment.'),
+    parseEach: (text: string) => text.split(',').map((kind) => nonEmpty(kind.trim()).toLowerCase()),
+  },
+  kubernetesVersion: {
+    type: aString,
+    flag: { ...kubernetesVersionFlag, help: 'Kubernetes release whose rules apply, such as 1.32.' },
+    parse: parseRelease,
+  },
+  featureGates: {
+    ...repeatable('LIST', 'Feature gates as NAME=BOOL pairs.'),
+    parseEach: featureGates,
+  },
+  crds: {
+    ...repeatable('PATH|URL', 'A file, directory or URL with more CRDs.'),
+    parseEach: nonEmpty,
+  },
+  schemaLocation: {
+    ...repeatable(
+      'TEMPLATE',
+      "Path or URL of JSON schemas for kinds without a CRD: a catalog, or a template in kubeconform's syntax.",
+    ),
+    parseEach: parseSchemaLocation,
+  },
+  ignoreMissingSchemas: onOrOff('Do not warn about a kind without a schema.'),
+  failOnWarning: onOrOff('Exit with code 1 if there is a warning.'),
+  signal: { type: aSignal },
+} satisfies OptionTable<ValidateOptions>;

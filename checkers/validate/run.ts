@@ -1,0 +1,124 @@
+// The entry point of `frontdesk validate`. It finds the inputs, checks each one, loads the schemas
+// of the kinds that were unknown, and checks the inputs with those kinds again.
+import { setImmediate } from 'node:timers/promises';
+import type { FileOptions, FileResult } from '../../client/diagnostics/check-file.js';
+import { KindCatalog, type KindName } from '../../client/diagnostics/kind-catalog.js';
+import { describeFailure } from '../../client/describe-failure.js';
+import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import { parseOptions, type OptionNamer } from '../option-table.js';
+import { causesFailure } from '../report.js';
+import { checkInput, collectInputs, type Input, type Inputs } from './inputs.js';
+import { validateOptionTable } from './option-table.js';
+import type { Diagnostic, ValidateCounts, ValidateOptions, ValidateReport } from './types.js';
+
+/** The event loop runs after this many files, so that a signal can abort the check. */
+const filesPerStep = 200;
+
+type Results = ReadonlyMap<Input, FileResult>;
+
+const keyOf = ({ apiVersion, kind }: KindName): string => `${apiVersion}/${kind}`;
+
+/** @throws UsageError if an option is invalid. */
+export async function runValidate(
+  options: ValidateOptions,
+  nameOf: OptionNamer,
+): Promise<ValidateReport> {
+  const settings = parseOptions(validateOptionTable, options, nameOf);
+  const { paths, kustomize, skip, crds, schemaLocation } = settings;
+  const { signal } = options;
+  if (paths.length + kustomize.length === 0)
+    throw new UsageError('name the files or directories to check, or - for standard input');
+  const catalog = new KindCatalog(
+    releaseWithGates(settings.kubernetesVersion, settings.featureGates),
+  );
+  const fileOptions: FileOptions = {
+    skipsKind: (name) =>
+      skip.some((it) => it === name.kind.toLowerCase() || it === keyOf(name).toLowerCase()),
+  };
+  const inputs = await collectInputs(settings, signal);
+  const { errors } = inputs;
+  const results = new Map<Input, FileResult>();
+  const check = async (selected: readonly Input[]): Promise<void> => {
+    for (const [index, input] of selected.entries()) {
+      if (signal !== undefined && index % filesPerStep === 0)
+        await setImmediate(undefined, { signal });
+      try {
+        results.set(input, checkInput(input, catalog, fileOptions));
+      } catch (error) {
+        errors.push(`cannot check ${input.name}: ${describeFailure(error).line}`);
+      }
+    }
+  };
+
+  await check(inputs.all);
+  if (crds.length + schemaLocation.length > 0) {
+    const { loadSchemas } = await import('./load-schemas.js');
+    const unknown = new Map(
+      [...results.values()].flatMap((it) => it.unknownKinds).map((name) => [keyOf(name), name]),
+    );
+    errors.push(
+      ...(await loadSchemas(catalog, [...unknown.values()], { crds, schemaLocation, signal })),
+    );
+  }
+  const customGroups = new Set(catalog.resources.filter((it) => it.isCustom).map((it) => it.group));
+  const mayBeKnown = ({ apiVersion }: KindName): boolean =>
+    customGroups.has(apiVersion.split('/')[0] ?? '');
+  await check(inputs.all.filter((input) => results.get(input)?.unknownKinds.some(mayBeKnown)));
+  signal?.throwIfAborted();
+
+  errors.push(...findEmptyGroups(inputs, results));
+  const diagnostics = listDiagnostics(results, options);
+  return {
+    ok:
+      errors.length === 0 && !diagnostics.some(({ severity }) => causesFailure(severity, options)),
+    kubernetesVersion: catalog.release.name,
+    diagnostics,
+    errors,
+    files: [...results].filter(([, { objects }]) => objects > 0).map(([{ name }]) => name),
+    counts: countResults(results),
+  };
+}
+
+const hasObjects = (result: FileResult | undefined): boolean =>
+  result !== undefined && result.objects + result.skippedObjects > 0;
+
+/** A wrong directory or a failed `helm template` must not pass. */
+const findEmptyGroups = ({ groups }: Inputs, results: Results): string[] =>
+  [...groups]
+    .filter(([, members]) => !members.some((input) => hasObjects(results.get(input))))
+    .map(([name]) => `no Kubernetes objects in ${name}`);
+
+/** Keeps one warning for each kind without a schema. */
+function listDiagnostics(
+  results: Results,
+  { ignoreMissingSchemas = false }: ValidateOptions,
+): Diagnostic[] {
+  const reported = new Set<string>();
+  return [...results.values()]
+    .flatMap(({ diagnostics }) => diagnostics)
+    .filter(({ code, object }) => {
+      if (code !== 'missing-schema' || object === undefined) return true;
+      const isFirst = !reported.has(keyOf(object));
+      reported.add(keyOf(object));
+      return isFirst && !ignoreMissingSchemas;
+    });
+}
+
+function countResults(results: Results): ValidateCounts {
+  const sum = (count: (result: FileResult, input: Input) => number | boolean): number => {
+    let total = 0;
+    results.forEach((result, input) => (total += Number(count(result, input))));
+    return total;
+  };
+  return {
+    objects: sum((it) => it.objects),
+    invalidObjects: sum((it) => it.invalidObjects),
+    incompleteObjects: sum((it, { role }) => (role === 'complete' ? 0 : it.objects)),
+    objectsWithoutSchema: sum((it) => it.objectsWithoutSchema),
+    skippedObjects: sum((it) => it.skippedObjects),
+    unknownValues: sum((it) => it.unknownValues),
+    otherFiles: sum((it, { role }) => role !== 'chart-template' && !hasObjects(it)),
+    chartTemplates: sum((_, { role }) => role === 'chart-template'),
+  };
+}

@@ -1,0 +1,64 @@
+// The public options and report of `validate`. The report is also the shape of the JSON output.
+import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
+
+export type {
+  Diagnostic,
+  DiagnosticCode,
+  DiagnosticRange,
+  ExcerptLine,
+} from '../../client/diagnostics/diagnostic.js';
+
+type Strings = string | readonly string[] | undefined;
+
+export interface ValidateOptions {
+  /** Files, directories or globs, or `-` for standard input. Directories are searched recursively. */
+  readonly paths?: Strings;
+  /** Kustomizations to render and check. This needs kubectl or kustomize on PATH. */
+  readonly kustomize?: Strings;
+  /** A release such as `1.32`. Default: the one that the server has by default. */
+  readonly kubernetesVersion?: string | undefined;
+  /** Items such as `ImageVolume=true`. */
+  readonly featureGates?: Strings;
+  /** Files, directories or URLs with CRDs. Their other objects are ignored. */
+  readonly crds?: Strings;
+  /** Paths or URLs of JSON schemas for custom resources, as templates in kubeconform's syntax. */
+  readonly schemaLocation?: Strings;
+  /** Omits the warning for a kind without a schema. Default: false. */
+  readonly ignoreMissingSchemas?: boolean | undefined;
+  /** Kinds that are not checked, such as `Secret` or `apps/v1/Deployment`. */
+  readonly skip?: Strings;
+  /** Files that are not read, as patterns in the syntax of `.gitignore`. */
+  readonly exclude?: Strings;
+  /** Whether a warning fails the check. Default: false. */
+  readonly failOnWarning?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface ValidateReport {
+  readonly ok: boolean;
+  readonly kubernetesVersion: string;
+  /** By file, and then by position. */
+  readonly diagnostics: readonly Diagnostic[];
+  /** Why an input could not be checked, such as a missing file or a failed download. */
+  readonly errors: readonly string[];
+  /** The files that have objects or diagnostics. */
+  readonly files: readonly string[];
+  readonly counts: ValidateCounts;
+}
+
+export interface ValidateCounts {
+  /** The checked objects. A manifest that does not parse counts as one. */
+  readonly objects: number;
+  readonly invalidObjects: number;
+  /** Of the checked objects, those that a kustomization lists. They may lack fields. */
+  readonly incompleteObjects: number;
+  /** Of the checked objects, those of which only the metadata was checked. */
+  readonly objectsWithoutSchema: number;
+  /** Objects of the kinds in `skip`, local configuration of kustomize, and those with an unknown value as their kind. */
+  readonly skippedObjects: number;
+  /** Values with `${NAME}`, and those that SOPS has encrypted. */
+  readonly unknownValues: number;
+  /** Files that hold no manifest, such as workflows and values. */
+  readonly otherFiles: number;
+  readonly chartTemplates: number;
+}

@@ -1,0 +1,37 @@
+// The flags and the help of `frontdesk validate`. They have their own file so that help loads no rules.
+import { flagsOf, separateValues } from '../../checkers/option-table.js';
+import { validateOptionTable } from '../../checkers/validate/option-table.js';
+import { textFlag } from '../../cluster/flags/parser/flag-builders.js';
+import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
+import type { CommandHelp } from '../command.js';
+
+export const validateFlags = {
+  filename: {
+    ...textFlag('PATH', 'The same as PATH, as in kubectl.'),
+    ...separateValues,
+    shorthand: 'f',
+  },
+  ...flagsOf(validateOptionTable),
+  output: {
+    ...textFlag(
+      'FORMAT',
+      'Output format: text (the default), short, json, junit, sarif or github.',
+    ),
+    shorthand: 'o',
+    parse: oneOf('text', 'short', 'json', 'junit', 'sarif', 'github'),
+  },
+};
+
+export const validateHelp: CommandHelp = {
+  details: `PATH is a file, a directory, or - for standard input. Directories are searched recursively, and
+.gitignore applies. Other YAML and the templates of charts are skipped.
+
+The exit code is 0 if all objects are valid, 1 if not, and 2 if an input could not be checked.`,
+  examples: [
+    ['Check a directory.', 'frontdesk validate manifests/examples'],
+    [
+      'Check a chart for an older release.',
+      'helm template manifests/charts/wiki | frontdesk validate --kubernetes-version 1.32 -',
+    ],
+  ],
+};

@@ -1,0 +1,91 @@
+// The report of `frontdesk validate` in the formats that programs read.
+import { append } from '../../checkers/append.js';
+import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
+import { causesFailure, describeObject, type FailOptions } from '../../checkers/report.js';
+import {
+  findRepositoryRoot,
+  isInside,
+  portablePath,
+} from '../../checkers/try/input/repository-root.js';
+import { stdinName } from '../../checkers/validate/inputs.js';
+import type { Diagnostic, ValidateReport } from '../../checkers/validate/types.js';
+import { diagnosticCodes } from '../../client/diagnostics/diagnostic.js';
+import {
+  describeDiagnostic,
+  renderDiagnostic,
+  renderShort,
+} from '../../client/diagnostics/render.js';
+import type { Annotation } from '../output/annotation.js';
+import { formatJson } from '../output/checker-report.js';
+import { defuseCommands, formatAnnotation } from '../output/github.js';
+import { formatSarifLog } from '../output/sarif.js';
+import { plainScreen } from '../output/screen.js';
+import { formatText } from './text-report.js';
+
+type Format = (report: ValidateReport, options: FailOptions) => string;
+
+const summaries: Readonly<Record<string, string>> = diagnosticCodes;
+
+export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'github', Format>> = {
+  short: ({ diagnostics }) => diagnostics.map(renderShort).join(''),
+  json: formatJson,
+  junit: (report, options) =>
+    formatJUnit('frontdesk validate', [{ name: 'validate', cases: listCases(report, options) }]),
+  sarif: (report) =>
+    formatSarifLog(listAnnotations(report), (code) => ({
+      summary: summaries[code] ?? 'An input could not be checked.',
+      help: 'Run `frontdesk validate` on the file to see the excerpt.',
+    })),
+  github: (report) =>
+    defuseCommands(formatText(report, plainScreen)) +
+    listAnnotations(report)
+      .map((it) => formatAnnotation('validate', it))
+      .join(''),
+};
+
+function listAnnotations({ diagnostics, errors }: ValidateReport): Annotation[] {
+  const root = findRepositoryRoot('.') ?? '.';
+  const failures = errors.map((message): Annotation => ({
+    rule: 'run-failed',
+    severity: 'error',
+    message,
+    subject: describeObject(undefined),
+    source: undefined,
+  }));
+  const findings = diagnostics.map((diagnostic): Annotation => {
+    const { file, range, code, severity, object } = diagnostic;
+    // GitHub can only show a file of the repository, so the message names any other.
+    const isShown = file !== stdinName && isInside(root, file);
+    return {
+      rule: code,
+      severity,
+      message: (isShown ? '' : `${file}:${range?.line ?? 1}: `) + describeDiagnostic(diagnostic),
+      subject: describeObject(object),
+      source: isShown ? { file: portablePath(root, file), ...range } : undefined,
+    };
+  });
+  return [...failures, ...findings];
+}
+
+/** Each file is a test case. */
+function listCases(
+  { files, diagnostics, errors }: ValidateReport,
+  options: FailOptions,
+): JUnitCase[] {
+  const byFile = new Map<string, Diagnostic[]>(files.map((file) => [file, []]));
+  for (const diagnostic of diagnostics) append(byFile, diagnostic.file, diagnostic);
+  const cases = [...byFile].map(([name, found]): JUnitCase => {
+    const details = found.map((it) => renderDiagnostic(it)).join('\n');
+    const failure = found.find(({ severity }) => causesFailure(severity, options));
+    return failure === undefined
+      ? { name, output: details }
+      : { name, outcome: { type: 'failure', message: failure.message, details } };
+  });
+  return [
+    ...cases,
+    ...errors.map((message): JUnitCase => ({
+      name: 'inputs',
+      outcome: { type: 'error', message },
+    })),
+  ];
+}

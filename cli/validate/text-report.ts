@@ -1,0 +1,63 @@
+// The report of `frontdesk validate` as text: the diagnostics, what was not checked, and the verdict.
+import { pluralize } from '../../checkers/report.js';
+import type { ValidateCounts, ValidateReport } from '../../checkers/validate/types.js';
+import { renderDiagnostic } from '../../client/diagnostics/render.js';
+import type { Screen } from '../output/screen.js';
+
+export function formatText(report: ValidateReport, screen: Screen): string {
+  const { diagnostics, counts, errors } = report;
+  // A repository may have dozens of kinds without a schema, and their excerpts would say nothing.
+  const schemaWarnings = diagnostics.filter(({ code }) => code === 'missing-schema');
+  const sections = [
+    schemaWarnings.map((it) => renderDiagnostic({ ...it, excerpt: undefined }, screen)).join(''),
+    ...diagnostics
+      .filter(({ code }) => code !== 'missing-schema')
+      .map((it) => renderDiagnostic(it, screen)),
+    formatGaps(counts),
+    counts.objects === 0 && errors.length > 0 ? '' : formatVerdict(report),
+  ];
+  return sections.filter((section) => section !== '').join('\n');
+}
+
+function formatGaps(counts: ValidateCounts): string {
+  const gap = (count: number, noun: string, describe: (things: string) => string): string =>
+    count === 0 ? '' : `  ${describe(pluralize(count, noun))}\n`;
+  const gaps = [
+    gap(
+      counts.objectsWithoutSchema,
+      'object',
+      (it) => `the content of ${it} without a schema; use --crds or --schema-location`,
+    ),
+    gap(
+      counts.incompleteObjects,
+      'object',
+      (it) => `missing fields in ${it} that a kustomization lists; use -k DIR`,
+    ),
+    gap(
+      counts.chartTemplates,
+      'chart template',
+      (it) => `${it}; use helm template CHART | frontdesk validate -`,
+    ),
+    gap(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),
+    gap(counts.skippedObjects, 'skipped object', (it) => it),
+    gap(counts.otherFiles, 'file', (it) => `${it} without Kubernetes objects`),
+  ].join('');
+  return gaps && `Not checked:\n${gaps}`;
+}
+
+function formatVerdict({
+  diagnostics,
+  counts,
+  kubernetesVersion,
+  errors: failures,
+}: ValidateReport): string {
+  const errors = diagnostics.filter(({ severity }) => severity === 'error').length;
+  const warnings = diagnostics.length - errors;
+  const objects = pluralize(counts.objects, 'object');
+  const verdict =
+    errors === 0
+      ? `No errors in ${objects}`
+      : `${pluralize(errors, 'error')} in ${counts.invalidObjects} of ${objects}`;
+  const ofWarnings = warnings === 0 ? '' : `, and ${pluralize(warnings, 'warning')}`;
+  return `${verdict}${ofWarnings}, for Kubernetes ${kubernetesVersion}${failures.length > 0 ? ', but the check is incomplete' : ''}\n`;
+}

@@ -1,0 +1,38 @@
+// `frontdesk validate` checks manifests without a cluster, and prints the report.
+import { flagOf, optionsFromFlags } from '../../checkers/option-table.js';
+import { validateOptionTable } from '../../checkers/validate/option-table.js';
+import { runValidate } from '../../checkers/validate/run.js';
+import type { ValidateOptions } from '../../checkers/validate/types.js';
+import { parseArguments, UsageError } from '../../runtime/flag-parser.js';
+import { printable } from '../../runtime/sanitize.js';
+import { defuseCommands } from '../output/github.js';
+import { stdoutScreen } from '../output/screen.js';
+import { validateFlags } from './flags.js';
+import { formatText } from './text-report.js';
+
+export async function validate(argv: readonly string[]): Promise<number> {
+  // kubeconform's `-kubernetes-version` would be read as `-k ubernetes-version`.
+  const goFlag = argv.find(
+    (it) => it.startsWith('-') && Object.hasOwn(validateFlags, it.slice(1).replace(/=.*/s, '')),
+  );
+  if (goFlag !== undefined)
+    throw new UsageError(`unknown flag: ${goFlag}; did you mean -${goFlag}?`);
+  const { flags, positionals } = parseArguments(validateFlags, argv);
+  const { output = 'text', filename = [] } = flags;
+  const options = {
+    ...optionsFromFlags<ValidateOptions>(validateOptionTable, flags),
+    paths: [...filename, ...positionals],
+  };
+  const report = await runValidate(options, (option) =>
+    option === 'paths' ? 'PATH' : flagOf(option),
+  );
+  process.stdout.write(
+    output === 'text'
+      ? formatText(report, stdoutScreen())
+      : (await import('./formats.js')).formats[output](report, options),
+  );
+  for (const error of report.errors)
+    process.stderr.write(defuseCommands(`frontdesk: ${printable(error)}\n`));
+  if (report.errors.length > 0) return 2;
+  return report.ok ? 0 : 1;
+}

@@ -1,0 +1,134 @@
+// Checks one object of a known kind with the API server's rules.
+import { getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
+import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
+import {
+  apiVersionOf,
+  type JsonObject,
+  type KubeObject,
+} from '../../apiserver/apimachinery/kube-object.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import type { OfflineValidator, OfflineVerdict } from '../../apiserver/rest/offline-validator.js';
+import { findNewUses, remedy } from '../../apiserver/rest/release-rules.js';
+import { typeOf } from '../../apiserver/schema/compile-type.js';
+import { prune } from '../../apiserver/schema/prune.js';
+import { Decoding } from './decoding.js';
+import { explainViolation } from './explain-violation.js';
+import { hasPlaceholder, maxProblems, memberAt, type FieldPath, type Problem } from './problem.js';
+import { selectRootCauses, type Completeness } from './root-causes.js';
+import { resolvePath, toViolation } from './violation.js';
+import { shorten, type Subject } from './wording.js';
+
+export interface ObjectContext {
+  readonly server: OfflineValidator;
+  readonly resource: Resource;
+  readonly completeness: Completeness;
+  /** The fields whose values are variables or encrypted. */
+  readonly placeholders: readonly FieldPath[];
+}
+
+export function checkObject(subject: Subject, context: ObjectContext): Problem[] {
+  const { server, resource, completeness, placeholders } = context;
+  const accepted = submit(subject.object, context, 'strict');
+  if (accepted?.errors.length === 0 && accepted.ruleErrors.length === 0)
+    return [
+      ...findReleaseProblems(subject, context),
+      ...explainWarnings(accepted, subject.object, subject),
+    ];
+
+  // Only an object with a mistake pays for the explanations.
+  const decoding = new Decoding(
+    subject,
+    typeOf(resource.schema, server.types),
+    completeness === 'patch',
+  );
+  const { object } = decoding;
+  const verdict =
+    decoding.problems.length < maxProblems ? submit(object, context, 'lenient') : undefined;
+  if (verdict === undefined) return decoding.problems;
+  const violations = [
+    ...verdict.errors.map((error) => toViolation(error, object)),
+    ...verdict.ruleErrors.map((error) => toViolation(error, object, true)),
+  ];
+  const unknownValues = [...decoding.unknownValues, ...placeholders];
+  const causes = selectRootCauses(violations, { object, unknownValues, completeness }).slice(
+    0,
+    maxProblems,
+  );
+  const problems = [
+    ...causes.map((cause) => explainViolation(cause, object, subject)),
+    ...explainWarnings(verdict, object, subject),
+  ];
+  const asWritten = ({ path, related, ...problem }: Problem): Problem => ({
+    ...problem,
+    path: decoding.writtenPath(path),
+    related: related && { ...related, path: decoding.writtenPath(related.path) },
+  });
+  return [
+    ...decoding.problems,
+    ...findReleaseProblems(subject, context),
+    ...problems.map(asWritten),
+  ];
+}
+
+/** Validates a copy. In strict mode, returns undefined if the server could not decode it. */
+function submit(
+  written: JsonObject,
+  { server, resource }: ObjectContext,
+  mode: 'strict' | 'lenient',
+): OfflineVerdict | undefined {
+  const { schema, group, version, kind, isCustom = false } = resource;
+  const object = cloneJson(written);
+  object['apiVersion'] = apiVersionOf(group, version);
+  object['kind'] = kind;
+  const { problems, hasMismatch } = prune(object, typeOf(schema, server.types), {
+    isBuiltIn: !isCustom,
+  });
+  if (mode === 'strict' && (hasMismatch || problems.length > 0)) return undefined;
+  getOrCreateObject(object, 'metadata');
+  // Safe because the three fields were set above, and pruning has checked the metadata.
+  return server.validateCreate(resource, object as KubeObject);
+}
+
+/** Finds the fields that only another release or a feature gate would keep. */
+function findReleaseProblems(subject: Subject, { server, resource }: ObjectContext): Problem[] {
+  const { release } = server;
+  return findNewUses(server, 'drops', resource.schema, [subject.object, undefined]).map(
+    ({ feature, path: text }): Problem => {
+      const path = resolvePath(text, subject.object);
+      const place = { path, isAtKey: true, hint: `it ${remedy(feature, release)}` };
+      return release.effectOf(feature) === 'unknown'
+        ? {
+            ...place,
+            code: 'unknown-field',
+            message: `${subject.field(path)} is unknown to Kubernetes ${release.name}`,
+          }
+        : {
+            ...place,
+            code: 'dropped-field',
+            severity: 'warning',
+            message: `${subject.field(path)} is dropped by Kubernetes ${release.name}`,
+          };
+    },
+  );
+}
+
+/** Most of the server's warnings start with a field. */
+const explainWarnings = (
+  { warnings }: OfflineVerdict,
+  object: JsonObject,
+  subject: Subject,
+): Problem[] =>
+  warnings.slice(0, maxProblems).flatMap((text): Problem[] => {
+    const [, field = '', rest = `: ${text}`] =
+      /^((?:spec|metadata|template|data)[.[]\S*?)(:? .*)/s.exec(text) ?? [];
+    const path = resolvePath(field, object);
+    if (hasPlaceholder(text) || hasPlaceholder(memberAt(object, path))) return [];
+    return [
+      {
+        code: 'server-warning',
+        severity: 'warning',
+        path,
+        message: subject.field(path) + shorten(rest, 400),
+      },
+    ];
+  });

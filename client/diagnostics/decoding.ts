@@ -1,0 +1,125 @@
+// Finds every unknown field and every value of a wrong type, where the server stops at the first.
+// It corrects a copy of the object as well as it can, so that the server's rules can check the rest.
+import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
+import { cloneJson, setKey } from '../../apiserver/apimachinery/json/json.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../apiserver/apimachinery/kube-object.js';
+import {
+  hasPlaceholder,
+  isWithin,
+  maxProblems,
+  memberAt,
+  type FieldPath,
+  type Problem,
+} from './problem.js';
+import { guessField, resembles, type Scope } from './unknown-field.js';
+import { quote, type Subject } from './wording.js';
+import { explainMismatch, fitsType } from './wrong-type.js';
+
+export class Decoding {
+  /** The corrected copy. All paths refer to it, except those of `problems`. */
+  readonly object: JsonObject;
+  readonly problems: Problem[] = [];
+  /** The fields whose intended value is unknown. */
+  readonly unknownValues: FieldPath[] = [];
+  readonly #moves: { readonly from: FieldPath; readonly to: FieldPath }[] = [];
+  readonly #scopes: Scope[] = [];
+  readonly #subject: Subject;
+  readonly #isPatch: boolean;
+
+  /** @param isPatch Allows the directives of a strategic merge patch, such as `$patch`. */
+  constructor(subject: Subject, type: Type, isPatch = false) {
+    this.#subject = subject;
+    this.#isPatch = isPatch;
+    this.object = cloneJson(subject.object);
+    this.#decode(this.object, type, [], true);
+  }
+
+  /** Returns where a field of the corrected copy is in the manifest. */
+  writtenPath(path: FieldPath): FieldPath {
+    return this.#moves.reduceRight(
+      (current, { from, to }) =>
+        isWithin(current, to) ? [...from, ...current.slice(to.length)] : current,
+      path,
+    );
+  }
+
+  #report(problem: Problem): void {
+    this.problems.push({ ...problem, path: this.writtenPath(problem.path) });
+  }
+
+  /** Returns the corrected value. Null stands for an unknown one, because it fits every type. */
+  #decode(value: Json, type: Type, path: FieldPath, isStrict: boolean): Json {
+    if (!fitsType(value, type)) return this.#correctType(value, type, path, isStrict);
+    // Go's decoder for a nested schema of a CRD ignores unknown fields.
+    if (type.objectsAs !== undefined && isJsonObject(value))
+      return this.#decode(value, type.objectsAs, path, false);
+    const { leaf, list, map } = type;
+    if (leaf !== undefined) return value;
+    if (Array.isArray(value) && list !== undefined)
+      for (const [index, item] of value.entries())
+        value[index] = this.#decode(item, list.item, [...path, index], isStrict);
+    if (!isJsonObject(value) || map === undefined) return value;
+    const scope = { path, type, object: value };
+    for (const key of Object.keys(value)) {
+      const memberType = map.isStruct ? map.fields.get(key)?.type : map.valueType;
+      if (this.#isPatch && key.startsWith('$')) Reflect.deleteProperty(value, key);
+      else if (memberType !== undefined) {
+        this.#scopes.push(scope);
+        setKey(value, key, this.#decode(value[key] ?? null, memberType, [...path, key], isStrict));
+        this.#scopes.pop();
+      } else if (map.isStruct && !map.keepsUnknown && isStrict) this.#correctField(scope, key);
+    }
+    return value;
+  }
+
+  #correctType(value: Json, type: Type, path: FieldPath, isStrict: boolean): Json {
+    if (!hasPlaceholder(value) && this.problems.length < maxProblems) {
+      const {
+        code = 'wrong-type',
+        predicate,
+        hint,
+        intended,
+      } = explainMismatch(value, type, path, this.#subject);
+      this.#report({ code, path, message: `${this.#subject.field(path)} ${predicate}`, hint });
+      if (Array.isArray(intended)) this.#moves.push({ from: path, to: [...path, 0] });
+      if (intended !== undefined) return this.#decode(intended, type, path, isStrict);
+    }
+    this.unknownValues.push(path);
+    return null;
+  }
+
+  #correctField(scope: Scope & { readonly object: JsonObject }, key: string): void {
+    const subject = this.#subject;
+    const path = [...scope.path, key];
+    const value = scope.object[key] ?? null;
+    Reflect.deleteProperty(scope.object, key);
+    // SOPS removes its own field when it decrypts the file.
+    const isOfSops = path.length === 1 && key === 'sops' && memberAt(value, ['mac']) !== undefined;
+    if (isOfSops || this.problems.length >= maxProblems) return;
+    const { hint, target } = guessField(key, value, scope, this.#scopes, subject);
+    const message = `unknown field ${quote(subject.key(key))} in ${subject.field(scope.path)}`;
+    if (!hasPlaceholder(key))
+      this.#report({ code: 'unknown-field', path, isAtKey: true, message, hint });
+    if (target === undefined) {
+      this.unknownValues.push(path);
+      return;
+    }
+    const to = [...target.scope.path, target.key];
+    const parent = target.scope.object;
+    if (
+      parent === undefined ||
+      value === null ||
+      (parent[target.key] ?? null) !== null ||
+      !resembles(value, target.type)
+    ) {
+      this.unknownValues.push(to);
+      return;
+    }
+    this.#moves.push({ from: path, to });
+    parent[target.key] = this.#decode(value, target.type, to, true);
+  }
+}

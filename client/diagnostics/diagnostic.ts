@@ -1,0 +1,68 @@
+// A mistake in a manifest, as data. These types are public, and are the shape of the JSON output.
+
+/** What each code means. A code stays the same when the wording of its messages changes. */
+export const diagnosticCodes = {
+  syntax: 'The file is not valid YAML or JSON.',
+  encoding: 'The file is not valid UTF-8.',
+  'too-large': 'The file, the document or the object exceeds a limit.',
+  'repeated-key': 'A map has the same key twice, so the first value is lost.',
+  'not-an-object': 'The document has no valid apiVersion and kind.',
+  'unknown-kind': 'The API server does not serve the kind in this API version.',
+  'missing-schema': 'No schema was found for a custom resource, so only its metadata was checked.',
+  'unknown-field': 'The kind has no such field.',
+  'wrong-type': 'The value has the wrong type.',
+  'missing-field': 'A required field is missing or empty.',
+  'invalid-value': 'The value breaks a rule of the API server.',
+  'duplicate-value': 'A value that must be unique is used twice.',
+  'forbidden-field': 'The field may not be set here.',
+  'cel-rule': 'The object breaks a CEL rule of its CRD.',
+  'dropped-field': 'The API server drops the field, because its feature gate is off.',
+  'server-warning': 'The API server accepts the object with a warning.',
+} as const;
+
+export type DiagnosticCode = keyof typeof diagnosticCodes;
+
+/** A part of one line. Lines and columns count from 1, and a column is a UTF-16 code unit. */
+export interface DiagnosticRange {
+  readonly line: number;
+  readonly column: number;
+  /** The column after the last character. */
+  readonly endColumn: number;
+}
+
+export interface Diagnostic {
+  /** The path as it was given or found, or `<stdin>`. */
+  readonly file: string;
+  /** Absent for an object that kustomize has rendered, which is in no file. */
+  readonly range?: DiagnosticRange | undefined;
+  readonly severity: 'error' | 'warning';
+  readonly code: DiagnosticCode;
+  readonly message: string;
+  /** How to correct the mistake. */
+  readonly hint?: string | undefined;
+  readonly object?:
+    | {
+        readonly apiVersion: string;
+        readonly kind: string;
+        readonly namespace: string | undefined;
+        readonly name: string;
+      }
+    | undefined;
+  /** The whole path, such as `spec.containers[0].image`. */
+  readonly field?: string | undefined;
+  /** The template that `helm template` has named for the document. */
+  readonly template?: string | undefined;
+  /** The source lines to show. They have no control characters and no values of a Secret. */
+  readonly excerpt?: readonly ExcerptLine[] | undefined;
+}
+
+export interface ExcerptLine {
+  readonly line: number;
+  readonly text: string;
+  /** The offsets in `text` to underline. A mark with a label is a related place, not the mistake. */
+  readonly mark?: {
+    readonly start: number;
+    readonly end: number;
+    readonly label?: string | undefined;
+  };
+}

@@ -1,0 +1,189 @@
+// Explains why a document does not parse. A parser often fails some lines after the mistake, so
+// this tries the edits of syntax-repairs.ts, and reports the one with which it gets furthest. The
+// repaired document can then be checked for other mistakes.
+import {
+  DocumentTooLargeError,
+  parseDocument,
+  type ParsedDocument,
+} from '../../apiserver/apimachinery/document-stream.js';
+import type { Json } from '../../apiserver/apimachinery/kube-object.js';
+import type { YamlSyntaxError } from '../../apiserver/apimachinery/yaml/syntax-error.js';
+import type { Diagnostic, DiagnosticRange } from './diagnostic.js';
+import type { SourceDocument } from './source-document.js';
+import { guessRepairs, type Repair } from './syntax-repairs.js';
+import { shorten } from './wording.js';
+
+const maxRepairs = 10;
+/** The guesses for one error parse no more characters than this in total. */
+const maxParsedCharacters = 2 << 20;
+
+export interface SyntaxReport {
+  readonly diagnostics: readonly Diagnostic[];
+  /** It has the same line numbers. It still has an error if a mistake could not be repaired. */
+  readonly repaired: ParsedDocument;
+}
+
+/** Counts the mistakes of a repaired value, to choose between repairs that all parse. */
+type CountProblems = (value: Json) => number;
+
+export function explainSyntax(
+  parsed: ParsedDocument,
+  document: SourceDocument,
+  countProblems: CountProblems = () => 0,
+): SyntaxReport {
+  const diagnostics: Diagnostic[] = [];
+  let repaired = parsed;
+  while (repaired.error !== undefined && diagnostics.length < maxRepairs) {
+    const { error } = repaired;
+    const obstacle = findObstacle(repaired, error, document);
+    const best = obstacle === undefined ? findRepair(repaired, error, countProblems) : undefined;
+    if (best === undefined) {
+      diagnostics.push(obstacle ?? describeError(repaired, error, document));
+      break;
+    }
+    const { index, columns, message, hint, quotingHint = hint } = best.repair;
+    const range = { line: parsed.firstLine + index, ...columns };
+    diagnostics.push(
+      document.atRange(range, {
+        code: 'syntax',
+        message,
+        hint: document.holdsSecret ? hint : quotingHint,
+      }),
+    );
+    repaired = best.result;
+  }
+  return { diagnostics, repaired };
+}
+
+/** Text that is not meant to be YAML, so that no repair would help. */
+const obstacles = [
+  {
+    pattern: /^<{7}(?: .*)?$/,
+    message: 'the file has an unresolved merge conflict',
+    hint: 'keep one side, and remove the markers',
+  },
+  {
+    pattern: /(?=\{[{%])(?<=^ *(?:- +)*(?:[^\s:#]+: +)?)\{[{%](?:.*[%}]\})?/,
+    message: 'this is a template that has not been rendered',
+    hint: 'render it first, as with `helm template`, or put it in quotes if it is text',
+  },
+];
+
+function findObstacle(
+  parsed: ParsedDocument,
+  error: YamlSyntaxError,
+  document: SourceDocument,
+): Diagnostic | undefined {
+  const { text, firstLine } = parsed;
+  if (error instanceof DocumentTooLargeError)
+    return document.atRange(
+      { line: firstLine, column: 1, endColumn: 2 },
+      { code: 'too-large', message: error.reason },
+    );
+  const failed = error.line - firstLine;
+  const lines = text.split('\n', failed + 1);
+  for (const { pattern, message, hint } of obstacles)
+    for (const index of [failed - 1, failed]) {
+      const match = pattern.exec(lines[index]?.slice(0, 500) ?? '');
+      if (match === null) continue;
+      const range = {
+        line: firstLine + index,
+        column: match.index + 1,
+        endColumn: match.index + match[0].length + 1,
+      };
+      return document.atRange(range, { code: 'syntax', message, hint });
+    }
+  return undefined;
+}
+
+interface Attempt {
+  readonly repair: Repair;
+  readonly result: ParsedDocument;
+  /** The line of the next error, or Infinity if the document parses. */
+  readonly reach: number;
+  readonly problems: number;
+}
+
+function findRepair(
+  parsed: ParsedDocument,
+  error: YamlSyntaxError,
+  countProblems: CountProblems,
+): Attempt | undefined {
+  if (parsed.format === 'json' || parsed.text.startsWith('---')) return undefined;
+  const lines = parsed.text.split('\n');
+  let best: Attempt | undefined;
+  let budget = maxParsedCharacters;
+  for (const repair of guessRepairs(lines, error.line - parsed.firstLine)) {
+    budget -= parsed.text.length;
+    if (budget < 0) break;
+    const text = lines
+      .map((line, index) => repair.replacement[index - repair.index] ?? line)
+      .join('\n');
+    const result = parseDocument({ ...parsed, text });
+    const reach = result.error?.line ?? Infinity;
+    if (reach <= error.line) continue;
+    const problems =
+      reach === Infinity ? countProblems(result.value) + Number(result.overwritesKeys) : 0;
+    if (
+      best === undefined ||
+      reach > best.reach ||
+      (reach === best.reach && problems < best.problems)
+    )
+      best = { repair, result, reach, problems };
+    if (reach === Infinity && problems === 0) break;
+  }
+  return best;
+}
+
+/** Falls back on the words of the parser. */
+function describeError(
+  parsed: ParsedDocument,
+  error: YamlSyntaxError,
+  document: SourceDocument,
+): Diagnostic {
+  const lines = parsed.text.split('\n', error.line - parsed.firstLine + 1);
+  const text = lines.pop() ?? '';
+  const column = error.column ?? text.search(/\S|$/) + 1;
+  const range = {
+    line: error.line,
+    column,
+    endColumn: Math.max(error.column ?? text.length, column) + 1,
+  };
+  if (parsed.format === 'json') {
+    const comma = findCommaMistake(
+      [...lines, text.slice(0, column - 1)],
+      text.charAt(column - 1),
+      parsed.firstLine,
+    );
+    if (comma !== undefined)
+      return document.atRange(comma.range, { code: 'syntax', message: comma.message });
+  }
+  // Some reasons quote the text.
+  const reason = document.holdsSecret
+    ? error.reason.replace(/["'\\].{2,}|(?<=: )\S+$/s, '...')
+    : shorten(error.reason, 200);
+  return document.atRange(range, {
+    code: 'syntax',
+    message: `invalid ${parsed.format.toUpperCase()}: ${reason}`,
+  });
+}
+
+/** @param lines The JSON up to the character that the parser did not expect. */
+function findCommaMistake(
+  lines: readonly string[],
+  unexpected: string,
+  firstLine: number,
+): { range: DiagnosticRange; message: string } | undefined {
+  const index = lines.findLastIndex((line) => line.trim() !== '');
+  const before = lines[index]?.trimEnd() ?? '';
+  const at = (column: number): DiagnosticRange => ({
+    line: firstLine + index,
+    column,
+    endColumn: column + 1,
+  });
+  if (before.endsWith(',') && /[\]}]/.test(unexpected))
+    return { range: at(before.length), message: 'JSON allows no comma after the last member' };
+  if (index < lines.length - 1 && /[\w"\]}]$/.test(before) && /["{]/.test(unexpected))
+    return { range: at(before.length + 1), message: 'a comma is missing at the end of the line' };
+  return undefined;
+}

@@ -1,0 +1,109 @@
+// Decides what an apiVersion and kind that the server does not have stand for.
+import { apiVersionOf, parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
+import { compareVersions } from '../../apiserver/kinds/resource-registry.js';
+import type { Resource } from '../../apiserver/kinds/resource.js';
+import { findKindFeature } from '../../apiserver/releases/release.js';
+import type { OfflineValidator } from '../../apiserver/rest/offline-validator.js';
+import { remedy } from '../../apiserver/rest/release-rules.js';
+import type { Problem } from './problem.js';
+import { findMisspelled, quote, shorten } from './wording.js';
+
+export type UnknownKind =
+  /** `intended` is set if the rest of the object can be checked as that resource. */
+  | {
+      readonly type: 'mistake';
+      readonly problem: Problem;
+      readonly intended?: Resource | undefined;
+    }
+  /** A CRD may define it. */
+  | { readonly type: 'custom'; readonly similarKind: string | undefined }
+  /** It configures a tool or a component, and is never sent to an API server. */
+  | { readonly type: 'configuration' };
+
+const configurationGroup =
+  /(?:^|\.)config\.(?:k8s|kubernetes)\.io$|^(?:(?:kubeadm|audit|apiserver)\.k8s\.io|kind\.x-k8s\.io|k3d\.io|eksctl\.io|kpt\.dev|backstage\.io|skaffold)$/;
+
+const versionOf = ({ group, version }: Resource): string => apiVersionOf(group, version);
+
+const mistake = (
+  field: string,
+  message: string,
+  hint?: string,
+  intended?: Resource,
+): UnknownKind => ({
+  type: 'mistake',
+  problem: { code: 'unknown-kind', path: [field], message, hint },
+  intended,
+});
+
+export function classifyKind(
+  apiVersion: string,
+  kind: string,
+  server: OfflineValidator,
+): UnknownKind {
+  const { group, version } = parseApiVersion(apiVersion);
+  if (
+    configurationGroup.test(group) ||
+    apiVersion === 'builtin' ||
+    (apiVersion === 'v1' && kind === 'Config')
+  )
+    return { type: 'configuration' };
+  const { release } = server;
+  const unserved = `Kubernetes ${release.name} does not serve ${shorten(kind)} in ${shorten(apiVersion)}`;
+  const feature = findKindFeature(apiVersion, kind);
+  if (feature !== undefined)
+    return mistake('apiVersion', unserved, `it ${remedy(feature, release)}`);
+
+  const resources = server.resources.sort((a, b) => compareVersions(a.version, b.version));
+  const inGroup = resources.filter((resource) => resource.group === group);
+  // The group of a CRD has a dot, and another group's kind of the same name is unrelated to it.
+  const mayBeCustom = group.includes('.') && inGroup.every(({ isCustom }) => isCustom === true);
+  const isMisspelledGroup = (resource: Resource): boolean =>
+    resource.isCustom !== true &&
+    (findMisspelled(group, [resource.group]) !== undefined || resource.group.startsWith(group));
+  const candidates = [
+    ...inGroup,
+    ...(mayBeCustom ? resources.filter(isMisspelledGroup) : resources),
+  ];
+  const sameKind = candidates.find((resource) => resource.kind === kind);
+  // A schema, unlike a CRD, has no plural and says nothing about the other versions of its kind.
+  if (sameKind?.plural === '') return { type: 'custom', similarKind: undefined };
+  if (sameKind !== undefined) {
+    const message =
+      sameKind.isCustom === true
+        ? `the CRD of ${kind} does not serve ${shorten(apiVersion)}`
+        : unserved;
+    // The fields of an alpha or beta version may have been different.
+    const hasSameFields = !/alpha|beta/.test(version) && !inGroup.includes(sameKind);
+    return mistake(
+      'apiVersion',
+      message,
+      `use ${versionOf(sameKind)}`,
+      hasSameFields ? sameKind : undefined,
+    );
+  }
+  const similarKind = findMisspelled(
+    kind,
+    (mayBeCustom ? inGroup : candidates).map((it) => it.kind),
+  );
+  if (mayBeCustom) return { type: 'custom', similarKind };
+  const similar = candidates.find(
+    (it) => it.kind === similarKind || it.shortNames.includes(kind.toLowerCase()),
+  );
+  if (similar !== undefined) {
+    const intended = server.find(apiVersion, similar.kind);
+    const hint = `did you mean ${quote(similar.kind)}${intended === undefined ? ` in ${versionOf(similar)}` : ''}?`;
+    return mistake('kind', `unknown kind ${quote(kind)}`, hint, intended);
+  }
+  if (kind === 'PodSecurityPolicy')
+    return mistake('kind', unserved, 'it was removed in 1.25; use Pod Security Admission');
+  if (group === '' && version.includes('.'))
+    return mistake(
+      'apiVersion',
+      `apiVersion ${quote(apiVersion)} has no version`,
+      'write GROUP/VERSION',
+    );
+  const isOfKubernetes =
+    group === '' ? version === 'v1' : inGroup.length > 0 || group === 'extensions';
+  return isOfKubernetes ? mistake('kind', unserved) : { type: 'configuration' };
+}

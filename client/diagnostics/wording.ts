@@ -1,0 +1,94 @@
+// Names objects, fields and values in messages.
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { keyPath } from '../../apiserver/apimachinery/json/util.js';
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+} from '../../apiserver/apimachinery/kube-object.js';
+import { closestTo } from '../../runtime/suggest.js';
+import type { FieldPath } from './problem.js';
+import { isPublicField, withoutAttachedValue } from './secrets.js';
+
+const maxQuotedLength = 70;
+const maxListed = 12;
+
+export const shorten = (text: string, maxLength = maxQuotedLength): string =>
+  text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
+
+export const quote = (value: Json): string =>
+  typeof value === 'string' ? JSON.stringify(shorten(value)) : shorten(stringifyJson(value));
+
+/** Returns `a, b or c`. */
+export function listWords(words: readonly string[], conjunction: 'and' | 'or'): string {
+  const listed =
+    words.length > maxListed + 1
+      ? [...words.slice(0, maxListed), `${words.length - maxListed} more`]
+      : words;
+  return listed.length < 2
+    ? listed.join('')
+    : `${listed.slice(0, -1).join(', ')} ${conjunction} ${listed.at(-1) ?? ''}`;
+}
+
+export function describeType(value: Json): string {
+  if (value === null) return 'empty';
+  if (Array.isArray(value)) return 'a list';
+  if (isJsonObject(value)) return 'a map';
+  return typeof value === 'bigint' ? 'a number' : `a ${typeof value}`;
+}
+
+/** Drops case and separators, so that `image_pull_policy` equals `imagePullPolicy`. */
+export const foldName = (name: string): string =>
+  name.toLowerCase().replaceAll(/[-_\s\u200b]/g, '');
+
+/** Returns the name of which `word` is most likely a misspelling. */
+export function findMisspelled(word: string, names: readonly string[]): string | undefined {
+  const folded = names.map(foldName);
+  const closest = closestTo(foldName(word), folded);
+  return closest === undefined ? undefined : names[folded.indexOf(closest)];
+}
+
+/** The object that messages are about. */
+export class Subject {
+  /** The object as it is written. */
+  readonly object: JsonObject;
+  readonly #document: { readonly holdsSecret: boolean };
+
+  constructor(object: JsonObject, document: { readonly holdsSecret: boolean }) {
+    this.object = object;
+    this.#document = document;
+  }
+
+  /** Such as `Deployment web`. */
+  get label(): string {
+    const kind = getString(this.object, 'kind') || 'object';
+    const name =
+      getString(this.object, 'metadata', 'name') ||
+      getString(this.object, 'metadata', 'generateName');
+    return shorten(name === '' ? `the ${kind}` : `${kind} ${name}`, 2 * maxQuotedLength);
+  }
+
+  /** Whether a message may repeat the value of the field. */
+  mayShow(path: FieldPath): boolean {
+    return isPublicField(path) || !this.#document.holdsSecret;
+  }
+
+  key(key: string): string {
+    return shorten(this.#document.holdsSecret ? withoutAttachedValue(key) : key);
+  }
+
+  /** Returns the end of a path, which is enough beside a position: `env[1].value`. */
+  shortPath(path: FieldPath): string {
+    const lastIndex = path.findLastIndex((key) => typeof key === 'number');
+    const start = path.length - lastIndex > 2 ? lastIndex + 1 : Math.max(lastIndex - 1, 0);
+    return keyPath(path.slice(start).map((key) => (typeof key === 'string' ? this.key(key) : key)));
+  }
+
+  /** Such as `env[1].value of Deployment web`. */
+  field(path: FieldPath): string {
+    if (path.length === 0) return this.label;
+    const name = this.shortPath(path);
+    return `${name === 'spec' || name === 'metadata' ? 'the ' : ''}${name} of ${this.label}`;
+  }
+}
