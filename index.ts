@@ -10,6 +10,7 @@
  * | Check every chart and values file            | `tryRepository`     | `frontdesk`         |
  * | Test a controller under injected faults      | `testController`    | `frontdesk`         |
  * | Give each test of a test framework a cluster | `testCluster`       | `frontdesk/testing` |
+ * | Reach any API server, to list and watch      | `connect`           | `frontdesk/client`  |
  * | Start only the store, with the etcd API      | `startStore`        | `frontdesk/store`   |
  *
  * A failed API request rejects with an `ApiError`, and an invalid option with a `ClusterError`.

@@ -1,8 +1,10 @@
 // A small API client. Its transport knows the server and the credentials.
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Status } from '../apiserver/apimachinery/api-error.js';
 import { getObjects } from '../apiserver/apimachinery/field-accessors.js';
 import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
 import { isJsonObject } from '../apiserver/apimachinery/kube-object.js';
+import type { WatchEvent } from '../apiserver/apimachinery/local-client-types.js';
 import { readDocuments } from '../apiserver/apimachinery/manifest-reader.js';
 import type { ClientTransport, HttpRequest, HttpResponse } from './transport/transport.js';
 
@@ -16,10 +18,12 @@ export interface ApiRequest {
   readonly method?: string;
   readonly path: string;
   readonly accept?: string;
-  readonly contentType?: string;
-  readonly body?: string;
+  readonly contentType?: string | undefined;
+  readonly body?: string | undefined;
   /** Ends this request alone. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the warnings of any response, also of a stream or a failure. */
+  readonly onWarning?: ((text: string) => void) | undefined;
 }
 
 export interface ApiClientOptions {
@@ -36,12 +40,15 @@ export class ServerError extends Error {
   readonly code: number;
   /** The paths of the fields that the Status names as causes, such as `spec.ports[0].port`. */
   readonly fields: readonly string[];
+  /** Undefined if the response was not a Status, such as the error page of a proxy. */
+  readonly status: Status | undefined;
 
-  constructor(code: number, message: string, fields: readonly string[] = []) {
+  constructor(code: number, message: string, fields: readonly string[] = [], status?: Status) {
     super(message);
     this.name = 'ServerError';
     this.code = code;
     this.fields = fields;
+    this.status = status;
   }
 }
 
@@ -60,14 +67,14 @@ export class ApiClient {
   readonly namespace: string;
   readonly #transport: ClientTransport;
   readonly #userAgent: string;
-  readonly #signal: AbortSignal;
+  readonly #signal: AbortSignal | undefined;
   readonly #requestTimeoutMs: number;
 
   constructor(transport: ClientTransport, options: ApiClientOptions) {
     this.namespace = options.namespace;
     this.#transport = transport;
     this.#userAgent = options.userAgent ?? 'frontdesk/0.1';
-    this.#signal = options.signal ?? new AbortController().signal;
+    this.#signal = options.signal;
     this.#requestTimeoutMs = options.requestTimeoutMs ?? 0;
   }
 
@@ -108,9 +115,10 @@ export class ApiClient {
   }
 
   async #request(apiRequest: ApiRequest): Promise<HttpResponse> {
-    const { method = 'GET', path, body, signal } = apiRequest;
+    const { method = 'GET', path, body, onWarning } = apiRequest;
     const { accept = 'application/json', contentType = 'application/json' } = apiRequest;
-    this.#signal.throwIfAborted();
+    const signal = combineSignals(this.#signal, apiRequest.signal);
+    signal.throwIfAborted();
     const response = await this.#requestWithinTimeout({
       method,
       path,
@@ -120,8 +128,9 @@ export class ApiClient {
         ...(body !== undefined && { 'Content-Type': contentType }),
       },
       body: body === undefined ? undefined : Buffer.from(body),
-      signal: signal === undefined ? this.#signal : AbortSignal.any([this.#signal, signal]),
+      signal,
     });
+    for (const header of response.warnings) onWarning?.(warningText(header));
     if (response.code >= 400) throw toServerError(await readBody(response), response.code);
     return response;
   }
@@ -147,6 +156,22 @@ export class ApiClient {
   }
 }
 
+/** Avoids AbortSignal.any where it can, because each call leaks a little on a long-lived signal. */
+const combineSignals = (first?: AbortSignal, second?: AbortSignal): AbortSignal =>
+  first && second
+    ? AbortSignal.any([first, second])
+    : (first ?? second ?? new AbortController().signal);
+
+/** Parses one line of a watch. Throws a ServerError for an ERROR event. */
+export function parseWatchEvent<T>(line: string): WatchEvent<T> {
+  // Safe because each line of a watch is an event.
+  const event = parseTrustedJson(line) as unknown as
+    WatchEvent<T> | { type: 'ERROR'; object: Status };
+  if (event.type !== 'ERROR') return event;
+  const { code = 500, message = '' } = event.object;
+  throw new ServerError(code, message, [], event.object);
+}
+
 async function* decodeBody({ body }: HttpResponse): AsyncGenerator<string> {
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
   for await (const chunk of body) yield decoder.decode(chunk, { stream: true });
@@ -168,7 +193,9 @@ function toServerError(body: string, code: number): ServerError {
       const fields = getObjects(status, 'details', 'causes').flatMap(({ field }) =>
         typeof field === 'string' ? [field] : [],
       );
-      return new ServerError(code, `error from server${reason}: ${status['message']}`, fields);
+      const message = `error from server${reason}: ${status['message']}`;
+      // Safe because the fields that callers read from a Status are optional.
+      return new ServerError(code, message, fields, status as unknown as Status);
     }
   } catch {
     // Any other body is shown as it is.

@@ -2,6 +2,7 @@
 import { ServerError, type ApiClient } from './api-client.js';
 import { parseTrustedJson, stringifyJson } from '../apiserver/apimachinery/json/json.js';
 import type { Json, KubeObject } from '../apiserver/apimachinery/kube-object.js';
+import { patchMediaTypes } from '../apiserver/apimachinery/patch-media-types.js';
 
 export interface WriteOptions {
   readonly fieldManager: string;
@@ -12,13 +13,6 @@ export interface WriteOptions {
 
 /** The `fieldValidation` for each value of --validate. */
 export const fieldValidations = { strict: 'Strict', warn: 'Warn', ignore: 'Ignore' } as const;
-
-const patchContentTypes = {
-  json: 'application/json-patch+json',
-  merge: 'application/merge-patch+json',
-  strategic: 'application/strategic-merge-patch+json',
-  apply: 'application/apply-patch+yaml',
-};
 
 // Safe because the server responds to these requests with the object.
 const parseObject = (body: string): KubeObject => parseTrustedJson(body) as KubeObject;
@@ -59,11 +53,11 @@ export class HttpEndpoint {
   }
 
   patch(
-    type: keyof typeof patchContentTypes,
+    type: keyof typeof patchMediaTypes,
     patch: Json,
     { force = false } = {},
   ): Promise<KubeObject | undefined> {
-    return this.#write('PATCH', this.#path, patchContentTypes[type], patch, force);
+    return this.#write('PATCH', this.#path, patchMediaTypes[type], patch, force);
   }
 
   async #write(

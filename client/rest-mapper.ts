@@ -146,30 +146,36 @@ export class RestMapper {
   #list(groupVersion: string): Promise<readonly ServedResource[]> {
     let list = this.#lists.get(groupVersion);
     if (list === undefined) {
-      list = this.#load(groupVersion);
+      list = readResources(this.#client, groupVersion);
       this.#lists.set(groupVersion, list);
     }
     return list;
   }
+}
 
-  async #load(groupVersion: string): Promise<readonly ServedResource[]> {
-    // Safe because the discovery API defines this shape.
-    const document = (await this.#client.json({
-      path: groupVersionPath(groupVersion),
-    })) as ResourceList;
-    return document.resources
-      .filter(({ name }) => !name.includes('/'))
-      .map(({ name, singularName, kind, namespaced, verbs, shortNames = [], categories = [] }) => ({
-        groupVersion,
-        plural: name,
-        singular: singularName === '' ? kind.toLowerCase() : singularName,
-        kind,
-        shortNames,
-        categories,
-        verbs: verbs ?? [],
-        namespaced,
-      }));
-  }
+/** Reads the discovery document of one group version. */
+export async function readResources(
+  client: ApiClient,
+  groupVersion: string,
+  signal?: AbortSignal,
+): Promise<readonly ServedResource[]> {
+  // Safe because the discovery API defines this shape.
+  const { resources } = (await client.json({
+    path: groupVersionPath(groupVersion),
+    signal,
+  })) as ResourceList;
+  return resources
+    .filter(({ name }) => !name.includes('/'))
+    .map(({ name, singularName, kind, namespaced, verbs, shortNames = [], categories = [] }) => ({
+      groupVersion,
+      plural: name,
+      singular: singularName === '' ? kind.toLowerCase() : singularName,
+      kind,
+      shortNames,
+      categories,
+      verbs: verbs ?? [],
+      namespaced,
+    }));
 }
 
 const isNamed = (resource: ServedResource, name: string): boolean =>

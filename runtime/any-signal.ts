@@ -8,21 +8,24 @@ export async function withAnySignal<T>(
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const combined = new AbortController();
-  const cleanups = signals.map((signal) => {
-    const onAbort = (): void => {
-      combined.abort(signal.reason);
-    };
-    // Many concurrent calls may listen to one signal, which is not a leak.
-    setMaxListeners(0, signal);
-    signal.addEventListener('abort', onAbort, { once: true });
-    if (signal.aborted) onAbort();
-    return () => {
-      signal.removeEventListener('abort', onAbort);
-    };
-  });
+  const cleanups = signals.map((signal) => forwardAbort(signal, combined));
   try {
     return await work(combined.signal);
   } finally {
     for (const cleanup of cleanups) cleanup();
   }
+}
+
+/** Aborts `target` when `signal` aborts, with the same reason, until the result is called. */
+export function forwardAbort(signal: AbortSignal, target: AbortController): () => void {
+  const onAbort = (): void => {
+    target.abort(signal.reason);
+  };
+  // Many concurrent calls may listen to one signal, which is not a leak.
+  setMaxListeners(0, signal);
+  signal.addEventListener('abort', onAbort, { once: true });
+  if (signal.aborted) onAbort();
+  return () => {
+    signal.removeEventListener('abort', onAbort);
+  };
 }

@@ -9,7 +9,7 @@ export interface OptionType {
   readonly accepts: (value: unknown) => boolean;
 }
 
-const hasMethods = (value: unknown, ...names: readonly string[]): boolean =>
+export const hasMethods = (value: unknown, ...names: readonly string[]): boolean =>
   typeof value === 'object' &&
   value !== null &&
   names.every((name) => typeof Reflect.get(value, name) === 'function');
@@ -38,6 +38,10 @@ export const oneOfTypes = (description: string, ...types: string[]): OptionType 
 export const aClock: OptionType = {
   description: 'an object with the methods now, monotonic and after',
   accepts: (value) => hasMethods(value, 'now', 'monotonic', 'after'),
+};
+export const aTimer: OptionType = {
+  description: 'an object with the method after',
+  accepts: (value) => hasMethods(value, 'after'),
 };
 export const aSignal: OptionType = {
   description: 'an AbortSignal',

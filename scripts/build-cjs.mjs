@@ -1,9 +1,13 @@
 // Builds the library as one CommonJS file, whose compiled code V8 can cache. Each module in it is
 // evaluated on first use. The entry points for `import` and `require` only load that file.
+// `frontdesk/client` is a file of its own, so that a controller does not load the server.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { nodeOptions, writeBundle } from './esbuild.mjs';
 import { entryPoints, fromRoot, root } from './project.mjs';
+
+/** @type {(path: string) => Record<string, object>} */
+const require = createRequire(import.meta.url);
 
 const outdir = 'dist/bundle/commonjs';
 
@@ -13,21 +17,27 @@ const joseImporter = 'import-jose.js';
 const banner = `const urlOfBundle=require('node:url').pathToFileURL(__filename).href;
 const importJoseFromCommonJs=()=>new(require('node:module').Module)(__filename).require(__dirname+'/${joseImporter}')();`;
 
+/** @type {import('esbuild').BuildOptions} */
+const commonJsOptions = {
+  ...nodeOptions,
+  format: 'cjs',
+  // jest supports import() only with --experimental-vm-modules.
+  supported: { 'dynamic-import': false },
+  define: { 'import.meta.url': 'urlOfBundle' },
+  banner: { js: banner },
+};
+
 export function buildCommonJs() {
+  const { client, ...libraries } = entryPoints;
   // The server commands also start from this file, because V8 can cache its compiled code.
   const programs = { program: 'cli/program.ts', worker: 'checkers/try/repository/case-worker.ts' };
-  const getters = Object.entries({ ...entryPoints, ...programs }).map(
+  const getters = Object.entries({ ...libraries, ...programs }).map(
     ([name, path]) => `get ${name}() { return require('./${path}'); }`,
   );
   const metafile = writeBundle({
-    ...nodeOptions,
+    ...commonJsOptions,
     stdin: { contents: `module.exports = {${getters.join()}};`, resolveDir: root },
     outfile: `${outdir}/all.js`,
-    format: 'cjs',
-    // jest supports import() only with --experimental-vm-modules.
-    supported: { 'dynamic-import': false },
-    define: { 'import.meta.url': 'urlOfBundle' },
-    banner: { js: banner },
   });
   const code = readFileSync(fromRoot(outdir, 'all.js'), 'utf8');
   assertAscii(code);
@@ -36,7 +46,14 @@ export function buildCommonJs() {
   writeFileSync(fromRoot(outdir, joseImporter), "module.exports = () => import('jose');\n");
   const loader = { entryPoints: ['cluster/load-library.ts'], outfile: `${outdir}/load.js` };
   writeBundle({ ...nodeOptions, ...loader, format: 'cjs', sourcemap: false });
-  for (const name of Object.keys(entryPoints)) writeEntryPoints(name);
+  const all = require(fromRoot(outdir, 'all.js'));
+  for (const name of Object.keys(libraries)) {
+    const entryPoint = `module.exports = require('./load.js').library.${name};\n`;
+    writeFileSync(fromRoot(outdir, `${name}.js`), entryPoint);
+    writeEsModule(name, all[name] ?? {});
+  }
+  writeBundle({ ...commonJsOptions, entryPoints: [client], outfile: `${outdir}/client.js` });
+  writeEsModule('client', require(fromRoot(outdir, 'client.js')));
   // worker-pool.ts starts this file. Reading the property runs the worker's module.
   writeFileSync(fromRoot(outdir, 'case-worker.js'), "require('./load.js').library.worker;\n");
   // A bundler cannot follow load.js, which reads all.js from its own directory. The store needs no
@@ -73,13 +90,14 @@ function unifyModuleKeys(code) {
   return unified;
 }
 
-/** @param {string} name */
-function writeEntryPoints(name) {
-  const code = `module.exports = require('./load.js').library.${name};\n`;
-  writeFileSync(fromRoot(outdir, `${name}.js`), code);
-  /** @type {(path: string) => Record<string, object>} */
-  const require = createRequire(import.meta.url);
-  const exported = Object.keys(require(fromRoot(outdir, 'all.js'))[name] ?? {});
+/**
+ * Writes the entry point for `import`, which exports what the one for `require` does.
+ *
+ * @param {string} name
+ * @param {object} exports
+ */
+function writeEsModule(name, exports) {
+  const exported = Object.keys(exports);
   writeFileSync(
     fromRoot('dist/bundle/frontdesk', `${name}.js`),
     `import { createRequire } from 'node:module';

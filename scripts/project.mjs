@@ -23,9 +23,10 @@ export const sourceDirectories = [
 /** All layers. A file may import only its own layer and those below it. */
 export const layers = ['playground', ...sourceDirectories];
 
-/** The sources of `frontdesk`, `frontdesk/store` and `frontdesk/testing`, by output name. */
+/** The sources of `frontdesk` and of its subpaths, such as `frontdesk/store`, by output name. */
 export const entryPoints = {
   index: 'index.ts',
+  client: 'client/index.ts',
   store: 'store/start-store.ts',
   testing: 'cluster/testing/index.ts',
 };

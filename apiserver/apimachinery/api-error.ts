@@ -71,6 +71,23 @@ export class ApiError extends Error {
   }
 }
 
+// `frontdesk/client` is bundled apart from `frontdesk`, so a program can have two copies of the class.
+// This makes `instanceof ApiError` true for the errors of both.
+const brand = Symbol.for('frontdesk.ApiError');
+Object.defineProperty(ApiError.prototype, brand, { value: true });
+Object.defineProperty(ApiError, Symbol.hasInstance, {
+  value(this: unknown, value: unknown): boolean {
+    const isSubclass = this !== ApiError;
+    if (isSubclass) return Function.prototype[Symbol.hasInstance].call(this, value);
+    return typeof value === 'object' && value !== null && brand in value;
+  },
+});
+
+export function errorFromStatus(status: Status): ApiError {
+  const { code = 500, reason = '', message = '', details, metadata } = status;
+  return new ApiError(code, reason, message, { ...(details && { details }), metadata });
+}
+
 /** The limit for an error's message and, separately, for all of its causes together. */
 export const maxErrorCharacters = 128 * 1024;
 

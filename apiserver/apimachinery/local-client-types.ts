@@ -1,5 +1,5 @@
-// The public types of the in-process API client, which controllers, admission plugins, the console
-// and library users share. Options use the names of the Kubernetes API.
+// The public types of the in-process client and of `frontdesk/client`. Controllers, admission
+// plugins, the console and library users share them. Options use the names of the Kubernetes API.
 import type { TypeHint } from '../../schemas/built-in-types.js';
 import type { KubeObject, ObjectMeta } from './kube-object.js';
 
@@ -23,7 +23,7 @@ export interface ObjectLike {
     | undefined;
 }
 
-/** Identifies one object, by name or by the object itself. The namespace defaults to `default`. */
+/** Identifies one object, by name or by the object itself. */
 export type ObjectRef =
   (KindRef & { readonly name: string; readonly metadata?: never }) | ObjectLike;
 
@@ -106,6 +106,8 @@ export interface ListOptions extends GetOptions, Selectors {
 export interface WatchOptions extends GetOptions, Selectors {
   /** Requests periodic BOOKMARK events. */
   readonly allowWatchBookmarks?: boolean | undefined;
+  /** The time after which the server ends the watch. */
+  readonly timeoutSeconds?: number | undefined;
 }
 
 /** Options for requests that create or modify an object. */
@@ -167,10 +169,10 @@ export interface Subresource<Default = KubeObject> {
 }
 
 /**
- * An in-process Kubernetes API client that acts as one user. It never mutates or retains its
- * arguments, and the caller owns the objects it returns. A failed request rejects with the ApiError
- * that it would receive over HTTPS. A result has the type argument's type, the type of an argument
- * such as a `CoreV1.Pod`, or else the type `Default`.
+ * A Kubernetes API client that acts as one user. It never mutates or retains its arguments, and the
+ * caller owns the objects it returns. A request that the server rejects fails with an ApiError. A
+ * result has the type argument's type, the type of an argument such as a `CoreV1.Pod`, or else the
+ * type `Default`. The default namespace is `default`, or that of the kubeconfig's context or the Pod.
  *
  * @example
  *   const ref = { apiVersion: 'v1', kind: 'ConfigMap', name: 'settings' };
@@ -209,7 +211,7 @@ export interface LocalClient<Default = KubeObject> {
    */
   watch<T = Default>(kind: KindRef, options?: WatchOptions): AsyncIterable<WatchEvent<T>>;
   /**
-   * Creates an object. Its namespace defaults to `default`.
+   * Creates an object.
    *
    * @throws ApiError 409 if the object already exists, or 422 if it is invalid.
    * @example

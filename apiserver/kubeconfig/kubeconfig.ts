@@ -138,9 +138,12 @@ interface KubeconfigFile {
   readonly users?: NamedList<'user', User>;
 }
 
-/** Reads one file. As in kubectl, unknown fields and further YAML documents are ignored. */
-export async function readKubeconfig(path: string): Promise<Kubeconfig> {
-  const value = readDocuments(await readFile(path), path)[0]?.value ?? {};
+export const readKubeconfig = async (path: string): Promise<Kubeconfig> =>
+  parseKubeconfig(await readFile(path), path);
+
+/** Parses one file. As in kubectl, unknown fields and further YAML documents are ignored. */
+export function parseKubeconfig(bytes: Buffer, path: string): Kubeconfig {
+  const value = readDocuments(bytes, path)[0]?.value ?? {};
   // Safe because `decode` has checked every field of the type.
   const file = decode(value, fileType, '', path) as KubeconfigFile;
   if ((file.kind ?? 'Config') !== 'Config')

@@ -1,34 +1,19 @@
-// Implements LocalClient. Each call goes through the same authorization and verb handlers as an
-// HTTP request. The contract is documented in apimachinery/local-client-types.ts.
+// The backend of the in-process client. Each call goes through the same authorization and verb
+// handlers as an HTTP request.
 import { assertAuthorized } from '../auth/authorization/authorizer.js';
 import {
   nameFromFieldSelector,
   createLazySelectors,
 } from '../auth/authorization/request-selectors.js';
-import { ApiError, badRequest, isNamespaces } from '../apimachinery/api-error.js';
-import { JsonSyntaxError, parseTrustedJson, toJson } from '../apimachinery/json/json.js';
+import { isNamespaces } from '../apimachinery/api-error.js';
+import { parseTrustedJson, toJson } from '../apimachinery/json/json.js';
 import { metadataText } from '../apimachinery/json/metadata-offsets.js';
-import { apiVersionOf, type Json } from '../apimachinery/kube-object.js';
+import { apiVersionOf, parseApiVersion } from '../apimachinery/kube-object.js';
 import type {
-  ApplyOptions,
-  CallOptions,
-  ChangeOptions,
-  DeleteOptions,
-  GetOptions,
-  KindRef,
-  ListOptions,
   LocalClient,
-  ObjectLike,
   ObjectList,
-  ObjectRef,
-  PatchOptions,
-  Selectors,
   Stored,
-  Subresource,
-  SubresourceOptions,
   WatchEvent,
-  WatchOptions,
-  WriteOptions,
 } from '../apimachinery/local-client-types.js';
 import type { UserInfo } from '../apimachinery/user-info.js';
 import type { Resource, Verb } from '../kinds/resource.js';
@@ -38,18 +23,13 @@ import {
   yieldBeforeItem,
 } from '../../runtime/scheduler/yield.js';
 import type { LockHandle } from '../storage/index.js';
-import { changedObject } from './change-callback.js';
-import {
-  resolveCollectionTarget,
-  resolveObjectTarget,
-  type Target,
-} from './local-client-target.js';
+import type { Call, ChangeSteps, ClientBackend } from '../object-client/backend.js';
+import { ObjectClient } from '../object-client/object-client.js';
+import { unknownKindError, type Target } from '../object-client/target.js';
 import { iterateWatch, parseStoredObject } from './local-watch.js';
 import type { ReplyEntry, RestRequest, RestReply } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';
 import { RestHandler } from './rest-handler.js';
-import { warnAboutUnknownOptions, type ClientMethod } from './unknown-options.js';
-import { mediaTypes } from './verbs/patch-body.js';
 import type { ResourceRegistry } from '../kinds/resource-registry.js';
 
 export interface ClientOptions {
@@ -70,29 +50,18 @@ export const localClient = (
   deps: RestDeps,
   user: UserInfo,
   options: ClientOptions = {},
-): LocalClient => new Client(deps, user, options);
+): LocalClient => new ObjectClient(new LocalBackend(deps, user, options));
 
-interface RequestInput {
-  readonly options: CallOptions;
-  /** Query parameters in addition to those in `options`. */
-  readonly parameters?: Readonly<Record<string, unknown>>;
-  readonly value?: Json;
-  readonly valueBytes?: number;
-  readonly contentType?: string;
-  readonly skipLock?: boolean;
-}
+/** What a `change` knows about its write. */
+type WriteHints = Pick<RestRequest, 'valueBytes' | 'skipLock'>;
 
-/** A list passes its selectors in `options`, and deleteCollection in `parameters`. */
-const selectorsOf = ({ options, parameters }: RequestInput): Selectors =>
-  // Safe because the client's methods only put strings in these fields.
-  ({ ...options, ...parameters }) as Selectors;
-
-class Client implements LocalClient {
+class LocalBackend implements ClientBackend {
+  readonly defaultNamespace = 'default';
+  readonly fieldManager: string;
   readonly #deps: RestDeps;
   readonly #resources: ResourceRegistry;
   readonly #handler: RestHandler;
   readonly #user: UserInfo;
-  readonly #manager: string;
   readonly #options: ClientOptions;
 
   constructor(deps: RestDeps, user: UserInfo, options: ClientOptions) {
@@ -100,90 +69,62 @@ class Client implements LocalClient {
     this.#resources = options.isExternal === true ? deps.resources.served : deps.resources;
     this.#handler = new RestHandler(deps);
     this.#user = user;
-    this.#manager = options.manager ?? user.name;
+    this.fieldManager = options.manager ?? user.name;
     this.#options = options;
   }
 
-  async get<T>(ref: ObjectRef, options: GetOptions & SubresourceOptions = {}): Promise<Stored<T>> {
-    warnAboutUnknownOptions('get', options);
-    return this.#object('get', this.#objectTarget(ref, options), { options });
+  async requestObject<T>(call: Call, hints?: WriteHints): Promise<T> {
+    const reply = await this.#request(call, hints);
+    // Safe because the caller chooses T to match the response.
+    if (reply.type === 'status') return toJson(reply.status) as T;
+    const entry = entryOf(call.verb, reply);
+    if (this.#options.returnsOnlyMetadata !== true) return parseEntry(entry);
+    const metadata = entry.decoded?.metadata ?? parseTrustedJson(metadataText(entry.bytes));
+    // Safe because the caller has asked for this form.
+    return { metadata } as T;
   }
 
-  async list<T>(kind: KindRef, options: ListOptions = {}): Promise<ObjectList<T>> {
-    warnAboutUnknownOptions('list', options);
-    const target = this.#collectionTarget(kind);
-    return toObjectList(target.resource, await this.#request('list', target, { options }));
+  async requestList<T>(call: Call): Promise<ObjectList<T>> {
+    return toObjectList(this.#resolve(call.target).resource, await this.#request(call));
   }
 
-  async *watch<T>(kind: KindRef, options: WatchOptions = {}): AsyncGenerator<WatchEvent<T>> {
-    warnAboutUnknownOptions('watch', options);
-    const reply = await this.#request('watch', this.#collectionTarget(kind), { options });
-    if (reply.type === 'watch') yield* iterateWatch<T>(reply.start, options.signal);
+  async delete<T>(call: Call): Promise<Stored<T> | undefined> {
+    const reply = await this.#request(call);
+    return reply.type === 'object' && reply.isGone !== true
+      ? parseStoredObject(reply.entry)
+      : undefined;
   }
 
-  async create<T extends ObjectLike>(object: T, options: WriteOptions = {}): Promise<Stored<T>> {
-    warnAboutUnknownOptions('create', options);
-    const target = { ...this.#objectTarget(object), name: undefined };
-    return this.#object('create', target, { options, value: copyAsJson(object) });
+  async *watch<T>(call: Call): AsyncGenerator<WatchEvent<T>> {
+    const reply = await this.#request(call);
+    if (reply.type !== 'watch') return;
+    // Unlike a watch over HTTP, this one has a timeout only if the caller sets it.
+    const hasTimeout = Number(call.query.get('timeoutSeconds')) > 0;
+    yield* iterateWatch<T>(reply.start, call.signal, hasTimeout ? reply.timeoutMs : undefined);
   }
 
-  async update<T extends ObjectLike>(
-    object: T,
-    options: WriteOptions & SubresourceOptions = {},
-  ): Promise<Stored<T>> {
-    warnAboutUnknownOptions('update', options);
-    return this.#object('update', this.#objectTarget(object, options), {
-      options,
-      value: copyAsJson(object),
-    });
-  }
-
-  async patch<T>(
-    ref: ObjectRef,
-    patch: object,
-    options: PatchOptions & SubresourceOptions = {},
-  ): Promise<Stored<T>> {
-    warnAboutUnknownOptions('patch', options);
-    return this.#patch(this.#objectTarget(ref, options), patch, options);
-  }
-
-  async change<T>(
-    ref: ObjectRef,
-    change: (object: Stored<T>) => unknown,
-    options: ChangeOptions = {},
-  ): Promise<Stored<T>> {
-    warnAboutUnknownOptions('change', options);
-    const { signal } = options;
-    const location = this.#objectTarget(ref, options);
-    // The scale subresource reads and writes a Scale. The others take the whole object.
-    const target = location.subresource === 'scale' ? location : this.#objectTarget(ref);
+  /** After a conflict, a change takes the object's lock, so that its next attempt succeeds. */
+  withChangeSteps<T>(target: Target, work: (steps: ChangeSteps) => Promise<T>): Promise<T> {
     const { storage } = this.#deps;
-    const { key } = storage.for(target.resource).locate(target.namespace, target.name ?? '');
+    const { resource, namespace } = this.#resolve(target);
+    const { key } = storage.for(resource).locate(namespace, target.name ?? '');
     return storage.withLockHandle(async (lock) => {
       await lock.acquireIfContended(key);
-      for (let tries = 1; ; tries++) {
-        const entry = entryOf('get', await this.#request('get', target, { options: { signal } }));
-        const object = await parseEntry<Stored<T>>(entry);
-        const returned = await this.#awaitCallback(change(object), lock);
-        if (returned === false) return object;
-        const value = copyAsJson(
-          changedObject(object, returned, () => parseStoredObject<T>(entry)),
-        );
-        const valueBytes = entry.bytes.length;
-        if (valueBytes > largeObjectBytes) await yieldToEventLoop();
-        try {
-          return await this.#object('update', location, {
-            options,
-            value,
-            valueBytes,
-            skipLock: true,
-          });
-        } catch (error) {
-          const isConflict = error instanceof ApiError && error.reason === 'Conflict';
-          if (!isConflict || tries >= maxAttempts) throw error;
-        }
-        await lock.acquire(key);
-      }
+      let valueBytes = 0;
+      return work({
+        read: async <Read>(call: Call) => {
+          const entry = entryOf('get', await this.#request(call));
+          valueBytes = entry.bytes.length;
+          const object = await parseEntry<Stored<Read>>(entry);
+          return { object, original: () => parseStoredObject<Read>(entry) };
+        },
+        awaitCallback: (result) => this.#awaitCallback(result, lock),
+        write: async (call) => {
+          if (valueBytes > largeObjectBytes) await yieldToEventLoop();
+          return this.requestObject(call, { valueBytes, skipLock: true });
+        },
+        waitAfterConflict: () => lock.acquire(key),
+      });
     });
   }
 
@@ -202,81 +143,12 @@ class Client implements LocalClient {
     }
   }
 
-  async apply<T extends ObjectLike>(
-    object: T,
-    options: ApplyOptions & SubresourceOptions = {},
-  ): Promise<Stored<T>> {
-    warnAboutUnknownOptions('apply', options);
-    return this.#apply(this.#objectTarget(object, options), object, options);
-  }
-
-  async delete<T>(ref: ObjectRef, options: DeleteOptions = {}): Promise<Stored<T> | undefined> {
-    warnAboutUnknownOptions('delete', options);
-    const reply = await this.#request('delete', this.#objectTarget(ref), deletion(options));
-    return reply.type === 'object' && reply.isGone !== true
-      ? parseStoredObject(reply.entry)
-      : undefined;
-  }
-
-  async deleteCollection<T>(
-    kind: KindRef,
-    { labelSelector, fieldSelector, ...options }: DeleteOptions & Selectors = {},
-  ): Promise<ObjectList<T>> {
-    warnAboutUnknownOptions('deleteCollection', options);
-    const target = this.#collectionTarget(kind, 'default');
-    const parameters = { labelSelector, fieldSelector };
-    const input = { ...deletion(options), parameters };
-    return toObjectList(target.resource, await this.#request('deletecollection', target, input));
-  }
-
-  subresource(ref: ObjectRef, subresource: string): Subresource {
-    const target = (method: ClientMethod, options: CallOptions): Target => {
-      warnAboutUnknownOptions(method, options);
-      return this.#objectTarget(ref, { subresource });
-    };
-    return {
-      get: async (options = {}) => this.#object('get', target('get', options), { options }),
-      create: async (body, options = {}) =>
-        this.#object('create', target('create', options), { options, value: copyAsJson(body) }),
-      update: async (object, options = {}) =>
-        this.#object('update', target('update', options), { options, value: copyAsJson(object) }),
-      patch: async (patch, options = {}) => this.#patch(target('patch', options), patch, options),
-      apply: async (object, options = {}) => this.#apply(target('apply', options), object, options),
-    };
-  }
-
-  #patch<T>(target: Target, patch: object, { type, ...options }: PatchOptions): Promise<T> {
-    const contentType = mediaTypes[type ?? (Array.isArray(patch) ? 'json' : 'merge')];
-    return this.#object('patch', target, { options, value: copyAsJson(patch), contentType });
-  }
-
-  #apply<T>(target: Target, configuration: object, options: ApplyOptions): Promise<T> {
-    return this.#object('patch', target, {
-      options,
-      parameters: { fieldManager: options.fieldManager ?? this.#manager },
-      value: copyAsJson(configuration),
-      contentType: mediaTypes.apply,
-    });
-  }
-
-  async #object<T>(verb: Verb, target: Target, input: RequestInput): Promise<T> {
-    const reply = await this.#request(verb, target, input);
-    // Safe because the caller chooses T to match the response.
-    if (reply.type === 'status') return toJson(reply.status) as T;
-    const entry = entryOf(verb, reply);
-    if (this.#options.returnsOnlyMetadata !== true) return parseEntry(entry);
-    const metadata = entry.decoded?.metadata ?? parseTrustedJson(metadataText(entry.bytes));
-    // Safe because the caller has asked for this form.
-    return { metadata } as T;
-  }
-
-  async #request(verb: Verb, target: Target, input: RequestInput): Promise<RestReply> {
-    // An aborted watch ends without an error.
-    if (verb !== 'watch') input.options.signal?.throwIfAborted();
-    const { resource, namespace = '', name = '', subresource = '' } = target;
-    if (name === '' && namedVerbs.has(verb)) throw badRequest('resource name may not be empty');
+  async #request(call: Call, hints: WriteHints = {}): Promise<RestReply> {
+    const request = this.#buildRequest(call, hints);
+    const { verb, resource, namespace = '', name = '', subresource = '', query } = request;
     const { group, version, plural } = resource;
-    const { fieldSelector = '', labelSelector = '' } = selectorsOf(input);
+    const fieldSelector = query.get('fieldSelector') ?? '';
+    const labelSelector = query.get('labelSelector') ?? '';
     const location = {
       namespace: isNamespaces(resource) ? name : namespace,
       name: name || nameFromFieldSelector(verb, fieldSelector),
@@ -289,7 +161,6 @@ class Client implements LocalClient {
       await assertAuthorized(authorizer, { user: this.#user, verb, resource: about, path: '' });
       return this.#handler.handle(request);
     };
-    const request = this.#buildRequest(verb, target, input);
     if (reads.has(verb)) return work(request);
     const reply = auditHook === undefined ? work(request) : auditHook(request, work);
     const onRejected = this.#options.onRejectedWrite;
@@ -300,21 +171,23 @@ class Client implements LocalClient {
     return reply;
   }
 
-  #buildRequest(verb: Verb, target: Target, input: RequestInput): RestRequest {
-    const { options, parameters, value, valueBytes, contentType, skipLock } = input;
-    const { signal = neverAborted, onWarning, ...queryOptions } = options;
+  #buildRequest(call: Call, { valueBytes, skipLock }: WriteHints): RestRequest {
+    const { verb, target, query, body, contentType, signal = neverAborted, onWarning } = call;
+    const { resource, namespace } = this.#resolve(target);
     const warnings: string[] | undefined = onWarning && [];
     const { onAnyWarning, preconditions } = this.#options;
     return {
       verb,
-      ...target,
+      resource,
+      namespace,
+      name: target.name,
       subresource: target.subresource,
-      query: queryOf({ ...queryOptions, ...parameters }),
+      query,
       user: this.#user,
-      userAgent: this.#manager,
+      userAgent: this.fieldManager,
       contentType: contentType ?? '',
       body: noBody,
-      value,
+      value: body,
       valueBytes,
       preconditions,
       skipLock,
@@ -328,13 +201,11 @@ class Client implements LocalClient {
     };
   }
 
-  #objectTarget(ref: ObjectRef, { subresource = '' }: SubresourceOptions = {}): Target {
-    const target = resolveObjectTarget(this.#resources, ref);
-    return subresource === '' ? target : { ...target, subresource };
-  }
-
-  #collectionTarget(kind: KindRef, defaultNamespace?: string): Target {
-    return resolveCollectionTarget(this.#resources, kind, defaultNamespace);
+  #resolve(target: Target): Pick<RestRequest, 'resource' | 'namespace'> {
+    const { group, version } = parseApiVersion(target.apiVersion);
+    const resource = this.#resources.findKind(group, version, target.kind);
+    if (resource === undefined) throw unknownKindError(target);
+    return { resource, namespace: resource.scope === 'Namespaced' ? target.namespace : undefined };
   }
 }
 
@@ -357,49 +228,11 @@ const isThenable = (value: unknown): value is PromiseLike<unknown> =>
 
 const reads: ReadonlySet<Verb> = new Set(['get', 'list', 'watch']);
 
-/** The verbs that require a name. Over HTTP, an empty name would address the collection. */
-const namedVerbs: ReadonlySet<Verb> = new Set(['get', 'update', 'patch', 'delete']);
-
 /** How long an async `change` callback may hold the object's lock. */
 const maxLockHoldMs = 20;
 
-/** The number of attempts after which `change` gives up on conflicts. */
-const maxAttempts = 100;
-
 const neverAborted = new AbortController().signal;
 const noBody = new Uint8Array();
-const noQuery = new URLSearchParams();
-
-/** Also accepts the API's own spellings, `'All'` and `['All']`, which must never cause a write. */
-const isDryRun = (option: unknown): boolean =>
-  option === true || option === 'All' || (Array.isArray(option) && option.includes('All'));
-
-/** Converts options to query parameters. */
-function queryOf({ dryRun, ...others }: Readonly<Record<string, unknown>>): URLSearchParams {
-  const entries = Object.entries(isDryRun(dryRun) ? { ...others, dryRun: 'All' } : others)
-    .filter(([, value]) => value !== undefined)
-    .map(([name, value]): [string, string] => [name, String(value)]);
-  return entries.length === 0 ? noQuery : new URLSearchParams(entries);
-}
-
-/** Sends the options in the body, as a DeleteOptions object. */
-function deletion(all: DeleteOptions): RequestInput {
-  const { signal, onWarning, dryRun, preconditions, ...options } = all;
-  const isDry = isDryRun(dryRun) ? { dryRun: ['All'] } : {};
-  return {
-    options: { signal, onWarning },
-    value: copyAsJson({ ...options, ...isDry, preconditions }),
-  };
-}
-
-/** Returns a JSON copy, so that the caller's object is never mutated or retained. */
-function copyAsJson(input: object): Json {
-  try {
-    return toJson(input);
-  } catch (error) {
-    throw error instanceof JsonSyntaxError ? badRequest(error.message) : error;
-  }
-}
 
 async function toObjectList<T>(resource: Resource, reply: RestReply): Promise<ObjectList<T>> {
   if (reply.type !== 'list') throw new Error(`a list was answered with a ${reply.type}`);

@@ -1,8 +1,9 @@
 // Exposes a watch as an async iterator. A bounded number of events is buffered, and the rest stay
 // in the watch cache's history until the consumer catches up.
 import { setMaxListeners } from 'node:events';
+import { systemTimer } from '../../runtime/timer.js';
 import { decodeUtf8 } from '../../runtime/utf8.js';
-import { ApiError, type Status } from '../apimachinery/api-error.js';
+import { errorFromStatus, type ApiError, type Status } from '../apimachinery/api-error.js';
 import { parseTrustedJson } from '../apimachinery/json/json.js';
 import type { Stored, WatchEvent } from '../apimachinery/local-client-types.js';
 import type { Stop, WatchFrameEvent, WatchSink } from '../storage/index.js';
@@ -13,12 +14,13 @@ export const parseStoredObject = <T>({ bytes }: { readonly bytes: Uint8Array }):
   parseTrustedJson(decodeUtf8(bytes)) as unknown as Stored<T>;
 
 /**
- * Ends normally when the signal aborts or the server closes the watch.
+ * Ends normally when the signal aborts, the time is up or the server closes the watch.
  * @throws ApiError if the watch cannot continue.
  */
 export async function* iterateWatch<T>(
   start: (sink: WatchSink) => Stop,
   signal: AbortSignal | undefined,
+  timeoutMs?: number,
 ): AsyncGenerator<WatchEvent<T>> {
   const queue = new EventQueue();
   const end = (): void => {
@@ -29,6 +31,8 @@ export async function* iterateWatch<T>(
   if (signal) setMaxListeners(0, signal);
   signal?.addEventListener('abort', end, { once: true });
   const stop = start(queue);
+  // The caller measures this time too, so it does not follow a test's clock.
+  const cancelTimeout = timeoutMs === undefined ? undefined : systemTimer.after(timeoutMs, end);
   try {
     for (;;) {
       const event = await queue.next();
@@ -38,15 +42,14 @@ export async function* iterateWatch<T>(
     }
   } finally {
     signal?.removeEventListener('abort', end);
+    cancelTimeout?.();
     stop();
   }
 }
 
 function toWatchError({ object: { bytes } }: WatchFrameEvent): ApiError {
   // Safe because an ERROR event carries a Status.
-  const status = JSON.parse(decodeUtf8(bytes)) as Status;
-  const { code = 500, reason = '', message = '', details } = status;
-  return new ApiError(code, reason, message, details === undefined ? {} : { details });
+  return errorFromStatus(JSON.parse(decodeUtf8(bytes)) as Status);
 }
 
 /** The queue applies backpressure at these limits. */

@@ -6,7 +6,7 @@ import { parseClientArguments, selectorQuery, type ClientArguments } from '../cl
 import { connect, reportError, watchLines, type ClientHost } from '../client/host.js';
 import { formatDocument, formatValue } from './inspect-format.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';
-import { itemsOf } from '../client/list-items.js';
+import { itemsOf } from '../../client/list-items.js';
 import {
   checkName,
   resourcePath,

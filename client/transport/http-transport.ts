@@ -1,5 +1,7 @@
 // Connects the API client to the server of a kubeconfig's current context, with its credentials.
 import { validateHeaderValue } from 'node:http';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { checkServerIdentity, TLSSocket, type ConnectionOptions } from 'node:tls';
 import {
   basicAuthorization,
@@ -22,6 +24,8 @@ import type { ClientTransport, HttpRequest, HttpResponse } from './transport.js'
 
 /** A server refuses the requests that crossed its GOAWAY frame. */
 const maxAttempts = 3;
+/** The kubelet rotates a Pod's token. client-go reads the file again after the same time. */
+const tokenFileMaxAgeMs = 60_000;
 
 /** Without a `path`, it reads $KUBECONFIG, ./frontdesk-data/kubeconfig or ~/.kube/config. */
 export async function openClient(path: string | undefined): Promise<ApiClient> {
@@ -33,6 +37,8 @@ export async function openClient(path: string | undefined): Promise<ApiClient> {
 interface Session {
   /** Undefined for an http:// server. */
   readonly tls: ConnectionOptions | undefined;
+  /** The client certificate in PEM. */
+  readonly certificate: string | undefined;
   readonly connections: Set<Connection>;
   readonly headers: RequestHeaders;
   readonly expiresAtMs: number;
@@ -63,9 +69,27 @@ export class HttpTransport implements ClientTransport {
     return new HttpTransport(config, server, await openSession(config, server), timer);
   }
 
-  async request({ method, path, headers, body, signal }: HttpRequest): Promise<HttpResponse> {
+  async request(request: HttpRequest): Promise<HttpResponse> {
     if (Date.now() >= this.#session.expiresAtMs) await (this.#renewal ??= this.#renew());
     const session = this.#session;
+    const response = await this.#send(request, session);
+    if (response.code !== 401) return response;
+
+    // The credentials may have been replaced before they expired, so they are read again.
+    this.#session = { ...this.#session, expiresAtMs: 0 };
+    // An exec plugin can prompt the user, so it runs only for the next request.
+    if (this.#config.user.tokenFile === undefined) return response;
+    // An unread response would keep its connection busy.
+    const body = Readable.from([await buffer(response.body)]);
+    await (this.#renewal ??= this.#renew());
+    const isRotated = this.#session.headers['Authorization'] !== session.headers['Authorization'];
+    return isRotated ? this.#send(request, this.#session) : { ...response, body };
+  }
+
+  async #send(
+    { method, path, headers, body, signal }: HttpRequest,
+    session: Session,
+  ): Promise<HttpResponse> {
     const request: ConnectionRequest = {
       method,
       path: checkPath(`${this.#server.url.pathname.replace(/\/$/, '')}${path}`),
@@ -105,11 +129,14 @@ export class HttpTransport implements ClientTransport {
     return connection;
   }
 
-  /** Runs the exec plugin again, once for all concurrent requests. */
+  /** Reads the credentials again, once for all concurrent requests. */
   async #renew(): Promise<void> {
     try {
-      // The old connections may still serve a watch. The idle ones do not keep the process alive.
-      this.#session = await openSession(this.#config, this.#server);
+      const renewed = await openSession(this.#config, this.#server);
+      const { certificate, connections } = this.#session;
+      // A new client certificate needs new connections. The old ones may still serve a watch, and
+      // the idle ones do not keep the process alive.
+      this.#session = renewed.certificate === certificate ? { ...renewed, connections } : renewed;
     } finally {
       this.#renewal = undefined;
     }
@@ -154,7 +181,13 @@ async function openSession(config: ClientConfig, server: ServerEndpoint): Promis
     checkServerIdentity: (_host, certificate) => checkServerIdentity(serverName, certificate),
   };
   const headers = { ...(authorization && { Authorization: authorization }), ...impersonation };
-  return { tls: isTls ? tls : undefined, connections: new Set(), headers, expiresAtMs };
+  return {
+    tls: isTls ? tls : undefined,
+    certificate: keyPair?.certificate,
+    connections: new Set(),
+    headers,
+    expiresAtMs,
+  };
 }
 
 /** As in kubectl, the exec plugin runs only if the user has no other credentials. */
@@ -163,6 +196,8 @@ async function obtainCredentials(
   ca: string | undefined,
 ): Promise<ExpiringCredentials> {
   const credentials = await readCredentials(user);
+  if (user.tokenFile !== undefined)
+    return { ...credentials, expiresAtMs: Date.now() + tokenFileMaxAgeMs };
   if (user.exec === undefined || Object.keys(credentials).length > 0) return credentials;
   // Most kubeconfigs have no plugin, so their commands start without node:child_process.
   const { runExecPlugin } = await import('./exec-plugin.js');

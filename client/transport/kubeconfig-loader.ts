@@ -45,7 +45,8 @@ export async function readClientConfig(
   }
 }
 
-function listedKubeconfigs(): readonly string[] {
+/** Returns the files of $KUBECONFIG. */
+export function listedKubeconfigs(): readonly string[] {
   const listed = (process.env['KUBECONFIG'] ?? '').split(delimiter).filter((path) => path !== '');
   // As in kubectl, missing files are skipped. If all are missing, reading the first reports it.
   const existing = listed.filter((path) => existsSync(path));

@@ -7,7 +7,8 @@ import type {
   ObjectRef,
   Stored,
 } from '../../apiserver/apimachinery/local-client-types.js';
-import { watchStates, type WatchedCollection } from '../../client/watch-states.js';
+import type { WatchedCollection } from '../../client/list-watch/list-and-watch.js';
+import { watchStates } from '../../client/list-watch/watch-states.js';
 import { toMs } from './durations.js';
 import type { Waits } from './wait-types.js';
 
@@ -159,7 +160,7 @@ function followObject<T>(
   { name, ...kind }: ObjectKey,
   timeoutMs: number,
 ): AsyncGenerator<Stored<T> | undefined> {
-  const collection: WatchedCollection<Stored<T>> = {
+  const collection: WatchedCollection<T> = {
     list: (options) => client.list<T>(kind, options),
     watch: (options) => client.watch<T>(kind, options),
   };

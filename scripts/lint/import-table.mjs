@@ -201,8 +201,10 @@ export const mayImport = {
     'apiserver/auth',
     'apiserver/pki',
   ],
+  'apiserver/object-client': apiBase,
   'apiserver/rest': [
     ...apiBase,
+    'apiserver/object-client',
     'apiserver/webhook-client',
     'apiserver/schema',
     'apiserver/patch',
@@ -244,6 +246,7 @@ export const mayImport = {
     ...apiBase,
     'client/diagnostics',
     'apiserver/kubeconfig',
+    'apiserver/object-client',
     'apiserver/patch',
     'apiserver/schema',
   ],
@@ -319,7 +322,7 @@ export const mayImport = {
   // The test controls are loaded on demand, and know nothing of the server that loads them.
   'cluster/test-controls': [
     ...apiBase,
-    'client/watch-states',
+    'client/list-watch',
     'cluster/cluster-error',
     'simulation',
     'apiserver/schema/validate-input',

@@ -1,4 +1,5 @@
 // Finds the type of a PATCH request and decodes its body.
+import { patchMediaTypes } from '../../apimachinery/patch-media-types.js';
 import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { ApiError, badRequest, unsupportedMediaType } from '../../apimachinery/api-error.js';
@@ -11,20 +12,13 @@ import { parseLargeYaml } from '../yaml-worker-client.js';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 
-export const mediaTypes: Readonly<Record<PatchType, string>> = {
-  json: 'application/json-patch+json',
-  merge: 'application/merge-patch+json',
-  strategic: 'application/strategic-merge-patch+json',
-  apply: 'application/apply-patch+yaml',
-};
-
 const builtInPatchTypes: readonly PatchType[] = ['json', 'merge', 'strategic', 'apply'];
 const customPatchTypes: readonly PatchType[] = ['json', 'merge', 'apply'];
 
 export function patchType({ contentType }: RestRequest, isBuiltIn: boolean): PatchType {
   const types = isBuiltIn ? builtInPatchTypes : customPatchTypes;
-  const type = types.find((candidate) => mediaTypes[candidate] === contentType);
-  if (type === undefined) throw unsupportedMediaType(types.map((name) => mediaTypes[name]));
+  const type = types.find((candidate) => patchMediaTypes[candidate] === contentType);
+  if (type === undefined) throw unsupportedMediaType(types.map((name) => patchMediaTypes[name]));
   return type;
 }
 

@@ -53,7 +53,8 @@ export async function readSurface(root) {
 
 function readExports(root) {
   const script = `(async () => {
-    for (const name of ['frontdesk', 'frontdesk/store', 'frontdesk/testing'])
+    const paths = Object.keys(require('./package.json').exports).filter((it) => !/json$/.test(it));
+    for (const name of paths.map((path) => path.replace('.', 'frontdesk')))
       for (const [how, module] of [['import', await import(name)], ['require', require(name)]])
         for (const key of Object.keys(module)) console.log(how, name, key, typeof module[key]);
   })()`;

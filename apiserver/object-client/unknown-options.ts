@@ -1,4 +1,4 @@
-// Detects options that a method of the in-process client ignores. JavaScript callers have no
+// Detects options that a method of a client ignores. JavaScript callers have no
 // compiler to catch a misspelled or misplaced option.
 
 const call = ['signal', 'onWarning'];

@@ -1,0 +1,98 @@
+// Creates the client of `frontdesk/client` from a kubeconfig or from a Pod's ServiceAccount.
+import { readFile } from 'node:fs/promises';
+import { bindMethods } from '../apiserver/apimachinery/bind-methods.js';
+import type { LocalClient, UntypedObject } from '../apiserver/apimachinery/local-client-types.js';
+import { parseKubeconfig, resolveCurrentContext } from '../apiserver/kubeconfig/kubeconfig.js';
+import { ObjectClient } from '../apiserver/object-client/object-client.js';
+import { UsageError } from '../runtime/flag-parser.js';
+import { aString, checkOptionTypes } from '../runtime/option-validation.js';
+import { ApiClient } from './api-client.js';
+import { HttpBackend } from './http-backend.js';
+import { HttpTransport } from './transport/http-transport.js';
+import {
+  listedKubeconfigs,
+  readClientConfig,
+  type ClientConfig,
+} from './transport/kubeconfig-loader.js';
+
+/** A Kubernetes API client, as returned by {@link connect} and by `cluster.client()`. */
+export type Client = LocalClient<UntypedObject>;
+
+/** The options of {@link connect}. */
+export interface ConnectOptions {
+  /** The contents of a kubeconfig, such as `cluster.kubeconfig`. */
+  readonly kubeconfig?: string | undefined;
+  /** The path of a kubeconfig. */
+  readonly kubeconfigPath?: string | undefined;
+  /** The kubeconfig's context to use. Default: the current one. */
+  readonly context?: string | undefined;
+  /** The name of the client in managedFields and its User-Agent. Default: `frontdesk-client`. */
+  readonly fieldManager?: string | undefined;
+}
+
+const optionTypes = {
+  kubeconfig: aString,
+  kubeconfigPath: aString,
+  context: aString,
+  fieldManager: aString,
+};
+
+const serviceAccountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+/**
+ * Returns a client for any Kubernetes API server. Without a kubeconfig in the options, it uses
+ * $KUBECONFIG, or else the Pod's ServiceAccount. It never falls back to ~/.kube/config, which can
+ * name a real cluster. The first request opens the connection, which needs no closing.
+ *
+ * @throws Error if there is no kubeconfig, or it is invalid.
+ * @example
+ *   const client = await connect();
+ *   const { items } = await client.list({ apiVersion: 'v1', kind: 'Namespace' });
+ */
+export async function connect(options: ConnectOptions = {}): Promise<Client> {
+  // The message leaves out the value, which is probably a kubeconfig with its credentials.
+  if (typeof options !== 'object')
+    throw new UsageError('connect expects an options object, such as { kubeconfig }');
+  checkOptionTypes(options, optionTypes);
+  const { fieldManager = 'frontdesk-client' } = options;
+  const config = await findConfig(options);
+  const api = new ApiClient(await HttpTransport.open(config), {
+    namespace: config.namespace,
+    userAgent: encodeURI(fieldManager),
+  });
+  return bindMethods(new ObjectClient(new HttpBackend(api, fieldManager)));
+}
+
+async function findConfig(options: ConnectOptions): Promise<ClientConfig> {
+  const { kubeconfig, kubeconfigPath, context } = options;
+  if (kubeconfig !== undefined && kubeconfigPath !== undefined)
+    throw new UsageError('set kubeconfig or kubeconfigPath, but not both');
+  if (kubeconfig !== undefined) return parseConfig(kubeconfig, context);
+  if (kubeconfigPath !== undefined || listedKubeconfigs().length > 0)
+    return readClientConfig(kubeconfigPath, { context });
+
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
+  if (host && port && context === undefined) return readInClusterConfig(host, port);
+  throw new UsageError(
+    'no kubeconfig: set KUBECONFIG to its path, or pass the option kubeconfig or kubeconfigPath',
+  );
+}
+
+function parseConfig(text: string, context: string | undefined): ClientConfig {
+  const looksLikePath = !/[\n{]/.test(text);
+  if (looksLikePath)
+    throw new UsageError('kubeconfig takes the contents of a file; for a path, use kubeconfigPath');
+  const config = parseKubeconfig(Buffer.from(text), 'kubeconfig');
+  return resolveCurrentContext({ ...config, currentContext: context ?? config.currentContext });
+}
+
+/** See "Accessing the Kubernetes API from a Pod" in the Kubernetes documentation. */
+async function readInClusterConfig(host: string, port: string): Promise<ClientConfig> {
+  const server = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  const namespace = await readFile(`${serviceAccountDirectory}/namespace`, 'utf8');
+  return {
+    cluster: { server, 'certificate-authority': `${serviceAccountDirectory}/ca.crt` },
+    user: { tokenFile: `${serviceAccountDirectory}/token` },
+    namespace: namespace.trim(),
+  };
+}

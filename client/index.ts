@@ -1,0 +1,31 @@
+/**
+ * A client, an informer and a controller loop for any Kubernetes API server. Importing this module
+ * loads no server. docs/guides/list-and-watch.md builds a controller with it.
+ *
+ * @example
+ *   import { connect, startInformer } from 'frontdesk/client';
+ *
+ *   await startInformer(await connect(), { apiVersion: 'v1', kind: 'Pod' }, {
+ *     onEvent: ({ type, object }) => console.log(type, object.metadata.name),
+ *   });
+ *
+ * @packageDocumentation
+ */
+
+export { ApiError } from '../apiserver/apimachinery/api-error.js';
+export type { ObjectMeta } from '../apiserver/apimachinery/kube-object.js';
+export type * from '../apiserver/apimachinery/local-client-types.js';
+export type * from '../schemas/built-in-types.js';
+export { connect, type Client, type ConnectOptions } from './connect.js';
+export {
+  runController,
+  type ControllerOptions,
+  type ReconcileResult,
+  type WatchedKind,
+} from './list-watch/controller.js';
+export {
+  startInformer,
+  type Informer,
+  type InformerEvent,
+  type InformerOptions,
+} from './list-watch/informer.js';

@@ -1,0 +1,233 @@
+// Keeps a cache of the objects of one kind, and reports each change to it.
+import type {
+  KindRef,
+  Selectors,
+  Stored,
+  UntypedObject,
+} from '../../apiserver/apimachinery/local-client-types.js';
+import { assertKindRef } from '../../apiserver/object-client/target.js';
+import { forwardAbort } from '../../runtime/any-signal.js';
+import { UsageError } from '../../runtime/flag-parser.js';
+import {
+  aFunction,
+  aSignal,
+  aString,
+  aTimer,
+  checkOptionTypes,
+  hasMethods,
+} from '../../runtime/option-validation.js';
+import { systemTimer, type Timer } from '../../runtime/timer.js';
+import type { Client } from '../connect.js';
+import { inContext, printError } from './errors.js';
+import {
+  listAndWatch,
+  statusCodeOf,
+  type Update,
+  type WatchedCollection,
+} from './list-and-watch.js';
+
+/** A change to an informer's cache. The object of a deletion is the last state that is known. */
+export type InformerEvent<T> =
+  | { readonly type: 'ADDED' | 'DELETED'; readonly object: Stored<T>; readonly previous?: never }
+  | { readonly type: 'MODIFIED'; readonly object: Stored<T>; readonly previous: Stored<T> };
+
+/** The options of {@link startInformer}. */
+export interface InformerOptions<T> extends Selectors {
+  /**
+   * Called after each change to the cache, starting with ADDED for each object that exists. A
+   * promise that it returns is not awaited.
+   */
+  readonly onEvent?: ((event: InformerEvent<T>, informer: Informer<T>) => unknown) | undefined;
+  /** Receives each failure of a request or of `onEvent`. Default: it is printed to stderr. */
+  readonly onError?: ((error: Error) => void) | undefined;
+  /** Stops the informer. */
+  readonly signal?: AbortSignal | undefined;
+  /** The timers for backoff and timeouts, for tests. Default: those of the system. */
+  readonly clock?: Timer | undefined;
+}
+
+/** A running informer. Its objects belong to the cache, so copy one before you change it. */
+export interface Informer<T> {
+  /**
+   * Returns a cached object. The namespace defaults to that of the informer, or else to `default`.
+   * It is ignored for a cluster-scoped kind.
+   */
+  get(name: string, namespace?: string): Stored<T> | undefined;
+  /** Returns all cached objects, in no particular order. */
+  list(): Stored<T>[];
+  /** Ends the watch. No callback is called afterward. */
+  stop(): void;
+}
+
+const kindTypes = { apiVersion: aString, kind: aString, namespace: aString };
+const optionTypes = {
+  labelSelector: aString,
+  fieldSelector: aString,
+  onEvent: aFunction,
+  onError: aFunction,
+  signal: aSignal,
+  clock: aTimer,
+};
+
+/** The status codes with which the first list fails for good, and the advice for each. */
+const startFailures = new Map<number | undefined, string>([
+  [400, ''],
+  [401, '; the server does not accept the credentials'],
+  [403, '; an informer needs the verbs list and watch'],
+  [404, '; if it is a custom resource, apply its CRD first'],
+  [405, ''],
+]);
+
+/**
+ * Lists and watches a kind, and resolves when its cache is filled. It tries again after each error,
+ * with backoff, and keeps the process alive until it is stopped. If the server is down at the start,
+ * it waits for it.
+ *
+ * @throws ApiError if the first list is invalid (400), not authenticated (401), not allowed (403),
+ *   or for a kind that is not served (404).
+ * @throws The signal's reason if it aborts before the cache is filled.
+ * @example
+ *   const pods = await startInformer(client, { apiVersion: 'v1', kind: 'Pod' }, {
+ *     onEvent: ({ type, object }) => console.log(type, object.metadata.name),
+ *   });
+ *   console.log(pods.list().length);
+ *   pods.stop();
+ */
+export async function startInformer<T = UntypedObject>(
+  client: Client,
+  kind: KindRef,
+  options: InformerOptions<T> = {},
+): Promise<Informer<T>> {
+  if (!hasMethods(client, 'list', 'watch'))
+    throw new UsageError('the first argument must be a client, such as that of await connect()');
+  assertKindRef(kind);
+  checkOptionTypes(kind, kindTypes);
+  checkOptionTypes(options, optionTypes);
+  const informer = new CachingInformer(kind, options);
+  await informer.start({
+    list: (listOptions) => client.list<T>(kind, listOptions),
+    watch: (watchOptions) => client.watch<T>(kind, watchOptions),
+  });
+  return informer;
+}
+
+/** Returns `namespace/name`, or the name of a cluster-scoped object. */
+export const keyOf = ({ metadata: { namespace, name } }: Stored<unknown>): string =>
+  namespace ? `${namespace}/${name}` : name;
+
+class CachingInformer<T> implements Informer<T> {
+  readonly #kind: KindRef;
+  readonly #options: InformerOptions<T>;
+  readonly #stopping = new AbortController();
+  #objects = new Map<string, Stored<T>>();
+
+  constructor(kind: KindRef, options: InformerOptions<T>) {
+    this.#kind = kind;
+    this.#options = options;
+  }
+
+  readonly get = (
+    name: string,
+    namespace = this.#kind.namespace || 'default',
+  ): Stored<T> | undefined => this.#objects.get(`${namespace}/${name}`) ?? this.#objects.get(name);
+
+  readonly list = (): Stored<T>[] => [...this.#objects.values()];
+
+  readonly stop = (): void => {
+    this.#stopping.abort();
+  };
+
+  /** Resolves after the first list, and leaves the loop running. */
+  async start(collection: WatchedCollection<T>): Promise<void> {
+    const { labelSelector, fieldSelector, clock: timer = systemTimer } = this.#options;
+    const { signal } = this.#stopping;
+    const unlink = this.#options.signal && forwardAbort(this.#options.signal, this.#stopping);
+    const selectors = { labelSelector, fieldSelector };
+    const updates = listAndWatch(collection, { selectors, timer, signal });
+    try {
+      await this.#fillCache(updates);
+    } catch (error) {
+      unlink?.();
+      await updates.return(undefined);
+      throw error;
+    }
+    // This rejects only if `onError` throws, which then ends the process as an unhandled rejection.
+    void this.#follow(updates).finally(unlink);
+  }
+
+  async #fillCache(updates: AsyncGenerator<Update<T>>): Promise<void> {
+    for (;;) {
+      const next = await updates.next();
+      if (next.done === true) throw this.#stopping.signal.reason;
+      const update = next.value;
+      if (update.type === 'FAILED') {
+        const advice = startFailures.get(statusCodeOf(update.error));
+        if (advice !== undefined)
+          throw inContext(`cannot list ${this.#kind.kind}`, update.error, advice);
+      }
+      this.#apply(update);
+      if (update.type === 'LISTED') return;
+    }
+  }
+
+  async #follow(updates: AsyncGenerator<Update<T>>): Promise<void> {
+    for await (const update of updates) {
+      if (this.#stopping.signal.aborted) return;
+      this.#apply(update);
+    }
+  }
+
+  #apply(update: Update<T>): void {
+    if (update.type === 'FAILED') {
+      this.#report(`cannot ${update.verb} ${this.#kind.kind}, and will try again`, update.error);
+    } else if (update.type === 'LISTED') {
+      this.#replace(update.objects);
+    } else if (update.type === 'DELETED') {
+      const { object } = update;
+      if (this.#objects.delete(keyOf(object))) this.#emit({ type: 'DELETED', object });
+    } else {
+      const key = keyOf(update.object);
+      const previous = this.#objects.get(key);
+      this.#objects.set(key, update.object);
+      this.#emitDifference(previous, update.object);
+    }
+  }
+
+  /** Reports what happened while no watch was open. */
+  #replace(objects: readonly Stored<T>[]): void {
+    const before = this.#objects;
+    this.#objects = new Map(objects.map((object) => [keyOf(object), object]));
+    for (const [key, object] of before)
+      if (!this.#objects.has(key)) this.#emit({ type: 'DELETED', object });
+    for (const [key, object] of this.#objects) this.#emitDifference(before.get(key), object);
+  }
+
+  #emitDifference(previous: Stored<T> | undefined, object: Stored<T>): void {
+    if (previous === undefined) {
+      this.#emit({ type: 'ADDED', object });
+    } else if (previous.metadata.uid !== object.metadata.uid) {
+      this.#emit({ type: 'DELETED', object: previous });
+      this.#emit({ type: 'ADDED', object });
+    } else if (previous.metadata.resourceVersion !== object.metadata.resourceVersion) {
+      this.#emit({ type: 'MODIFIED', object, previous });
+    }
+  }
+
+  #emit(event: InformerEvent<T>): void {
+    if (this.#stopping.signal.aborted) return;
+    const report = (error: unknown): void => {
+      this.#report(`onEvent failed for ${this.#kind.kind} ${keyOf(event.object)}`, error);
+    };
+    try {
+      const result = this.#options.onEvent?.(event, this);
+      if (result instanceof Promise) result.catch(report);
+    } catch (error) {
+      report(error);
+    }
+  }
+
+  #report(context: string, error: unknown): void {
+    const { onError = printError } = this.#options;
+    if (!this.#stopping.signal.aborted) onError(inContext(context, error));
+  }
+}

@@ -1,0 +1,198 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { ApiError, connect, startInformer } from '../../../client/index.js';
+import { startCluster } from '../../../cluster/index.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { until } from '../../support/until.js';
+import { websites } from '../websites.js';
+import { ManualTimer } from './manual-timer.js';
+
+const secrets = { apiVersion: 'v1', kind: 'Secret' };
+const secret = (name, labels = {}) => ({ ...secrets, metadata: { name, labels } });
+const label = (name, value) => admin.patch(secret(name), { metadata: { labels: { app: value } } });
+
+let cluster, admin, client, clock, events, errors;
+beforeAll(async () => {
+  cluster = await startCluster();
+  admin = cluster.client();
+  client = await connect({ kubeconfig: cluster.kubeconfig });
+});
+afterAll(() => cluster.stop());
+beforeEach(async () => {
+  await cluster.reset();
+  [clock, events, errors] = [new ManualTimer(), [], []];
+});
+
+async function start(options = {}, through = client) {
+  const informer = await startInformer(through, secrets, {
+    clock,
+    onEvent: ({ type, object }) => events.push(`${type} ${object.metadata.name}`),
+    onError: (error) => errors.push(error),
+    ...options,
+  });
+  onTestFinished(informer.stop);
+  return informer;
+}
+
+const inject = (verb, action, times = 1) =>
+  cluster.inject({ match: { verb, resource: 'secrets' }, times, action });
+const countLists = () => cluster.requests({ verb: 'list' }).length;
+
+describe('an informer', () => {
+  it.each(['HTTPS', 'the in-process client'])(
+    'follows the selected objects through %s',
+    async (way) => {
+      const existing = await admin.create(secret('a', { app: 'web' }));
+      await admin.create(secret('b'));
+      const { get, list } = await start({ labelSelector: 'app' }, way === 'HTTPS' ? client : admin);
+      expect([get('a'), get('a', 'other'), get('b')]).toEqual([existing, undefined, undefined]);
+      await label('b', 'web');
+      const changed = await label('b', 'db');
+      await label('a', null);
+      await until(() => events.length === 4);
+      expect(events).toEqual(['ADDED a', 'ADDED b', 'MODIFIED b', 'DELETED a']);
+      expect(list()).toEqual([changed]);
+    },
+  );
+
+  it('lists in pages, and in one piece if a continue token has expired', async () => {
+    await Promise.all(Array.from({ length: 501 }, (_, index) => admin.create(secret(`s${index}`))));
+    expect([(await start()).list().length, countLists()]).toEqual([501, 2]);
+    const list = (kind, options) =>
+      options.continue
+        ? Promise.reject(new ApiError(410, 'Expired', 'too old'))
+        : client.list(kind, options);
+    expect((await start({}, { list, watch: client.watch })).list()).toHaveLength(501);
+  });
+
+  it('resumes a closed watch without a list', async () => {
+    await start();
+    await inject('watch', { type: 'watch-close' }).applied();
+    await admin.create(secret('a'));
+    await clock.skipBackoff();
+    await until(() => events.length === 1);
+    expect([countLists(), errors]).toEqual([1, []]);
+  });
+
+  it('resumes from the resourceVersion of a bookmark', async () => {
+    const starts = [];
+    async function* watch(_kind, { resourceVersion }) {
+      starts.push(resourceVersion);
+      yield { type: 'BOOKMARK', object: { metadata: { resourceVersion: '99999' } } };
+    }
+    await start({}, { list: client.list, watch });
+    await clock.skipBackoff();
+    await until(() => starts.length === 2);
+    expect([starts[1], events]).toEqual(['99999', []]);
+  });
+
+  it('reports what was deleted, recreated, changed and added while its watch had expired', async () => {
+    for (const name of ['changed', 'deleted', 'recreated', 'same'])
+      await admin.create(secret(name));
+    await start();
+    inject('watch', { type: 'watch-expiry' });
+    await until(() => errors.length === 1);
+    for (const name of ['deleted', 'recreated']) await admin.delete(secret(name));
+    for (const name of ['added', 'recreated']) await admin.create(secret(name));
+    await label('changed', 'web');
+    events.length = 0;
+    await clock.skipBackoff();
+    await until(() => events.length > 0);
+    expect(events).toEqual([
+      'DELETED deleted',
+      'ADDED added',
+      'MODIFIED changed',
+      'DELETED recreated',
+      'ADDED recreated',
+    ]);
+    expect(errors).toMatchObject([{ code: 410 }]);
+  });
+
+  it('reports and replaces a watch that the server does not end', async () => {
+    await start();
+    await inject('watch', { type: 'watch-stall' }).applied();
+    await admin.create(secret('a'));
+    clock.fireDeadlines();
+    await clock.skipBackoff();
+    await until(() => events.length === 1);
+    expect(errors[0].message).toMatch(/^cannot watch Secret.*did not end the request within \d+s$/);
+  });
+
+  it('doubles its delay up to ten seconds, and reports each error', async () => {
+    const limits = [100, 200, 400, 800, 1600, 3200, 6400, 10_000, 10_000];
+    inject('list', { type: 'error', code: 500 }, limits.length);
+    const starting = start();
+    for (const limit of limits) {
+      const delayMs = await clock.skipBackoff();
+      expect(delayMs).toBeGreaterThanOrEqual(limit / 2);
+      expect(delayMs).toBeLessThan(limit);
+    }
+    await starting;
+    expect(errors.map(({ code }) => code)).toEqual(limits.map(() => 500));
+  });
+
+  it('waits as long as a 429 asks', async () => {
+    inject('watch', { type: 'error', code: 429, retryAfterSeconds: 7 });
+    await start();
+    expect(await clock.skipBackoff()).toBe(7000);
+  });
+
+  it('reports an error of onEvent and continues', async () => {
+    const onEvent = ({ object }) => {
+      if (object.metadata.name === 'a') throw new Error('thrown');
+      return Promise.reject(new Error('rejected'));
+    };
+    await start({ onEvent });
+    for (const name of ['a', 'b']) await admin.create(secret(name));
+    await until(() => errors.length === 2);
+    expect(errors.map(({ message }) => message)).toEqual([
+      'onEvent failed for Secret default/a: thrown',
+      'onEvent failed for Secret default/b: rejected',
+    ]);
+  });
+
+  it('leaves no timer and reports no error when it is stopped', async () => {
+    (await start()).stop();
+    await until(() => clock.size === 0);
+    expect(errors).toEqual([]);
+  });
+});
+
+describe('startInformer', () => {
+  it('rejects for a missing CRD', async () => {
+    await expect(startInformer(client, websites)).rejects.toMatchObject({
+      code: 404,
+      message:
+        'cannot list Website: no matches for kind "Website" in version "example.com/v1"; if it is a custom resource, apply its CRD first',
+    });
+  });
+
+  it('rejects for a user who may not list', async () => {
+    const alice = await connect({ kubeconfig: await cluster.addUser({ name: 'alice' }) });
+    await expect(start({}, alice)).rejects.toThrow(/User "alice" cannot list.*list and watch$/);
+    expect(clock.size).toBe(0);
+  });
+
+  it('rejects for a token that the server does not know', async () => {
+    const kubeconfig = cluster.kubeconfig.replace(/client-certificate-data:.*/, 'token: wrong');
+    await expect(start({}, await connect({ kubeconfig }))).rejects.toThrow(
+      'cannot list Secret: Unauthorized; the server does not accept the credentials',
+    );
+  });
+
+  it('rejects with the reason of a signal that aborts during the first list', async () => {
+    const stop = new AbortController();
+    const held = inject('list', { type: 'hold', at: 'before-commit' });
+    const starting = start({ signal: stop.signal });
+    await held.applied();
+    stop.abort(new Error('enough'));
+    await expect(starting).rejects.toThrow('enough');
+  });
+
+  it.each([
+    [secrets, { onEvents: () => undefined }, 'unknown option: onEvents; did you mean'],
+    [{ ...secrets, labelSelector: 'a' }, {}, 'labelSelector'],
+    ['Secret', {}, 'expected an object with apiVersion and kind'],
+  ])('rejects the arguments %j and %o', async (kind, options, message) => {
+    await expect(startInformer(client, kind, options)).rejects.toThrow(message);
+  });
+});
