@@ -63,6 +63,8 @@ export class RequestTimeoutError extends Error {
   }
 }
 
+const newline = 0x0a;
+
 export class ApiClient {
   readonly namespace: string;
   readonly #transport: ClientTransport;
@@ -92,16 +94,26 @@ export class ApiClient {
 
   /** Yields the text of a streaming response as it arrives. */
   async *stream(apiRequest: ApiRequest): AsyncGenerator<string> {
-    yield* decodeBody(await this.#request(apiRequest));
+    const { body } = await this.#request(apiRequest);
+    const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+    for await (const chunk of body) yield decoder.decode(chunk, { stream: true });
+    yield decoder.decode();
   }
 
   /** Yields the lines of a streaming response as they arrive. */
   async *lines(apiRequest: ApiRequest): AsyncGenerator<string> {
-    let partialLine = '';
-    for await (const text of this.stream(apiRequest)) {
-      const lines = `${partialLine}${text}`.split('\n');
-      partialLine = lines.pop() ?? '';
-      yield* lines.filter((line) => line !== '');
+    const { body } = await this.#request(apiRequest);
+    // Only whole lines are decoded, which takes much less time than a streaming decoder.
+    let partialLine: Uint8Array[] = [];
+    for await (const chunk of body) {
+      const end = chunk.lastIndexOf(newline);
+      if (end === -1) {
+        partialLine.push(chunk);
+        continue;
+      }
+      const text = Buffer.concat([...partialLine, chunk.subarray(0, end)]).toString();
+      partialLine = [chunk.subarray(end + 1)];
+      for (const line of text.split('\n')) if (line !== '') yield line;
     }
   }
 
@@ -172,16 +184,10 @@ export function parseWatchEvent<T>(line: string): WatchEvent<T> {
   throw new ServerError(code, message, [], event.object);
 }
 
-async function* decodeBody({ body }: HttpResponse): AsyncGenerator<string> {
-  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-  for await (const chunk of body) yield decoder.decode(chunk, { stream: true });
-  yield decoder.decode();
-}
-
-async function readBody(response: HttpResponse): Promise<string> {
-  let body = '';
-  for await (const text of decodeBody(response)) body += text;
-  return body;
+async function readBody({ body }: HttpResponse): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of body) chunks.push(chunk);
+  return Buffer.concat(chunks).toString();
 }
 
 /** The body is usually a Status, in JSON or YAML. */

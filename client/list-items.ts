@@ -1,5 +1,5 @@
 // The server omits apiVersion and kind from the items of a list. They are added here, so that each
-// printed item is a valid manifest.
+// item is a valid manifest.
 
 /** Returns undefined if the document is not a list. */
 export function itemsOf(document: object): readonly unknown[] | undefined {

@@ -2,6 +2,7 @@
 import type { Case } from '../case.js';
 import { accessControlCases } from './access-control.js';
 import { controllers } from './controllers.js';
+import { informer } from './informer.js';
 import { cold, crdMemory, firstPods, memory, start } from './new-server.js';
 import { firstCluster, tryObjects, tryPhases } from './new-process.js';
 import { list, watch } from './reads.js';
@@ -20,6 +21,7 @@ export const cases: readonly Case[] = [
   ...etcdCases,
   list,
   watch,
+  informer,
   controllers,
   simulation,
   simulationScaling,

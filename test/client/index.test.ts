@@ -1,0 +1,48 @@
+// Runs the built `frontdesk/client` in processes of its own.
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { expect, it } from '@jest/globals';
+import { root } from '../docs/pages.js';
+import { freePorts } from '../support/free-ports.js';
+
+/** Resolves only if the process exits by itself, with 0. */
+const run = (type, script) =>
+  promisify(execFile)(process.execPath, [`--input-type=${type}`, '--eval', script], { cwd: root });
+
+it('require() loads one file, without the server', async () => {
+  const script = `require('frontdesk/client');
+    console.log(Object.keys(require.cache).map((file) => path.basename(file)).join());`;
+  expect((await run('commonjs', script)).stdout).toBe('client.js\n');
+});
+
+it('the errors of both clients are instances of both exported ApiError classes', async () => {
+  const script = `import * as server from 'frontdesk';
+    import { ApiError, connect } from 'frontdesk/client';
+    const cluster = await server.startCluster();
+    for (const client of [cluster.client(), await connect({ kubeconfig: cluster.kubeconfig })]) {
+      const error = await client.get({ apiVersion: 'v1', kind: 'Pod', name: 'a' }).catch((it) => it);
+      console.log(error instanceof ApiError, error instanceof server.ApiError);
+    }
+    await cluster.stop();`;
+  expect((await run('module', script)).stdout).toBe('true true\ntrue true\n');
+});
+
+it('a controller keeps its process alive while the server is down, until its signal', async () => {
+  const [port] = await freePorts(1);
+  const kubeconfig = JSON.stringify({
+    'current-context': 'test',
+    contexts: [{ name: 'test', context: { cluster: 'test' } }],
+    clusters: [{ name: 'test', cluster: { server: `https://127.0.0.1:${port}` } }],
+  });
+  const script = `import { connect, runController } from 'frontdesk/client';
+    const stop = new AbortController();
+    let failures = 0;
+    await runController(await connect({ kubeconfig: '${kubeconfig}' }), {
+      for: { apiVersion: 'v1', kind: 'Pod' },
+      reconcile() {},
+      onError: () => ++failures === 3 && stop.abort(),
+      signal: stop.signal,
+    });
+    console.log(failures);`;
+  expect(await run('module', script)).toEqual({ stdout: '3\n', stderr: '' });
+});
