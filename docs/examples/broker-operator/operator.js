@@ -1,23 +1,14 @@
 // Runs a message broker for each Broker, and creates its topics through the broker's admin API.
 // docs/guides/run-programs-in-pods.md tests it.
-import {
-  CustomObjectsApi,
-  KubeConfig,
-  KubernetesObjectApi,
-  makeInformer,
-} from '@kubernetes/client-node';
+import { connect, runController } from 'frontdesk/client';
 
-const config = new KubeConfig();
-// loadFromDefault() would fall back to ~/.kube/config, which can name a real cluster.
-if (!process.env.KUBECONFIG) throw new Error('set KUBECONFIG to one kubeconfig file');
-config.loadFromFile(process.env.KUBECONFIG);
-const api = KubernetesObjectApi.makeApiClient(config);
-const customApi = config.makeApiClient(CustomObjectsApi);
+const client = await connect({ fieldManager: 'broker-operator' });
 
 async function reconcile(broker) {
-  const { name, namespace } = broker.metadata;
-  await createIfMissing(serviceOf(broker));
-  await createIfMissing(statefulSetOf(broker));
+  const { name, namespace, deletionTimestamp } = broker.metadata;
+  if (deletionTimestamp !== undefined) return;
+  await client.apply(serviceOf(broker), { force: true });
+  await client.apply(statefulSetOf(broker), { force: true });
   if (broker.spec.topics.every((topic) => broker.status?.topics.includes(topic))) return;
   const url = `http://${name}.${namespace}.svc/topics`;
   for (const topic of broker.spec.topics) await createTopic(`${url}/${topic}`);
@@ -63,35 +54,15 @@ function statefulSetOf(broker) {
   };
 }
 
-const createIfMissing = (object) =>
-  api.create(object).catch((error) => {
-    if (error.code !== 409) throw error;
-  });
-
 function writeStatus(broker, status) {
-  const { name, namespace } = broker.metadata;
-  const resource = { group: 'example.com', version: 'v1', plural: 'brokers', namespace, name };
-  return customApi.replaceNamespacedCustomObjectStatus({
-    ...resource,
-    body: { ...broker, status },
-  });
+  return client.update({ ...broker, status }, { subresource: 'status' });
 }
 
-const informer = makeInformer(config, '/apis/example.com/v1/brokers', () =>
-  api.list('example.com/v1', 'Broker'),
-);
-
-function reconcileWithRetry({ metadata }) {
-  const broker = informer.get(metadata.name, metadata.namespace);
-  if (broker === undefined) return;
-  reconcile(broker).catch((error) => {
-    console.error(
-      `${metadata.name}: error, trying again: ${error.cause?.message ?? error.code ?? error.message}`,
-    );
-    setTimeout(reconcileWithRetry, 250, broker);
-  });
-}
-
-informer.on('change', (broker) => setImmediate(reconcileWithRetry, broker));
-informer.on('error', () => setTimeout(() => informer.start(), 500));
-await informer.start();
+await runController(client, {
+  for: { apiVersion: 'example.com/v1', kind: 'Broker' },
+  owns: [
+    { apiVersion: 'v1', kind: 'Service' },
+    { apiVersion: 'apps/v1', kind: 'StatefulSet' },
+  ],
+  reconcile,
+});

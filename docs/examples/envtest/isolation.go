@@ -28,6 +28,10 @@ func (i *Isolation) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.R
 	if err := i.Get(ctx, request.NamespacedName, &namespace); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
+	// A terminating namespace rejects new objects, and its policy is deleted with it.
+	if !namespace.DeletionTimestamp.IsZero() {
+		return ctrl.Result{}, nil
+	}
 	policy := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: namespace.Name, Name: "isolated"}}
 	if namespace.Labels["isolated"] != "true" {
 		return ctrl.Result{}, client.IgnoreNotFound(i.Delete(ctx, policy))

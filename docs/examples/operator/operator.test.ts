@@ -86,6 +86,15 @@ it('reverts a change to the Deployment', async () => {
   await cluster.until<V1Deployment>(deployment, ({ spec }) => spec?.replicas === 2);
 });
 
+it('reconnects after its watch has failed', async () => {
+  const match = { verb: 'watch', resource: 'websites' };
+  const failure = cluster.inject({ match, times: 1, action: { type: 'error', code: 503 } });
+  cluster.inject({ match, times: 1, optional: true, action: { type: 'watch-close' } });
+  await failure.applied();
+  await cluster.client().create(website);
+  expect((await cluster.until<V1Deployment>(deployment, () => true, '15s')).spec?.replicas).toBe(2);
+}, 20_000);
+
 it('leaves nothing behind when a Website is deleted', async () => {
   const client = cluster.client();
   await client.create(website);

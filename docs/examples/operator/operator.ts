@@ -74,7 +74,12 @@ export class WebsiteOperator {
 
   async #follow<T extends KubernetesObject>(informer: Informer<T>): Promise<void> {
     informer.on('change', ({ metadata }) => this.#look(`${metadata?.namespace}/${metadata?.name}`));
-    informer.on('error', () => setTimeout(() => this.#isStopped || informer.start(), retryMs));
+    // This informer stops after an error, such as a restart of the server, until it is started again.
+    informer.on('error', (error) => {
+      if (this.#isStopped) return;
+      console.error(`the watch failed: ${error}; reconnecting`);
+      setTimeout(() => this.#isStopped || informer.start(), retryMs);
+    });
     await informer.start();
   }
 

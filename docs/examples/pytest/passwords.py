@@ -13,4 +13,9 @@ from kubernetes import client
 def create(name, namespace, spec, **_):
     secret = {"metadata": {"name": name}, "stringData": {"password": token_urlsafe(spec.get("bytes", 24))}}
     kopf.adopt(secret)
-    client.CoreV1Api().create_namespaced_secret(namespace, secret)
+    try:
+        client.CoreV1Api().create_namespaced_secret(namespace, secret)
+    except client.ApiException as error:
+        # After a crash or a lost response, the Secret exists and must keep its password.
+        if error.status != 409:
+            raise

@@ -23,7 +23,12 @@ spec:
               type: object
               required: [domain, image]
               properties:
-                domain: { type: string, format: hostname }
+                domain:
+                  type: string
+                  format: hostname
+                  # The finalizer releases only the current domain, so an earlier one would leak.
+                  x-kubernetes-validations:
+                    - { rule: self == oldSelf, message: the domain cannot change }
                 image: { type: string, minLength: 1 }
                 replicas: { type: integer, minimum: 0, default: 1 }
             status:

@@ -39,7 +39,7 @@ function startSweep(flags, env = {}, prepare = undefined) {
   writeFileSync(`${cwd}/crlf.sh`, '#!/bin/sh\r\n', { mode: 0o755 });
   prepare?.(cwd);
   mkdirSync(`${cwd}/node_modules`);
-  symlinkSync(`${root}node_modules/@kubernetes`, `${cwd}/node_modules/@kubernetes`);
+  symlinkSync(root, `${cwd}/node_modules/frontdesk`);
   const args = ['-f', 'crd.yaml', '--sample', 'sample.yaml', '--quiet-period', '1s', ...flags];
   const child = spawn(
     process.execPath,
