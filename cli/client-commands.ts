@@ -22,6 +22,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   apply: {
     group: 'Work with objects',
     usage: '-f FILE|DIR|- [-R] [-n NAMESPACE] [--dry-run=server]',
+    objectArguments: 'none',
     summary: 'Create or update objects from manifests.',
     help: helpOf('apply'),
     load: async () => (await import('./commands/apply.js')).apply,
@@ -30,6 +31,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   get: {
     group: 'Work with objects',
     usage: 'RESOURCE [NAME] | -f FILE|DIR|- [-n NAMESPACE|-A] [-l LABELS] [-w] [-o FORMAT]',
+    objectArguments: 'TYPE NAME',
     summary: 'Display objects, and watch them with -w.',
     help: helpOf('get'),
     load: async () => (await import('./commands/get.js')).get,
@@ -38,6 +40,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   delete: {
     group: 'Work with objects',
     usage: 'RESOURCE NAME... | RESOURCE -l LABELS|--all | -f FILE|DIR|- [-n NAMESPACE]',
+    objectArguments: 'TYPE NAME',
     summary: 'Delete objects by name, by selector or from manifests.',
     help: helpOf('delete'),
     load: async () => (await import('./commands/delete.js')).deleteObjects,
@@ -46,6 +49,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   watch: {
     group: 'Work with objects',
     usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-o FORMAT]',
+    objectArguments: 'TYPE NAME',
     summary: 'Watch objects and print the type of each event.',
     help: helpOf('watch'),
     load: async () => (await import('./commands/get.js')).watch,
@@ -54,6 +58,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   create: {
     group: 'As in kubectl',
     usage: 'KIND NAME [FLAGS] | -f FILE|DIR|-',
+    objectArguments: 'none',
     summary: 'Create an object from flags, or objects from manifests.',
     help: helpOf('create'),
     load: async () => (await import('./commands/create.js')).create,
@@ -62,6 +67,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   run: {
     group: 'As in kubectl',
     usage: 'NAME --image IMAGE [FLAGS] [-- ARGUMENT...]',
+    objectArguments: 'none',
     summary: 'Create a Pod with one container.',
     help: helpOf('run'),
     load: async () => (await import('./commands/create.js')).run,
@@ -70,6 +76,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   label: {
     group: 'As in kubectl',
     usage: 'RESOURCE NAME... KEY=VALUE... [KEY-...] [--overwrite]',
+    objectArguments: 'TYPE NAME',
     summary: 'Add, change or remove labels.',
     help: helpOf('label'),
     load: async () => (await import('./commands/label.js')).label,
@@ -78,6 +85,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   patch: {
     group: 'As in kubectl',
     usage: 'RESOURCE NAME -p PATCH [--type strategic|merge|json]',
+    objectArguments: 'TYPE NAME',
     summary: 'Change some fields of an object.',
     help: helpOf('patch'),
     load: async () => (await import('./commands/patch.js')).patch,
@@ -86,6 +94,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   replace: {
     group: 'As in kubectl',
     usage: '-f FILE|DIR|-',
+    objectArguments: 'none',
     summary: 'Replace objects with their manifests.',
     help: helpOf('replace'),
     load: async () => (await import('./commands/replace.js')).replace,
@@ -94,6 +103,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   scale: {
     group: 'As in kubectl',
     usage: 'RESOURCE NAME... --replicas COUNT',
+    objectArguments: 'TYPE NAME',
     summary: 'Set the number of replicas of a workload.',
     help: helpOf('scale'),
     load: async () => (await import('./commands/patch.js')).scale,
@@ -102,6 +112,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   annotate: {
     group: 'As in kubectl',
     usage: 'RESOURCE NAME... KEY=VALUE... [KEY-...] [--overwrite]',
+    objectArguments: 'TYPE NAME',
     summary: 'Add, change or remove annotations.',
     help: helpOf('annotate'),
     load: async () => (await import('./commands/label.js')).annotate,
@@ -110,6 +121,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   expose: {
     group: 'As in kubectl',
     usage: 'RESOURCE NAME [--port PORT] [--target-port PORT] [--type TYPE]',
+    objectArguments: 'TYPE NAME',
     summary: 'Create a Service for a Pod or a workload.',
     help: helpOf('expose'),
     load: async () => (await import('./commands/expose.js')).expose,
@@ -118,6 +130,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   set: {
     group: 'As in kubectl',
     usage: 'image RESOURCE NAME CONTAINER=IMAGE...',
+    objectArguments: 'SUBCOMMAND TYPE NAME',
     summary: 'Change the images of a Pod or a workload.',
     help: helpOf('set'),
     load: async () => (await import('./commands/set-image.js')).set,
@@ -127,6 +140,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   edit: {
     group: 'As in kubectl',
     usage: 'RESOURCE NAME',
+    objectArguments: 'TYPE NAME',
     summary: 'Change an object in an editor.',
     help: helpOf('edit'),
     load: async () => (await import('./commands/edit.js')).edit,
@@ -135,6 +149,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   rollout: {
     group: 'As in kubectl',
     usage: 'status|history|undo|restart RESOURCE NAME',
+    objectArguments: 'SUBCOMMAND TYPE NAME',
     summary: 'Follow, list, undo or restart the rollouts of a workload.',
     help: helpOf('rollout'),
     load: async () => (await import('./rollout/rollout.js')).rollout,
@@ -144,6 +159,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   wait: {
     group: 'As in kubectl',
     usage: '--for CONDITION RESOURCE NAME... | RESOURCE -l LABELS | -f FILE|DIR|-',
+    objectArguments: 'TYPE NAME',
     summary: 'Wait until objects meet a condition, exist or are gone.',
     help: helpOf('wait'),
     load: async () => (await import('./commands/wait.js')).wait,
@@ -152,6 +168,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   diff: {
     group: 'As in kubectl',
     usage: '-f FILE|DIR|-',
+    objectArguments: 'none',
     summary: 'Show what apply would change.',
     help: helpOf('diff'),
     load: async () => (await import('./commands/diff.js')).diff,
@@ -160,6 +177,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   describe: {
     group: 'As in kubectl',
     usage: 'RESOURCE [NAME...] [-n NAMESPACE|-A] [-l LABELS]',
+    objectArguments: 'TYPE NAME',
     summary: 'Show objects with what they own and their Events.',
     help: helpOf('describe'),
     load: async () => (await import('./commands/describe.js')).describe,
@@ -168,6 +186,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   logs: {
     group: 'As in kubectl',
     usage: 'POD|TYPE/NAME|-l LABELS [-c CONTAINER] [-f]',
+    objectArguments: 'POD',
     summary: 'Print the log of a container.',
     help: helpOf('logs'),
     load: async () => (await import('./commands/logs.js')).logs,
@@ -176,6 +195,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   explain: {
     group: 'As in kubectl',
     usage: 'RESOURCE[.FIELD...] [--recursive]',
+    objectArguments: 'TYPE',
     summary: 'Describe the fields of a resource.',
     help: helpOf('explain'),
     load: async () => (await import('./commands/explain.js')).explain,
@@ -208,6 +228,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   log: {
     group: 'Explore the store',
     usage: 'KIND/NAME [-n NAMESPACE] [--limit N] [--reverse]',
+    objectArguments: 'TYPE/NAME',
     summary: 'Show the history of an object: what changed, when, and by whom.',
     help: helpOf('log'),
     load: async () => (await import('./history/log.js')).log,
@@ -216,6 +237,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
   blame: {
     group: 'Explore the store',
     usage: 'KIND/NAME [-n NAMESPACE]',
+    objectArguments: 'TYPE/NAME',
     summary: 'Show the revision, time and field manager that set each line of an object.',
     help: helpOf('blame'),
     load: async () => (await import('./history/blame.js')).blame,

@@ -33,6 +33,12 @@ export interface Command<Run = RunCommand> {
   readonly flags: () => Promise<FlagTable>;
   /** The prefix of the environment variables that also set the flags, as in PREFIX_FLAG_NAME. */
   readonly envPrefix?: string;
+  /**
+   * How the arguments name objects, for shell completion. With `none`, only --namespace is completed.
+   * If it is unset, completion contacts no server.
+   */
+  readonly objectArguments?:
+    'TYPE NAME' | 'SUBCOMMAND TYPE NAME' | 'TYPE/NAME' | 'TYPE' | 'POD' | 'none';
   /** The subcommands, each with its own flags. */
   readonly subcommands?: () => Promise<Readonly<Record<string, FlagTable>>>;
 }

@@ -4,7 +4,7 @@ import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { ServerError, type ApiClient } from '../../client/api-client.js';
 import { resourcePath, RestMapper, type ServedResource } from '../../client/rest-mapper.js';
 import { inParallel } from '../../runtime/in-parallel.js';
-import { readList } from './objects.js';
+import { metadataOnly, readList } from './objects.js';
 
 export interface Dependent {
   /** For example `ReplicaSet/web-5d4f`. */
@@ -18,8 +18,6 @@ export interface Dependents {
   readonly unlisted: readonly string[];
 }
 
-const metadataOnly =
-  'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io, application/json';
 const maxConcurrentLists = 8;
 
 /** @param namespace Undefined for cluster-scoped owners, whose dependents can be anywhere. */

@@ -8,6 +8,10 @@ import { watchStates } from '../../client/list-watch/watch-states.js';
 import { itemsOf } from '../../client/list-items.js';
 import type { Target } from './targets.js';
 
+/** The Accept header for a list of only the objects' metadata. */
+export const metadataOnly =
+  'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io, application/json';
+
 function withQuery(path: string, query: object): string {
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(query)) parameters.set(name, String(value));

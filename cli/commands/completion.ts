@@ -1,13 +1,21 @@
 // `frontdesk completion` generates a shell completion script from the command and flag tables.
 import { UsageError } from '../../cluster/flags/config.js';
 import type { FlagTable } from '../../runtime/flag-parser.js';
+import { createLocalHost } from '../client/local-host.js';
 import type { Command } from '../command.js';
+import { completeArgument } from './complete-argument.js';
+
+/** The scripts run `frontdesk completion __arguments LINE`, and discard its errors. */
+const argumentsRequest = '__arguments';
+/** The shell is blocked meanwhile. */
+const lookupTimeoutMs = 5000;
 
 interface CommandCompletions {
   readonly name: string;
   readonly summary: string;
   readonly subcommands: readonly string[];
   readonly flags: FlagTable;
+  readonly namesObjects: boolean;
 }
 
 const generators: Readonly<Record<string, (entries: readonly CommandCompletions[]) => string>> = {
@@ -22,15 +30,24 @@ export async function completion(
   argv: readonly string[],
 ): Promise<number> {
   const [shell = '', extra] = argv;
+  if (shell === argumentsRequest) {
+    const host = { ...createLocalHost(), signal: AbortSignal.timeout(lookupTimeoutMs) };
+    for (const word of await completeArgument(commands, extra ?? '', host))
+      host.stdout(`${word}\n`);
+    return 0;
+  }
   const generate = Object.hasOwn(generators, shell) ? generators[shell] : undefined;
   if (generate === undefined || extra !== undefined)
     throw new UsageError(`specify a shell: ${Object.keys(generators).join(', ')}`);
-  const entries = Object.entries(commands).map(async ([name, { summary, subcommands, flags }]) => ({
-    name,
-    summary,
-    subcommands: Object.keys((await subcommands?.()) ?? {}),
-    flags: await flags(),
-  }));
+  const entries = Object.entries(commands).map(
+    async ([name, { summary, subcommands, flags, objectArguments }]) => ({
+      name,
+      summary,
+      subcommands: Object.keys((await subcommands?.()) ?? {}),
+      flags: await flags(),
+      namesObjects: objectArguments !== undefined,
+    }),
+  );
   process.stdout.write(generate(await Promise.all(entries)));
   return 0;
 }
@@ -68,7 +85,17 @@ ${cases}
     -*) COMPREPLY=($(compgen -W "$flags" -- "$now")) ;;
     *) [ "$COMP_CWORD" = 2 ] && COMPREPLY=($(compgen -W "$words" -- "$now")) ;;
   esac
-  case "\${COMPREPLY[0]}" in *=) compopt -o nospace 2>/dev/null ;; esac
+  if [ -z "\${COMPREPLY[*]}" ] && [ -n "$COMP_LINE" ]; then
+    # bash replaces only the part of a word after its last : or =.
+    local line="\${COMP_LINE:0:$COMP_POINT}" kept word
+    case "$now" in : | =) now='' ;; esac
+    kept="\${line##* }"
+    kept="\${kept%"$now"}"
+    for word in $(frontdesk completion ${argumentsRequest} "$line" 2>/dev/null </dev/null); do
+      COMPREPLY+=("\${word#"$kept"}")
+    done
+  fi
+  case "\${COMPREPLY[0]}" in *= | */) compopt -o nospace 2>/dev/null ;; esac
 }
 complete -o default -F _frontdesk frontdesk
 `;
@@ -87,5 +114,9 @@ function fishScript(entries: readonly CommandCompletions[]): string {
       ),
     ];
   });
+  const lookup = `'(frontdesk completion ${argumentsRequest} (commandline -cp) 2>/dev/null </dev/null)'`;
+  const names = entries.filter(({ namesObjects }) => namesObjects).map(({ name }) => name);
+  const forObjects = `complete -c frontdesk -n '__fish_seen_subcommand_from ${names.join(' ')}'`;
+  lines.push(`${forObjects} -a ${lookup}`, `${forObjects} -s n -l namespace -x -a ${lookup}`);
   return `${lines.join('\n')}\n`;
 }

@@ -8,6 +8,7 @@ import { clientFlags, parseKubectlArguments } from '../client/flags.js';
 import type { ClientHost } from '../client/host.js';
 import { noteNeverAttended } from '../client/missing-controllers.js';
 import { readList } from '../client/objects.js';
+import { readRelated } from '../client/related-objects.js';
 import { maskError } from '../client/secret-mask.js';
 import { createReadPlanner, type Target } from '../client/targets.js';
 import { fileFlags, namespacedFlags } from '../client/write-flags.js';
@@ -37,7 +38,9 @@ export async function describe(argv: readonly string[], host: ClientHost): Promi
         dependentsByNamespace.get(namespace) ?? (await readDependents(client, namespace));
       dependentsByNamespace.set(namespace, dependents);
       const events = args.flags['show-events'] ? await readEvents(client, object) : undefined;
-      host.stdout(separator + formatDescription({ object, dependents, events, nowMs: Date.now() }));
+      const related = await readRelated(client, object);
+      const source = { object, related, dependents, events, nowMs: Date.now() };
+      host.stdout(separator + formatDescription(source));
       separator = '\n\n';
       noteNeverAttended(host, object);
     }

@@ -19,12 +19,14 @@ import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last
 import { compareAscending } from '../../runtime/compare.js';
 import { printable } from '../../runtime/sanitize.js';
 import type { Dependents } from '../client/dependents.js';
+import type { RelatedTable } from '../client/related-objects.js';
 import { hiddenValue, isSecret } from '../client/secret-mask.js';
 import { sortedEntries } from './json-path-template.js';
 import { formatColumns } from './table.js';
 
 export interface DescriptionSource {
   readonly object: KubeObject;
+  readonly related: readonly RelatedTable[];
   readonly dependents: Dependents;
   /** The Events, or why they could not be read. If undefined, their section is left out. */
   readonly events: readonly KubeObject[] | Error | undefined;
@@ -35,6 +37,7 @@ const headingWidth = 14;
 
 export function formatDescription({
   object,
+  related,
   dependents,
   events,
   nowMs,
@@ -44,6 +47,7 @@ export function formatDescription({
     ...describeMetadata(object, nowMs),
     ...describeFields(object),
     ...(conditions.length === 0 ? [] : section('Conditions', conditionTable(conditions, nowMs))),
+    ...related.flatMap((it) => section(it.heading, relatedTable(it))),
     ...section('Owns', describeDependents(object, dependents)),
     ...(events === undefined ? [] : section('Events', eventTable(events, nowMs))),
   ];
@@ -141,6 +145,11 @@ const conditionTable = (conditions: readonly JsonObject[], nowMs: number): strin
       getString(condition, 'message'),
     ]),
   ]);
+
+function relatedTable({ columns, rows }: RelatedTable): string[] {
+  if (rows instanceof Error) return [`<${rows.message}>`];
+  return rows.length === 0 ? [] : table([columns, ...rows]);
+}
 
 function describeDependents(object: KubeObject, { byOwnerUid, unlisted }: Dependents): string[] {
   // Owner references can form a cycle.

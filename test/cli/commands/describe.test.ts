@@ -125,3 +125,23 @@ it.each(['describe', 'diff'])(
     expect(stderr).toMatch(/document 1, line 5: unknown anchor '\*\*\*' referenced\n$/);
   },
 );
+
+it("shows a Service's endpoints and a Node's Pods", async () => {
+  await run('create deployment shop --image=nginx');
+  await run('rollout status deploy/shop');
+  await run('expose deployment shop --port=80 --target-port=8080');
+  await run('wait --for=create endpointslices -l kubernetes.io/service-name=shop');
+  expect((await run('describe service shop')).stdout).toMatch(
+    /^Endpoints:\n {2}ADDRESS +PORTS +READY +TARGET\n {2}[\d.]+ +8080\/TCP +true +Pod\/shop-/m,
+  );
+  expect((await run('describe nodes')).stdout).toMatch(
+    /^Non-terminated Pods:\n[^]*^ {2}default +shop-\S+ +Running$/m,
+  );
+  await cli.apply({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name: 'empty' },
+    spec: { ports: [{ port: 80 }] },
+  });
+  expect((await run('describe service empty')).stdout).toMatch(/^Endpoints: +<none>$/m);
+});

@@ -1,0 +1,132 @@
+// Finds the resource types and object names that can complete a command line. The scripts of
+// completion.ts call this each time that the user presses Tab.
+import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
+import type { ApiClient } from '../../client/api-client.js';
+import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
+import type { FlagTable } from '../../runtime/flag-parser.js';
+import { connect, type ClientHost } from '../client/host.js';
+import { metadataOnly, readList } from '../client/objects.js';
+import type { Command } from '../command.js';
+
+interface CommandLine {
+  /** The values of the flags, by their long names. */
+  readonly flags: ReadonlyMap<string, string>;
+  readonly positionals: readonly string[];
+  /** The flag whose value is being typed, if any. */
+  readonly openFlag: string | undefined;
+}
+
+type Lookup =
+  | { readonly of: 'nothing' }
+  | { readonly of: 'types'; readonly suffix: string }
+  | { readonly of: 'names'; readonly type: string; readonly prefix: string };
+
+/** The shell inserts a candidate without quotes, and the name of a Role can have any character. */
+const safeWord = /^[\w.:/=@-]+$/;
+
+/** @param line The command line up to the cursor, including the program's name. */
+export async function completeArgument(
+  commands: Readonly<Record<string, Command>>,
+  line: string,
+  host: ClientHost,
+): Promise<string[]> {
+  const [, name = '', ...words] = line.trimStart().split(/\s+/);
+  const current = words.pop();
+  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
+  if (command?.objectArguments === undefined || current === undefined) return [];
+  const commandLine = parseWords(words, await command.flags());
+  const lookup = chooseLookup(command, commandLine, current);
+  if (lookup.of === 'nothing') return [];
+
+  const { flags, positionals } = commandLine;
+  const client = await connect(host, {
+    kubeconfig: flags.get('kubeconfig'),
+    context: flags.get('context'),
+    as: flags.get('as'),
+  });
+  try {
+    const candidates =
+      lookup.of === 'types'
+        ? (await listTypes(client)).map((type) => type + lookup.suffix)
+        : (await listNames(client, lookup.type, flags.get('namespace'))).map(
+            (it) => lookup.prefix + it,
+          );
+    return candidates.filter(
+      (it) => it.startsWith(current) && safeWord.test(it) && !positionals.includes(it),
+    );
+  } finally {
+    client.close();
+  }
+}
+
+/** Unlike the commands' own parser, this accepts a line that is not finished. */
+function parseWords(words: readonly string[], table: FlagTable): CommandLine {
+  const flags = new Map<string, string>();
+  const positionals: string[] = [];
+  let openFlag: string | undefined;
+  for (const word of words) {
+    if (openFlag !== undefined) {
+      flags.set(openFlag, word);
+      openFlag = undefined;
+    } else if (word.startsWith('-')) {
+      const [, typed, value] = /^(--[^=]*|-.)=?(.+)?$/.exec(word) ?? [];
+      const match = Object.entries(table).find(
+        ([name, { shorthand = '' }]) => typed === `--${name}` || typed === `-${shorthand}`,
+      );
+      if (match === undefined) continue;
+      const [name, flag] = match;
+      if (value !== undefined) flags.set(name, value);
+      else if (flag.value !== '') openFlag = name;
+    } else {
+      positionals.push(word);
+    }
+  }
+  return { flags, positionals, openFlag };
+}
+
+function chooseLookup(
+  { objectArguments: form }: Command,
+  { positionals, openFlag }: CommandLine,
+  current: string,
+): Lookup {
+  if (openFlag === 'namespace') return { of: 'names', type: 'namespaces', prefix: '' };
+  if (current.startsWith('--namespace='))
+    return { of: 'names', type: 'namespaces', prefix: '--namespace=' };
+  if (openFlag !== undefined || current.startsWith('-') || form === 'none')
+    return { of: 'nothing' };
+
+  const hasSubcommand = form === 'SUBCOMMAND TYPE NAME';
+  if (hasSubcommand && positionals.length === 0) return { of: 'nothing' };
+  const first = positionals[hasSubcommand ? 1 : 0];
+  if (form === 'TYPE') return first === undefined ? { of: 'types', suffix: '' } : { of: 'nothing' };
+  if (current.includes('/')) {
+    const type = current.slice(0, current.indexOf('/'));
+    return { of: 'names', type, prefix: `${type}/` };
+  }
+  if (form === 'POD') return { of: 'names', type: 'pods', prefix: '' };
+  if (form === 'TYPE/NAME' || first?.includes('/')) return { of: 'types', suffix: '/' };
+  return first === undefined
+    ? { of: 'types', suffix: '' }
+    : { of: 'names', type: first, prefix: '' };
+}
+
+/** A type gets its group only if an earlier one has the same name, as `events.events.k8s.io` does. */
+async function listTypes(client: ApiClient): Promise<string[]> {
+  const { resources } = await new RestMapper(client).listPreferred();
+  const types = new Set<string>();
+  for (const { plural, groupVersion, verbs } of resources) {
+    if (!verbs.includes('get')) continue;
+    types.add(types.has(plural) ? `${plural}.${parseApiVersion(groupVersion).group}` : plural);
+  }
+  return [...types].sort();
+}
+
+async function listNames(
+  client: ApiClient,
+  type: string,
+  namespace = client.namespace,
+): Promise<string[]> {
+  const resource = await new RestMapper(client).resolveName(type);
+  const { items } = await readList(client, resourcePath(resource, namespace), {}, metadataOnly);
+  return items.map(({ metadata }) => metadata.name);
+}

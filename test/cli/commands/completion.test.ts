@@ -1,0 +1,63 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { createLocalHost } from '../../../cli/client/local-host.js';
+import { commands } from '../../../cli/command-table.js';
+import { completeArgument } from '../../../cli/commands/complete-argument.js';
+import { startCluster } from '../../../cluster/index.js';
+import { program } from '../../support/program.js';
+
+const role = (name, namespace = 'default') => ({
+  apiVersion: 'rbac.authorization.k8s.io/v1',
+  kind: 'Role',
+  metadata: { name, namespace },
+});
+
+let cluster;
+beforeAll(async () => {
+  const objects = [
+    role('reader'),
+    role('team:writer'),
+    role('r$(id)'),
+    role('remote', 'kube-node-lease'),
+  ];
+  cluster = await startCluster({ objects });
+  process.env['KUBECONFIG'] = cluster.kubeconfigPath;
+});
+afterAll(() => cluster.stop());
+
+it.each([
+  ['get depl', ['deployments']],
+  ['get -o yaml -A event', ['events', 'events.events.k8s.io']],
+  ['describe role ', ['reader', 'team:writer']],
+  ['delete roles reader ', ['team:writer']],
+  ['get -n kube-node-lease role r', ['remote']],
+  ['edit --namespace=kube-node-lease role/', ['role/remote']],
+  ['apply -n kube-p', ['kube-public']],
+  ['rollout status depl', ['deployments']],
+  ['blame depl', ['deployments/']],
+  ['rollout ', []],
+  ['delete -f ', []],
+  ['explain roles ', []],
+  ['serve ', []],
+])('completes %j with %j', async (line, expected) => {
+  expect(await completeArgument(commands, `frontdesk ${line}`, createLocalHost())).toEqual(
+    expected,
+  );
+});
+
+// bash splits words at `:` and `=`, and replaces only the last part.
+it.each([
+  ['get role team:w', 'get role team : w', 'writer'],
+  ['get --namespace=kube-p', 'get --namespace = kube-p', 'kube-public'],
+  ['get --kubeconfig missing po', 'get --kubeconfig missing po', ''],
+])('the bash script completes %j', async (line, words, expected) => {
+  const script = `frontdesk() { "$NODE" "$PROGRAM" "$@"; }
+    source <(frontdesk completion bash)
+    COMP_LINE='frontdesk ${line}' COMP_WORDS=(frontdesk ${words})
+    COMP_POINT=\${#COMP_LINE} COMP_CWORD=$((\${#COMP_WORDS[@]} - 1))
+    _frontdesk; echo "\${COMPREPLY[*]}"`;
+  const env = { ...process.env, NODE: process.execPath, PROGRAM: program };
+  const output = await promisify(execFile)('bash', ['-c', script], { env });
+  expect(output).toEqual({ stdout: `${expected}\n`, stderr: '' });
+});
