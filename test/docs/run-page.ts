@@ -77,7 +77,7 @@ export async function runScript(
 /** Returns the script for one `$` line and its output, and adds that output to `expected`. */
 function toScript(step: string, expected: { command: string; output: string }[]): string {
   const [command = '', ...lines] = step.trimEnd().split('\n');
-  const file = `.output-${expected.length}`;
+  const file = `"$STATE"/.output-${expected.length}`;
   if (/^frontdesk watch /.test(command)) {
     expected.push({ command, output: normalize(lines.join('\n')) });
     // The reader ends a watch with Ctrl-C, unless it runs in the background.
@@ -95,7 +95,7 @@ function toScript(step: string, expected: { command: string; output: string }[])
   if (events.length === 0) return script;
   const watch = expected[watchIndex];
   watch.output += `\n${normalize(events.join('\n'))}`;
-  return `${script}\nwait_for_lines .output-${watchIndex} ${watch.output.split('\n').length}`;
+  return `${script}\nwait_for_lines "$STATE"/.output-${watchIndex} ${watch.output.split('\n').length}`;
 }
 
 /** Fails if a command of the page fails, or if it prints something else than the page shows. */
