@@ -2,9 +2,9 @@
 // 5,000 objects of 2 KB takes 6.5 ms, while serializing them again takes 84 ms.
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { encodeUtf8 } from '../../../runtime/utf8.js';
+import { decodeUtf8, encodeUtf8 } from '../../../runtime/utf8.js';
 import type { Clock } from '../../../runtime/clock.js';
-import type { ListPage } from '../../storage/cache/watch-cache-types.js';
+import type { ListedEntry, ListPage } from '../../storage/cache/watch-cache-types.js';
 import { stringifyJson } from '../../apimachinery/json/json.js';
 import { apiVersionOf } from '../../apimachinery/kube-object.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
@@ -79,6 +79,51 @@ export function* transformedListChunks(
   }
   builder.bytes(suffix);
   yield builder.take();
+}
+
+/** A list response in pieces, each of which is complete JSON. */
+export interface ListParts {
+  /** The response as it would be without any items. */
+  readonly emptyList: Uint8Array;
+  /** The field that holds the items. */
+  readonly key: string;
+  readonly items: Iterable<ListItem>;
+}
+
+export interface ListItem {
+  readonly json: string;
+  /** The size of the object that it was made from. A short row of a Table may have taken long. */
+  readonly sourceBytes: number;
+}
+
+/** @param write Produces an item from its entry's bytes. */
+export const transformedListParts = (
+  layout: ListTypeMeta,
+  page: ListPage,
+  write: (builder: ChunkBuilder, bytes: Uint8Array) => void,
+): ListParts => ({
+  emptyList: Buffer.concat([encodeUtf8(listPrefix(layout, page)), suffix]),
+  key: 'items',
+  items: writeItems(page.entries, (builder, { bytes }) => {
+    write(builder, bytes);
+  }),
+});
+
+export const listParts = (layout: ListLayout, page: ListPage): ListParts =>
+  transformedListParts(layout, page, (builder, bytes) => {
+    builder.text('{');
+    builder.bytes(bytes.subarray(layout.itemStart + 1));
+  });
+
+export function* writeItems(
+  entries: readonly ListedEntry[],
+  write: (builder: ChunkBuilder, entry: ListedEntry) => void,
+): Generator<ListItem> {
+  const builder = new ChunkBuilder(true);
+  for (const entry of entries) {
+    write(builder, entry);
+    yield { json: decodeUtf8(builder.take()), sourceBytes: entry.bytes.length };
+  }
 }
 
 const listPrefix = ({ kind, apiVersion }: ListTypeMeta, page: ListPage): string =>

@@ -23,7 +23,16 @@ import {
   prefersPretty,
   withNewline,
 } from './json-body.js';
-import { serializeEntries, listBody, getListLayout, transformedListChunks } from './list-body.js';
+import {
+  serializeEntries,
+  listBody,
+  getListLayout,
+  listParts,
+  transformedListChunks,
+  transformedListParts,
+  type ListParts,
+} from './list-body.js';
+import type { ChunkBuilder } from './chunk-builder.js';
 import type { MediaChoice } from './negotiate.js';
 import { partialMetadata, writePartialMetadata } from './partial-metadata.js';
 import type { ProtobufRenderer } from './protobuf-response.js';
@@ -32,6 +41,7 @@ import type { RequestMetrics } from '../filters/request-metrics.js';
 import {
   parseIncludeObject,
   tableChunks,
+  tableParts,
   tableOfEvent,
   tableOfObject,
   type TableOptions,
@@ -160,47 +170,52 @@ function scheduleListReply(
 
 function listReply(context: RequestContext, page: ListPage, target: RenderTarget): Reply {
   const { media, resource } = target;
-  const { version } = media;
-  const isLong = page.entries.length > maxBufferedItems || sizeOf(page) > maxBufferedBytes;
   if (media.as === undefined) {
     const layout = getListLayout(resource);
     const body = listBody(layout, page);
-    if (isCompactJson(context, media)) {
+    if (isCompactJson(context, media))
       return { type: 'chunks', code: 200, contentType: 'application/json', ...body };
-    }
-    return isLong
-      ? streamedListReply(context, body.chunks, target)
-      : formatReply(context, 200, Buffer.concat([...body.chunks]), media);
+    return formatList(context, page, target, {
+      json: body.chunks,
+      toParts: () => listParts(layout, page),
+    });
   }
-  const chunks =
-    media.as === 'Table'
-      ? tableChunks(resource, page, tableOptions(context, target))
-      : transformedListChunks(
-          { kind: 'PartialObjectMetadataList', apiVersion: `meta.k8s.io/${version}` },
-          page,
-          (builder, bytes) => {
-            const { metadata } = metadataSpans(bytes);
-            writePartialMetadata(builder, bytes.subarray(...metadata), version);
-          },
-        );
-  return isLong
-    ? streamedListReply(context, chunks, target)
-    : formatReply(context, 200, Buffer.concat([...chunks]), media);
+  if (media.as === 'Table') {
+    const options = tableOptions(context, target);
+    return formatList(context, page, target, {
+      json: tableChunks(resource, page, options),
+      toParts: () => tableParts(resource, page, options),
+    });
+  }
+  const layout = { kind: 'PartialObjectMetadataList', apiVersion: `meta.k8s.io/${media.version}` };
+  const write = (builder: ChunkBuilder, bytes: Uint8Array): void => {
+    writePartialMetadata(builder, bytes.subarray(...metadataSpans(bytes).metadata), media.version);
+  };
+  return formatList(context, page, target, {
+    json: transformedListChunks(layout, page, write),
+    toParts: () => transformedListParts(layout, page, write),
+  });
 }
 
 /**
- * Streams a list, generating each chunk after the client has read the previous one. The chunks in
- * `json` must end between items.
+ * Streams a long list, generating each chunk after the client has read the previous one. The chunks
+ * in `json` must end between items.
  */
-function streamedListReply(
+function formatList(
   context: RequestContext,
-  json: Iterable<Uint8Array>,
+  page: ListPage,
   { media }: RenderTarget,
+  { json, toParts }: { json: Iterable<Uint8Array>; toParts: () => ListParts },
 ): Reply {
-  if (media.format === 'yaml') {
-    const chunks = yamlList(json, media.as === 'Table' ? 'rows' : 'items');
-    return { type: 'chunks', code: 200, contentType: 'application/yaml', chunks };
-  }
+  const isLong = page.entries.length > maxBufferedItems || sizeOf(page) > maxBufferedBytes;
+  if (!isLong) return formatReply(context, 200, Buffer.concat([...json]), media);
+  if (media.format === 'yaml')
+    return {
+      type: 'chunks',
+      code: 200,
+      contentType: 'application/yaml',
+      chunks: yamlList(toParts()),
+    };
   const chunks = isCompactJson(context, media) ? json : indentChunks(json);
   return { type: 'chunks', code: 200, contentType: 'application/json', chunks };
 }

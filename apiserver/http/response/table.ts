@@ -19,7 +19,7 @@ import type {
   WatchFrameEvent,
 } from '../../storage/cache/watch-cache-types.js';
 import { ChunkBuilder } from './chunk-builder.js';
-import { listMetadata } from './list-body.js';
+import { listMetadata, writeItems, type ListParts } from './list-body.js';
 import { writePartialMetadata } from './partial-metadata.js';
 
 export type IncludeObject = 'None' | 'Metadata' | 'Object';
@@ -78,6 +78,17 @@ export function* tableChunks(
   }
   builder.text(']}\n');
   yield builder.take();
+}
+
+export function tableParts(resource: Resource, page: ListPage, options: TableOptions): ListParts {
+  const context = { resource, columns: columnsFor(resource, options), options };
+  return {
+    emptyList: Buffer.concat([...tableChunks(resource, { ...page, entries: [] }, options)]),
+    key: 'rows',
+    items: writeItems(inRowOrder(resource, page.entries), (builder, entry) => {
+      writeRow(builder, context, entry);
+    }),
+  };
 }
 
 /**

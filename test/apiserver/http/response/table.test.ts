@@ -2,11 +2,13 @@ import { describe, expect, it } from '@jest/globals';
 import {
   parseIncludeObject,
   tableChunks,
+  tableParts,
   tableOfEvent,
   tableOfObject,
   type TableOptions,
 } from '../../../../apiserver/http/response/table.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { jsonToYaml, yamlList } from '../../../../apiserver/http/response/yaml-body.js';
 import { builtInResources } from '../../../../apiserver/kinds/built-in-resources.js';
 import type { Resource } from '../../../../apiserver/kinds/resource.js';
 import { kinds } from '../../../support/kinds.js';
@@ -46,6 +48,12 @@ const pod = (name: string, status: JsonObject = {}): JsonObject => ({
 });
 
 describe('Table', () => {
+  it('has the same content when it is streamed as YAML', () => {
+    const page = { entries: [bytes(pod('a')), bytes(pod('b'))], revision: 7 };
+    const streamed = Buffer.concat([...yamlList(tableParts(pods, page, options))]);
+    expect(streamed).toEqual(Buffer.from(jsonToYaml(tableOfList(pods, page, options))));
+  });
+
   it('shows one object under its columns, with its metadata', () => {
     const table = read(tableOfObject(pods, bytes(pod('web')), options));
     expect(table.apiVersion).toBe('meta.k8s.io/v1');

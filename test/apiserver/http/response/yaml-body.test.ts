@@ -6,7 +6,7 @@ import {
   indentChunks,
   indentParts,
 } from '../../../../apiserver/http/response/json-body.js';
-import { listBody } from '../../../../apiserver/http/response/list-body.js';
+import { listBody, listParts } from '../../../../apiserver/http/response/list-body.js';
 import { yamlList, jsonToYaml } from '../../../../apiserver/http/response/yaml-body.js';
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
@@ -89,7 +89,7 @@ describe('a long list', () => {
       // Safe because listBody reads only the bytes of each entry.
       const page = { entries: entries.slice(0, count), revision: 7 } as unknown as ListPage;
       const json = Buffer.concat([...listBody(listFormat, page).chunks]);
-      const yaml = [...yamlList(listBody(listFormat, page).chunks, 'items')];
+      const yaml = [...yamlList(listParts(listFormat, page))];
       expect(Buffer.concat(yaml).equals(jsonToYaml(json))).toBe(true);
       const indented = [...indentChunks(listBody(listFormat, page).chunks)];
       expect(Buffer.concat(indented).equals(indentBytes(json))).toBe(true);

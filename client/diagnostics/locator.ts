@@ -1,0 +1,244 @@
+// Gives the problems of one document their positions and excerpts.
+import type { DocumentText } from '../../apiserver/apimachinery/document-stream.js';
+import { getOptionalString, getString } from '../../apiserver/apimachinery/field-accessors.js';
+import { keyPath } from '../../apiserver/apimachinery/json/util.js';
+import type { JsonObject } from '../../apiserver/apimachinery/kube-object.js';
+import { SourceMap, type Span } from '../../apiserver/apimachinery/yaml/source-map.js';
+import {
+  columnAt,
+  LineCounter,
+  YamlSyntaxError,
+} from '../../apiserver/apimachinery/yaml/syntax-error.js';
+import { printable } from '../../runtime/sanitize.js';
+import type { Diagnostic, DiagnosticRange, ExcerptLine } from './diagnostic.js';
+import { isSamePath, maxProblems, parentOf, type FieldPath, type Problem } from './problem.js';
+import { holdsSecret, isPublicField, withoutAttachedValue } from './secrets.js';
+import { quote } from './wording.js';
+
+/** A longer line, such as that of compact JSON, is cut around its mark. */
+const maxExcerptLength = 120;
+const hiddenValue = '<hidden>';
+
+/** An object, and its path in the document, which is not empty for an item of a List. */
+export interface PlacedObject {
+  readonly object: JsonObject;
+  readonly path: FieldPath;
+}
+
+type Finding = Pick<Problem, 'code' | 'message' | 'hint' | 'severity'>;
+
+export class Locator {
+  readonly #file: string;
+  readonly #source: DocumentText;
+  readonly #isInSecretFile: () => boolean;
+  readonly #lineCounter: LineCounter;
+  readonly #writtenText: string;
+  #lines: readonly string[] | undefined;
+  #map: SourceMap | undefined;
+  #holdsSecret: boolean | undefined;
+
+  /** @param writtenText The text for excerpts, if `source` has repaired lines. */
+  constructor(
+    file: string,
+    source: DocumentText,
+    isInSecretFile = (): boolean => true,
+    writtenText = source.text,
+  ) {
+    this.#file = file;
+    this.#source = source;
+    this.#isInSecretFile = isInSecretFile;
+    this.#writtenText = writtenText;
+    this.#lineCounter = new LineCounter(source.text, source.firstLine);
+  }
+
+  get holdsSecret(): boolean {
+    return (this.#holdsSecret ??= holdsSecret(this.#source.text, this.#isInSecretFile));
+  }
+
+  get #sourceMap(): SourceMap {
+    try {
+      return (this.#map ??= new SourceMap(this.#source.text, this.#source.format));
+    } catch (error) {
+      if (!(error instanceof YamlSyntaxError)) throw error;
+      // JSON allows a few characters that YAML does not. Its problems are then at its start.
+      return (this.#map = new SourceMap('{}', 'json'));
+    }
+  }
+
+  /** Reports a mistake in the text itself. */
+  atRange(range: DiagnosticRange, finding: Finding): Diagnostic {
+    return this.#diagnostic(finding, range, this.holdsSecret ? undefined : this.#excerpt(range));
+  }
+
+  atField(problem: Problem, { object, path: prefix }: PlacedObject): Diagnostic {
+    const { path, isAtKey = false, related } = problem;
+    const range = this.#rangeOfField(prefix, path, isAtKey);
+    const excerpt = this.holdsSecret
+      ? this.#maskedExcerpt(range, prefix, path)
+      : this.#excerpt(
+          range,
+          related &&
+            this.#excerptLine(this.#rangeOfField(prefix, related.path, false), related.label),
+        );
+    const kind = getString(object, 'kind');
+    const name = {
+      apiVersion: getString(object, 'apiVersion'),
+      kind,
+      namespace: getOptionalString(object, 'metadata', 'namespace'),
+      name: getString(object, 'metadata', 'name'),
+    };
+    return {
+      ...this.#diagnostic(problem, range, excerpt),
+      object: kind === '' ? undefined : name,
+      field: this.#fieldName(path),
+    };
+  }
+
+  /**
+   * If `kind` is repeated, the document holds several objects. Each later one gets one diagnostic,
+   * and `objectStarts` has its line.
+   */
+  findRepeatedKeys(): { diagnostics: Diagnostic[]; objectStarts: number[] } {
+    const repeatedKeys = this.#sourceMap.repeatedKeys.slice(0, maxProblems);
+    const atRoot = repeatedKeys.filter(({ path }) => path.length === 1);
+    const joinsObjects = ['kind', 'metadata'].every((key) =>
+      atRoot.some(({ path }) => path[0] === key),
+    );
+    // A missing "-" repeats the first key of an item, and often its other keys too.
+    const startsItem = (path: FieldPath): boolean =>
+      typeof path.at(-2) === 'number' &&
+      this.#sourceMap.find(parentOf(path)).node.members?.keys().next().value === path.at(-1);
+    const mergedItems = repeatedKeys
+      .map(({ path }) => path)
+      .filter(startsItem)
+      .map(parentOf);
+    const reported = joinsObjects
+      ? atRoot.filter(({ path }) => path[0] === atRoot[0]?.path[0])
+      : repeatedKeys.filter(
+          ({ path }) =>
+            startsItem(path) || !mergedItems.some((item) => isSamePath(item, parentOf(path))),
+        );
+    const diagnostics = reported.map(({ path, first, repeated }): Diagnostic => {
+      const [firstRange, range] = [this.#rangeOf(first), this.#rangeOf(repeated)];
+      const key = quote(this.#fieldName(path.slice(-1)) ?? '');
+      const message = `repeated key ${key}, which line ${firstRange.line} already sets`;
+      let hint = 'only the last value counts; remove or merge one of them';
+      if (joinsObjects)
+        hint = 'is a "---" missing before this line? Without it, the object above is lost';
+      else if (startsItem(path)) hint = 'is a "-" missing, to start a new list item?';
+      const excerpt = this.holdsSecret
+        ? undefined
+        : this.#excerpt(range, this.#excerptLine(firstRange, 'first set here'));
+      return {
+        ...this.#diagnostic({ code: 'repeated-key', message, hint }, range, excerpt),
+        field: this.#fieldName(path),
+      };
+    });
+    const starts = diagnostics.flatMap(({ range }) =>
+      joinsObjects && range?.column === 1 ? range.line : [],
+    );
+    return { diagnostics, objectStarts: starts };
+  }
+
+  #fieldName(path: FieldPath): string | undefined {
+    const keys = path.map((key) =>
+      typeof key === 'string' && this.holdsSecret ? withoutAttachedValue(key) : key,
+    );
+    return path.length === 0 ? undefined : keyPath(keys);
+  }
+
+  #diagnostic(
+    finding: Finding,
+    { line, column, endColumn }: DiagnosticRange,
+    excerpt: Diagnostic['excerpt'],
+  ): Diagnostic {
+    const { severity = 'error', code, message, hint } = finding;
+    const { text, firstLine, firstColumn } = this.#source;
+    const shift = line === firstLine ? firstColumn - 1 : 0;
+    const range = { line, column: column + shift, endColumn: endColumn + shift };
+    const template = /^# Source: (.+)/.exec(text)?.[1];
+    return { file: this.#file, range, severity, code, message, hint, template, excerpt };
+  }
+
+  /** A missing field is marked at the key of its closest ancestor, and the object at its kind. */
+  #rangeOfField(prefix: FieldPath, path: FieldPath, isAtKey: boolean): DiagnosticRange {
+    const { node, depth } = this.#sourceMap.find([...prefix, ...path]);
+    const isScalar = depth === prefix.length + path.length && node.members === undefined;
+    const kind = depth === prefix.length ? node.members?.get('kind')?.value : undefined;
+    const span =
+      kind ?? (isScalar && !isAtKey ? (node.value ?? node.key) : (node.key ?? node.value));
+    if (span !== undefined) return this.#rangeOf(span);
+    // An empty list item has no text.
+    return path.length > 0
+      ? this.#rangeOfField(prefix, parentOf(path), true)
+      : this.#rangeOf({ start: 0, end: 1 });
+  }
+
+  #rangeOf({ start, end }: Span): DiagnosticRange {
+    const { text } = this.#source;
+    const column = columnAt(text, start);
+    const [firstLine = ''] = text.slice(start, end).split('\n', 1);
+    return {
+      line: this.#lineCounter.lineAt(start),
+      column,
+      endColumn: column + Math.max(firstLine.length, 1),
+    };
+  }
+
+  #lineText(line: number): string {
+    return (this.#lines ??= this.#writtenText.split('\n'))[line - this.#source.firstLine] ?? '';
+  }
+
+  /** Shows the marked line, after the related line or else after the line above it. */
+  #excerpt(range: DiagnosticRange, related?: ExcerptLine): ExcerptLine[] {
+    const marked = this.#excerptLine(range);
+    if (related !== undefined && related.line !== range.line)
+      return [related, marked].sort((a, b) => a.line - b.line);
+    const above = this.#lineText(range.line - 1);
+    if (above.trim() === '' || above.length > maxExcerptLength) return [marked];
+    return [{ line: range.line - 1, text: toVisible(above) }, marked];
+  }
+
+  #excerptLine({ line, column, endColumn }: DiagnosticRange, label?: string): ExcerptLine {
+    const text = this.#lineText(line);
+    const from =
+      text.length > maxExcerptLength ? Math.max(column - 1 - maxExcerptLength / 2, 0) : 0;
+    const to = from + maxExcerptLength;
+    const before = (from > 0 ? '...' : '') + toVisible(text.slice(from, column - 1));
+    const marked = toVisible(text.slice(column - 1, Math.min(endColumn - 1, to)));
+    const after = toVisible(text.slice(endColumn - 1, to)) + (to < text.length ? '...' : '');
+    return {
+      line,
+      text: before + marked + after,
+      mark: { start: before.length, end: before.length + marked.length, label },
+    };
+  }
+
+  /** Shows only a key that starts its line. The line may hold other values in flow style. */
+  #maskedExcerpt(
+    range: DiagnosticRange,
+    prefix: FieldPath,
+    path: FieldPath,
+  ): Diagnostic['excerpt'] {
+    const { line, column, endColumn } = this.#rangeOfField(prefix, path, true);
+    const [, indent = '', key = '', rest = ''] =
+      /^( *)([\w./"'-]+):( .*)?$/.exec(this.#lineText(line)) ?? [];
+    if (line !== range.line || column !== indent.length + 1 || endColumn !== column + key.length)
+      return undefined;
+    if (rest === '' || (isPublicField(path) && /^ +[\w./"'-]+$/.test(rest)))
+      return [this.#excerptLine(range)];
+    const text = `${indent}${key}: ${hiddenValue}`;
+    const mark =
+      range.column === column
+        ? { start: column - 1, end: endColumn - 1 }
+        : { start: text.length - hiddenValue.length, end: text.length };
+    return [{ line, text, mark }];
+  }
+}
+
+/** Also escapes the characters that are invisible or that reorder text. */
+const toVisible = (text: string): string =>
+  printable(text.replaceAll('\t', '    ')).replaceAll(
+    /[\u200b\u2028-\u202e\u2066-\u2069\ufeff]/g,
+    (character) => `<U+${character.charCodeAt(0).toString(16).toUpperCase()}>`,
+  );
