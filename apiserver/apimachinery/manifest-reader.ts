@@ -1,5 +1,5 @@
 // Reads manifest files as kubectl does: YAML documents or a stream of JSON values.
-import { contentLineOf, parseDocuments } from './document-stream.js';
+import { contentLineOf, parseDocuments, type ParsedDocument } from './document-stream.js';
 import { isJsonObject, type Json, type JsonObject, type KubeObject } from './kube-object.js';
 import { decodeText, findEncodingError, hasUtf8Bom } from './text-encoding.js';
 import type { FieldPath } from './yaml/field-line.js';
@@ -31,6 +31,10 @@ export interface SourceDocument {
   readonly line: number;
 }
 
+export interface DocumentWithText extends SourceDocument {
+  readonly parsed: ParsedDocument;
+}
+
 export interface FilePosition {
   readonly file: string;
   /** From 1. Undefined if only the file is known. */
@@ -43,8 +47,14 @@ export interface SourceManifest {
   readonly source: string;
   /** Where the object starts. */
   readonly position?: FilePosition | undefined;
-  /** Returns the location of a field, or else of its closest ancestor in the file. */
-  readonly locate?: (path: FieldPath) => { readonly source: string; readonly line: number };
+  /** The text that the object was read from, in which an error can be located. */
+  readonly origin?: ManifestOrigin | undefined;
+}
+
+interface ManifestOrigin extends Omit<DocumentWithText, 'value'> {
+  readonly file: string;
+  /** The path in the document, which is not empty for an item of a List. */
+  readonly path: FieldPath;
 }
 
 /** Receives a message about input that kubectl accepts although it loses data. */
@@ -66,11 +76,23 @@ export const describeSource = (
 ): string => `${sourceName}, document ${document}, line ${line}`;
 
 /** Returns the non-empty documents of a file. Throws ManifestError. */
-export function readDocuments(
+export const readDocuments = (
   bytes: Uint8Array,
   sourceName = 'input',
   onWarning?: OnWarning,
-): SourceDocument[] {
+): SourceDocument[] =>
+  readDocumentsWithText(bytes, sourceName, onWarning).map(({ value, document, line }) => ({
+    value,
+    document,
+    line,
+  }));
+
+/** Like `readDocuments`, but keeps the text of each document. */
+export function readDocumentsWithText(
+  bytes: Uint8Array,
+  sourceName: string,
+  onWarning?: OnWarning,
+): DocumentWithText[] {
   const text = decodeText(bytes);
   const invalid = findEncodingError(bytes, text);
   if (invalid !== undefined) {
@@ -79,7 +101,7 @@ export function readDocuments(
     if (hasUtf8Bom(bytes)) throw new ManifestError(message, { line: invalid.line });
     onWarning?.(`${message} (the invalid bytes are read as U+FFFD)`);
   }
-  const documents: SourceDocument[] = [];
+  const documents: DocumentWithText[] = [];
   for (const parsed of parseDocuments(text)) {
     const { value, error } = parsed;
     const document = documents.length + 1;
@@ -87,7 +109,7 @@ export function readDocuments(
       const message = `${sourceName}, document ${document}, ${error.message}`;
       throw new ManifestError(message, { cause: error, line: error.line });
     }
-    if (value !== null) documents.push({ value, document, line: contentLineOf(parsed) });
+    if (value !== null) documents.push({ value, document, line: contentLineOf(parsed), parsed });
   }
   return documents;
 }

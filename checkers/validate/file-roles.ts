@@ -11,6 +11,9 @@ import type { Completeness } from '../../client/diagnostics/root-causes.js';
 export type FileRole = Completeness | 'chart-template' | 'data';
 
 const kustomizationNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
+/** kubeadm finds the patches of its control plane Pods by their file names. */
+const kubeadmPatch =
+  /\bpatches[\\/](?:etcd|kube-(?:apiserver|controller-manager|scheduler))[^\\/]*$/;
 
 export class FileRoles {
   /** By absolute path. */
@@ -26,7 +29,8 @@ export class FileRoles {
 
   of(file: string): FileRole {
     const path = resolve(file);
-    return this.#visit(dirname(path)) ? 'chart-template' : (this.#listed.get(path) ?? 'complete');
+    if (this.#visit(dirname(path))) return 'chart-template';
+    return this.#listed.get(path) ?? (kubeadmPatch.test(path) ? 'patch' : 'complete');
   }
 
   /** Returns whether the directory is in the templates of a chart. */

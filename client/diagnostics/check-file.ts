@@ -13,13 +13,13 @@ import {
   type KubeObject,
 } from '../../apiserver/apimachinery/kube-object.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
-import { checkObject } from './check-object.js';
+import { checkObject, checkSize } from './check-object.js';
 import type { Diagnostic } from './diagnostic.js';
 import type { KindCatalog, KindName } from './kind-catalog.js';
 import { findPaths, hasPlaceholder, type FieldPath, type Problem } from './problem.js';
 import type { Completeness } from './root-causes.js';
 import { mentionsSecret } from './secrets.js';
-import { SourceDocument, type PlacedObject } from './source-document.js';
+import { Locator, type PlacedObject } from './locator.js';
 import { explainSyntax } from './syntax.js';
 import { checkTypeFields, resemblesManifest, resemblesManifestText } from './type-fields.js';
 import { classifyKind } from './unknown-kind.js';
@@ -68,6 +68,17 @@ const isError = ({ severity }: Problem | Diagnostic): boolean => severity !== 'w
 const byPosition = ({ range: a }: Diagnostic, { range: b }: Diagnostic): number =>
   (a?.line ?? 0) - (b?.line ?? 0) || (a?.column ?? 0) - (b?.column ?? 0);
 
+/** What the text of a document tells cheaply, so that most objects need not be searched for it. */
+interface TextTraits {
+  readonly hasPlaceholders: boolean;
+  readonly mayBeOversized: boolean;
+}
+
+const traitsOf = ({ text }: ParsedDocument): TextTraits => ({
+  hasPlaceholders: hasPlaceholder(text),
+  mayBeOversized: text.length > 256 << 10,
+});
+
 class FileCheck {
   readonly #result = emptyResult();
   readonly #file: string;
@@ -113,7 +124,7 @@ class FileCheck {
   }
 
   #checkUnparsable(parsed: ParsedDocument): Diagnostic[] {
-    const document = new SourceDocument(this.#file, parsed, this.#isSecretFile);
+    const document = new Locator(this.#file, parsed, this.#isSecretFile);
     const { diagnostics, repaired } = explainSyntax(parsed, document, (value) =>
       this.#countProblems(value),
     );
@@ -138,9 +149,9 @@ class FileCheck {
   }
 
   #checkParsed(parsed: ParsedDocument, writtenText = parsed.text): Diagnostic[] {
-    const document = new SourceDocument(this.#file, parsed, this.#isSecretFile, writtenText);
+    const document = new Locator(this.#file, parsed, this.#isSecretFile, writtenText);
     const checkValue = (): Diagnostic[] =>
-      this.#checkValue(parsed.value, [], document, hasPlaceholder(parsed.text));
+      this.#checkValue(parsed.value, [], document, traitsOf(parsed));
     if (!parsed.overwritesKeys) return checkValue();
     const { diagnostics, objectStarts } = document.findRepeatedKeys();
     if (objectStarts.length === 0) return [...diagnostics, ...checkValue()];
@@ -149,12 +160,7 @@ class FileCheck {
   }
 
   /** Checks an object, or each item of a List. */
-  #checkValue(
-    value: Json,
-    path: FieldPath,
-    document: SourceDocument,
-    hasPlaceholders: boolean,
-  ): Diagnostic[] {
+  #checkValue(value: Json, path: FieldPath, document: Locator, traits: TextTraits): Diagnostic[] {
     if (!isJsonObject(value)) {
       const hint = Array.isArray(value)
         ? 'separate objects with "---", or put them in the items of a List'
@@ -179,7 +185,7 @@ class FileCheck {
           isJsonObject(item) ? { ...itemType, ...item } : item,
           [...path, 'items', index],
           document,
-          hasPlaceholders,
+          traits,
         );
       return [...locate(), ...(items ?? []).flatMap(checkItem)];
     }
@@ -189,17 +195,17 @@ class FileCheck {
         path: ['items'],
         message: 'the items of a List must be a list',
       });
-    else problems.push(...this.#checkObject(name, new Subject(object, document), hasPlaceholders));
+    else problems.push(...this.#checkObject(name, new Subject(object, document), traits));
     return locate();
   }
 
-  #checkObject(name: KindName, subject: Subject, hasPlaceholders: boolean): Problem[] {
+  #checkObject(name: KindName, subject: Subject, traits: TextTraits): Problem[] {
     const [result, server] = [this.#result, this.#catalog];
     const { object } = subject;
     const isSkipped =
       this.#options.skipsKind?.(name) === true ||
       isLocalConfig(object) ||
-      (hasPlaceholders && hasPlaceholder(name.apiVersion + name.kind));
+      (traits.hasPlaceholders && hasPlaceholder(name.apiVersion + name.kind));
     const isCrd =
       name.kind === 'CustomResourceDefinition' && name.apiVersion === 'apiextensions.k8s.io/v1';
     if (isSkipped) result.skippedObjects++;
@@ -207,7 +213,7 @@ class FileCheck {
     if (isSkipped && !isCrd) return [];
     const { resource, problems } = this.#resolveKind(name, object);
     if (resource === undefined && problems.length === 0) return [];
-    const placeholders = hasPlaceholders
+    const placeholders = traits.hasPlaceholders
       ? findPaths(object, [], (value, path) => path[0] !== 'sops' && hasPlaceholder(value))
       : [];
     if (resource !== undefined)
@@ -219,6 +225,8 @@ class FileCheck {
           placeholders,
         }),
       );
+    if (resource !== undefined && traits.mayBeOversized && !problems.some(isError))
+      problems.push(...checkSize(subject, resource));
     const isValid = !problems.some(isError);
     // Safe because the CRD has just been validated.
     if (isCrd && isValid && this.#completeness !== 'patch')
@@ -239,7 +247,9 @@ class FileCheck {
     const resource = this.#catalog.find(apiVersion, kind);
     if (resource !== undefined) return { resource, problems: [] };
     const unknown = classifyKind(apiVersion, kind, this.#catalog);
-    if (unknown.type === 'configuration') return { problems: [] };
+    // The configuration files of many tools have an apiVersion and a kind, but neither of these.
+    const isBare = !('metadata' in object) && !('spec' in object);
+    if (unknown.type === 'configuration' || isBare) return { problems: [] };
     const { unknownKinds } = this.#result;
     const isFirst = !unknownKinds.some(
       (other) => other.kind === kind && other.apiVersion === apiVersion,
@@ -250,7 +260,6 @@ class FileCheck {
       return this.#completeness === 'patch'
         ? { problems: [] }
         : { resource: unknown.intended, problems: [unknown.problem] };
-    if (!('metadata' in object) && !('spec' in object)) return { problems: [] };
     this.#result.objectsWithoutSchema++;
     const problem: Problem = {
       code: 'missing-schema',

@@ -1,6 +1,6 @@
 // Checks one object of a known kind with the API server's rules.
 import { getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
-import { cloneJson } from '../../apiserver/apimachinery/json/json.js';
+import { cloneJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   apiVersionOf,
   type JsonObject,
@@ -10,6 +10,7 @@ import type { Resource } from '../../apiserver/kinds/resource.js';
 import type { OfflineValidator, OfflineVerdict } from '../../apiserver/rest/offline-validator.js';
 import { findNewUses, remedy } from '../../apiserver/rest/release-rules.js';
 import { typeOf } from '../../apiserver/schema/compile-type.js';
+import { isOversized, maxObjectBytes } from '../../apiserver/schema/object-size.js';
 import { prune } from '../../apiserver/schema/prune.js';
 import { Decoding } from './decoding.js';
 import { explainViolation } from './explain-violation.js';
@@ -89,6 +90,20 @@ function submit(
   return server.validateCreate(resource, object as KubeObject);
 }
 
+/** Takes a valid object. This serializes it, so it is only worth calling for a long document. */
+export function checkSize({ object, label }: Subject, { isCustom }: Resource): Problem[] {
+  // Safe because the object is valid.
+  if (!isOversized(object as KubeObject, Buffer.byteLength(stringifyJson(object)), isCustom))
+    return [];
+  return [
+    {
+      code: 'too-large',
+      path: [],
+      message: `${label} is larger than the ${maxObjectBytes / 2 ** 20} MiB that etcd stores`,
+    },
+  ];
+}
+
 /** Finds the fields that only another release or a feature gate would keep. */
 function findReleaseProblems(subject: Subject, { server, resource }: ObjectContext): Problem[] {
   const { release } = server;
@@ -129,6 +144,9 @@ const explainWarnings = (
         severity: 'warning',
         path,
         message: subject.field(path) + shorten(rest, 400),
+        hint: /fractional byte value "\d{1,5}m"/.test(rest)
+          ? '"m" means thousandths; did you mean "Mi"?'
+          : undefined,
       },
     ];
   });

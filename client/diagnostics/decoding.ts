@@ -12,6 +12,7 @@ import {
   isWithin,
   maxProblems,
   memberAt,
+  parentOf,
   type FieldPath,
   type Problem,
 } from './problem.js';
@@ -69,7 +70,10 @@ export class Decoding {
       if (this.#isPatch && key.startsWith('$')) Reflect.deleteProperty(value, key);
       else if (memberType !== undefined) {
         this.#scopes.push(scope);
-        setKey(value, key, this.#decode(value[key] ?? null, memberType, [...path, key], isStrict));
+        const member = this.#decode(value[key] ?? null, memberType, [...path, key], isStrict);
+        // In a map, the server would read a null as zero, and compare other values with it.
+        if (member === null && value[key] !== null) Reflect.deleteProperty(value, key);
+        else setKey(value, key, member);
         this.#scopes.pop();
       } else if (map.isStruct && !map.keepsUnknown && isStrict) this.#correctField(scope, key);
     }
@@ -92,24 +96,35 @@ export class Decoding {
     return null;
   }
 
+  /** Adds the map that a field belongs in, so that the field's siblings are sent there too. */
+  #addOmittedMap(path: FieldPath): void {
+    const parent = memberAt(this.object, parentOf(path));
+    if (isJsonObject(parent)) setKey(parent, String(path.at(-1)), {});
+    this.unknownValues.push(path);
+  }
+
   #correctField(scope: Scope & { readonly object: JsonObject }, key: string): void {
     const subject = this.#subject;
     const path = [...scope.path, key];
     const value = scope.object[key] ?? null;
-    Reflect.deleteProperty(scope.object, key);
     // SOPS removes its own field when it decrypts the file.
     const isOfSops = path.length === 1 && key === 'sops' && memberAt(value, ['mac']) !== undefined;
-    if (isOfSops || this.problems.length >= maxProblems) return;
-    const { hint, target } = guessField(key, value, scope, this.#scopes, subject);
+    const isIgnored = isOfSops || this.problems.length >= maxProblems;
+    const guess = isIgnored ? undefined : guessField(key, value, scope, this.#scopes, subject);
+    Reflect.deleteProperty(scope.object, key);
+    if (guess === undefined) return;
+    const { hint, target } = guess;
     const message = `unknown field ${quote(subject.key(key))} in ${subject.field(scope.path)}`;
     if (!hasPlaceholder(key))
       this.#report({ code: 'unknown-field', path, isAtKey: true, message, hint });
     if (target === undefined) {
-      this.unknownValues.push(path);
+      // If the map has no known field at all, the missing ones are part of the same mistake.
+      this.unknownValues.push(Object.keys(scope.object).length === 0 ? scope.path : path);
       return;
     }
     const to = [...target.scope.path, target.key];
     const parent = target.scope.object;
+    if (parent === undefined) this.#addOmittedMap(target.scope.path);
     if (
       parent === undefined ||
       value === null ||

@@ -103,6 +103,7 @@ export function explainViolation(violation: Violation, object: Json, subject: Su
     };
   if (isSelectorMismatch(violation))
     return { ...problem, ...explainSelector(path, object, subject) };
+  if (detail.includes('immutable')) return { ...problem, message: state('cannot be changed') };
   if (reason === 'FieldValueNotSupported')
     return { ...problem, ...explainChoices(violation, field, subject) };
   if (
@@ -113,7 +114,11 @@ export function explainViolation(violation: Violation, object: Json, subject: Su
     if (typeof value === 'object' && detail !== '')
       return { code, path, message: state('is incomplete') };
     if (value !== undefined && value !== '' && typeof value !== 'object') return problem;
-    const hint = reason === 'FieldValueRequired' && detail !== '' ? detail : undefined;
+    const hint =
+      reason === 'FieldValueRequired' &&
+      !/^$|^[\w ]+ (?:is required|must be specified)$/.test(detail)
+        ? detail
+        : undefined;
     return {
       code,
       path,
@@ -157,6 +162,21 @@ function explainFormat(
     };
   if (/^must be no more than \d+ (?:characters|bytes)/.test(detail) && text !== '')
     return { hint: `it has ${text.length}` };
+  if (
+    value === 0 &&
+    path.join('.') === 'spec.minReplicas' &&
+    subject.object['kind'] === 'HorizontalPodAutoscaler'
+  )
+    return { hint: '0 requires the feature gate HPAScaleToZero' };
+  if (text.includes('{{'))
+    return {
+      message: `${field} is invalid`,
+      hint: 'is this a template that has not been rendered?',
+    };
+  if (isAtKey && detail.includes('standard resource'))
+    return { hint: 'use cpu, memory, ephemeral-storage, or a name such as nvidia.com/gpu' };
+  if (/^[\u2018\u201c]/.test(text))
+    return { message: `${field} is invalid`, hint: 'it has typographic quotes; use " instead' };
   // The parser's message would quote the text.
   if (!subject.mayShow(path) && detail.startsWith('invalid character'))
     return { message: `${field} is not valid JSON` };
@@ -180,7 +200,8 @@ function explainChoices(
   const choices = [...detail.matchAll(/"((?:[^"\\]|\\.)*)"/g)]
     .map(([, choice = '']) => choice)
     .filter((choice) => choice !== '');
-  if (choices.length === 0) return {};
+  if (choices.length === 0)
+    return detail.endsWith('""') ? { message: `${field} must be empty` } : {};
   const expected = listWords(choices.map(quote), 'or');
   if (value === undefined)
     return { code: 'missing-field', message: `${field} must be set to ${expected}` };

@@ -1,4 +1,4 @@
-// A problem is a mistake at a field of an object. source-document.ts gives it a position in a
+// A problem is a mistake at a field of an object. locator.ts gives it a position in a
 // file, which makes it a diagnostic.
 import { ownValue } from '../../apiserver/apimachinery/json/json.js';
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';

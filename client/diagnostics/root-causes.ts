@@ -59,6 +59,14 @@ function dependsOnUnknown(violation: Violation, unknown: FieldPath, object: Json
       return true;
     if (isRemoved && unknown.length === path.length + 1) return true;
   }
+  // Some paths of the server skip a level, as `resources[storage]` does.
+  if (
+    value === undefined &&
+    path.at(-1) === unknown.at(-1) &&
+    isWithin(unknown, parentOf(path)) &&
+    unknown.length === path.length + 1
+  )
+    return true;
   // The server fills in an omitted map, and then misses the fields in it.
   const omitted = unknown.findIndex(
     (_, end) => (memberAt(object, unknown.slice(0, end + 1)) ?? null) === null,
@@ -146,6 +154,9 @@ function mayBeCompleted(violation: Violation, { object, completeness }: CauseCon
     return (
       isCollection(value) || isConditional(violation) || isSamePath(path, ['metadata', 'name'])
     );
+  // The `namespace` of a kustomization renames a Namespace, which often has a dummy name such as `_`.
+  if (memberAt(object, ['kind']) === 'Namespace' && isSamePath(path, ['metadata', 'name']))
+    return /^"[^a-z\d]/i.test(violation.quoted);
   if (!isCollection(value)) return false;
   // A merge patch replaces the lists of a custom resource, so their items are complete.
   if (violation.isCelRule && path.some((key) => typeof key === 'number'))

@@ -1,7 +1,6 @@
 // The common mistakes in YAML syntax. Each is a guess, with an edit that would correct it.
 // syntax.ts believes a guess only if the parser gets further after that edit.
 import type { DiagnosticRange } from './diagnostic.js';
-import { quote } from './wording.js';
 
 export interface Repair {
   /** The index of the line with the mistake. */
@@ -162,7 +161,10 @@ const contentAbove = (lines: readonly string[], index: number): number =>
 /** Yields the guesses for an error at the line with the index `failed`, the likeliest first. */
 export function* guessRepairs(lines: readonly string[], failed: number): Generator<Repair> {
   const previous = contentAbove(lines, failed);
-  yield* replaceTabs(lines, failed);
+  if (/^ *\t/.test(lines[failed] ?? '')) {
+    yield* replaceTabs(lines, failed);
+    return;
+  }
   for (const { pattern, message, hint, correct, isDistant = false } of lineMistakes)
     for (
       let index = failed;
@@ -181,7 +183,7 @@ export function* guessRepairs(lines: readonly string[], failed: number): Generat
         message,
         hint,
         ...(isShown && {
-          quotingHint: `write ${/^["'[]/.test(corrected) ? corrected : quote(corrected)}`,
+          quotingHint: `write \`${corrected}\``,
         }),
         replacement: [before + corrected + after],
       };
@@ -200,8 +202,7 @@ export function* guessRepairs(lines: readonly string[], failed: number): Generat
 
 function* replaceTabs(lines: readonly string[], index: number): Generator<Repair> {
   const line = lines[index] ?? '';
-  const [indentation] = /^[ -]*\t[ \t]*/.exec(line) ?? [];
-  if (indentation === undefined) return;
+  const [indentation = ''] = /^[ \t]*/.exec(line) ?? [];
   const tab = {
     index,
     columns: { column: line.indexOf('\t') + 1, endColumn: indentation.lastIndexOf('\t') + 2 },
@@ -260,7 +261,7 @@ function* reindent(lines: readonly string[], index: number): Generator<Repair> {
         index,
         columns,
         message: `the line is indented too ${indent < actual ? 'much' : 'little'}`,
-        hint: `indent it by ${indent} spaces, not ${actual}${others}`,
+        hint: `indent it by ${indent} ${indent === 1 ? 'space' : 'spaces'}, not ${actual}${others}`,
         replacement: block.map(shift),
       };
     }

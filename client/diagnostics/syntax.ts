@@ -9,7 +9,7 @@ import {
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
 import type { YamlSyntaxError } from '../../apiserver/apimachinery/yaml/syntax-error.js';
 import type { Diagnostic, DiagnosticRange } from './diagnostic.js';
-import type { SourceDocument } from './source-document.js';
+import type { Locator } from './locator.js';
 import { guessRepairs, type Repair } from './syntax-repairs.js';
 import { shorten } from './wording.js';
 
@@ -28,7 +28,7 @@ type CountProblems = (value: Json) => number;
 
 export function explainSyntax(
   parsed: ParsedDocument,
-  document: SourceDocument,
+  document: Locator,
   countProblems: CountProblems = () => 0,
 ): SyntaxReport {
   const diagnostics: Diagnostic[] = [];
@@ -55,8 +55,13 @@ export function explainSyntax(
   return { diagnostics, repaired };
 }
 
-/** Text that is not meant to be YAML, so that no repair would help. */
+/** The mistakes that no edit of one document would repair. */
 const obstacles = [
+  {
+    pattern: /^(?:--|-{4,}| +---|___|[\u2013\u2014]-*) *$/,
+    message: 'invalid document separator',
+    hint: 'write "---" at the start of a line',
+  },
   {
     pattern: /^<{7}(?: .*)?$/,
     message: 'the file has an unresolved merge conflict',
@@ -72,7 +77,7 @@ const obstacles = [
 function findObstacle(
   parsed: ParsedDocument,
   error: YamlSyntaxError,
-  document: SourceDocument,
+  document: Locator,
 ): Diagnostic | undefined {
   const { text, firstLine } = parsed;
   if (error instanceof DocumentTooLargeError)
@@ -104,6 +109,16 @@ interface Attempt {
   readonly problems: number;
 }
 
+/** A small edit is likelier than a large one, and an even indentation likelier than an odd one. */
+const costOf = ({ replacement }: Repair): number =>
+  replacement.length + (/^(?: {2})* \S/.test(replacement[0] ?? '') ? 10 : 0);
+
+function isBetter(a: Attempt, b: Attempt): boolean {
+  if (a.reach !== b.reach) return a.reach > b.reach;
+  if (a.problems !== b.problems) return a.problems < b.problems;
+  return costOf(a.repair) < costOf(b.repair);
+}
+
 function findRepair(
   parsed: ParsedDocument,
   error: YamlSyntaxError,
@@ -124,13 +139,9 @@ function findRepair(
     if (reach <= error.line) continue;
     const problems =
       reach === Infinity ? countProblems(result.value) + Number(result.overwritesKeys) : 0;
-    if (
-      best === undefined ||
-      reach > best.reach ||
-      (reach === best.reach && problems < best.problems)
-    )
-      best = { repair, result, reach, problems };
-    if (reach === Infinity && problems === 0) break;
+    const attempt = { repair, result, reach, problems };
+    if (best === undefined || isBetter(attempt, best)) best = attempt;
+    if (reach === Infinity && problems === 0 && costOf(repair) === 1) break;
   }
   return best;
 }
@@ -139,7 +150,7 @@ function findRepair(
 function describeError(
   parsed: ParsedDocument,
   error: YamlSyntaxError,
-  document: SourceDocument,
+  document: Locator,
 ): Diagnostic {
   const lines = parsed.text.split('\n', error.line - parsed.firstLine + 1);
   const text = lines.pop() ?? '';
@@ -164,7 +175,7 @@ function describeError(
     : shorten(error.reason, 200);
   return document.atRange(range, {
     code: 'syntax',
-    message: `invalid ${parsed.format.toUpperCase()}: ${reason}`,
+    message: reason,
   });
 }
 

@@ -1,5 +1,6 @@
 // Guesses which field was meant by an unknown one: a misspelled field, or one of another level.
 import type { Type } from '../../apiserver/apimachinery/compiled-type.js';
+import { isEmpty } from '../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   type Json,
@@ -42,8 +43,7 @@ export function guessField(
     if (name === undefined || type === undefined) return undefined;
     return { hint: `did you mean ${quote(name)}?`, target: { scope, key: name, type } };
   };
-  const move = (mustExist: boolean): FieldGuess | undefined => {
-    const target = findPlace(key, value, [...ancestors, scope], mustExist);
+  const place = (target: FieldGuess['target']): FieldGuess | undefined => {
     if (target === undefined) return undefined;
     const { path } = target.scope;
     return {
@@ -51,6 +51,8 @@ export function guessField(
       target,
     };
   };
+  const move = (mustExist: boolean): FieldGuess | undefined =>
+    place(findPlace(key, value, [...ancestors, scope], mustExist));
   const folded = foldName(key);
   const isSpelledAlike = (name: string): boolean =>
     foldName(name).replace(/s$/, '') === folded.replace(/s$/, '');
@@ -65,17 +67,72 @@ export function guessField(
     scope.type.map?.fields.get(name)?.isRequired === true;
   const partial = unset.filter(sharesPart);
   return (
-    rename(unset.find(isSpelledAlike) ?? partial.find(isRequired)) ??
+    rename(unset.find(isSpelledAlike)) ??
+    place(findEmptyMapAbove(key, value, scope)) ??
+    rename(isJsonObject(value) ? undefined : partial.find(isRequired)) ??
     move(true) ??
     rename(findMisspelled(key, unset)) ??
     move(false) ??
+    findNestedField(key, scope) ??
     rename(partial.length === 1 ? partial[0] : findMisspelled(key, names)) ?? {
-      hint:
-        names.length > 0 && names.length <= maxListedFields
-          ? `expected ${listWords(names.map(quote), 'or')}`
-          : undefined,
+      hint: describeAlternatives(value, scope),
     }
   );
+}
+
+/** An entry that is not indented leaves the map above it, such as `labels:`, empty. */
+function findEmptyMapAbove(
+  key: string,
+  value: Json,
+  { path, type, object = {} }: Scope,
+): FieldGuess['target'] {
+  const keys = Object.keys(object);
+  const above = keys[keys.indexOf(key) - 1] ?? '';
+  const mapType = type.map?.fields.get(above)?.type;
+  if (mapType?.map === undefined || !isEmpty(object[above] ?? undefined)) return undefined;
+  const entryType = mapType.map.isStruct
+    ? mapType.map.fields.get(key)?.type
+    : mapType.map.valueType;
+  if (entryType === undefined || !resembles(value, entryType)) return undefined;
+  return {
+    scope: { path: [...path, above], type: mapType, object: undefined },
+    key,
+    type: entryType,
+  };
+}
+
+/** Finds `service.name` for `serviceName`. */
+function findNestedField(key: string, scope: Scope): FieldGuess | undefined {
+  for (const child of childrenOf(scope, false))
+    for (const [name, { type }] of child.type.map?.fields ?? []) {
+      const outer = String(child.path.at(-1));
+      if (foldName(outer + name) === foldName(key.replace('.', '')))
+        return {
+          hint: `did you mean ${quote(name)} under ${quote(outer)}?`,
+          target: { scope: child, key: name, type },
+        };
+    }
+  return undefined;
+}
+
+function describeAlternatives(value: Json, { type }: Scope): string | undefined {
+  const fields = [...(type.map?.fields ?? [])];
+  const list = (some: typeof fields): string =>
+    listWords(
+      some.map(([name]) => quote(name)),
+      'or',
+    );
+  const keys = isJsonObject(value) ? Object.keys(value) : [];
+  if (keys.length > 0 && keys.every((key) => type.map?.fields.has(key)))
+    return 'its fields belong one level up';
+  if (fields.length === 0 || fields.length > maxListedFields) return undefined;
+  // A selector and the resources of a container consist only of collections.
+  const maps = fields.filter(([, field]) => field.type.map?.isStruct === false);
+  const isEntry =
+    typeof value !== 'object' &&
+    maps.length > 0 &&
+    fields.every(([, field]) => field.type.leaf === undefined);
+  return isEntry ? `it belongs under ${list(maps)}` : `expected ${list(fields)}`;
 }
 
 /**
@@ -90,7 +147,10 @@ function findPlace(
 ): FieldGuess['target'] {
   let level: Scope[] = [];
   for (let distance = 0; distance <= maxDistance; distance++) {
-    const ancestor = mustExist || distance === 0 ? chain.at(-1 - distance) : undefined;
+    const ancestor =
+      mustExist || distance <= (typeof value === 'object' ? 1 : 0)
+        ? chain.at(-1 - distance)
+        : undefined;
     const children = level.flatMap((scope) => childrenOf(scope, mustExist));
     level = [...(ancestor === undefined ? [] : [ancestor]), ...children].slice(0, maxScopes);
     for (const scope of level) {

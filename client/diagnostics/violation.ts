@@ -9,7 +9,7 @@ import {
 import { findPaths, memberAt, parentOf, type FieldPath } from './problem.js';
 
 export interface Violation {
-  readonly reason: FieldError['reason'];
+  readonly reason: string;
   readonly path: FieldPath;
   /** The value in the manifest. Undefined if the field is missing or has its default. */
   readonly value: Json | undefined;
@@ -25,7 +25,7 @@ const messageFormat =
   /^[A-Z][a-z ]+(?:: ("(?:[^"\\]|\\.)*"(?:\.{3})?|[{[].*?(?:[}\]]|\.{3})|null|true|false|-?\d[\d.e+]*)(?=: |$))?(?:: (.*))?$/s;
 
 export function toViolation(
-  { reason, field, message }: FieldError,
+  { reason, field, message }: Readonly<Record<keyof FieldError, string>>,
   object: Json,
   isCelRule = false,
 ): Violation {

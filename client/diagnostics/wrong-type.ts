@@ -21,12 +21,12 @@ const leafNames: Readonly<Record<LeafKind, string>> = {
   bytes: 'a base64 string',
   time: 'a timestamp',
   'micro-time': 'a timestamp',
-  int32: 'an integer',
-  int64: 'an integer',
+  int32: 'a number',
+  int64: 'a number',
   double: 'a number',
   bool: 'true or false',
   quantity: 'a quantity',
-  'int-or-string': 'an integer or a string',
+  'int-or-string': 'a number or a string',
   any: 'a map',
   raw: 'a map',
 };
@@ -52,6 +52,8 @@ export function explainMismatch(
   if (leaf === undefined)
     return { predicate, ...(list ? adviseList(value, list.item) : adviseMap(value, type)) };
   if (typeof value === 'object') {
+    if (path.at(-1) === 'matchLabels')
+      return { predicate, hint: 'this selector takes its labels directly, without matchLabels' };
     const isText = leaf === 'string' && isJsonObject(value);
     const hint =
       typeof path.at(-1) === 'number'
@@ -80,10 +82,12 @@ function adviseScalar(
   path: FieldPath,
 ): Partial<Mismatch> {
   if (type.leaf === 'string') {
-    // YAML 1.1 has many words for a boolean, so the string that was meant is unknown.
-    if (typeof value === 'boolean')
-      return { hint: 'put it in quotes; YAML also reads yes, no, on and off as booleans' };
-    return { hint: 'put it in quotes', intended: String(value) };
+    return {
+      predicate: 'must be a string',
+      hint: `put its value in quotes, or YAML reads it as ${describeType(value)}`,
+      // YAML 1.1 has many words for a boolean, so the string that was meant is unknown.
+      intended: typeof value === 'boolean' ? undefined : String(value),
+    };
   }
   if (type.leaf === 'bool')
     return value === 'true' || value === 'false'

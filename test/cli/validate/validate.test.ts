@@ -1,0 +1,201 @@
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { validateManifests } from '../../../checkers/index.js';
+import { deployment } from '../../client/diagnostics/deployment.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { runCli } from '../in-process.js';
+
+const invalid = deployment.replace('512Mi', '512MB');
+const validate = (...args) => runCli(['validate', ...args]);
+
+/** Writes the files to a new repository, and makes it the working directory. */
+function useFiles(files) {
+  const [previous, directory] = [process.cwd(), mkdtempSync(join(tmpdir(), 'frontdesk-validate-'))];
+  process.chdir(directory);
+  process.env.XDG_CACHE_HOME = join(directory, '.git');
+  onTestFinished(() => {
+    process.chdir(previous);
+    rmSync(directory, { recursive: true });
+  });
+  for (const [name, content] of Object.entries({ '.git/HEAD': '', ...files })) {
+    mkdirSync(dirname(name), { recursive: true });
+    writeFileSync(name, typeof content === 'string' ? content : JSON.stringify(content));
+  }
+}
+
+describe('inputs', () => {
+  const repository = {
+    '.gitignore': 'out/\n',
+    'app/web.yaml': deployment,
+    'app/out/web.yaml': invalid,
+    'chart/Chart.yaml': 'apiVersion: v2\nname: a',
+    'chart/templates/web.yaml': deployment.replace('prod', '{{ .Values.mode }}'),
+    'overlay/kustomization.yaml': 'resources: [namespace.yaml]\npatches: [{path: more/web.yaml}]',
+    'overlay/namespace.yaml': 'apiVersion: v1\nkind: Namespace\nmetadata: {name: _}',
+    'overlay/more/web.yaml':
+      'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: .*}\n$patch: delete',
+  };
+
+  it('a repository passes as it is, and the report counts what was left out', async () => {
+    useFiles(repository);
+    expect(await validateManifests({ paths: '.' })).toMatchObject({
+      ok: true,
+      diagnostics: [],
+      counts: { objects: 3, incompleteObjects: 2, chartTemplates: 1, otherFiles: 2 },
+    });
+  });
+
+  it.each([
+    ['app', 0],
+    ['app/out', 1],
+    ['app/out --skip deployment', 0],
+    ['app/out/web.yaml --exclude out/', 0],
+    ['app app/out/web.yaml --exclude app/out/*.yaml', 0],
+    ['chart/templates/web.yaml', 0],
+    ['overlay/more/web.yaml', 0],
+    ['chart', 2],
+    ['app missing.yaml', 2],
+    ['app --schema-location missing', 2],
+    ['app --crds app', 2],
+  ])('validate %s exits with %i', async (args, code) => {
+    useFiles(repository);
+    expect(await validate(...args.split(' '))).toMatchObject({ code });
+  });
+
+  it('a file beyond a limit gets an error, and the others are still checked', async () => {
+    useFiles({
+      'a.yaml': '',
+      'b.yaml': deployment.replace('prod', 'x'.repeat(17 << 20)),
+      'c.yaml': deployment.replace('prod', 'x'.repeat(2 << 20)),
+      'd.yaml': deployment.replace('prod', '['.repeat(2000) + ']'.repeat(2000)),
+      'e.yaml': invalid,
+    });
+    truncateSync('a.yaml', 129 << 20);
+    const { diagnostics } = await validateManifests({ paths: '.' });
+    expect(diagnostics.map(({ code }) => code)).toEqual([
+      'too-large',
+      'too-large',
+      'too-large',
+      'syntax',
+      'invalid-value',
+    ]);
+  });
+
+  it('the release and its gates decide about a new field', async () => {
+    useFiles({
+      'a.yaml': deployment.replace('      containers:', '      hostnameOverride: a\n$&'),
+    });
+    const codes = async (kubernetesVersion, featureGates = []) =>
+      (await validateManifests({ paths: '.', kubernetesVersion, featureGates })).diagnostics.map(
+        ({ code }) => code,
+      );
+    expect(await codes('1.33')).toEqual(['unknown-field']);
+    expect(await codes('1.34')).toEqual(['dropped-field']);
+    expect(await codes('1.34', ['HostnameOverride=true'])).toEqual([]);
+  });
+});
+
+it.each([
+  ['text', '^^^^^ write 512M or 512Mi\n\n1 error in 1 of 1 object, for Kubernetes'],
+  [
+    'short',
+    'a.yaml:30:23: error: resources.limits.memory of Deployment web is not a quantity; write 512M or 512Mi [invalid-value]\n',
+  ],
+  ['json', '"field": "spec.template.spec.containers[0].resources.limits.memory"'],
+  ['junit', '<failure message="resources.limits.memory of'],
+  ['sarif', '"startColumn": 23'],
+  [
+    'github',
+    '::error file=a.yaml,line=30,col=23,endColumn=28,title=frontdesk validate%3A invalid-value::',
+  ],
+])('-o %s reports a file with a BOM', async (format, expected) => {
+  useFiles({ 'a.yaml': `\ufeff${invalid}` });
+  expect(await validate('.', '-o', format)).toEqual({
+    code: 1,
+    stdout: expect.stringContaining(expected),
+    stderr: '',
+  });
+});
+
+describe('custom resources', () => {
+  const spec = {
+    type: 'object',
+    properties: {
+      min: { type: 'integer', default: 2 },
+      max: { type: 'integer' },
+      color: { type: 'string' },
+    },
+    'x-kubernetes-validations': [{ rule: 'self.min <= self.max', message: 'min exceeds max' }],
+  };
+  const schema = { type: 'object', properties: { spec: { ...spec, additionalProperties: false } } };
+  const files = {
+    'a.yaml':
+      'apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: a}\nspec: {max: "1", colour: red}',
+    'catalog/example.com/widget_v1.json': schema,
+    'crd.json': {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'widgets.example.com' },
+      spec: {
+        group: 'example.com',
+        scope: 'Namespaced',
+        names: { kind: 'Widget', plural: 'widgets' },
+        versions: [
+          {
+            name: 'v1',
+            served: true,
+            storage: true,
+            schema: { openAPIV3Schema: { type: 'object', properties: { spec } } },
+          },
+        ],
+      },
+    },
+  };
+  const allMistakes = ['cel-rule', 'wrong-type', 'unknown-field'];
+
+  async function run(...args) {
+    const { code, stdout } = await validate('a.yaml', '-o', 'json', ...args);
+    return [code, ...JSON.parse(stdout).diagnostics.map((it) => it.code)];
+  }
+
+  it.each([
+    'crd.json',
+    '--crds=.',
+    '--schema-location=catalog',
+    '--schema-location=catalog/{{.Group}}/{{ .ResourceKind }}_{{.ResourceAPIVersion}}.json',
+  ])('are checked with CEL against %s', async (argument) => {
+    useFiles(files);
+    expect(await run(argument)).toEqual([1, ...allMistakes]);
+  });
+
+  it('without a schema give one warning, and have their metadata checked', async () => {
+    useFiles({ ...files, 'b.yaml': files['a.yaml'].replace('name: a', 'name: B') });
+    expect(await run('b.yaml')).toEqual([1, 'missing-schema', 'invalid-value']);
+    expect(await run()).toEqual([0, 'missing-schema']);
+    expect(await run('--fail-on-warning')).toEqual([1, 'missing-schema']);
+    expect(await run('--fail-on-warning', '--ignore-missing-schemas')).toEqual([0]);
+  });
+
+  it('get their schema from a URL, where only a 404 means none and only a schema is cached', async () => {
+    useFiles(files);
+    let reply;
+    const server = createServer((_, response) =>
+      response.writeHead(reply.status, { connection: 'close' }).end(reply.body),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => server.close());
+    const runWith = (status, body = '') => {
+      reply = { status, body };
+      return run(`--schema-location=http://127.0.0.1:${server.address().port}`);
+    };
+    expect(await runWith(404)).toEqual([0, 'missing-schema']);
+    expect(await runWith(500)).toEqual([2, 'missing-schema']);
+    expect(await runWith(200, '<html>')).toEqual([2, 'missing-schema']);
+    expect(await runWith(200, JSON.stringify(schema))).toEqual([1, ...allMistakes]);
+    expect(await runWith(500)).toEqual([1, ...allMistakes]);
+  });
+});
