@@ -10,12 +10,14 @@ import { etcdCases, requestCases } from './requests.js';
 import { largeSimulation, simulation, simulationScaling } from './simulation.js';
 import { testController } from './test-controller.js';
 import { tryRepositoryCases } from './try-repository.js';
+import { validateCases } from './validate.js';
 
 export const cases: readonly Case[] = [
   firstCluster,
   tryObjects,
   tryPhases,
   ...tryRepositoryCases,
+  ...validateCases,
   firstPods,
   ...requestCases,
   ...etcdCases,

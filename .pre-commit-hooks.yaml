@@ -1,0 +1,16 @@
+# Hooks for https://pre-commit.com. docs/guides/validate-manifests.md shows how to use them.
+- id: frontdesk-validate
+  name: frontdesk validate
+  description: Checks Kubernetes manifests with the API server's rules.
+  entry: frontdesk validate
+  language: node
+  types_or: [yaml, json]
+  # One process must see all the files, because one may have the CRD that another needs.
+  require_serial: true
+- id: frontdesk-validate-system
+  name: frontdesk validate
+  description: The same check with the frontdesk on PATH, so that nothing is built.
+  entry: frontdesk validate
+  language: system
+  types_or: [yaml, json]
+  require_serial: true
