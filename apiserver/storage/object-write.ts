@@ -50,7 +50,7 @@ import type {
   WriteRules,
 } from './storage-types.js';
 import type { StorageVersion } from './storage-version.js';
-import { mapStoreErrors, toWriteError } from './store-errors.js';
+import { isStoreFull, mapStoreErrors, toWriteError } from './store-errors.js';
 import { CommittedResult, dryRunResult, unchangedResult } from './write-result.js';
 
 /** The dependencies that all writes of one resource share. */
@@ -269,6 +269,9 @@ export class ObjectWrite {
     try {
       return await this.#submit(txn);
     } catch (error) {
+      const required = preconditions.filter(({ isRepairable }) => isRepairable !== true);
+      if (value === undefined && isStoreFull(error) && required.length < preconditions.length)
+        return await this.#commit({ mutation, value, preconditions: required });
       throw toWriteError(error);
     } finally {
       if (value !== undefined) committing.delete(value);

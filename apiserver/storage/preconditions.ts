@@ -38,6 +38,8 @@ export interface WritePrecondition {
   readonly renew?: () => MaybePromise<WritePrecondition>;
   /** A hook sets this if running the hook again is enough to recover from a failure. */
   readonly keepsObject?: boolean;
+  /** A deletion on a full store may omit `extraOps`, because a controller repairs their keys later. */
+  readonly isRepairable?: boolean;
   /** The lock key of `extraOps`. While writers are queued on it, new ones must queue too. */
   readonly lockKey?: string | undefined;
 }

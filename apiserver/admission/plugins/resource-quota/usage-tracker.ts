@@ -111,6 +111,7 @@ function buildUsageUpdates(
     extraOps: updates.map(({ op }) => op),
     onFailure: retry,
     keepsObject: true,
+    isRepairable: true,
     lockKey: updates.length === 0 ? undefined : condition.prefix,
   };
 }
