@@ -97,8 +97,12 @@ export class StoreError extends Error {
   /** For a `compacted` error from a watch or a range, the compaction revision if it is known. */
   readonly compactRevision: number | undefined;
 
-  constructor(code: StoreErrorCode, options?: { cause?: unknown; compactRevision?: number }) {
-    super(table[code][1], options?.cause === undefined ? undefined : { cause: options.cause });
+  constructor(
+    code: StoreErrorCode,
+    options?: { cause?: unknown; compactRevision?: number; detail?: string },
+  ) {
+    const message = table[code][1] + (options?.detail === undefined ? '' : `: ${options.detail}`);
+    super(message, options?.cause === undefined ? undefined : { cause: options.cause });
     this.name = 'StoreError';
     this.code = code;
     this.compactRevision = options?.compactRevision;
@@ -109,6 +113,12 @@ export class StoreError extends Error {
     return table[this.code][0];
   }
 }
+
+/** The error of a full store, for a heap. `owner` names the process, such as `member a`. */
+export const heapFullError = (owner: string): StoreError =>
+  new StoreError('no-space', {
+    detail: `the JavaScript heap of ${owner} is nearly full; delete objects, or restart it with a larger --max-old-space-size in NODE_OPTIONS`,
+  });
 
 // Safe because these are the table's keys.
 export const storeErrorCodes = Object.keys(table) as StoreErrorCode[];

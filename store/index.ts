@@ -10,6 +10,7 @@ export type { RestoreResult, RestoreOptions } from './backup/restore.js';
 export { saveSnapshot, saveStream } from './backup/save.js';
 export * from './backup/schedule.js';
 export type { BackupStatus } from './backup/status.js';
+export { quotaCost } from './state/quota.js';
 export type { ResetKeyValue } from './state/command.js';
 export type { AutoCompactionPolicy } from './member/leader/auto-compaction.js';
 export type { EtcdClientOptions, EtcdClientTls } from './etcd-client/connect.js';

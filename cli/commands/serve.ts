@@ -22,6 +22,8 @@ import { connectToParent } from '../process/ipc.js';
 import { logLine, logClusterEvent } from '../output/stderr-log.js';
 import { exitOnUncaughtError, stopWithTimeout, waitForShutdownSignal } from '../process/signals.js';
 import { markStartupComplete } from '../process/startup-complete.js';
+import { heap } from '../../runtime/heap.js';
+import { heapLogFields, monitorHeap } from '../../runtime/heap-monitor.js';
 
 const removedMessage = 'this member was removed from its cluster';
 const spanFlushTimeoutMs = 1000;
@@ -47,7 +49,11 @@ export async function run(
   // Fault injection is available to a parent with an IPC channel and to a console with control.
   const allowsFaultInjection = config.console?.mayControl === true || process.connected;
   const faultInjector = allowsFaultInjection ? new FaultInjector(systemClock) : undefined;
+  void monitorHeap(systemClock, () => {
+    logLine(heap.isFull ? 'heap is nearly full' : 'heap has space again', heapLogFields());
+  });
   const starting = startServer(config, shutdown.signal, {
+    heap,
     log: logLine,
     onClusterEvent: logClusterEvent,
     faultInjector,

@@ -21,6 +21,8 @@ import { EtcdLog, type LogFields } from './log.js';
 import { FlagError, readSettings, type EtcdSettings, type LogSettings } from './settings.js';
 import { versionText } from './version.js';
 import { createRepeatLimiter } from '../../runtime/repeat-limiter.js';
+import { heap } from '../../runtime/heap.js';
+import { heapLogFields, monitorHeap } from '../../runtime/heap-monitor.js';
 
 const defaultLogSettings: LogSettings = { level: 'info', outputs: ['stderr'], format: 'json' };
 
@@ -115,6 +117,10 @@ async function openEtcdMember(
     tlsReloadDeps(log, signal),
     rejectionLogger(log, 'rejected connection on peer endpoint'),
   );
+  void monitorHeap(systemClock, () => {
+    if (heap.isFull) log.write('error', 'heap is nearly full', heapLogFields());
+    else log.write('info', 'heap has space again', heapLogFields());
+  });
   const isNew = createRepeatLimiter(systemClock);
   return openMember({
     ...memberOptions(member, dataDir),
@@ -122,6 +128,7 @@ async function openEtcdMember(
     ...store,
     // As in etcd, the NOSPACE alarm stays until an operator defragments and disarms it.
     autoDisarmNoSpace: false,
+    heap,
     signal,
     onClusterEvent: (event, self) => {
       const { level, msg, fields } = clusterLogLine(event, self);

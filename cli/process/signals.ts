@@ -2,6 +2,7 @@
 import { Socket } from 'node:net';
 import { UsageError, type ExitWith } from '../../cluster/flags/config.js';
 import { areAllRunning, findAncestorPids } from './parent-pids.js';
+import { isHeapMonitorWarning } from '../../runtime/heap-monitor.js';
 
 /**
  * npm forwards the Ctrl-C that the terminal also sends directly. Signals this close count as one.
@@ -101,7 +102,9 @@ export function exitOnUncaughtError(
   process.on('uncaughtException', (error, origin) => exit(error, origin));
   // Node.js prints warnings as plain text, which would corrupt the JSON log on stderr.
   process.removeAllListeners('warning');
-  process.on('warning', warn);
+  process.on('warning', (warning) => {
+    if (!isHeapMonitorWarning(warning)) warn(warning);
+  });
   process.stdout.on('error', () => undefined);
   process.stderr.on('error', () => undefined);
 }

@@ -43,6 +43,8 @@ export const logMessages = {
   'scheduled snapshot failed': 'error',
   'failed to export trace spans': 'warn',
   'this member was removed from its cluster': 'warn',
+  'heap is nearly full': 'error',
+  'heap has space again': 'info',
   'event loop blocked': 'warn',
   'Node.js runtime warning': 'warn',
   'the store failed': 'fatal',

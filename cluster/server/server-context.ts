@@ -14,9 +14,12 @@ import type { Log } from './logger.js';
 import type { EncryptionWrapper } from './storage-backend/encryption.js';
 import type { OpenStore } from './storage-backend/types.js';
 import type { MutableCredentials } from './certs/credential-files.js';
+import type { HeapState } from '../../runtime/heap.js';
 
 /** The dependencies that the caller injects into a server. */
 export interface ServerDeps {
+  /** Set if the process's heap is monitored. */
+  readonly heap?: Readonly<HeapState>;
   readonly host: ServerHost;
   readonly clock: Clock;
   /** Returns a uniform number in [0, 1). */

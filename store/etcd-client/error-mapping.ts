@@ -19,6 +19,8 @@ export interface CallStatus {
 }
 
 const codesByMessage = new Map(storeErrorCodes.map((code) => [new StoreError(code).message, code]));
+/** `frontdesk etcd` appends the reason if its heap is full. */
+const noSpacePrefix = `${new StoreError('no-space').message}: `;
 
 /** The member lost quorum or is shutting down, so the request may still be applied. */
 const indeterminateCodes: readonly StoreErrorCode[] = [
@@ -36,6 +38,13 @@ const notSent =
 
 export function classifyFailure({ code, details }: CallStatus): Failure {
   const cause = new Error(`gRPC status ${code}: ${details}`);
+  if (details.startsWith(noSpacePrefix)) {
+    const error = new StoreError('no-space', {
+      cause,
+      detail: details.slice(noSpacePrefix.length),
+    });
+    return { error, mayHaveRun: false, isTransient: false };
+  }
   const known = errorCodeFromMessage(details);
   if (known !== undefined) {
     const mayHaveRun = indeterminateCodes.includes(known);

@@ -23,6 +23,7 @@ import type {
 import type { ResetKeyValue } from '../state/command.js';
 import { Cluster } from './cluster.js';
 import { findUnreachableVoters, type ClusterMonitor } from './cluster-monitor.js';
+import { syncHeapAlarm } from './heap-alarm.js';
 import { forwardToLeader } from './leader/forward-to-leader.js';
 import { HashCheck } from './leader/hash-check.js';
 import { Leader } from './leader/leader.js';
@@ -99,6 +100,7 @@ export class Member implements MemberApi {
     // wait.
     await Promise.race([this.#becomeReady(), this.removed]);
     this.#scheduleSnapshots();
+    void syncHeapAlarm(this.#deps, this.#stopping.signal);
   }
 
   async #becomeReady(): Promise<void> {

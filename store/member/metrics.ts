@@ -2,9 +2,15 @@
 import { metric, type MetricFamily } from '../../runtime/metrics.js';
 import type { HashCheck } from './leader/hash-check.js';
 import type { BaseMemberDeps } from './member-deps.js';
+import { heapMetrics } from '../../runtime/heap.js';
 
 export function memberMetrics(deps: BaseMemberDeps): readonly MetricFamily[] {
-  return [...serverMetrics(deps), ...dataMetrics(deps), ...deps.counters.families()];
+  return [
+    ...serverMetrics(deps),
+    ...dataMetrics(deps),
+    ...spaceMetrics(deps),
+    ...deps.counters.families(),
+  ];
 }
 
 function serverMetrics({ replica, options }: BaseMemberDeps): readonly MetricFamily[] {
@@ -115,5 +121,23 @@ export function peerMetrics(
       "On the leader, the number of members whose last hash differed from the leader's.",
       hashCheck.mismatchCount,
     ),
+  ];
+}
+
+/** etcd's metrics show neither its alarms, nor the size that `frontdesk serve` checks. */
+function spaceMetrics({ machine, proposer }: BaseMemberDeps): readonly MetricFamily[] {
+  const alarms = (['nospace', 'corrupt'] as const).map((alarm) => ({
+    labels: { alarm: alarm.toUpperCase() },
+    value: Number(machine.hasAlarm(alarm)),
+  }));
+  return [
+    metric('gauge', 'frontdesk_store_alarm', 'Whether an alarm is active (1) or not (0).', alarms),
+    metric(
+      'gauge',
+      'frontdesk_store_quota_used_bytes',
+      'Bytes that count against the quota.',
+      Math.max(0, proposer.usedBytes),
+    ),
+    ...heapMetrics(),
   ];
 }

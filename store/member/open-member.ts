@@ -117,7 +117,7 @@ async function buildMember(options: MemberSettings, release: () => void): Promis
     };
     if (onClusterEvent) monitor = new ClusterMonitor({ replica, transport, clock, onEvent });
     const { machine } = replica;
-    const proposer = new Proposer(replica, counters, options);
+    const proposer = new Proposer(replica, transport, counters, options);
     const deps = {
       options,
       replica,

@@ -1,6 +1,7 @@
 // The options of a member and their defaults, which follow etcd's.
 import type { SnapshotSchedule } from '../backup/schedule.js';
 import type { Clock } from '../../runtime/clock.js';
+import type { HeapState } from '../../runtime/heap.js';
 import type { AutoCompactionPolicy } from './leader/auto-compaction.js';
 import type { Transport } from '../consensus/transport.js';
 import type { FaultInjector } from '../fault-injection.js';
@@ -74,6 +75,8 @@ export interface MemberOptions {
    * etcd: the quota counts the file size, and recovery needs a defragmentation and a disarm.
    */
   readonly autoDisarmNoSpace?: boolean;
+  /** The process's heap, if it is monitored. While it is full, so is the store. */
+  readonly heap?: Readonly<HeapState> | undefined;
   /** etcd's --max-request-bytes. */
   readonly maxRequestBytes?: number;
   /** etcd's --max-txn-ops. */

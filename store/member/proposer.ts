@@ -1,9 +1,11 @@
-// Proposes commands after checking them against the backend quota.
+// Proposes commands after checking them against the backend quota and the heap.
 import type { Replica } from '../consensus/replica.js';
-import { StoreError } from '../errors.js';
+import type { Transport } from '../consensus/transport.js';
+import { heapFullError, StoreError } from '../errors.js';
 import type { Command, CommandResult } from '../state/command.js';
 import { quotaCost } from '../state/quota.js';
 import type { MemberCounters } from './counters.js';
+import { findMemberWithFullHeap } from './heap-alarm.js';
 import type { MemberSettings } from './options.js';
 
 /** The NOSPACE alarm is disarmed below this fraction of the quota, so that it does not flap. */
@@ -21,13 +23,26 @@ const maxPendingBytes = 256 * 2 ** 20;
 
 export class Proposer {
   readonly #replica: Replica;
+  readonly #transport: Transport;
   readonly #counters: MemberCounters;
   readonly #options: MemberSettings;
 
-  constructor(replica: Replica, counters: MemberCounters, options: MemberSettings) {
+  constructor(
+    replica: Replica,
+    transport: Transport,
+    counters: MemberCounters,
+    options: MemberSettings,
+  ) {
     this.#replica = replica;
+    this.#transport = transport;
     this.#counters = counters;
     this.#options = options;
+  }
+
+  /** The bytes that count against the quota. */
+  get usedBytes(): number {
+    const { machine } = this.#replica;
+    return this.#options.autoDisarmNoSpace ? machine.sizeBytes : machine.fileBytes - spareBytes;
   }
 
   /**
@@ -60,29 +75,32 @@ export class Proposer {
 
   /** Returns a promise only if an alarm must be raised or cleared. */
   #checkQuota(cost: number): Promise<void> | undefined {
-    const { quotaBytes, autoDisarmNoSpace } = this.#options;
+    const { quotaBytes, autoDisarmNoSpace, heap, name } = this.#options;
     const { machine } = this.#replica;
     // Commits stall during a defragmentation, and a slow disk may never catch up.
     if (machine.pendingBytes + cost > maxPendingBytes) throw new StoreError('too-many-requests');
-    const usedBytes = autoDisarmNoSpace ? machine.sizeBytes : machine.fileBytes - spareBytes;
+    if (heap?.isFull === true) throw heapFullError(`member ${name}`);
+    const { usedBytes } = this;
     const limitBytes = quotaBytes > 0 ? quotaBytes : Infinity;
     if (!machine.hasAlarm('nospace'))
       return usedBytes + cost < limitBytes ? undefined : this.#raiseAlarm();
+    const fullMember = findMemberWithFullHeap(this.#replica, this.#transport);
+    if (fullMember) throw heapFullError(`member ${fullMember.name}`);
     const hasSpace = autoDisarmNoSpace && usedBytes + cost < limitBytes * disarmThreshold;
     return hasSpace ? this.#clearAlarms() : undefined;
   }
 
   async #raiseAlarm(): Promise<never> {
-    await this.#setAlarm('activate', this.#replica.identity.memberId);
+    await this.setNoSpaceAlarm('activate', this.#replica.identity.memberId);
     throw new StoreError('no-space');
   }
 
   async #clearAlarms(): Promise<void> {
     for (const { member, alarm } of this.#replica.machine.memberAlarms)
-      if (alarm === 'nospace') await this.#setAlarm('deactivate', member);
+      if (alarm === 'nospace') await this.setNoSpaceAlarm('deactivate', member);
   }
 
-  async #setAlarm(action: 'activate' | 'deactivate', member: bigint): Promise<void> {
+  async setNoSpaceAlarm(action: 'activate' | 'deactivate', member: bigint): Promise<void> {
     await this.write({ type: 'alarm', action, alarm: 'nospace', member }, 'alarm');
   }
 }

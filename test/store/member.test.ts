@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openMember, type Member, type MemberOptions } from '../../store/index.js';
 import { SteppedClock } from '../support/stepped-clock.js';
+import { until } from '../support/until.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
@@ -112,6 +113,16 @@ describe('a durable member', () => {
     const { memberId } = member.header();
     await member.maintenance.deactivateAlarm({ memberId, alarm: 'nospace' });
     expect((await member.store.status()).alarms).toEqual([]);
+  });
+
+  it('rejects puts and raises NOSPACE for as long as the heap is full', async () => {
+    const heap = { isFull: true, usedBytes: 0, limitBytes: 0 };
+    const member = await start({ heap, autoDisarmNoSpace: false });
+    await expect(put(member, 'a')).rejects.toThrow(/space exceeded: .*--max-old-space-size/);
+    await until(async () => (await member.store.status()).alarms.includes('nospace'));
+    heap.isFull = false;
+    await until(async () => (await member.store.status()).alarms.length === 0);
+    expect((await put(member, 'a')).revision).toBe(2);
   });
 
   it('clears NOSPACE on the first write that fits the quota again', async () => {

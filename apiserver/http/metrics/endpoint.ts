@@ -22,6 +22,7 @@ import {
   type RequestMetrics,
   type RequestSeries,
 } from '../filters/request-metrics.js';
+import { heapMetrics } from '../../../runtime/heap.js';
 
 export interface MetricsDeps {
   readonly flowControl: FlowController;
@@ -52,7 +53,7 @@ export function createMetricsHandler(deps: MetricsDeps): () => Promise<Reply> {
       ...requestFamilies(deps),
       ...flowControlMetrics(deps.flowControl),
       ...(await storeFamilies(deps.store)),
-      ...snapshotFamilies(deps.node),
+      ...(deps.node ? memberFamilies(deps.node) : heapMetrics()),
       await objectsFamily(deps),
       ...deps.authMetrics(),
     ]);
@@ -231,12 +232,12 @@ const byGroupVersion = (
     return { labels: { ...extraLabels, group, version, [label]: name }, value };
   });
 
-/**
- * Returns the member's snapshot metrics, which etcd does not have. They exist only if snapshots are
- * scheduled.
- */
-const snapshotFamilies = (node: MemberApi | undefined): MetricFamily[] =>
-  (node?.metrics() ?? []).filter(({ name }) => name.startsWith('frontdesk_snapshot_'));
+/** With these metrics of the member, the alerts in manifests/config need only the API port. */
+const alertMetrics =
+  /^(frontdesk_|etcd_server_leader_changes_|etcd_disk_wal_fsync_|etcd_network_active_peers)/;
+
+const memberFamilies = (node: MemberApi): MetricFamily[] =>
+  node.metrics().filter(({ name }) => alertMetrics.test(name));
 
 const storeGauges: readonly [name: string, help: string, read: (status: StoreStatus) => number][] =
   [

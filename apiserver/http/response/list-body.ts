@@ -56,10 +56,14 @@ export interface ListBody {
 export function listBody(layout: ListLayout, page: ListPage): ListBody {
   const prefix = encodeUtf8(listPrefix(layout, page));
   const { itemStart } = layout;
-  const items = page.entries.map(({ bytes }) => bytes.subarray(itemStart));
+  const items = page.entries.map(({ bytes }) => bytes);
   let length = prefix.length + suffix.length + Math.max(0, items.length - 1);
-  for (const item of items) length += item.length;
-  return { length, chunks: joinItems(prefix, items), reusedChunks: joinItems(prefix, items, true) };
+  for (const item of items) length += item.length - itemStart;
+  return {
+    length,
+    chunks: joinItems(prefix, items, itemStart),
+    reusedChunks: joinItems(prefix, items, itemStart, true),
+  };
 }
 
 /** Lazily builds a list in which `write` produces each item from its entry's bytes. */
@@ -174,12 +178,15 @@ export function listMetadata(page: ListPage): Record<string, string | number> {
 function* joinItems(
   prefix: Uint8Array,
   items: readonly Uint8Array[],
+  itemStart: number,
   reuseBuffer = false,
 ): Generator<Uint8Array> {
   let chunk = Buffer.allocUnsafe(chunkBytes);
   chunk.set(prefix);
   let used = prefix.length;
-  for (const [index, item] of items.entries()) {
+  for (const [index, bytes] of items.entries()) {
+    // A view takes 100 bytes of heap, so those of a long list must not all exist at once.
+    const item = bytes.subarray(itemStart);
     if (used + item.length + 1 > chunkBytes) {
       yield chunk.subarray(0, used);
       const needed = Math.max(chunkBytes, item.length + 1);

@@ -10,6 +10,7 @@ import { metadataSpans, skipValue, type Span } from '../../apimachinery/json/met
 import { largeObjectBytes, yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { encodeAs, encodeObject, type Encoded } from '../../schema/protobuf/encode.js';
 import type { ListedEntry } from '../../storage/cache/watch-cache-types.js';
+import { heap } from '../../../runtime/heap.js';
 
 /** The capacity of one cache, split evenly between its two generations. */
 const maxCachedBytes = 64 * 1024 * 1024;
@@ -76,6 +77,8 @@ export class ProtobufCache {
   }
 
   #store(json: Uint8Array, encoded: Encoded): Encoded {
+    // Many small entries take much of the heap, and are cheap to encode again.
+    if (heap.isFull && json.length <= largeObjectBytes) return encoded;
     if (this.#recentBytes + encoded.message.length > maxCachedBytes / 2) {
       this.#earlier = this.#recent;
       this.#recent = new WeakMap();

@@ -26,13 +26,12 @@ export async function removeCollection(
 ): Promise<RestReply> {
   const options = await deleteOptions(request);
   warnOfOrphans(request, options);
-  const { converter } = request.resource;
-  const page = await (converter === undefined
-    ? storedPage(deps, request)
-    : convertedPage(handler, request));
-  const { entries } = page;
-  const isRemoved = new Array<boolean>(entries.length).fill(false);
+  const { page, entries } = await findEntries(deps, handler, request);
+  const removed = new Array<ListPage['entries'][number] | undefined>(entries.length);
   await inParallel(entries.entries(), async ([index, entry]) => {
+    if (entry === undefined) return;
+    // Each deletion adds a tombstone to the heap, which may be full. Releasing the entry offsets that.
+    entries[index] = undefined;
     await yieldBeforeItem(entry.sizeBytes);
     request.signal.throwIfAborted();
     try {
@@ -44,14 +43,14 @@ export async function removeCollection(
         options,
         admissionOverrides: { name: '' },
       });
-      isRemoved[index] = true;
+      removed[index] = { bytes: entry.bytes };
     } catch (error) {
       if (!(error instanceof ApiError && error.reason === 'NotFound')) throw error;
     }
   });
   return {
     type: 'list',
-    page: { ...page, entries: entries.filter((_, index) => isRemoved[index]) },
+    page: { ...page, entries: removed.filter((entry) => entry !== undefined) },
   };
 }
 
@@ -59,6 +58,18 @@ type FoundEntry = Pick<StoredEntry, 'namespace' | 'name' | 'sizeBytes' | 'bytes'
 
 interface Found extends Omit<ListPage, 'entries'> {
   readonly entries: readonly FoundEntry[];
+}
+
+/** Returns the entries in an array that the caller owns. */
+async function findEntries(
+  deps: RestDeps,
+  handler: Rest,
+  request: RestRequest,
+): Promise<{ page: Omit<Found, 'entries'>; entries: (FoundEntry | undefined)[] }> {
+  const { entries, ...page } = await (request.resource.converter === undefined
+    ? storedPage(deps, request)
+    : convertedPage(handler, request));
+  return { page, entries: [...entries] };
 }
 
 async function storedPage(

@@ -1,5 +1,7 @@
 // One object in the watch cache. Its served bytes, labels and selectable fields are computed
-// lazily. The served bytes then replace the stored bytes.
+// lazily. The served bytes then replace the stored bytes. On a full heap, labels and fields are not
+// kept, because one list with a selector would add them for every object.
+import { heap } from '../../../runtime/heap.js';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { parseTrustedJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject, ObjectMeta } from '../../apimachinery/kube-object.js';
@@ -93,11 +95,14 @@ export class StoredEntry implements CacheEntry {
   }
 
   get labels(): Readonly<Record<string, string>> {
-    this.#cachedLabels ??=
-      scanLabels(this.bytes, this.#reader.codec.metadataStart(this.bytes)) ??
+    if (this.#cachedLabels !== undefined) return this.#cachedLabels;
+    const { bytes } = this;
+    const labels =
+      scanLabels(bytes, this.#reader.codec.metadataStart(bytes)) ??
       this.parse().metadata.labels ??
       {};
-    return this.#cachedLabels;
+    if (!heap.isFull) this.#cachedLabels = labels;
+    return labels;
   }
 
   /** It uses `decoded`, so that a watcher with only a field selector causes no label scan. */
@@ -108,8 +113,10 @@ export class StoredEntry implements CacheEntry {
   }
 
   get fields(): Readonly<Record<string, string>> {
-    this.#cachedFields ??= this.#readFields();
-    return this.#cachedFields;
+    if (this.#cachedFields !== undefined) return this.#cachedFields;
+    const fields = this.#readFields();
+    if (!heap.isFull) this.#cachedFields = fields;
+    return fields;
   }
 
   /** `namespace/name`, or `name`. */

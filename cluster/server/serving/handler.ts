@@ -59,6 +59,7 @@ export interface HandlerDeps {
    */
   readonly authenticators: Authenticators;
   readonly authorizationMetrics: () => readonly MetricSource[];
+  readonly certificateMetrics: () => readonly MetricSource[];
   readonly timeline: Timeline;
   readonly auditLog: AuditLog | undefined;
   readonly metrics: RequestMetrics;
@@ -197,6 +198,7 @@ function metricsDeps(handlerDeps: HandlerDeps): MetricsDeps {
     authMetrics: () => [
       ...handlerDeps.authenticators.metrics(),
       ...handlerDeps.authorizationMetrics(),
+      ...handlerDeps.certificateMetrics(),
     ],
     version: versionInfo(release),
     featureGates: () => gateStates(release),

@@ -17,6 +17,7 @@ import { generatedKubeletClient } from '../certs/client-certificates.js';
 import { createFlowControl } from './flow-control.js';
 import { createHandler, createRoutes, type HandlerDeps } from './handler.js';
 import { healthChecks, ServerState, withFailureLog } from './health-checks.js';
+import { certificateExpirationMetric } from '../certs/expiration-metric.js';
 
 export interface ServedApi {
   readonly listener: ApiListener;
@@ -67,6 +68,7 @@ export async function serveApi(
     deps,
     rest: new RestHandler(deps),
     metrics,
+    certificateMetrics: () => [certificateExpirationMetric(config, credentials, pki)],
     flowControl: createFlowControl(config, deps, metrics, lifetime.signal),
     protobuf: new ProtobufRenderer(),
     proxy: proxyDeps(config, context, pki),

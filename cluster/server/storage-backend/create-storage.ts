@@ -3,6 +3,7 @@
 //   ResourceStorage   one per resource. It traces its writes, and fences those of controllers.
 //   WatchCacheManager serves its reads.
 //   EncryptingStore   only with --encryption-provider-config. All that is above sees plain values.
+//   HeapGuardStore    only with --etcd-servers. The embedded member checks the heap itself.
 //   context.store     the backend: an etcd client, or the embedded member (open-store.ts). Either
 //                     retries a read that a leader change has interrupted.
 import {
@@ -20,6 +21,7 @@ import type { WriteRules } from '../../../apiserver/storage/storage-types.js';
 import type { KeyValueStore } from '../../../store/index.js';
 import type { ServerContext } from '../server-context.js';
 import { createKeyToResource } from '../serving/key-to-resource.js';
+import { HeapGuardStore } from './heap-guard-store.js';
 
 type StorageContext = Pick<ServerContext, 'store' | 'clock'> &
   Partial<Pick<ServerContext, 'encrypted' | 'trace' | 'timeline' | 'faultInjector' | 'isExternal'>>;
@@ -36,7 +38,8 @@ export function createStorage(
   resources: ResourceRegistry,
   layout: KeyLayout,
 ): StorageLayers {
-  const store = encrypted?.(backend, createKeyToResource(resources, layout)) ?? backend;
+  const guarded = isExternal ? new HeapGuardStore(backend) : backend;
+  const store = encrypted?.(guarded, createKeyToResource(resources, layout)) ?? guarded;
   const caches = new WatchCacheManager(store, layout, clock, trace);
 
   const writeRulesOf = (resource: Resource): WriteRules => ({

@@ -32,6 +32,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     trace,
     updatesPeerUrls: true,
     waitsForPromotion: true,
+    heap: deps.heap,
     ...(storage && { storage }),
     ...(deps.initialRevision !== undefined && { initialRevision: deps.initialRevision }),
     ...(faultInjector && { faultInjector }),

@@ -11,6 +11,7 @@ import type {
   MemberApi,
   Tracer,
 } from '../../../store/index.js';
+import type { HeapState } from '../../../runtime/heap.js';
 
 export interface OpenStore {
   readonly store: KeyValueStore;
@@ -54,6 +55,7 @@ export interface OpenStoreDeps {
   readonly log: Log;
   readonly trace: Tracer;
   readonly faultInjector?: FaultInjector | undefined;
+  readonly heap?: Readonly<HeapState>;
   readonly initialRevision?: number | undefined;
   /** Receives Raft and membership events. */
   readonly onClusterEvent: (event: ClusterEvent) => void;

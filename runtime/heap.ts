@@ -1,0 +1,29 @@
+// The state of this process's JavaScript heap. heap-monitor.ts keeps it current if frontdesk owns
+// the process. In a library's process, other code may fill the heap, so it never counts as full.
+import { metric, type MetricFamily } from './metrics.js';
+
+export interface HeapState {
+  /** While this is true, writes that add data are rejected, and optional results are not cached. */
+  isFull: boolean;
+  /** The size of the old generation, including garbage. */
+  usedBytes: number;
+  /** The size at which V8 aborts the process, or 0 if the heap is not monitored. */
+  limitBytes: number;
+}
+
+export const heap: HeapState = { isFull: false, usedBytes: 0, limitBytes: 0 };
+
+export const heapMetrics = (): readonly MetricFamily[] => [
+  metric(
+    'gauge',
+    'frontdesk_heap_used_bytes',
+    "Size of the JavaScript heap's old generation, including garbage.",
+    heap.usedBytes,
+  ),
+  metric(
+    'gauge',
+    'frontdesk_heap_limit_bytes',
+    'Limit of the old generation, or 0 if it is not monitored.',
+    heap.limitBytes,
+  ),
+];

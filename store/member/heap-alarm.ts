@@ -1,0 +1,46 @@
+// Raises the NOSPACE alarm while this member's heap is full. Every member applies every write, so
+// it would not be enough to reject the writes of this member's own clients.
+//
+// Only a member knows when its heap has space again, so the others must not disarm this alarm as
+// they do that of the quota. Its member ID is therefore inverted, which needs no new alarm type in
+// the log, in snapshots or in the etcd API.
+import { sleep } from '../../runtime/clock.js';
+import type { Replica } from '../consensus/replica.js';
+import type { Transport } from '../consensus/transport.js';
+import type { MemberInfo } from '../member-api.js';
+import type { BaseMemberDeps } from './member-deps.js';
+import { reportTaskFailure } from './task-failure.js';
+
+const pollIntervalMs = 250;
+
+const alarmIdOf = (member: bigint): bigint => BigInt.asUintN(64, ~member);
+
+const hasHeapAlarm = ({ machine }: Replica, id: bigint): boolean =>
+  machine.memberAlarms.some(({ alarm, member }) => alarm === 'nospace' && member === alarmIdOf(id));
+
+/** Ignores a member that is down, which could never disarm its alarm. */
+export function findMemberWithFullHeap(
+  replica: Replica,
+  transport: Transport,
+): MemberInfo | undefined {
+  const isUp = (id: bigint): boolean =>
+    id === replica.identity.memberId || transport.activeSince(id) !== undefined;
+  return replica.machine.members.list().find(({ id }) => hasHeapAlarm(replica, id) && isUp(id));
+}
+
+/** Keeps the alarm equal to the state of the heap, until the signal aborts. */
+export async function syncHeapAlarm(
+  { options, replica, proposer, clock }: BaseMemberDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  const { memberId } = replica.identity;
+  // Without a monitored heap, only an alarm from an earlier process is left to disarm.
+  while (!signal.aborted && (options.heap !== undefined || hasHeapAlarm(replica, memberId))) {
+    const isFull = options.heap?.isFull === true;
+    if (isFull !== hasHeapAlarm(replica, memberId))
+      await proposer
+        .setNoSpaceAlarm(isFull ? 'activate' : 'deactivate', alarmIdOf(memberId))
+        .catch(reportTaskFailure(options, 'update the alarm of the heap'));
+    await sleep(clock, pollIntervalMs, signal);
+  }
+}
