@@ -69,6 +69,7 @@ stage_end-to-end() {
 }
 
 stage_all-tests() {
+  need_packages faketime prometheus curl
   need_packages etcd etcdctl haproxy bwrap ip openssl docker-registry
   need_kubernetes
   need_flux

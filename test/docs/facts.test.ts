@@ -34,6 +34,7 @@ it('each flag that a page mentions exists', () => {
     'help',
     'leader-elect',
     'master',
+    'max-old-space-size',
     'no-headers',
     'prune',
     'short',

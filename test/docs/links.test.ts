@@ -44,3 +44,10 @@ it('the index links to each page of the manual', () => {
 it('the README has at most 150 lines', () => {
   expect(readPage('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(150);
 });
+
+it('each alert links to an existing section of the manual', () => {
+  const alerts = readPage('manifests/config/prometheus-rules.yaml').split('- alert: ').slice(1);
+  const links = alerts.map((alert) => /runbook_url: (\S+#\S+)/.exec(alert)![1]!);
+  expect(links).toContain('docs/guides/troubleshoot.md#the-store-is-full');
+  expect(links.filter((link) => isBroken('README.md', link))).toEqual([]);
+});

@@ -56,3 +56,7 @@ has_logged() { grep -qF -- "$1" "$STATE"/server.*/log; }
 
 # Like stop_server, with SIGKILL.
 kill_server() { stop_server "$1" KILL 2> /dev/null; }
+
+# Usage: create_runaway_objects COUNT BYTES
+# Creates ConfigMaps with the label app=runaway, and fails at the first one that is rejected.
+create_runaway_objects() { node "$ROOT/dist/test/docs/runaway-client.js" "$@"; }

@@ -1,0 +1,112 @@
+# Prometheus alerts for frontdesk. Use one scrape job for each cluster, with "frontdesk" in its name.
+# Each runbook_url is relative to frontdesk's repository. Prefix it with the address of your copy.
+groups:
+  - name: frontdesk
+    rules:
+      - alert: FrontdeskNotScraped
+        expr: absent(up{job=~".*frontdesk.*"})
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'No scrape job has "frontdesk" in its name, so most of these alerts cannot fire.'
+          runbook_url: docs/guides/monitor-a-server.md#metrics
+
+      - alert: FrontdeskMemberDown
+        expr: up{job=~".*frontdesk.*"} == 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} is down, or is waiting for a quorum.'
+          runbook_url: docs/guides/run-a-cluster.md#add-or-replace-a-member
+
+      - alert: FrontdeskPeerUnreachable
+        expr: etcd_network_active_peers{job=~".*frontdesk.*"} == 0
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot reach the member {{ $labels.Remote }}.'
+          runbook_url: docs/guides/run-a-cluster.md#add-or-replace-a-member
+
+      # A member that restarts without a quorum serves no metrics, so `has_leader == 0` would clear.
+      - alert: FrontdeskQuorumLost
+        expr: count by (job) (up{job=~".*frontdesk.*"}) unless on (job) (etcd_server_has_leader == 1)
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'No member of {{ $labels.job }} has a leader, so requests fail.'
+          runbook_url: docs/guides/run-a-cluster.md#recover-from-the-loss-of-quorum
+
+      - alert: FrontdeskMembersDiffer
+        expr: frontdesk_store_hash_mismatch_members > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has found members with different data.'
+          runbook_url: docs/guides/run-a-cluster.md#recover-from-members-with-different-data
+
+      - alert: FrontdeskStoreCorrupt
+        expr: frontdesk_store_alarm{alarm="CORRUPT"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} rejects requests because of the CORRUPT alarm.'
+          runbook_url: docs/guides/run-a-cluster.md#recover-from-members-with-different-data
+
+      - alert: FrontdeskStoreFull
+        expr: frontdesk_store_alarm{alarm="NOSPACE"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} rejects writes, because the quota or a heap is exhausted.'
+          runbook_url: docs/guides/troubleshoot.md#the-store-is-full
+
+      - alert: FrontdeskStoreNearlyFull
+        expr: frontdesk_store_quota_used_bytes / (etcd_server_quota_backend_bytes > 0) > 0.8
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota.'
+          runbook_url: docs/guides/troubleshoot.md#the-store-is-full
+
+      # The size includes garbage, so it must stay high for a while.
+      - alert: FrontdeskHeapNearlyFull
+        expr: frontdesk_heap_used_bytes / (frontdesk_heap_limit_bytes > 0) > 0.65
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap.'
+          runbook_url: docs/guides/troubleshoot.md#the-heap-is-full
+
+      - alert: FrontdeskFrequentLeaderChanges
+        expr: increase(etcd_server_leader_changes_seen_total{job=~".*frontdesk.*"}[15m]) > 4
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has seen more than four leaders in 15 minutes.'
+          runbook_url: docs/guides/troubleshoot.md#the-store-is-slow
+
+      - alert: FrontdeskSlowDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*frontdesk.*"}[5m])) > 0.5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Some disk writes of {{ $labels.instance }} take more than 500 ms.'
+          runbook_url: docs/guides/troubleshoot.md#the-store-is-slow
+
+      # A failed snapshot is retried within a minute, whatever --snapshot-interval is.
+      - alert: FrontdeskSnapshotsFailing
+        expr: increase(frontdesk_snapshot_failures_total[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot save its scheduled snapshots.'
+          runbook_url: docs/guides/troubleshoot.md#the-disk-is-full
+
+      - alert: FrontdeskAuditEventsDropped
+        expr: increase(apiserver_audit_error_total{job=~".*frontdesk.*"}[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot write its audit log.'
+          runbook_url: docs/guides/troubleshoot.md#the-disk-is-full
+
+      - alert: FrontdeskCertificateExpiring
+        expr: frontdesk_certificate_expiration_timestamp_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 14 days.'
+          runbook_url: docs/guides/run-a-server.md#certificate-renewal

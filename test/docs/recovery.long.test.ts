@@ -1,0 +1,293 @@
+// The recovery procedures of troubleshoot.md and run-a-server.md, each after its failure.
+import { spawnSync } from 'node:child_process';
+import { describe, it } from '@jest/globals';
+import { describeWithEtcd } from '../support/describe-with-etcd.js';
+import { pageTimeoutMs } from './run-page.js';
+import { runProcedure, sectionCommands } from './run-procedure.js';
+
+const page = 'docs/guides/troubleshoot.md';
+const [deleteObjects = '', disarmEtcd = ''] = sectionCommands(page, 'The store is full');
+const [restartWithLargerHeap = ''] = sectionCommands(page, 'The heap is full');
+const [defragment = ''] = sectionCommands(page, 'The database file does not shrink');
+const [setCluster = '', startMembers = ''] = sectionCommands(
+  'docs/guides/run-a-cluster.md',
+  'Try three members on one machine',
+);
+
+function itRuns(title: string, script: string, shell?: readonly [string, ...string[]]): void {
+  it(title, () => runProcedure(script, shell), pageTimeoutMs);
+}
+
+const smallQuota =
+  'export FRONTDESK_QUOTA_BACKEND_BYTES=4000000 FRONTDESK_ETCD_COMPACTION_INTERVAL=1s';
+const fillStore = "fails_with 'database space exceeded' create_runaway_objects 1000 50000";
+const startWithClient = 'start_server; cp $KUBECONFIG user; start_client user';
+
+describe('a full store', () => {
+  itRuns(
+    'restarts, deletes objects under a ResourceQuota, and catches up on its own writes',
+    `
+    ${smallQuota}
+    ${startWithClient}
+    kubectl create quota objects --hard=configmaps=10000
+    kubectl wait quota/objects --for=jsonpath='{.status.used.configmaps}'
+    ${fillStore}
+    kubectl delete clusterrole view
+    kill_server serve
+    rm frontdesk-data/pki/service-account.key
+    start_server
+    has_logged '"background task failed","task":"create the default objects"'
+    fails_with 'database space exceeded' kubectl create configmap early
+    ${deleteObjects}
+    check_client
+    eventually kubectl get clusterrole view
+    has_published_key() { frontdesk inspect /registry/.service-account-keys/ --keys-only | grep 'keys/[^ ]'; }
+    eventually has_published_key
+    count=$(kubectl get configmaps -o name | wc -l)
+    kubectl wait quota/objects --for=jsonpath='{.status.used.configmaps}'=$count --timeout=90s`,
+  );
+
+  itRuns(
+    'accepts writes after a restart with a larger quota',
+    `
+    ${smallQuota}
+    ${startWithClient}
+    ${fillStore}
+    stop_servers
+    start_server --quota-backend-bytes=40000000
+    check_client`,
+  );
+
+  itRuns(
+    'recovers after all three members have restarted',
+    `
+    ${smallQuota}
+    ${setCluster}
+    ${startMembers}
+    wait_for_servers
+    export KUBECONFIG=a/kubeconfig
+    start_client {a,b,c}/kubeconfig
+    ${fillStore}
+    stop_servers
+    ${startMembers}
+    wait_for_servers
+    ${deleteObjects}
+    check_client`,
+  );
+});
+
+describeWithEtcd('procedures with etcdctl', () => {
+  for (const etcd of ['frontdesk etcd', 'etcd'])
+    itRuns(
+      `an API server restarts on a full ${etcd}, and recovers`,
+      `
+      export ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 KUBECONFIG=api/kubeconfig
+      ${etcd} --quota-backend-bytes=4000000
+      frontdesk apiserver --etcd-servers=$ETCDCTL_ENDPOINTS --data-dir=api
+      start_client $KUBECONFIG
+      ${fillStore}
+      stop_server apiserver
+      frontdesk apiserver --etcd-servers=$ETCDCTL_ENDPOINTS --data-dir=api
+      has_logged 'elect the controller leader'
+      ${deleteObjects}
+      ${disarmEtcd}
+      check_client`,
+    );
+
+  itRuns(
+    'defragmentation shrinks the database file',
+    `
+    export FRONTDESK_LISTEN_CLIENT_URLS=http://127.0.0.1:2379 FRONTDESK_ETCD_COMPACTION_INTERVAL=1s
+    is_small() { (($(curl -s http://127.0.0.1:2379/metrics | awk "/^$1 /"' { print $2 }') < 3000000)); }
+    ${startWithClient}
+    create_runaway_objects 200 50000
+    ${deleteObjects}
+    eventually is_small frontdesk_store_quota_used_bytes
+    fails_with '' is_small etcd_mvcc_db_total_size_in_bytes
+    ${defragment}
+    is_small etcd_mvcc_db_total_size_in_bytes
+    check_client`,
+  );
+});
+
+describe('a full heap', () => {
+  const smallHeap = 'NODE_OPTIONS=--max-old-space-size=72';
+  const fillHeap = 'fails_with --max-old-space-size create_runaway_objects 500000 1';
+
+  itRuns(
+    'restarts, and accepts writes after deletions',
+    `
+    export FRONTDESK_ETCD_COMPACTION_INTERVAL=2s
+    ${smallHeap} ${startWithClient}
+    ${fillHeap}
+    has_logged 'heap is nearly full'
+    kill_server serve
+    ${smallHeap} start_server
+    ${fillHeap}
+    ${deleteObjects}
+    check_client`,
+  );
+
+  itRuns(
+    'accepts writes after a restart with a larger limit',
+    `
+    ${smallHeap} ${startWithClient}
+    ${fillHeap}
+    stop_servers
+    ${restartWithLargerHeap}
+    check_client`,
+  );
+
+  itRuns(
+    'of one member stops writes through the others, until that member is down',
+    `
+    ${setCluster}
+    ${smallHeap} ${startMembers}
+    wait_for_servers
+    start_client {a,b}/kubeconfig
+    export KUBECONFIG=b/kubeconfig
+    fails_with 'heap of member a' create_runaway_objects 500000 1
+    kubectl --kubeconfig=a/kubeconfig get namespace default
+    kill_server name=a
+    check_client`,
+  );
+
+  itRuns(
+    'of an API server on etcd rejects writes until objects are deleted',
+    `
+    export KUBECONFIG=api/kubeconfig
+    frontdesk etcd
+    ${smallHeap} frontdesk apiserver --etcd-servers=http://127.0.0.1:2379 --data-dir=api
+    start_client $KUBECONFIG
+    ${fillHeap}
+    ${deleteObjects}
+    check_client`,
+  );
+});
+
+const withOwnMounts = ['unshare', '--map-root-user', '--mount', 'bash'] as const;
+const canMount = spawnSync('unshare', [...withOwnMounts.slice(1), '-c', 'true']).status === 0;
+
+(canMount || process.env['CI'] ? describe : describe.skip)('a full disk', () => {
+  const smallDisk = 'mkdir frontdesk-data; mount -t tmpfs -o size=60m,mode=700 none frontdesk-data';
+  const fillDisk = (file: string) =>
+    `fails_with 'No space' dd if=/dev/zero of=frontdesk-data/${file} bs=1M count=61`;
+
+  itRuns(
+    'stops the server, which restarts once there is space',
+    `
+    ${smallDisk}
+    ${startWithClient}
+    ${fillDisk('other')}
+    fails_with '' create_runaway_objects 1000 50000
+    eventually has_logged 'the store failed'
+    stop_servers
+    rm frontdesk-data/other
+    start_server
+    check_client`,
+    withOwnMounts,
+  );
+
+  itRuns(
+    'is not caused by snapshots, and a partial one does not prevent a restart',
+    `
+    ${smallDisk}
+    export FRONTDESK_SNAPSHOT_INTERVAL=1s
+    ${startWithClient}
+    create_runaway_objects 160 50000
+    eventually has_logged 'put --snapshot-dir on another disk'
+    wait_for_writes 10
+    kill_server serve
+    ${fillDisk('snapshots/snapshot-20260101T000000.000Z-r9.db.part')}
+    start_server
+    check_client`,
+    withOwnMounts,
+  );
+});
+
+describeWithEtcd(
+  'a wrong clock',
+  () => {
+    // libfaketime reads the offset from a file, and changes the clock of the server alone.
+    const fakeClock = `
+    set_clock() { echo "$1" > clock.new; mv clock.new clock; }
+    with_clock() {
+      LD_PRELOAD=$(faketime -m now printenv LD_PRELOAD) FAKETIME_TIMESTAMP_FILE=$PWD/clock \\
+        FAKETIME_CACHE_DURATION=1 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 \\
+        NO_FAKE_STAT=1 "$@"
+    }
+    is_valid_in_days() { openssl x509 -in frontdesk-data/pki/$1.crt -checkend $(($2 * 86400)); }`;
+
+    itRuns(
+      'at the start leaves keys and kubeconfigs valid once it is corrected',
+      `
+    ${fakeClock}
+    ${startWithClient}
+    sha256sum frontdesk-data/pki/*.key > keys
+    for offset in -2h -3000d +4018d; do
+      stop_servers
+      set_clock $offset
+      with_clock start_server
+      set_clock +0
+      wait_for_writes 2
+    done
+    stop_servers
+    start_server
+    sha256sum --check keys
+    kubectl --kubeconfig=user get namespace default
+    check_client`,
+    );
+
+    itRuns(
+      'makes a running server renew its certificates, and a restart extend its CA',
+      `
+    ${fakeClock}
+    set_clock +0
+    with_clock ${startWithClient}
+    set_clock +3630d
+    eventually is_valid_in_days apiserver 3900
+    has_logged 'CA certificate expires soon'
+    stop_servers
+    with_clock start_server
+    is_valid_in_days ca 7000
+    set_clock +0
+    check_client`,
+    );
+  },
+  ['faketime', 'openssl'],
+);
+
+describe('a server that does not start', () => {
+  const serve = 'timeout 60 node "$PROGRAM" serve';
+
+  itRuns(
+    'starts with another port and data directory',
+    `
+    ${startWithClient}
+    fails_with 'is in use by' ${serve} --secure-port=0
+    fails_with 'is in use by another program' ${serve} --data-dir=second
+    frontdesk serve --data-dir=second --secure-port=0
+    url=$(kubectl config view -o jsonpath='{..server}')
+    fails_with 'unknown authority' kubectl --kubeconfig=second/kubeconfig --server=$url get namespaces
+    frontdesk kubeconfig --data-dir=frontdesk-data > right
+    kubectl --kubeconfig=right get namespaces
+    check_client`,
+  );
+
+  itRuns(
+    'starts after its damaged or mismatched certificates are replaced',
+    `
+    ${startWithClient}
+    stop_servers
+    pki=frontdesk-data/pki
+    cp -a $pki saved
+    echo damaged > $pki/apiserver.crt
+    fails_with 'are not a valid certificate and key' ${serve}
+    rm $pki/apiserver.{crt,key}
+    cp $pki/admin.key $pki/ca.key
+    fails_with 'is not the key of' ${serve}
+    cp saved/ca.{crt,key} $pki
+    start_server
+    check_client`,
+  );
+});
