@@ -37,6 +37,16 @@ export class UsageError extends Error {
   }
 }
 
+export class UnknownFlagError extends UsageError {
+  /** The flag as it was typed, such as `--port` or `-p`. */
+  readonly flag: string;
+
+  constructor(flag: string, suggestion: string) {
+    super(`unknown flag: ${flag}${suggestion}`);
+    this.flag = flag;
+  }
+}
+
 /** Returns a `catch` handler that blames an error on `source`, such as a flag and its value. */
 export const rethrowAsUsageError =
   (source: string) =>
@@ -122,7 +132,7 @@ function readArguments(
       // A user who types --port is looking for --secure-port.
       const longer = names.find((candidate) => candidate.endsWith(`-${name}`));
       const suggestion = didYouMean(name, names, '--') || didYouMean(longer ?? '', names, '--');
-      throw new UsageError(`unknown flag: ${argument.split('=')[0] ?? argument}${suggestion}`);
+      throw new UnknownFlagError(argument.split('=')[0] ?? argument, suggestion);
     }
     if (text !== undefined) setValue(name, text);
     else if (flag.value === '') setValue(name, 'true');

@@ -2,7 +2,7 @@
 import { shellNames } from '../../runtime/shell/shells.js';
 import {
   parseArguments,
-  UsageError,
+  UnknownFlagError,
   type FlagTable,
   type Parsed,
 } from '../../runtime/flag-parser.js';
@@ -287,10 +287,9 @@ export function parseKubectlArguments<Table extends FlagTable>(
   try {
     parsed = parseArguments(table, splitShorthands(argv));
   } catch (error) {
-    const unknown =
-      error instanceof UsageError && /^unknown flag: ([^;]+)/.exec(error.message)?.[1];
-    if (!unknown || !kubectlHasFlag(command, flagNameOf(unknown))) throw error;
-    throw new KubectlOnlyError(`unknown flag: ${flagNameOf(unknown)}`);
+    if (!(error instanceof UnknownFlagError)) throw error;
+    const name = flagNameOf(error.flag);
+    throw kubectlHasFlag(command, name) ? new KubectlOnlyError(`unknown flag: ${name}`) : error;
   }
   const format = kubectlOnlyFormats.exec(String(parsed.flags['output']))?.[0].replace('=', '');
   if (format !== undefined) throw new KubectlOnlyError(`unknown output format: ${format}`);

@@ -6,6 +6,7 @@ import {
   UsageError,
   envVariableName,
   type FlagValues,
+  type Parsed,
 } from '../../runtime/flag-parser.js';
 import { checkTls, memberConfig, type MemberConfig } from '../../cluster/flags/member-config.js';
 import {
@@ -84,19 +85,16 @@ const isDuration = (name: string): boolean =>
   );
 
 function parse(words: readonly string[], variables: Environment): Values {
+  let parsed: Parsed<typeof allFlags>;
   try {
-    const { flags, positionals } = parseArguments(allFlags, words, variables, envPrefix);
-    const [word] = positionals;
-    if (word !== undefined) throw new UsageError(`${JSON.stringify(word)} is not a valid flag`);
-    // The parsed table includes every supported flag with its type.
-    return flags;
+    parsed = parseArguments(allFlags, words, variables, envPrefix);
   } catch (error) {
-    // A stray positional argument stays a UsageError, so that the exit code is 1.
-    if (error instanceof UsageError && !error.message.endsWith('is not a valid flag')) {
-      throw new FlagError(error.message);
-    }
-    throw error;
+    throw error instanceof UsageError ? new FlagError(error.message) : error;
   }
+  const [word] = parsed.positionals;
+  // A stray positional argument is not a FlagError, so that the exit code is 1.
+  if (word !== undefined) throw new UsageError(`${JSON.stringify(word)} is not a valid flag`);
+  return parsed.flags;
 }
 
 function collectWarnings(

@@ -270,7 +270,7 @@ function lastAppliedOf({ metadata }: KubeObject): JsonObject {
 }
 
 /** A null in a manifest means "no value", also in a new object. */
-function withoutNulls(value: Json): Json {
+export function withoutNulls(value: Json): Json {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (!isJsonObject(value)) return value;
   return Object.fromEntries(

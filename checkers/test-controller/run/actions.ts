@@ -10,6 +10,7 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import { withoutNulls } from '../../../client/apply/apply-object.js';
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { describeFailure } from '../../../client/describe-failure.js';
 import { isCrd } from '../../../client/apply/apply-order.js';
@@ -103,16 +104,6 @@ async function apply(client: LocalClient, object: KubeObject): Promise<unknown> 
     if (!hasCode(error, 422) || !hasNulls) throw error;
     return client.apply(cleaned, options);
   }
-}
-
-function withoutNulls(value: Json): Json {
-  if (Array.isArray(value)) return value.map(withoutNulls);
-  if (!isJsonObject(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).flatMap(([name, member]) =>
-      member === null || member === undefined ? [] : [[name, withoutNulls(member)]],
-    ),
-  );
 }
 
 async function runCommand(
