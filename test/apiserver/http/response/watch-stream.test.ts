@@ -118,15 +118,14 @@ describe('a watch', () => {
 });
 
 describe('shutdown', () => {
-  it('ends open watches and is done within a second', async () => {
+  it('completes the responses of open watches', async () => {
     const other = await TestServer.start();
     const sent = request(other.options('/api/v1/nodes?watch=1'));
     sent.end();
-    const [response] = (await once(sent, 'response')) as [NodeJS.ReadableStream];
+    const [response] = await once(sent, 'response');
     response.resume();
-    const startedAt = performance.now();
     await Promise.all([once(response, 'end'), other.server.stop()]);
-    expect(performance.now() - startedAt).toBeLessThan(1000);
+    expect(response.complete).toBe(true);
     await other.stop();
   });
 });

@@ -21,6 +21,7 @@ import { validity } from '../../../../apiserver/pki/pki.js';
 import { systemTimeMs } from '../../../../runtime/clock.js';
 import { DeferredTimerClock } from '../../../support/deferred-timer-clock.js';
 import { TestServer } from '../../../support/running-server.js';
+import { until as poll } from '../../../support/until.js';
 
 const dayMs = 24 * 3600 * 1000;
 const valid = validity(systemTimeMs(), 100);
@@ -69,6 +70,7 @@ describe('reloading of files named by flags', () => {
     const { certificate: cert, key } = createClientCertificate(authority, issuer, subject, valid);
     return new Agent({ keepAlive: true, maxSockets: 1, ca: old.certificate, cert, key });
   };
+  const logged: string[] = [];
   let scratch: TestServer;
   let server: TestServer;
   const at = (name: string): string => join(scratch.folder, name);
@@ -86,7 +88,7 @@ describe('reloading of files named by flags', () => {
       `--client-ca-file=${at('ca.crt')}`,
       `--service-account-signing-key-file=${at('sa.key')}`,
     ];
-    server = await TestServer.start(flags, { clock });
+    server = await TestServer.start(flags, { clock, log: (message) => logged.push(message) });
   });
   afterAll(() => Promise.all([server.stop(), scratch.stop()]));
 
@@ -101,13 +103,11 @@ describe('reloading of files named by flags', () => {
     });
 
   /** Advances the clock until the condition holds, since the files are reloaded asynchronously. */
-  async function until(condition: () => Promise<boolean>): Promise<void> {
-    for (let at = 0; at < 2_000; at++) {
+  const until = (condition) =>
+    poll(() => {
       clock.pass(reloadIntervalMs);
-      if (await condition()) return;
-    }
-    throw new Error('the condition was never met');
-  }
+      return condition();
+    });
 
   it('signs tokens with the new key and still accepts earlier tokens', async () => {
     const ann = clientOf(old, 'old');
@@ -132,8 +132,9 @@ describe('reloading of files named by flags', () => {
   it('serves a new certificate only once its key matches', async () => {
     const second = servingOf('second');
     expect(await getServingCommonName()).toBe('first');
+    logged.length = 0;
     await put('tls.crt', second.certificate);
-    clock.pass(reloadIntervalMs);
+    await until(async () => logged.includes('failed to reload file'));
     expect(await getServingCommonName()).toBe('first');
     await put('tls.key', second.key);
     await until(async () => (await getServingCommonName()) === 'second');
