@@ -1,8 +1,13 @@
-// Jest runs the transpiled tests in dist/. The npm scripts select a project; `npx jest` runs all.
+// Jest selects tests by their paths in test/, and native-runner.mjs loads them from dist/. The npm
+// scripts select a project; `npx jest` runs all.
 import { execFileSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fromRoot } from './scripts/project.mjs';
 import { groupTestFiles } from './test/support/jest/projects.mjs';
+
+// Jest measures only the modules that it loads itself, so it would report 0%.
+if (process.argv.some((arg) => /^--(coverage|collectCoverage)(=true)?$/.test(arg)))
+  throw new Error('for coverage, run: npm test -- --coverage');
 
 // `npm test` has done this already, but `npx jest` and editors have not.
 execFileSync(process.execPath, [fromRoot('scripts/prepare.mjs'), '--tests', '--assets-only'], {
@@ -14,7 +19,7 @@ const inProcessProjects = ['unit', 'integration'];
 export default {
   projects: Object.entries(groupTestFiles()).map(([name, files]) => ({
     displayName: name,
-    roots: ['<rootDir>/dist/test'],
+    roots: ['<rootDir>/test'],
     testRegex: `/(${files.join('|')})$`,
     testRunner: '<rootDir>/test/support/jest/native-runner.mjs',
     transform: {},

@@ -29,7 +29,7 @@ run_tests() {
   done
   # Jest takes regular expressions.
   local patterns=("${@//./\\.}")
-  node scripts/test.mjs unit,integration,smoke,e2e,long "${patterns[@]/#//dist/}"
+  node scripts/test.mjs unit,integration,smoke,e2e,long "${patterns[@]/#//}"
 }
 
 stage_lint() {
@@ -59,7 +59,7 @@ stage_data-safety() {
 # Real clients and processes: all short tests, and a long one of each kind.
 stage_end-to-end() {
   need_packages etcd etcdctl bwrap ip openssl docker-registry
-  npm run --silent test:e2e -- --testPathIgnorePatterns=/dist/test/store/upgrade/
+  npm run --silent test:e2e -- --testPathIgnorePatterns=/test/store/upgrade/
   run_tests \
     test/e2e/{real-etcd-apiserver,etcdctl/etcdctl,kubectl-nodes}. \
     test/store/etcd-server/differential. \
@@ -73,10 +73,11 @@ stage_all-tests() {
   need_packages etcd etcdctl haproxy bwrap ip openssl docker-registry
   need_kubernetes
   need_flux
+  export TEST_STALLED_WATCH=1
   export PROPERTY_SEED=${PROPERTY_SEED:-$RANDOM}
   echo "PROPERTY_SEED=$PROPERTY_SEED"
   # These two paths select every project. The short tests fill the time that the long ones leave.
-  npm test -- dist/test/ .long. --testPathIgnorePatterns=/dist/$browser_tests
+  npm test -- test/ .long. --testPathIgnorePatterns=/$browser_tests
 }
 
 stage_browser() {

@@ -71,20 +71,20 @@ function runWithCoverage() {
 }
 
 /**
- * Translates the path of a test's source to the file that Jest runs.
+ * Makes the path of a test relative to the root, to which npm has changed the directory.
  *
  * @param {string} arg
  */
-function toTranspiledPath(arg) {
+function toRootPath(arg) {
   if (!arg.endsWith('.test.ts')) return arg;
   const file = relative(root, resolve(process.env['INIT_CWD'] ?? '', arg)).replaceAll('\\', '/');
-  return (file.startsWith('test/') ? `dist/${file}` : arg).replace(/ts$/, 'js');
+  return file.startsWith('test/') ? file : arg;
 }
 
 async function runJest() {
   // Jest is imported here because the build may have just installed it.
   const { buildArgv, run } = await import('jest');
-  const jestArgs = args.map(toTranspiledPath);
+  const jestArgs = args.map(toRootPath);
   const { _: positionals, testPathPatterns = [], testTimeout } = await buildArgv(jestArgs);
   const paths = [...positionals, ...testPathPatterns].map(String);
   const defaults = [

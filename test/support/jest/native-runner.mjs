@@ -3,13 +3,14 @@
 // which takes longer than most tests do. Here the files of a worker share modules and optimized
 // code. Timeouts, hooks, reporters and the handling of uncaught errors are still Jest's own.
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ModernFakeTimers } from '@jest/fake-timers';
 import fc from 'fast-check';
 import runWithCircus from 'jest-circus/runner';
 import { ModuleMocker } from 'jest-mock';
 import { runCleanups } from '../../../dist/test/support/cleanup.js';
+import { fromRoot, root } from '../../../scripts/project.mjs';
 
 const require = createRequire(import.meta.url);
 
@@ -23,12 +24,14 @@ const { getState, resetState } = require('jest-circus');
 const eventHandlers = globalThis[Symbol.for('EVENT_HANDLERS')];
 const builtInHandlerCount = eventHandlers.length;
 
+const transpiledPathOf = (path) => fromRoot('dist', relative(root, path).replace(/ts$/, 'js'));
+
 /** The part of Jest's module runtime that jest-circus calls. */
 const nativeRuntime = {
   requireInternalModule: require,
   requireModule: require,
   unstable_shouldLoadAsEsm: () => true,
-  unstable_importModule: (path) => import(pathToFileURL(path).href),
+  unstable_importModule: (path) => import(pathToFileURL(transpiledPathOf(path)).href),
   setGlobalsForRuntime: ({ afterEach }) => afterEach(runCleanups),
   enterTestCode() {},
   leaveTestCode() {},

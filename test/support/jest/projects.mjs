@@ -15,12 +15,12 @@ const processModules = /^node:child_process$|^playwright-core$/;
 const serverModules =
   /^node:(net|tls|https?|http2)$|^@grpc\/|^checkers\/(index|checked-cluster)\.ts$|^cluster\/(index|testing\/index|server\/server)\.ts$|^store\/start-store\.ts$/;
 
-/** Returns the transpiled test files of each project, relative to the repository root. */
+/** Returns the test files of each project, relative to the repository root. */
 export function groupTestFiles() {
   const projects = { unit: [], integration: [], smoke: [], e2e: [], long: [] };
   for (const name of readdirSync(fromRoot('test'), { recursive: true })) {
     const file = `test/${name.replaceAll('\\', '/')}`;
-    if (file.endsWith('.test.ts')) projects[projectOf(file)].push(`dist/${file.slice(0, -2)}js`);
+    if (file.endsWith('.test.ts')) projects[projectOf(file)].push(file);
   }
   return projects;
 }
