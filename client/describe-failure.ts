@@ -7,16 +7,17 @@ export interface Failure {
   readonly code: number;
 }
 
-export function describeFailure(error: unknown): Failure {
+/** @param serverName What to call a server that refuses the connection. */
+export function describeFailure(error: unknown, serverName = 'frontdesk'): Failure {
   if (error instanceof UsageError) return { line: error.message, code: 2 };
   if (!(error instanceof Error)) return { line: oneLine(String(error)), code: 1 };
   // The name is compared so that the client commands do not load the store.
   if (error.name === 'DataDirError') return { line: error.message, code: 1 };
-  return { line: oneLine(describeSystemError(error) ?? error.message), code: 1 };
+  return { line: oneLine(describeSystemError(error, serverName) ?? error.message), code: 1 };
 }
 
 /** Describes the most common system errors. */
-function describeSystemError(error: Error): string | undefined {
+function describeSystemError(error: Error, serverName: string): string | undefined {
   // Safe because system errors have these fields and other errors leave them undefined.
   const { code, path, syscall, address, portFlag, addressFlag } = error as ListenError;
   const hostPort = listenAddressOf(error);
@@ -44,7 +45,7 @@ function describeSystemError(error: Error): string | undefined {
     case 'CERT_SIGNATURE_FAILURE':
       return "the server's certificate is not signed by the kubeconfig's CA; is it another server's kubeconfig?";
     case 'ECONNREFUSED':
-      return `connection refused by ${hostPort}; is frontdesk running?`;
+      return `connection refused by ${hostPort}; is ${serverName} running?`;
     default:
       return undefined;
   }

@@ -37,6 +37,7 @@ interface PendingDiscovery {
 
 export class HttpBackend implements ClientBackend {
   readonly defaultNamespace: string;
+  readonly isStrictOnDeletion = true;
   readonly fieldManager: string;
   readonly #client: ApiClient;
   /** Both maps have an apiVersion as their key. */

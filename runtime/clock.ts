@@ -4,14 +4,25 @@ import { performance } from 'node:perf_hooks';
 import { runInNewContext } from 'node:vm';
 import { systemTimer, type Timer } from './timer.js';
 
-export { sleep } from './timer.js';
-
 export interface Clock extends Timer {
   /** Milliseconds since the Unix epoch. */
   now(): number;
   /** Monotonic milliseconds, for measuring durations. */
   monotonic(): number;
 }
+
+/** Resolves after `ms`, or as soon as the signal aborts. */
+export const sleep = (clock: Clock, ms: number, signal?: AbortSignal): Promise<void> =>
+  new Promise((resolve) => {
+    const done = (): void => {
+      cancel();
+      signal?.removeEventListener('abort', done);
+      resolve();
+    };
+    const cancel = clock.after(ms, done);
+    signal?.addEventListener('abort', done);
+    if (signal?.aborted === true) done();
+  });
 
 export const systemClock: Clock = {
   now: () => Date.now(),

@@ -39,10 +39,6 @@ export const aClock: OptionType = {
   description: 'an object with the methods now, monotonic and after',
   accepts: (value) => hasMethods(value, 'now', 'monotonic', 'after'),
 };
-export const aTimer: OptionType = {
-  description: 'an object with the method after',
-  accepts: (value) => hasMethods(value, 'after'),
-};
 export const aSignal: OptionType = {
   description: 'an AbortSignal',
   accepts: (value) => hasMethods(value, 'addEventListener', 'throwIfAborted'),

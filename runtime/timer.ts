@@ -10,19 +10,6 @@ export interface Timer {
   after(delayMs: number, task: () => void): () => void;
 }
 
-/** Resolves after `ms`, or as soon as the signal aborts. */
-export const sleep = (timer: Timer, ms: number, signal?: AbortSignal): Promise<void> =>
-  new Promise((resolve) => {
-    const done = (): void => {
-      cancel();
-      signal?.removeEventListener('abort', done);
-      resolve();
-    };
-    const cancel = timer.after(ms, done);
-    signal?.addEventListener('abort', done);
-    if (signal?.aborted === true) done();
-  });
-
 /** Node.js fires a timer with a longer delay immediately. */
 const maxTimerMs = 2 ** 31 - 1;
 

@@ -27,8 +27,12 @@ import type {
 import { patchMediaTypes } from '../apimachinery/patch-media-types.js';
 import type { Call, ClientBackend } from './backend.js';
 import { changedObject } from './change-callback.js';
-import { collectionTarget, objectTarget, type Target } from './target.js';
-import { warnAboutUnknownOptions, type ClientMethod } from './unknown-options.js';
+import { collectionTarget, nameOf, objectTarget, type Target } from './target.js';
+import {
+  rejectUnknownOptions,
+  warnAboutUnknownOptions,
+  type ClientMethod,
+} from './unknown-options.js';
 
 /** The number of attempts after which `change` gives up on conflicts. */
 const maxAttempts = 100;
@@ -47,12 +51,16 @@ export class ObjectClient implements LocalClient {
 
   async list<T>(kind: KindRef, options: ListOptions = {}): Promise<ObjectList<T>> {
     warnAboutUnknownOptions('list', options);
-    return this.#backend.requestList(toCall('list', collectionTarget(kind), options));
+    return this.#backend.requestList(
+      toCall('list', collectionTarget(kind), withSelectorsOf(kind, options)),
+    );
   }
 
   async *watch<T>(kind: KindRef, options: WatchOptions = {}): AsyncGenerator<WatchEvent<T>> {
     warnAboutUnknownOptions('watch', options);
-    yield* this.#backend.watch<T>(toCall('watch', collectionTarget(kind), options));
+    yield* this.#backend.watch<T>(
+      toCall('watch', collectionTarget(kind), withSelectorsOf(kind, options)),
+    );
   }
 
   async create<T extends ObjectLike>(object: T, options: WriteOptions = {}): Promise<Stored<T>> {
@@ -123,9 +131,15 @@ export class ObjectClient implements LocalClient {
     kind: KindRef,
     options: DeleteOptions & Selectors = {},
   ): Promise<ObjectList<T>> {
-    warnAboutUnknownOptions('deleteCollection', options);
-    const { signal, onWarning, labelSelector, fieldSelector, ...deletion } = options;
     const target = collectionTarget(kind, this.#backend.defaultNamespace);
+    // Ignoring a misspelled selector or a name would delete more than the caller means.
+    const given = { ...options, name: nameOf(kind).name };
+    if (this.#backend.isStrictOnDeletion) rejectUnknownOptions('deleteCollection', given);
+    else warnAboutUnknownOptions('deleteCollection', given);
+    const { signal, onWarning, labelSelector, fieldSelector, ...deletion } = withSelectorsOf(
+      kind,
+      options,
+    );
     const selection = { signal, onWarning, labelSelector, fieldSelector };
     const call = toCall('deletecollection', target, selection, deletionBody(deletion));
     return this.#backend.requestList(call);
@@ -190,6 +204,16 @@ function toCall(
   const needsName = namedVerbs.has(verb) || target.subresource !== undefined;
   if (needsName && !target.name) throw badRequest('resource name may not be empty');
   return { verb, target, query: queryOf(parameters), body, contentType, signal, onWarning };
+}
+
+/** Selectors may stand beside the kind too. An object must match those in both places. */
+function withSelectorsOf<Options extends Selectors>(
+  kind: KindRef & Selectors,
+  options: Options,
+): Options {
+  const both = (name: keyof Selectors): string | undefined =>
+    [kind[name], options[name]].filter(Boolean).join() || undefined;
+  return { ...options, labelSelector: both('labelSelector'), fieldSelector: both('fieldSelector') };
 }
 
 const noQuery = new URLSearchParams();

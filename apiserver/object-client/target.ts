@@ -52,5 +52,7 @@ const invalidRefError = (input: unknown): ApiError =>
 const isNonEmptyString = (value: unknown): value is string =>
   typeof value === 'string' && value !== '';
 
-const nameOf = (ref: ObjectRef): { name?: string | undefined; namespace?: string | undefined } =>
+export const nameOf = (
+  ref: ObjectRef,
+): { name?: string | undefined; namespace?: string | undefined } =>
   ref.metadata === undefined && 'name' in ref ? ref : (ref.metadata ?? {});

@@ -1,5 +1,6 @@
 // Detects options that a method of a client ignores. JavaScript callers have no
 // compiler to catch a misspelled or misplaced option.
+import { badRequest } from '../apimachinery/api-error.js';
 
 const call = ['signal', 'onWarning'];
 const selectors = ['labelSelector', 'fieldSelector'];
@@ -31,6 +32,17 @@ const knownOptions = {
 
 export type ClientMethod = keyof typeof knownOptions;
 
+const findUnknownOptions = (method: ClientMethod, options: object): string[] =>
+  Object.keys(options).filter(
+    (name) => !knownOptions[method].has(name) && Reflect.get(options, name) !== undefined,
+  );
+
+export function rejectUnknownOptions(method: ClientMethod, options: object): void {
+  const [name] = findUnknownOptions(method, options);
+  if (name !== undefined)
+    throw badRequest(`client.${method}() does not take ${JSON.stringify(name)}`);
+}
+
 const reported = new Set<string>();
 
 /**
@@ -41,8 +53,7 @@ export function warnAboutUnknownOptions(
   method: ClientMethod,
   options: { readonly onWarning?: ((text: string) => void) | undefined },
 ): void {
-  for (const [name, value] of Object.entries<unknown>(options)) {
-    if (value === undefined || knownOptions[method].has(name)) continue;
+  for (const name of findUnknownOptions(method, options)) {
     const message = `client.${method}() ignores the unknown option ${JSON.stringify(name)}`;
     options.onWarning?.(message);
     if (reported.has(message)) continue;

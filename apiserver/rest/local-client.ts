@@ -57,6 +57,7 @@ type WriteHints = Pick<RestRequest, 'valueBytes' | 'skipLock'>;
 
 class LocalBackend implements ClientBackend {
   readonly defaultNamespace = 'default';
+  readonly isStrictOnDeletion = false;
   readonly fieldManager: string;
   readonly #deps: RestDeps;
   readonly #resources: ResourceRegistry;

@@ -1,9 +1,11 @@
 // Finds the resource types and object names that can complete a command line. The scripts of
 // completion.ts call this each time that the user presses Tab.
+import { homedir } from 'node:os';
 import { parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
 import type { ApiClient } from '../../client/api-client.js';
 import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
 import type { FlagTable } from '../../runtime/flag-parser.js';
+import { clientFlags } from '../client/flags.js';
 import { connect, type ClientHost } from '../client/host.js';
 import { metadataOnly, readList } from '../client/objects.js';
 import type { Command } from '../command.js';
@@ -22,7 +24,7 @@ type Lookup =
   | { readonly of: 'names'; readonly type: string; readonly prefix: string };
 
 /** The shell inserts a candidate without quotes, and the name of a Role can have any character. */
-const safeWord = /^[\w.:/=@-]+$/;
+const safeWord = /^[\w.,:/=@-]+$/;
 
 /** @param line The command line up to the cursor, including the program's name. */
 export async function completeArgument(
@@ -30,11 +32,14 @@ export async function completeArgument(
   line: string,
   host: ClientHost,
 ): Promise<string[]> {
-  const [, name = '', ...words] = line.trimStart().split(/\s+/);
+  const [, ...words] = line.trimStart().split(/\s+/).map(expandWord);
   const current = words.pop();
+  // Flags such as --namespace may come before the command.
+  const [name = ''] = parseWords(words, clientFlags).positionals;
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command?.objectArguments === undefined || current === undefined) return [];
-  const commandLine = parseWords(words, await command.flags());
+  const parsed = parseWords(words, await command.flags());
+  const commandLine = { ...parsed, positionals: parsed.positionals.slice(1) };
   const lookup = chooseLookup(command, commandLine, current);
   if (lookup.of === 'nothing') return [];
 
@@ -45,9 +50,10 @@ export async function completeArgument(
     as: flags.get('as'),
   });
   try {
+    const earlierTypes = current.slice(0, current.lastIndexOf(',') + 1);
     const candidates =
       lookup.of === 'types'
-        ? (await listTypes(client)).map((type) => type + lookup.suffix)
+        ? (await listTypes(client)).map((type) => earlierTypes + type + lookup.suffix)
         : (await listNames(client, lookup.type, flags.get('namespace'))).map(
             (it) => lookup.prefix + it,
           );
@@ -58,6 +64,9 @@ export async function completeArgument(
     client.close();
   }
 }
+
+/** The shell passes the line as it was typed. */
+const expandWord = (word: string): string => word.replace(/["']/g, '').replace(/^~(?=\/)/, homedir);
 
 /** Unlike the commands' own parser, this accepts a line that is not finished. */
 function parseWords(words: readonly string[], table: FlagTable): CommandLine {

@@ -21,7 +21,7 @@ interface CommandCompletions {
 const generators: Readonly<Record<string, (entries: readonly CommandCompletions[]) => string>> = {
   bash: bashScript,
   zsh: (entries) =>
-    `#compdef frontdesk\nautoload -U +X bashcompinit && bashcompinit\n${bashScript(entries)}`,
+    `#compdef frontdesk\n(( $+functions[compdef] )) || { autoload -U compinit && compinit; }\nautoload -U +X bashcompinit && bashcompinit\n${bashScript(entries)}`,
   fish: fishScript,
 };
 

@@ -59,7 +59,7 @@ export async function get(argv: readonly string[], host: ClientHost): Promise<nu
     if (flags['sort-by'] !== undefined) throw new UsageError('--sort-by cannot sort a watch');
     if (flags.filename !== undefined) throw new KubectlOnlyError('-f does not take --watch');
     const watched = await parseResourceArgs('get', argv, host);
-    await listAndWatch(watched, output, flags['output-watch-events'] === true, host);
+    await printListThenChanges(watched, output, flags['output-watch-events'] === true, host);
     watched.client.close();
     return 0;
   }
@@ -150,7 +150,7 @@ function parseTargets(words: readonly string[]): [resource: string, name?: strin
 export async function watch(argv: readonly string[], host: ClientHost): Promise<number> {
   const output = parseOutput(parseClientArguments('watch', argv).flags);
   const args = await parseResourceArgs('watch', argv, host);
-  await listAndWatch(args, output, true, host);
+  await printListThenChanges(args, output, true, host);
   args.client.close();
   return 0;
 }
@@ -334,7 +334,7 @@ const customColumnsPrinter = (flags: Flags, events?: boolean, maxWidth = Infinit
   });
 
 /** Prints the existing objects, unless it resumes, and then each change. `events` adds its type. */
-async function listAndWatch(
+async function printListThenChanges(
   args: ResourceArgs,
   output: Output,
   events: boolean,

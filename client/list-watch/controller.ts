@@ -13,12 +13,12 @@ import { UsageError } from '../../runtime/flag-parser.js';
 import {
   aFunction,
   aSignal,
-  aTimer,
+  aClock,
   checkOptionTypes,
   formatOptionValue,
   type OptionType,
 } from '../../runtime/option-validation.js';
-import { systemTimer, type Timer } from '../../runtime/timer.js';
+import { systemClock, type Clock } from '../../runtime/clock.js';
 import { WorkQueue } from '../../runtime/work-queue.js';
 import type { Client } from '../connect.js';
 import { inContext, printError } from './errors.js';
@@ -33,6 +33,9 @@ export interface ReconcileResult {
   readonly requeueAfterMs?: number | undefined;
 }
 
+// eslint-disable-next-line @typescript-eslint/no-invalid-void-type -- Most functions return nothing.
+type OptionalResult = ReconcileResult | void;
+
 /** The options of {@link runController}. */
 export interface ControllerOptions<T> {
   /** The objects to reconcile. */
@@ -46,18 +49,15 @@ export interface ControllerOptions<T> {
    * Gets a copy of the cached object, which can be older than the controller's last write. If it
    * throws, it is called again with backoff. It is not called for an object that is gone.
    */
-  // eslint-disable-next-line @typescript-eslint/no-invalid-void-type -- Most functions return nothing.
-  readonly reconcile: (
-    object: Stored<T>,
-  ) => Promise<ReconcileResult | void> | ReconcileResult | void;
+  readonly reconcile: (object: Stored<T>) => Promise<OptionalResult> | OptionalResult;
   /** How many different objects may be reconciled at a time. Default: 8. */
   readonly concurrency?: number | undefined;
   /** Receives each failure of an informer or of `reconcile`. Default: it is printed to stderr. */
   readonly onError?: ((error: Error) => void) | undefined;
   /** Stops the controller. */
   readonly signal?: AbortSignal | undefined;
-  /** The timers for backoff and `requeueAfterMs`, for tests. Default: those of the system. */
-  readonly clock?: Timer | undefined;
+  /** The clock for backoff and `requeueAfterMs`, for tests. Default: the system clock. */
+  readonly clock?: Clock | undefined;
 }
 
 const isKind = (value: unknown): boolean =>
@@ -76,7 +76,7 @@ const optionTypes: Readonly<Record<keyof ControllerOptions<unknown>, OptionType>
   },
   onError: aFunction,
   signal: aSignal,
-  clock: aTimer,
+  clock: aClock,
 };
 
 /**
@@ -109,7 +109,7 @@ export async function runController<T = UntypedObject>(
 class Controller<T> {
   readonly #client: Client;
   readonly #options: ControllerOptions<T>;
-  readonly #timer: Timer;
+  readonly #clock: Clock;
   /** Aborts at the caller's signal, or with the error that ends the controller. */
   readonly #stopping = new AbortController();
   readonly #queue: WorkQueue<Stored<T>>;
@@ -122,9 +122,9 @@ class Controller<T> {
   constructor(client: Client, options: ControllerOptions<T>) {
     this.#client = client;
     this.#options = options;
-    this.#timer = options.clock ?? systemTimer;
+    this.#clock = options.clock ?? systemClock;
     // `#reconcile` reports each failure, so the queue need not report repeated ones.
-    const context = { clock: this.#timer, signal: this.#stopping.signal, report: () => undefined };
+    const context = { clock: this.#clock, signal: this.#stopping.signal, report: () => undefined };
     const work = (object: Stored<T>): Promise<void> => {
       const running = this.#reconcile(object).finally(() => this.#running.delete(running));
       this.#running.add(running);
@@ -169,16 +169,14 @@ class Controller<T> {
   }
 
   #watch<Watched>(
-    { labelSelector, fieldSelector, ...kind }: WatchedKind,
+    kind: WatchedKind,
     onEvent: (event: InformerEvent<Watched>) => void,
   ): Promise<Informer<Watched>> {
     return startInformer(this.#client, kind, {
-      labelSelector,
-      fieldSelector,
       onEvent,
       onError: this.#report,
       signal: this.#stopping.signal,
-      clock: this.#timer,
+      clock: this.#clock,
     });
   }
 
@@ -207,9 +205,9 @@ class Controller<T> {
     try {
       // Safe because a copy has the type of the original.
       const result = await this.#options.reconcile(toJson(object) as unknown as Stored<T>);
-      if (result?.requeueAfterMs !== undefined) this.#requeueAfter(result.requeueAfterMs, object);
+      if (result) this.#requeue(object, result);
     } catch (error) {
-      // A request that the caller's signal has canceled is no failure.
+      // A request that the caller's signal has canceled is not a failure.
       const { aborted } = this.#stopping.signal;
       if (aborted && error === this.#stopping.signal.reason) return;
       this.#report(inContext(`cannot reconcile ${object.kind} ${key}`, error));
@@ -217,10 +215,14 @@ class Controller<T> {
     }
   }
 
-  #requeueAfter(delayMs: number, object: Stored<T>): void {
+  #requeue(object: Stored<T>, { requeueAfterMs: delayMs, ...others }: ReconcileResult): void {
+    // Other fields are allowed, because a short function may return the result of its last write.
+    const misspelled = Object.keys(others).find((name) => /^requeue/i.test(name));
+    if (misspelled !== undefined) throw new UsageError(`return requeueAfterMs, not ${misspelled}`);
+    if (delayMs === undefined) return;
     if (typeof delayMs !== 'number' || Number.isNaN(delayMs))
       throw new UsageError(`requeueAfterMs must be a number, not ${formatOptionValue(delayMs)}`);
-    const cancel = this.#timer.after(Math.max(delayMs, 0), () => {
+    const cancel = this.#clock.after(Math.max(delayMs, 0), () => {
       this.#enqueue(object);
     });
     this.#requeueTimers.set(keyOf(object), cancel);

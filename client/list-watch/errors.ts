@@ -4,7 +4,7 @@ import { describeFailure } from '../describe-failure.js';
 
 /** Prefixes the message with what failed. An ApiError keeps its code, reason and details. */
 export function inContext(context: string, cause: unknown, advice = ''): Error {
-  const message = `${context}: ${describeFailure(cause).line}${advice}`;
+  const message = `${context}: ${describeFailure(cause, 'the server').line}${advice}`;
   if (!(cause instanceof ApiError)) return new Error(message, { cause });
   const { code, reason, details } = cause;
   return new ApiError(code, reason, message, { ...(details && { details }), cause });

@@ -12,11 +12,11 @@ import {
   aFunction,
   aSignal,
   aString,
-  aTimer,
+  aClock,
   checkOptionTypes,
   hasMethods,
 } from '../../runtime/option-validation.js';
-import { systemTimer, type Timer } from '../../runtime/timer.js';
+import { systemClock, type Clock } from '../../runtime/clock.js';
 import type { Client } from '../connect.js';
 import { inContext, printError } from './errors.js';
 import {
@@ -42,8 +42,8 @@ export interface InformerOptions<T> extends Selectors {
   readonly onError?: ((error: Error) => void) | undefined;
   /** Stops the informer. */
   readonly signal?: AbortSignal | undefined;
-  /** The timers for backoff and timeouts, for tests. Default: those of the system. */
-  readonly clock?: Timer | undefined;
+  /** The clock for backoff and timeouts, for tests. Default: the system clock. */
+  readonly clock?: Clock | undefined;
 }
 
 /** A running informer. Its objects belong to the cache, so copy one before you change it. */
@@ -59,22 +59,22 @@ export interface Informer<T> {
   stop(): void;
 }
 
-const kindTypes = { apiVersion: aString, kind: aString, namespace: aString };
+const selectorTypes = { labelSelector: aString, fieldSelector: aString };
+const kindTypes = { apiVersion: aString, kind: aString, namespace: aString, ...selectorTypes };
 const optionTypes = {
-  labelSelector: aString,
-  fieldSelector: aString,
+  ...selectorTypes,
   onEvent: aFunction,
   onError: aFunction,
   signal: aSignal,
-  clock: aTimer,
+  clock: aClock,
 };
 
-/** The status codes with which the first list fails for good, and the advice for each. */
+/** The status codes with which the first list fails permanently, and the advice for each. */
 const startFailures = new Map<number | undefined, string>([
   [400, ''],
   [401, '; the server does not accept the credentials'],
   [403, '; an informer needs the verbs list and watch'],
-  [404, '; if it is a custom resource, apply its CRD first'],
+  [404, '; check both, and for a custom resource, apply its CRD first'],
   [405, ''],
 ]);
 
@@ -95,13 +95,15 @@ const startFailures = new Map<number | undefined, string>([
  */
 export async function startInformer<T = UntypedObject>(
   client: Client,
-  kind: KindRef,
+  kind: KindRef & Selectors,
   options: InformerOptions<T> = {},
 ): Promise<Informer<T>> {
   if (!hasMethods(client, 'list', 'watch'))
     throw new UsageError('the first argument must be a client, such as that of await connect()');
   assertKindRef(kind);
   checkOptionTypes(kind, kindTypes);
+  if ('namespace' in options)
+    throw new UsageError('the namespace belongs to the kind: { apiVersion, kind, namespace }');
   checkOptionTypes(options, optionTypes);
   const informer = new CachingInformer(kind, options);
   await informer.start({
@@ -139,11 +141,11 @@ class CachingInformer<T> implements Informer<T> {
 
   /** Resolves after the first list, and leaves the loop running. */
   async start(collection: WatchedCollection<T>): Promise<void> {
-    const { labelSelector, fieldSelector, clock: timer = systemTimer } = this.#options;
+    const { labelSelector, fieldSelector, clock = systemClock } = this.#options;
     const { signal } = this.#stopping;
     const unlink = this.#options.signal && forwardAbort(this.#options.signal, this.#stopping);
     const selectors = { labelSelector, fieldSelector };
-    const updates = listAndWatch(collection, { selectors, timer, signal });
+    const updates = listAndWatch(collection, { selectors, clock, signal });
     try {
       await this.#fillCache(updates);
     } catch (error) {

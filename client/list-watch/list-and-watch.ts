@@ -11,12 +11,14 @@ import type {
 } from '../../apiserver/apimachinery/local-client-types.js';
 import { forwardAbort } from '../../runtime/any-signal.js';
 import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
-import { sleep, type Timer } from '../../runtime/timer.js';
+import { sleep, type Clock } from '../../runtime/clock.js';
 import { withJitter } from '../jitter.js';
+
+type Page<T> = Pick<ObjectList<T>, 'items' | 'metadata'>;
 
 /** The objects of one kind. */
 export interface WatchedCollection<T> {
-  readonly list: (options: ListOptions) => Promise<Pick<ObjectList<T>, 'items' | 'metadata'>>;
+  readonly list: (options: ListOptions) => Promise<Page<T>>;
   /** Ends without an error when the signal aborts. */
   readonly watch: (options: WatchOptions) => AsyncIterable<WatchEvent<T>>;
 }
@@ -29,7 +31,7 @@ export type Update<T> =
 
 export interface ListAndWatchOptions {
   readonly selectors: Selectors;
-  readonly timer: Timer;
+  readonly clock: Clock;
   readonly signal: AbortSignal;
 }
 
@@ -43,44 +45,52 @@ const graceSeconds = 15;
 
 const minBackoffMs = 100;
 const maxBackoffMs = 10_000;
+/** A watch that ends normally after this time is renewed at once. A shorter one could be a hot loop. */
+const minHealthyWatchMs = 500;
+
+/** How the next attempt starts. `verify` comes before a watch if the server may have restarted. */
+type Start =
+  { readonly with: 'list' } | { readonly with: 'watch' | 'verify'; resourceVersion: string };
 
 /** Yields a list and then each later change, until the signal aborts. */
 export async function* listAndWatch<T>(
   collection: WatchedCollection<T>,
   options: ListAndWatchOptions,
 ): AsyncGenerator<Update<T>> {
-  const { timer, signal } = options;
-  let next: { verb: 'list' } | { verb: 'watch'; resourceVersion: string } = { verb: 'list' };
+  const { clock, signal } = options;
+  let start: Start = { with: 'list' };
   let backoffMs = minBackoffMs;
-  const resetBackoff = (): void => {
-    backoffMs = minBackoffMs;
-  };
   do {
     let retryAfterMs = 0;
-    // An attempt that lasts this long ends a series of failures, even if no object changes.
-    const cancelReset = timer.after(maxBackoffMs, resetBackoff);
+    const startedMs = clock.monotonic();
     try {
-      if (next.verb === 'list') {
+      if (start.with === 'verify')
+        await assertNotRestored(collection, start.resourceVersion, options);
+      if (start.with === 'list') {
         const { objects, resourceVersion } = await listAll(collection, options);
-        next = { verb: 'watch', resourceVersion };
+        start = { with: 'watch', resourceVersion };
         yield { type: 'LISTED', objects };
       }
-      for await (const { type, object } of watchOnce(collection, next.resourceVersion, options)) {
-        next.resourceVersion = object.metadata.resourceVersion;
+      for await (const { type, object } of watchOnce(collection, start.resourceVersion, options)) {
+        start.resourceVersion = object.metadata.resourceVersion;
         if (type === 'BOOKMARK') continue;
-        resetBackoff();
+        backoffMs = minBackoffMs;
         yield { type, object };
+      }
+      start = { with: 'watch', resourceVersion: start.resourceVersion };
+      if (clock.monotonic() - startedMs >= minHealthyWatchMs) {
+        backoffMs = minBackoffMs;
+        continue;
       }
     } catch (error) {
       if (signal.aborted && error === signal.reason) return;
-      yield { type: 'FAILED', verb: next.verb, error };
-      if (!canResumeAfter(error)) next = { verb: 'list' };
+      yield { type: 'FAILED', verb: start.with === 'list' ? 'list' : 'watch', error };
+      start = startAfter(error, start);
+      // A long attempt ends a series of failures, even if no object has changed.
+      if (clock.monotonic() - startedMs > maxBackoffMs) backoffMs = minBackoffMs;
       if (error instanceof ApiError) retryAfterMs = (error.details?.retryAfterSeconds ?? 0) * 1000;
-    } finally {
-      cancelReset();
     }
-    const delayMs = Math.max(retryAfterMs, withJitter(backoffMs));
-    await keepProcessAlive(sleep(timer, delayMs, signal));
+    await keepProcessAlive(sleep(clock, Math.max(retryAfterMs, withJitter(backoffMs)), signal));
     backoffMs = Math.min(2 * backoffMs, maxBackoffMs);
   } while (!signal.aborted);
 }
@@ -92,13 +102,39 @@ export const statusCodeOf = (error: unknown): number | undefined =>
     : undefined;
 
 /**
- * A lost connection or a busy server says nothing about the resourceVersion. Any other response can:
- * it is too old (410), is newer than a restored store (504), or is followed by an event that the
- * server cannot convert (500).
+ * A lost connection or a busy server says nothing about the resourceVersion. Any other response can,
+ * for example if it is too old (410), or is followed by an event that cannot be converted (500).
  */
-function canResumeAfter(error: unknown): boolean {
+function startAfter(error: unknown, failed: Start): Start {
   const code = statusCodeOf(error);
-  return code === undefined || [429, 502, 503].includes(code);
+  if (failed.with === 'list' || code === 429) return failed;
+  const isUnavailable = code === undefined || code === 502 || code === 503;
+  return isUnavailable ? { ...failed, with: 'verify' } : { with: 'list' };
+}
+
+/** A store that was restored to an earlier revision accepts a watch from a later one, and stays silent. */
+async function assertNotRestored<T>(
+  collection: WatchedCollection<T>,
+  resourceVersion: string,
+  options: ListAndWatchOptions,
+): Promise<void> {
+  const current = (await readPage(collection, { limit: 1 }, options)).metadata.resourceVersion;
+  // The comparison is false for an extension server whose resourceVersions are not numbers.
+  if (Number(current) < Number(resourceVersion))
+    throw new ApiError(
+      410,
+      'Expired',
+      `the server went back from resourceVersion ${resourceVersion} to ${current}`,
+    );
+}
+
+function readPage<T>(
+  collection: WatchedCollection<T>,
+  page: ListOptions,
+  options: ListAndWatchOptions,
+): Promise<Page<T>> {
+  const { signal, release } = startDeadline(listTimeoutSeconds, options);
+  return collection.list({ ...options.selectors, ...page, signal }).finally(release);
 }
 
 /** Reads all pages. It sets no resourceVersion, so the result is never older than an earlier one. */
@@ -106,22 +142,22 @@ async function listAll<T>(
   collection: WatchedCollection<T>,
   options: ListAndWatchOptions,
 ): Promise<{ objects: Stored<T>[]; resourceVersion: string }> {
-  const readPage = (page: ListOptions): ReturnType<WatchedCollection<T>['list']> => {
-    const { signal, release } = startDeadline(listTimeoutSeconds, options);
-    return collection.list({ ...options.selectors, ...page, signal }).finally(release);
-  };
-  let page = await readPage({ limit: pageSize });
+  let page = await readPage(collection, { limit: pageSize }, options);
   const pages = [page.items];
   try {
     while (page.metadata.continue) {
-      page = await readPage({ limit: pageSize, continue: page.metadata.continue });
+      page = await readPage(
+        collection,
+        { limit: pageSize, continue: page.metadata.continue },
+        options,
+      );
       pages.push(page.items);
     }
     return { objects: pages.flat(), resourceVersion: page.metadata.resourceVersion };
   } catch (error) {
     if (statusCodeOf(error) !== 410) throw error;
     // The first page's revision was compacted meanwhile. That cannot happen to a single response.
-    const { items, metadata } = await readPage({});
+    const { items, metadata } = await readPage(collection, {}, options);
     return { objects: items, resourceVersion: metadata.resourceVersion };
   }
 }
@@ -155,11 +191,11 @@ export class DeadConnectionError extends Error {}
  */
 function startDeadline(
   timeoutSeconds: number,
-  { timer, signal }: ListAndWatchOptions,
+  { clock, signal }: ListAndWatchOptions,
 ): { signal: AbortSignal; release: () => void } {
   const request = new AbortController();
   const seconds = timeoutSeconds + graceSeconds;
-  const cancel = timer.after(seconds * 1000, () => {
+  const cancel = clock.after(seconds * 1000, () => {
     request.abort(new DeadConnectionError(`the server did not end the request within ${seconds}s`));
   });
   const unlink = forwardAbort(signal, request);

@@ -1,7 +1,7 @@
 // Follows one object with a list and a watch, so that no intermediate state is missed. The waits of
 // the library and those of the client commands both use it.
 import type { Stored } from '../../apiserver/apimachinery/local-client-types.js';
-import { systemTimer } from '../../runtime/timer.js';
+import { systemClock } from '../../runtime/clock.js';
 import {
   DeadConnectionError,
   listAndWatch,
@@ -22,13 +22,13 @@ export async function* watchStates<T>(
   const selectors = { fieldSelector: `metadata.name=${name.replace(/[\\,=]/g, '\\$&')}` };
   // This list has one page, and does not take the signal.
   const collection = { list: () => list(selectors), watch };
-  for await (const update of listAndWatch(collection, { selectors, timer: systemTimer, signal })) {
+  for await (const update of listAndWatch(collection, { selectors, clock: systemClock, signal })) {
     if (update.type === 'LISTED') yield update.objects[0];
     else if (update.type === 'DELETED') yield undefined;
     else if (update.type !== 'FAILED') yield update.object;
-    else if (!isExpiredWatch(update.error)) throw update.error;
+    else if (!isRetriable(update.error)) throw update.error;
   }
 }
 
-const isExpiredWatch = (error: unknown): boolean =>
+const isRetriable = (error: unknown): boolean =>
   statusCodeOf(error) === 410 || error instanceof DeadConnectionError;

@@ -83,6 +83,15 @@ describe('connect', () => {
     expect(await userOf(client)).toBe('bob');
   });
 
+  it('rejects a deleteCollection with a name or a misspelled selector', async () => {
+    const { deleteCollection } = await connect({ kubeconfig: cluster.kubeconfig });
+    const secrets = { apiVersion: 'v1', kind: 'Secret' };
+    await expect(deleteCollection({ ...secrets, name: 'a' })).rejects.toThrow('not take "name"');
+    await expect(deleteCollection(secrets, { labelselector: 'a' })).rejects.toThrow(
+      'not take "labelselector"',
+    );
+  });
+
   it('rejects a name that would address another path', async () => {
     const client = await connect({ kubeconfig: cluster.kubeconfig });
     await expect(

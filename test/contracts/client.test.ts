@@ -194,6 +194,13 @@ describe.each(Object.entries(clients))('%s', (title, clientFor) => {
       expect(second.items.map(({ metadata }) => metadata.name)).toEqual(['c']);
     });
 
+    it('honor a selector beside the kind', async () => {
+      const odd = { ...configMaps, labelSelector: 'odd=true' };
+      expect((await client.list(odd, { labelSelector: 'odd' })).items).toHaveLength(2);
+      await client.deleteCollection(odd);
+      expect((await client.list(configMaps)).items).toMatchObject([{ metadata: { name: 'b' } }]);
+    });
+
     it('are deleted with deleteCollection', async () => {
       const deleted = await client.deleteCollection(configMaps, { labelSelector: 'odd=true' });
       expect(deleted.items).toHaveLength(2);

@@ -4,6 +4,10 @@ interface Website {
   spec: { html: string };
 }
 
+const stop = new AbortController();
+for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => stop.abort());
+const { signal } = stop;
+
 const client = await connect({ fieldManager: 'website-controller' });
 
 async function reconcile(website: Stored<Website>): Promise<void> {
@@ -19,19 +23,16 @@ async function reconcile(website: Stored<Website>): Promise<void> {
     metadata: { name: `${name}-html`, namespace, ownerReferences: [owner] },
     data: { 'index.html': spec.html },
   };
-  await client.apply(configMap, { force: true });
+  await client.apply(configMap, { force: true, signal });
 
   // The UID keeps this status from reaching a new Website with the same name.
   const status = { configMap: configMap.metadata.name, observedGeneration: generation };
-  await client.patch(website, { metadata: { uid }, status }, { subresource: 'status' });
+  await client.patch(website, { metadata: { uid }, status }, { subresource: 'status', signal });
 }
-
-const stop = new AbortController();
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => stop.abort());
 
 await runController(client, {
   for: { apiVersion: 'example.com/v1', kind: 'Website' },
   owns: [{ apiVersion: 'v1', kind: 'ConfigMap' }],
   reconcile,
-  signal: stop.signal,
+  signal,
 });

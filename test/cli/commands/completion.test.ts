@@ -36,6 +36,8 @@ it.each([
   ['apply -n kube-p', ['kube-public']],
   ['rollout status depl', ['deployments']],
   ['blame depl', ['deployments/']],
+  ['-n "kube-node-lease" get role r', ['remote']],
+  ['get pods,sec', ['pods,secrets']],
   ['rollout ', []],
   ['delete -f ', []],
   ['explain roles ', []],

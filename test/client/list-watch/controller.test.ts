@@ -4,7 +4,7 @@ import { startCluster } from '../../../cluster/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { until } from '../../support/until.js';
 import { websiteCrd, websites } from '../websites.js';
-import { ManualTimer } from './manual-timer.js';
+import { ManualClock } from './manual-clock.js';
 
 const secrets = { apiVersion: 'v1', kind: 'Secret' };
 const applyWebsite = (name, version = 1) =>
@@ -29,7 +29,7 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 beforeEach(async () => {
   await cluster.reset();
-  [clock, stop, calls, errors] = [new ManualTimer(), new AbortController(), [], []];
+  [clock, stop, calls, errors] = [new ManualClock(), new AbortController(), [], []];
 });
 
 function run(reconcile = () => undefined, options = {}) {
@@ -134,6 +134,13 @@ describe('runController', () => {
     const owns = [{ apiVersion: 'v1', kind: 'Secrets' }];
     await expect(run(undefined, { owns })).rejects.toThrow('cannot list Secrets: no matches');
     await until(() => clock.size === 0);
+  });
+
+  it("reports controller-runtime's name for requeueAfterMs", async () => {
+    await applyWebsite('a');
+    void run(() => ({ requeueAfter: 50 }));
+    await until(() => errors.length === 1);
+    expect(errors[0]).toContain('return requeueAfterMs, not requeueAfter');
   });
 
   it('rejects with an error that onError throws', async () => {

@@ -10,7 +10,7 @@ import { onTestFinished } from '../../support/cleanup.js';
 import { freePorts } from '../../support/free-ports.js';
 import { itSlow } from '../../support/slow.js';
 import { until } from '../../support/until.js';
-import { ManualTimer } from './manual-timer.js';
+import { ManualClock } from './manual-clock.js';
 
 const secrets = { apiVersion: 'v1', kind: 'Secret' };
 const labelSelector = 'selected=true';
@@ -45,7 +45,7 @@ itSlow('after random faults, the cache equals a list and the replay of its event
   let cluster = await startCluster(options);
   onTestFinished(() => cluster.stop());
 
-  const [clock, events, errorCodes] = [new ManualTimer(), [], new Set()];
+  const [clock, events, errorCodes] = [new ManualClock(), [], new Set()];
   const informer = await startInformer(await connect({ kubeconfig: cluster.kubeconfig }), secrets, {
     labelSelector,
     clock,

@@ -4,7 +4,7 @@ import { startCluster } from '../../../cluster/index.js';
 import { onTestFinished } from '../../support/cleanup.js';
 import { until } from '../../support/until.js';
 import { websites } from '../websites.js';
-import { ManualTimer } from './manual-timer.js';
+import { ManualClock } from './manual-clock.js';
 
 const secrets = { apiVersion: 'v1', kind: 'Secret' };
 const secret = (name, labels = {}) => ({ ...secrets, metadata: { name, labels } });
@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 beforeEach(async () => {
   await cluster.reset();
-  [clock, events, errors] = [new ManualTimer(), [], []];
+  [clock, events, errors] = [new ManualClock(), [], []];
 });
 
 async function start(options = {}, through = client) {
@@ -71,6 +71,35 @@ describe('an informer', () => {
     await clock.skipBackoff();
     await until(() => events.length === 1);
     expect([countLists(), errors]).toEqual([1, []]);
+  });
+
+  it('renews a quiet watch without a delay', async () => {
+    await start();
+    clock.nowMs += 2000;
+    await inject('watch', { type: 'watch-close' }).applied();
+    await admin.create(secret('a'));
+    await until(() => events.length === 1);
+    expect(clock.fireBackoffs()).toEqual([]);
+  });
+
+  it('lists again if the server comes back with an earlier revision', async () => {
+    const restored = await startCluster();
+    onTestFinished(restored.stop);
+    await admin.create(secret('lost'));
+    for (const value of 'abcdefghij') await label('lost', value);
+    let current = client;
+    inject('watch', { type: 'error', code: 503 });
+    await start(
+      {},
+      { list: (...args) => current.list(...args), watch: (...args) => current.watch(...args) },
+    );
+    await until(() => errors.length === 1);
+    current = restored.client();
+    await clock.skipBackoff();
+    await clock.skipBackoff();
+    await until(() => events.length === 2);
+    expect(events).toEqual(['ADDED lost', 'DELETED lost']);
+    expect(errors[1].message).toContain('the server went back from resourceVersion');
   });
 
   it('resumes from the resourceVersion of a bookmark', async () => {
@@ -162,7 +191,7 @@ describe('startInformer', () => {
     await expect(startInformer(client, websites)).rejects.toMatchObject({
       code: 404,
       message:
-        'cannot list Website: no matches for kind "Website" in version "example.com/v1"; if it is a custom resource, apply its CRD first',
+        'cannot list Website: no matches for kind "Website" in version "example.com/v1"; check both, and for a custom resource, apply its CRD first',
     });
   });
 
@@ -190,7 +219,7 @@ describe('startInformer', () => {
 
   it.each([
     [secrets, { onEvents: () => undefined }, 'unknown option: onEvents; did you mean'],
-    [{ ...secrets, labelSelector: 'a' }, {}, 'labelSelector'],
+    [secrets, { namespace: 'a' }, 'the namespace belongs to the kind'],
     ['Secret', {}, 'expected an object with apiVersion and kind'],
   ])('rejects the arguments %j and %o', async (kind, options, message) => {
     await expect(startInformer(client, kind, options)).rejects.toThrow(message);

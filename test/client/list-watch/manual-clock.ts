@@ -2,12 +2,15 @@ import { until } from '../../support/until.js';
 
 /** The longest backoff is below this, and the shortest deadline of a request is above. */
 const deadlineThresholdMs = 60_000;
-/** The timer after which the backoff starts over. */
-const backoffResetMs = 10_000;
 
-/** A timer whose backoffs and deadlines a test fires separately. */
-export class ManualTimer {
+/** A clock whose backoffs and deadlines a test fires separately. */
+export class ManualClock {
   readonly #tasks = new Set<{ delayMs: number; run: () => void }>();
+
+  /** The time moves only if a test sets it, which fires no timer. */
+  nowMs = 0;
+  now = () => this.nowMs;
+  monotonic = () => this.nowMs;
 
   get size() {
     return this.#tasks.size;
@@ -31,7 +34,7 @@ export class ManualTimer {
   }
 
   fireBackoffs() {
-    return this.fire((delayMs) => delayMs < backoffResetMs);
+    return this.fire((delayMs) => delayMs < deadlineThresholdMs);
   }
 
   /** Waits for the next backoff, ends it, and returns its delay. */
