@@ -35,14 +35,6 @@ export const commands: Readonly<Record<string, Command>> = {
     load: async () => (await import('./learn/learn.js')).learn,
     flags: async () => (await import('./learn/flags.js')).learnFlags,
   },
-  validate: {
-    group: 'Find bugs',
-    usage: 'PATH... | -k DIR [FLAGS]',
-    summary: "Check manifests with the API server's rules, without a cluster.",
-    help: async () => (await import('./validate/flags.js')).validateHelp,
-    load: async () => (await import('./validate/validate.js')).validate,
-    flags: async () => (await import('./validate/flags.js')).validateFlags,
-  },
   try: {
     group: 'Find bugs',
     usage: '[PATH...] [-f FILE|DIR|-] [-o json|junit] [FLAGS] [-- COMMAND]',
@@ -58,6 +50,14 @@ export const commands: Readonly<Record<string, Command>> = {
     help: async () => (await import('./test-controller/help.js')).testControllerHelp,
     load: async () => (await import('./test-controller/test-controller.js')).testController,
     flags: async () => (await import('./test-controller/flags.js')).testControllerFlags,
+  },
+  validate: {
+    group: 'Find bugs',
+    usage: 'PATH... | -k DIR [FLAGS]',
+    summary: "Check manifests with the API server's rules, without a cluster.",
+    help: async () => (await import('./validate/flags.js')).validateHelp,
+    load: async () => (await import('./validate/validate.js')).validate,
+    flags: async () => (await import('./validate/flags.js')).validateFlags,
   },
   ...Object.fromEntries(
     Object.entries(clientCommands).map(([name, command]) => [name, withLocalHost(command)]),

@@ -1,7 +1,6 @@
 // A small API client. Its transport knows the server and the credentials.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Status } from '../apiserver/apimachinery/api-error.js';
-import { getObjects } from '../apiserver/apimachinery/field-accessors.js';
 import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
 import { isJsonObject } from '../apiserver/apimachinery/kube-object.js';
 import type { WatchEvent } from '../apiserver/apimachinery/local-client-types.js';
@@ -38,16 +37,13 @@ export interface ApiClientOptions {
 
 export class ServerError extends Error {
   readonly code: number;
-  /** The paths of the fields that the Status names as causes, such as `spec.ports[0].port`. */
-  readonly fields: readonly string[];
   /** Undefined if the response was not a Status, such as the error page of a proxy. */
   readonly status: Status | undefined;
 
-  constructor(code: number, message: string, fields: readonly string[] = [], status?: Status) {
+  constructor(code: number, message: string, status?: Status) {
     super(message);
     this.name = 'ServerError';
     this.code = code;
-    this.fields = fields;
     this.status = status;
   }
 }
@@ -181,7 +177,7 @@ export function parseWatchEvent<T>(line: string): WatchEvent<T> {
     WatchEvent<T> | { type: 'ERROR'; object: Status };
   if (event.type !== 'ERROR') return event;
   const { code = 500, message = '' } = event.object;
-  throw new ServerError(code, message, [], event.object);
+  throw new ServerError(code, message, event.object);
 }
 
 async function readBody({ body }: HttpResponse): Promise<string> {
@@ -196,12 +192,9 @@ function toServerError(body: string, code: number): ServerError {
     const status = readDocuments(Buffer.from(body))[0]?.value;
     if (isJsonObject(status) && typeof status['message'] === 'string') {
       const reason = typeof status['reason'] === 'string' ? ` (${status['reason']})` : '';
-      const fields = getObjects(status, 'details', 'causes').flatMap(({ field }) =>
-        typeof field === 'string' ? [field] : [],
-      );
       const message = `error from server${reason}: ${status['message']}`;
       // Safe because the fields that callers read from a Status are optional.
-      return new ServerError(code, message, fields, status as unknown as Status);
+      return new ServerError(code, message, status as unknown as Status);
     }
   } catch {
     // Any other body is shown as it is.

@@ -35,6 +35,9 @@ interface GroupList {
   }[];
 }
 
+/** The server does not serve the kind in the API version. */
+export class UnknownKindError extends UsageError {}
+
 export class RestMapper {
   readonly #client: ApiClient;
   readonly #lists = new Map<string, Promise<readonly ServedResource[]>>();
@@ -98,7 +101,7 @@ export class RestMapper {
       list === undefined
         ? `${kind}: the server has no version ${apiVersion}`
         : `no kind ${kind} in version ${apiVersion}`;
-    throw new UsageError(problem + (await this.#adviseOnKind(apiVersion, kind, list)));
+    throw new UnknownKindError(problem + (await this.#adviseOnKind(apiVersion, kind, list)));
   }
 
   async #adviseOnKind(

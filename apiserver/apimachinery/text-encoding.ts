@@ -1,6 +1,8 @@
 // Decodes a user's file. Like kubectl, it reads UTF-8, and UTF-16 with a byte order mark (BOM).
 import { YamlSyntaxError } from './yaml/syntax-error.js';
 
+const utf8 = new TextDecoder();
+
 const isUtf16Le = (bytes: Uint8Array): boolean => bytes[0] === 0xff && bytes[1] === 0xfe;
 const isUtf16Be = (bytes: Uint8Array): boolean => bytes[0] === 0xfe && bytes[1] === 0xff;
 
@@ -9,8 +11,8 @@ export const hasUtf8Bom = (bytes: Uint8Array): boolean =>
 
 /** Decodes a file and drops its leading BOM. Invalid bytes become U+FFFD, as they do in kubectl. */
 export function decodeText(bytes: Uint8Array): string {
-  const encoding = isUtf16Le(bytes) ? 'utf-16le' : isUtf16Be(bytes) ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding).decode(bytes);
+  if (isUtf16Le(bytes)) return new TextDecoder('utf-16le').decode(bytes);
+  return (isUtf16Be(bytes) ? new TextDecoder('utf-16be') : utf8).decode(bytes);
 }
 
 /**

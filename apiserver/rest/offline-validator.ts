@@ -6,7 +6,7 @@ import {
   defaultServiceAccount,
   findMirrorPodViolation,
 } from '../admission/plugins/service-account.js';
-import { getOrCreateObject } from '../apimachinery/field-accessors.js';
+import { getOrCreateObject, getString } from '../apimachinery/field-accessors.js';
 import { runToCompletion } from '../apimachinery/incremental.js';
 import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
 import {
@@ -107,11 +107,11 @@ export class OfflineValidator {
     const warn = (text: string): void => {
       warnings.push(text);
     };
-    const create = { deps: this, resource, context: { ...fixedContext, warn } };
+    const create = { deps: this, resource, context: { warn, ...fixedContext } };
     if (isCustom) fillDefaults(object, typeOf(resource.schema, this.types), maxDefaultBytes);
     strategy.applyDefaults?.(object);
     if (resource.scope === 'Cluster') delete object.metadata.namespace;
-    else if (!object.metadata.namespace) object.metadata.namespace = 'default';
+    else if (!object.metadata.namespace) object.metadata.namespace = assumeNamespace(object);
     const denials = !isCustom && resource.kind === 'Pod' ? admitPod(object) : [];
     initializeObject(create, object, new NameGenerator(fixedContext.random));
 
@@ -128,6 +128,10 @@ export class OfflineValidator {
     return { errors: dedupeFieldErrors(errors), ruleErrors: isCustom ? celErrors : [], warnings };
   }
 }
+
+/** The request would supply the namespace. An Event must be in that of its subject. */
+const assumeNamespace = (object: KubeObject): string =>
+  (object.kind === 'Event' && getString(object, 'involvedObject', 'namespace')) || 'default';
 
 const toDenial = (field: string, violation: string | undefined): FieldError[] =>
   violation === undefined ? [] : [forbiddenField(field, violation)];

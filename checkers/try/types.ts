@@ -1,5 +1,6 @@
 // The options and the report of `tryInstall`. These types are public, and the report is also the
 // shape of the JSON output.
+import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
 import type { CheckerReport, FailOptions, Note, ObjectName, Source } from '../report.js';
 import type { RuleName } from './rule-names.js';
 
@@ -174,6 +175,8 @@ export interface TryReport extends CheckerReport {
   readonly errors: readonly string[];
   /** The source of each entry of `errors`, or null. It is absent if there are no errors. */
   readonly errorSources?: readonly (Source | null)[];
+  /** The mistakes in a manifest behind each entry of `errors`. It is absent if none has any. */
+  readonly errorDiagnostics?: readonly (readonly Diagnostic[])[];
   /** The project's Chart.yaml, kustomization.yaml or first manifest. */
   readonly source?: Source;
   /** The objects and the workloads are those after the upgrade, or else after the installation. */

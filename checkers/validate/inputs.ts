@@ -125,7 +125,11 @@ function readFile(input: Input): Content {
 }
 
 /** @throws Error if the file cannot be read. */
-export function checkInput(input: Input, catalog: KindCatalog, options: FileOptions): FileResult {
+export function checkInput(
+  input: Input,
+  catalog: KindCatalog,
+  { skipsKind }: FileOptions,
+): FileResult {
   const { name: file, role } = input;
   if (role === 'chart-template' || role === 'data') return emptyResult();
   const bytes = input.content ?? readFile(input);
@@ -149,7 +153,7 @@ export function checkInput(input: Input, catalog: KindCatalog, options: FileOpti
     };
   }
   const text = decodeText(bytes);
-  const result = checkFile(file, text, catalog, { ...options, completeness: role });
+  const result = checkFile(file, text, catalog, { skipsKind, completeness: role });
   const invalid = result.objects > 0 ? findEncodingError(bytes, text) : undefined;
   if (invalid !== undefined) {
     // kubectl replaces invalid bytes unless a BOM declares the file to be UTF-8.

@@ -6,6 +6,10 @@ import type { ClientConfig, ConfigOverrides } from '../../client/transport/kubec
 import type { ManifestInputs } from '../../client/manifests/manifests.js';
 import type { ClientTransport } from '../../client/transport/transport.js';
 import { describeFailure } from '../../client/describe-failure.js';
+import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
+import type { Diagnostic } from '../../client/diagnostics/diagnostic.js';
+import { renderDiagnostic } from '../../client/diagnostics/render.js';
+import { DiagnosedError, diagnosticsOf } from '../../client/manifests/diagnosed-error.js';
 import type { Screen } from '../output/screen.js';
 
 export interface ClientHost {
@@ -17,6 +21,8 @@ export interface ClientHost {
   readonly onProblem?: ((severity: 'error' | 'warning', problem: unknown) => void) | undefined;
   /** The terminal, file or pipe behind stdout. */
   readonly screen: Screen;
+  /** What is behind stderr. A terminal gets an excerpt for each mistake in a manifest. */
+  readonly errorScreen?: Screen;
   /** The shell for the instructions that are written to stderr. */
   readonly shell: Shell;
   /** Aborts when the user interrupts the command. A process needs none, because it exits. */
@@ -83,12 +89,34 @@ export function reportError(host: ClientHost, error: unknown, source?: string): 
   host.signal?.throwIfAborted();
   host.onProblem?.('error', error);
   const prefix = source === undefined ? '' : `${source}: `;
-  host.stderr(`frontdesk: ${prefix}${describeFailure(error).line}\n`);
+  printProblem(host, `frontdesk: ${prefix}${describeFailure(error).line}`, diagnosticsOf(error));
 }
 
-export function reportWarning(host: ClientHost, text: string): void {
-  host.onProblem?.('warning', text);
-  host.stderr(`Warning: ${text}\n`);
+/** Prints why a manifest was rejected, at the fields that caused it. */
+export async function reportRejection(
+  host: ClientHost,
+  error: unknown,
+  manifest: SourceManifest,
+): Promise<void> {
+  const { describeManifestError } = await import('../../client/manifests/manifest-errors.js');
+  reportError(host, describeManifestError(error, manifest));
+}
+
+export function reportWarning(host: ClientHost, text: string, diagnostic?: Diagnostic): void {
+  const diagnostics = diagnostic === undefined ? [] : [diagnostic];
+  host.onProblem?.('warning', new DiagnosedError(text, diagnostics, {}));
+  printProblem(host, `Warning: ${text}`, diagnostics);
+}
+
+/** Scripts parse the one line, so only a terminal gets the diagnostics in its place. */
+function printProblem(
+  { stderr, errorScreen }: ClientHost,
+  line: string,
+  diagnostics: readonly Diagnostic[],
+): void {
+  if (diagnostics.length === 0 || errorScreen?.isTerminal !== true) stderr(`${line}\n`);
+  else
+    for (const diagnostic of diagnostics) stderr(`${renderDiagnostic(diagnostic, errorScreen)}\n`);
 }
 
 /** Yields the lines of a watch, and says why it ended. As in kubectl, a timeout is no failure. */

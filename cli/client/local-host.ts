@@ -6,8 +6,8 @@ import { HttpTransport } from '../../client/transport/http-transport.js';
 import { readClientConfig, type ClientConfig } from '../../client/transport/kubeconfig-loader.js';
 import { localInputs } from '../../client/manifests/local-manifests.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
-import { stdoutScreen } from '../output/screen.js';
-import type { ClientHost } from './host.js';
+import { screenOf, stdoutScreen } from '../output/screen.js';
+import { reportWarning, type ClientHost } from './host.js';
 import { formatKubeconfig } from './kubeconfig-writer.js';
 
 const tempDirPrefix = 'frontdesk-at-';
@@ -24,7 +24,15 @@ export const createLocalHost = (): ClientHost => ({
   get shell() {
     return terminalShell(process.stderr);
   },
-  manifests: localInputs,
+  get errorScreen() {
+    return screenOf(process.stderr);
+  },
+  manifests: {
+    ...localInputs,
+    onWarning: (text, diagnostic) => {
+      reportWarning(createLocalHost(), text, diagnostic);
+    },
+  },
   readFile: (path) => readFile(path),
   listFiles,
   kubeconfigs: {

@@ -9,6 +9,7 @@ import {
   type KubeObject,
 } from '../../apiserver/apimachinery/kube-object.js';
 import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
+import { DiagnosedError, diagnosticsOf } from '../../client/manifests/diagnosed-error.js';
 
 export const hiddenValue = '***';
 
@@ -48,5 +49,7 @@ const quotedAlias = /(?<=unknown anchor ')\S*(?=' referenced)/;
 /** Hides the value in the syntax error of a file that may hold a Secret. */
 export function maskError(error: unknown): unknown {
   if (!(error instanceof ManifestError)) return error;
-  return new ManifestError(error.message.replace(quotedAlias, hiddenValue), { line: error.line });
+  return new DiagnosedError(error.message.replace(quotedAlias, hiddenValue), diagnosticsOf(error), {
+    line: error.line,
+  });
 }

@@ -1,11 +1,16 @@
 // frontdesk apply. As in kubectl, an object that fails does not stop the others.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { describeManifestError } from '../../client/manifests/manifest-errors.js';
 import { readManifestSet } from '../../client/manifests/manifests.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';
-import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
+import {
+  connect,
+  reportError,
+  reportRejection,
+  reportWarning,
+  type ClientHost,
+} from '../client/host.js';
 import { RecordingApplier } from '../client/recording-applier.js';
 import type { Writer } from '../client/writer.js';
 
@@ -42,7 +47,7 @@ export async function apply(argv: readonly string[], host: ClientHost): Promise<
       if (printer === undefined) host.stdout(`${line}\n`);
       else applied.push(after);
     } catch (error) {
-      reportError(host, describeManifestError(error, manifest));
+      await reportRejection(host, error, manifest);
       exitCode = 1;
     }
   }

@@ -3,12 +3,17 @@
 import { equalJson } from '../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
-import { describeManifestError } from '../../client/manifests/manifest-errors.js';
 import { readManifestSet } from '../../client/manifests/manifests.js';
 import { UsageError, type FlagValues } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
 import { clientFlags, parseKubectlArguments } from '../client/flags.js';
-import { connect, reportError, reportWarning, type ClientHost } from '../client/host.js';
+import {
+  connect,
+  reportError,
+  reportRejection,
+  reportWarning,
+  type ClientHost,
+} from '../client/host.js';
 import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.js';
 import { isSecret, maskError, maskSecret } from '../client/secret-mask.js';
 import { fileFlags, namespacedFlags } from '../client/write-flags.js';
@@ -64,7 +69,7 @@ async function diffManifests(
       host.stdout(text);
       if (text !== '') exitCode = Math.max(exitCode, exitCodes.different);
     } catch (error) {
-      reportError(host, describeManifestError(error, manifest));
+      await reportRejection(host, error, manifest);
       exitCode = exitCodes.failed;
     }
   }

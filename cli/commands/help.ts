@@ -54,7 +54,7 @@ function overview(): string {
   });
   return [
     'frontdesk: a Kubernetes API server with its store built in',
-    ...sections,
-    "frontdesk help COMMAND shows a command's examples and flags.\n",
-  ].join('\n\n');
+    sections.join('\n\n'),
+    "\nfrontdesk help COMMAND shows a command's examples and flags.\n",
+  ].join('\n');
 }

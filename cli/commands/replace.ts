@@ -1,13 +1,12 @@
 // frontdesk replace and create -f, which send each manifest as a whole. As in kubectl, an object
 // that fails does not stop the others.
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { describeManifestError } from '../../client/manifests/manifest-errors.js';
 import { nameOf, namespaceOf, readManifestSet } from '../../client/manifests/manifests.js';
 import type { HttpEndpoint } from '../../client/object-endpoint.js';
 import { resourcePath, RestMapper } from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseKubectlArguments } from '../client/flags.js';
-import { reportError, type ClientHost } from '../client/host.js';
+import { reportError, reportRejection, type ClientHost } from '../client/host.js';
 import { manifestFlags } from '../client/write-flags.js';
 import { Writer } from '../client/writer.js';
 
@@ -49,7 +48,7 @@ async function sendManifests(
         const stored = await (verb === 'create' ? post(endpoint, object) : put(endpoint, object));
         writer.print(resource, stored ?? object, `${verb}d`);
       } catch (error) {
-        reportError(host, describeManifestError(error, manifest));
+        await reportRejection(host, error, manifest);
         exitCode = 1;
       }
     }

@@ -11,9 +11,10 @@ export interface Screen {
 /** A file or a pipe. */
 export const plainScreen: Screen = { isTerminal: false, columns: Infinity, hasColors: false };
 
-/** Describes this process's stdout. NO_COLOR switches colors off (no-color.org). */
-export function stdoutScreen(): Screen {
-  const { isTTY, columns } = process.stdout;
+export const stdoutScreen = (): Screen => screenOf(process.stdout);
+
+/** NO_COLOR switches colors off (no-color.org). */
+export function screenOf({ isTTY, columns }: NodeJS.WriteStream): Screen {
   if (!isTTY) return plainScreen;
   return { isTerminal: true, columns, hasColors: (process.env['NO_COLOR'] ?? '') === '' };
 }

@@ -20,6 +20,8 @@ import type {
   TryWorkload,
 } from '../../checkers/try/types.js';
 import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
+import { renderDiagnostic } from '../../client/diagnostics/render.js';
+import { stdoutScreen } from '../output/screen.js';
 import { printable } from '../../runtime/sanitize.js';
 import {
   formatCoverage,
@@ -264,13 +266,23 @@ function formatVerdict(report: TryReport, options: FailOptions): string[] {
   return [...lines, `${verdict}${describeNotRendered([report])} ${report.note}`];
 }
 
+/** Scripts parse the messages, so only a terminal gets excerpts in their place. */
+function formatErrors({ errors, errorDiagnostics }: TryReport): string[] {
+  const screen = stdoutScreen();
+  const lines = errors.flatMap((error, index) => {
+    const diagnostics = screen.isTerminal ? (errorDiagnostics?.[index] ?? []) : [];
+    if (diagnostics.length === 0) return error.split('\n').map(printable);
+    return diagnostics.flatMap((it) => renderDiagnostic(it, screen).trimEnd().split('\n'));
+  });
+  return lines.length === 0 ? [] : ['Errors:', ...lines.map((line) => `  ${line}`)];
+}
+
 /** Returns the sections of the findings, the errors and the notes. */
 export function formatProblems(report: TryReport): string[][] {
-  const errors = report.errors.flatMap((error) => error.split('\n'));
   return [
     formatFindings(report.findings.filter((it) => !isReadiness(it) || it.phase !== undefined)),
     formatAwaited(report.command),
-    errors.length === 0 ? [] : ['Errors:', ...errors.map((line) => `  ${printable(line)}`)],
+    formatErrors(report),
     formatNotes(foldRepeats(report.notes, ({ assumption }) => assumption)),
     formatIgnored(report),
     formatOldFindings(report),

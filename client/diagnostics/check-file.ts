@@ -29,7 +29,7 @@ const maxDocumentLength = 16 << 20;
 
 export interface FileOptions {
   readonly completeness?: Completeness;
-  readonly skipsKind?: (name: KindName) => boolean;
+  readonly skipsKind?: ((name: KindName) => boolean) | undefined;
 }
 
 export interface FileResult {

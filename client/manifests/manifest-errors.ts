@@ -1,138 +1,174 @@
-// Relates the server's rejection of a manifest to the field and the line that caused it. The
-// patterns match the messages of kube-apiserver.
-import type { LeafKind, Type } from '../../apiserver/apimachinery/compiled-type.js';
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
+// Explains why a manifest could not be read or was rejected, with the diagnostics of `validate`.
+// This loads the server's rules, so the client commands import it only after an error.
+import { parseDocuments } from '../../apiserver/apimachinery/document-stream.js';
+import { keyPath } from '../../apiserver/apimachinery/json/util.js';
 import {
-  ManifestError,
+  describeSource,
+  type ManifestError,
   type SourceManifest,
 } from '../../apiserver/apimachinery/manifest-reader.js';
 import { redactIfSecret } from '../../apiserver/apimachinery/redacted.js';
-import type { FieldPath } from '../../apiserver/apimachinery/yaml/field-line.js';
-import { describeFailure } from '../describe-failure.js';
-import { builtInTypeOf } from '../apply/apply-patch.js';
 import { ServerError } from '../api-client.js';
+import { describeFailure } from '../describe-failure.js';
+import { checkFile } from '../diagnostics/check-file.js';
+import { checkObject } from '../diagnostics/check-object.js';
+import type { Diagnostic } from '../diagnostics/diagnostic.js';
+import { explainViolation } from '../diagnostics/explain-violation.js';
+import { KindCatalog } from '../diagnostics/kind-catalog.js';
+import { Locator } from '../diagnostics/locator.js';
+import { maxProblems, parentOf, type FieldPath, type Problem } from '../diagnostics/problem.js';
+import { describeDiagnostic } from '../diagnostics/render.js';
+import { selectRootCauses } from '../diagnostics/root-causes.js';
+import { classifyKind } from '../diagnostics/unknown-kind.js';
+import { resolvePath, toViolation } from '../diagnostics/violation.js';
+import { quote, Subject } from '../diagnostics/wording.js';
+import { UnknownKindError } from '../rest-mapper.js';
+import { printable } from '../../runtime/sanitize.js';
+import { DiagnosedError } from './diagnosed-error.js';
 
-/** The server could not decode a value. These messages name no list index, and some no field. */
+// These patterns match the messages of kube-apiserver.
+/** The server could not decode the object. It then reports only one mistake, and often no field. */
 const decodingError =
-  /cannot (?:unmarshal|convert|restore)|: expected [\w ()]+, got|is invalid: patch: /;
-const unknownField = /unknown field "([^"]+)"|: (\.\S+): field not declared/;
-/** The rejection of a patch quotes the whole patch as a Go map. */
-const quotedPatch = / +"" is invalid: patch: Invalid value: "map\[.*\]":/s;
+  /cannot (?:unmarshal|convert|restore|be handled)|: expected [\w ()]+, got|is invalid: patch: |field not declared|quantities must|illegal base64|unable to parse quantity/;
+const unknownField = /unknown field "([^"]+)"|(\.\S+): field not declared/g;
+/** The rejection of a patch quotes the whole patch as a Go map, or the patched object as JSON. */
+const quotedPatch = / +"" is invalid: patch: Invalid value: "(?:map\[.*\]|\{.*\})":/s;
 /** A server-side apply quotes a value of the wrong type. Of several, this spans the first to the last. */
 const quotedValue = /(?<=, got &(?:value\.valueUnstructured\{Value:|\{)).*(?=\})/s;
 
-interface Cause {
-  readonly path: FieldPath;
-  /** The field and its expected type, which the server's message leaves out. */
-  readonly hint?: string;
+/** Names fields by their whole path, for the one line that has no excerpt. */
+class PathSubject extends Subject {
+  override field(path: FieldPath): string {
+    return (
+      keyPath(path.map((key) => (typeof key === 'string' ? this.key(key) : key))) || this.label
+    );
+  }
 }
 
-/** Returns the position of the first field that an error is about, or else of the manifest. */
-export function sourceOfError(error: unknown, manifest: SourceManifest): string {
-  return manifest.locate?.(findCause(error, manifest).path).source ?? manifest.source;
+interface LocatedProblem extends Problem {
+  /** Undefined if the object is in no file. */
+  readonly diagnostic: Diagnostic | undefined;
 }
 
-/** Returns an error whose message starts with that position. */
-export function describeManifestError(error: unknown, manifest: SourceManifest): ManifestError {
-  const { path, hint } = findCause(error, manifest);
-  const { source, line } = manifest.locate?.(path) ?? { source: manifest.source };
+let catalog: KindCatalog | undefined;
+
+/** The message has the position, the server's own words, and then what they leave out. */
+export function describeManifestError(error: unknown, manifest: SourceManifest): DiagnosedError {
+  const { object, origin } = manifest;
+  const locator = origin && new Locator(origin.file, origin.parsed);
+  const secrecy = locator ?? { holdsSecret: object.kind === 'Secret' };
+  const diagnose = (subject: Subject): LocatedProblem[] =>
+    findProblems(error, subject, manifest)
+      .map((problem) => ({
+        ...problem,
+        diagnostic: locator?.atField(problem, { object, path: origin?.path ?? [] }),
+      }))
+      .sort((a, b) => (a.diagnostic?.range?.line ?? 0) - (b.diagnostic?.range?.line ?? 0));
+  const problems = diagnose(new PathSubject(object, secrecy));
   const reason = describeFailure(error)
     .line.replace(quotedPatch, '')
-    .replace(quotedValue, (value) => redactIfSecret(manifest.object, () => value));
-  const message = `${source}: ${reason}${hint === undefined ? '' : `; ${hint}`}`;
-  return new ManifestError(message, { cause: error, line });
+    .replace(quotedValue, (value) => redactIfSecret(object, () => value));
+  const line = problems[0]?.diagnostic?.range?.line;
+  const source =
+    origin === undefined || line === undefined
+      ? manifest.source
+      : describeSource(origin.file, { document: origin.document, line });
+  const diagnostics = diagnose(new Subject(object, secrecy)).flatMap(
+    ({ diagnostic }) => diagnostic ?? [],
+  );
+  return new DiagnosedError(
+    `${source}: ${reason}${printable(summarize(problems, reason))}`,
+    diagnostics,
+    {
+      cause: error,
+      line: line ?? origin?.line,
+    },
+  );
 }
 
-function findCause(error: unknown, { object }: SourceManifest): Cause {
-  if (!(error instanceof ServerError)) return { path: [] };
-  const [, strictField, declaredField = strictField] = unknownField.exec(error.message) ?? [];
-  if (declaredField !== undefined) return { path: resolvePath(declaredField, object) };
-  const mismatch = decodingError.test(error.message)
-    ? findTypeMismatch(object, builtInTypeOf(object), [])
-    : undefined;
-  return mismatch ?? { path: resolvePath(error.fields[0] ?? '', object) };
-}
-
-/** Parses `spec.ports[0].port`, `data[key]` or `.spec.containers[name="web"].image`. */
-function resolvePath(text: string, object: Json): FieldPath {
-  const path: (string | number)[] = [];
-  let value: Json | undefined = object;
-  for (const [name, subscript = name] of text.matchAll(/\[([^\]]*)\]|[^.[]+/g)) {
-    if (Array.isArray(value)) {
-      const index: number = /^\d+$/.test(subscript)
-        ? Number(subscript)
-        : value.findIndex((item) => hasKeys(item, subscript));
-      path.push(index);
-      value = value[index];
-    } else {
-      path.push(subscript);
-      value = isJsonObject(value) ? value[subscript] : undefined;
-    }
+/** Returns what the problems add to the server's `reason`. Each part starts with a semicolon. */
+function summarize(problems: readonly LocatedProblem[], reason: string): string {
+  const describe = ({ code, message, hint }: Problem): string => {
+    if (hint === undefined) return message;
+    return code === 'wrong-type' && !hint.endsWith('?')
+      ? `${message}, so ${hint}`
+      : `${message}; ${hint}`;
+  };
+  const [only, ...others] = problems;
+  if (only === undefined) return '';
+  if (others.length > 0) {
+    const lineOf = ({ diagnostic }: LocatedProblem): string =>
+      diagnostic?.range === undefined ? '' : `line ${diagnostic.range.line}: `;
+    return problems.map((problem) => `; ${lineOf(problem)}${describe(problem)}`).join('');
   }
-  return path;
+  if (decodingError.test(reason) && only.code !== 'unknown-field') return `; ${describe(only)}`;
+  return only.hint === undefined || reason.includes(only.hint) ? '' : `; ${only.hint}`;
 }
 
-/** Tests a list item against `port=80,protocol="TCP"`. A key that the item omits has its default. */
-const hasKeys = (item: Json, keys: string): boolean =>
-  isJsonObject(item) &&
-  keys.split(',').every((pair) => {
-    const value = item[pair.replace(/=.*/s, '')];
-    return value === undefined || pair.endsWith(`=${stringifyJson(value)}`);
-  });
-
-const leafTypes: Readonly<Record<LeafKind, readonly string[] | 'any'>> = {
-  string: ['a string'],
-  bytes: ['a string'],
-  time: ['a string'],
-  'micro-time': ['a string'],
-  int32: ['a number'],
-  int64: ['a number'],
-  double: ['a number'],
-  bool: ['true or false'],
-  quantity: ['a string', 'a number'],
-  'int-or-string': ['a string', 'a number'],
-  any: 'any',
-  raw: 'any',
-};
-
-function jsonTypeOf(value: Json): string {
-  if (Array.isArray(value)) return 'a list';
-  if (isJsonObject(value)) return 'a map';
-  if (typeof value === 'string') return 'a string';
-  return typeof value === 'boolean' ? 'true or false' : 'a number';
-}
-
-function findTypeMismatch(
-  value: Json | undefined,
-  type: Type | undefined,
-  path: FieldPath,
-): Cause | undefined {
-  if (value === undefined || value === null || type === undefined) return undefined;
-  const { leaf, map, list } = type;
-  const expected = leaf === undefined ? [map ? 'a map' : 'a list'] : leafTypes[leaf];
-  if (expected === 'any') return undefined;
-  if (!expected.includes(jsonTypeOf(value))) {
-    const isScalar = !isJsonObject(value) && !Array.isArray(value);
-    const advice = isScalar && leaf === 'string' ? ', so put its value in quotes' : '';
-    return { path, hint: `${formatPath(path)} must be ${expected.join(' or ')}${advice}` };
+function findProblems(error: unknown, subject: Subject, { object }: SourceManifest): Problem[] {
+  const server = (catalog ??= new KindCatalog());
+  const resource = server.find(object.apiVersion, object.kind);
+  if (error instanceof UnknownKindError) {
+    // The server may have other kinds than the catalog, so its own answer is the message.
+    const unknown = classifyKind(object.apiVersion, object.kind, server);
+    return unknown.type === 'mistake'
+      ? [{ code: 'unknown-kind', path: unknown.problem.path, message: error.message }]
+      : [];
   }
-  for (const [key, member] of membersOf(value)) {
-    const memberType =
-      typeof key === 'number' ? list?.item : (map?.fields.get(key)?.type ?? map?.valueType);
-    const mismatch = findTypeMismatch(member, memberType, [...path, key]);
-    if (mismatch !== undefined) return mismatch;
+  if (!(error instanceof ServerError)) return [];
+  if (!decodingError.test(error.message)) {
+    const causes = error.code === 422 ? (error.status?.details?.causes ?? []) : [];
+    const violations = causes
+      .slice(0, maxProblems)
+      .flatMap(({ reason = '', field, message = '' }) =>
+        field ? toViolation({ reason, field, message }, object) : [],
+      );
+    return selectRootCauses(violations, {
+      object,
+      unknownValues: [],
+      completeness: 'complete',
+    }).map((cause) => explainViolation(cause, object, subject));
   }
-  return undefined;
+  // An apply may leave out the fields that the stored object has.
+  const context = {
+    server,
+    resource: resource ?? server.schemaless,
+    completeness: 'base',
+    placeholders: [],
+  } as const;
+  const found = checkObject(subject, context).filter(({ severity }) => severity !== 'warning');
+  // Only the server knows the fields of a custom resource, or of another release.
+  for (const [, strict, declared = strict] of error.message.matchAll(unknownField)) {
+    const path = resolvePath(declared ?? '', object);
+    const message = `unknown field ${quote(subject.key(String(path.at(-1))))} in ${subject.field(parentOf(path))}`;
+    if (!found.some((it) => keyPath(it.path) === keyPath(path)))
+      found.push({ code: 'unknown-field', path, isAtKey: true, message });
+  }
+  return found;
 }
 
-function membersOf(value: Json): Iterable<[string | number, Json | undefined]> {
-  if (Array.isArray(value)) return value.entries();
-  return isJsonObject(value) ? Object.entries(value) : [];
+/** Takes the reader's error for a file, whose line is where the parser has noticed a mistake. */
+export function describeReadError(error: ManifestError, file: string, text: string): ManifestError {
+  const diagnostics = checkFile(file, text, new KindCatalog()).diagnostics.filter(
+    ({ code }) => code === 'syntax' || code === 'not-an-object',
+  );
+  const [first] = diagnostics;
+  if (first?.range === undefined) return error;
+  const documents = [...parseDocuments(text)].filter(
+    (it) => it.value !== null || it.error !== undefined,
+  );
+  const index = documents.findIndex((it) => it.error !== undefined);
+  const reason = documents[index]?.error?.reason;
+  const { line } = first.range;
+  const { cause } = error;
+  // Without a hint, or without the text of a Secret, there is nothing to add at the same line.
+  const addsNothing =
+    first.hint === undefined || (first.excerpt === undefined && line === error.line);
+  if (addsNothing)
+    return new DiagnosedError(error.message, diagnostics, { cause, line: error.line });
+  const message =
+    reason === undefined || first.code !== 'syntax'
+      ? `${error.message}; ${describeDiagnostic(first)}`
+      : `${describeSource(file, { document: index + 1, line })}: ${reason}; ${describeDiagnostic(first)}`;
+  return new DiagnosedError(message, diagnostics, { cause, line });
 }
-
-const formatPath = (path: FieldPath): string =>
-  path
-    .map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`))
-    .join('')
-    .slice(1);

@@ -8,13 +8,14 @@ import {
   decodeText,
   describeSource,
   ManifestError,
-  readDocuments,
+  readDocumentsWithText,
   toManifests,
-  type SourceDocument,
+  type DocumentWithText,
   type SourceManifest,
 } from '../../apiserver/apimachinery/manifest-reader.js';
 import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
-import { findFieldLine } from '../../apiserver/apimachinery/yaml/field-line.js';
+import type { Diagnostic } from '../diagnostics/diagnostic.js';
+import { describeDiagnostic } from '../diagnostics/render.js';
 import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
 
 export interface ManifestSet {
@@ -38,7 +39,7 @@ export interface ManifestInputs {
     argument: string,
     recursive: boolean,
   ) => AsyncIterable<[name: string, bytes: Uint8Array]>;
-  readonly onWarning: (text: string) => void;
+  readonly onWarning: (text: string, diagnostic?: Diagnostic) => void;
 }
 
 /** Throws if a path does not exist, or if the files are valid but hold no objects. */
@@ -54,7 +55,7 @@ export async function readManifestSet(
     if (argument === '') throw new UsageError('a file name given with -f may not be empty');
     for await (const [name, bytes] of inputs.read(argument, recursive)) {
       try {
-        files.push(readManifestFile(bytes, name, inputs));
+        files.push(await readManifestFile(bytes, name, inputs));
       } catch (error) {
         if (!(error instanceof ManifestError)) throw error;
         error.file = name;
@@ -67,19 +68,19 @@ export async function readManifestSet(
   return { manifests, errors };
 }
 
-function readManifestFile(
+async function readManifestFile(
   bytes: Uint8Array,
   name: string,
-  { onWarning }: ManifestInputs,
-): SourceManifest[] {
+  inputs: ManifestInputs,
+): Promise<SourceManifest[]> {
   const directory = quoteArgument(dirname(name));
   const advice = `${name}: a kustomization is not a manifest; render it with \`kubectl kustomize ${directory}\` and pipe the output to -f -`;
   let manifests: SourceManifest[];
   try {
-    const documents = readDocuments(bytes, name, onWarning);
-    manifests = documents.flatMap((document, index) =>
-      locateManifests(document, bytes, name, documents[index + 1]?.line),
-    );
+    const documents = readDocumentsWithText(bytes, name, inputs.onWarning);
+    manifests = documents.flatMap((document) => locateManifests(document, name));
+    for (const document of documents)
+      if (document.parsed.overwritesKeys) await warnOfRepeatedKeys(document, name, inputs);
   } catch (cause) {
     if (cause instanceof ManifestError && basename(name) === 'Chart.yaml') {
       throw new ManifestError(
@@ -88,20 +89,38 @@ function readManifestFile(
       );
     }
     // A kustomization does not need to state its apiVersion and kind.
-    if (!/^kustomization(?:\.ya?ml)?$/i.test(basename(name))) throw cause;
-    throw new ManifestError(advice, { cause });
+    if (/^kustomization(?:\.ya?ml)?$/i.test(basename(name)))
+      throw new ManifestError(advice, { cause });
+    if (!(cause instanceof ManifestError)) throw cause;
+    throw (await import('./manifest-errors.js')).describeReadError(cause, name, decodeText(bytes));
   }
   if (manifests.some(({ object }) => object.apiVersion.startsWith('kustomize.config.k8s.io/')))
     throw new ManifestError(advice);
   return manifests;
 }
 
-/** Returns the objects of the document that ends before `endLine`. */
-function locateManifests(
-  { value, document, line }: SourceDocument,
-  bytes: Uint8Array,
+/** As in kubectl, the last value of a repeated key counts. */
+async function warnOfRepeatedKeys(
+  { parsed, document }: DocumentWithText,
   name: string,
-  endLine = Infinity,
+  { onWarning }: ManifestInputs,
+): Promise<void> {
+  const { Locator } = await import('../diagnostics/locator.js');
+  for (const diagnostic of new Locator(name, parsed).findRepeatedKeys().diagnostics) {
+    const source = describeSource(name, {
+      document,
+      line: diagnostic.range?.line ?? parsed.firstLine,
+    });
+    onWarning(`${source}: ${describeDiagnostic(diagnostic)}`, {
+      ...diagnostic,
+      severity: 'warning',
+    });
+  }
+}
+
+function locateManifests(
+  { value, document, line, parsed }: DocumentWithText,
+  name: string,
 ): SourceManifest[] {
   let manifests: SourceManifest[];
   try {
@@ -118,17 +137,12 @@ function locateManifests(
   if (Array.isArray(items) && items.length !== manifests.length) return manifests;
   return manifests.map((manifest, index) => ({
     ...manifest,
-    locate: (path) => {
-      if (path.length === 0) return { source: manifest.source, line };
-      const lines = decodeText(bytes).split(/\r{0,2}\n|\r/);
-      const text = `${lines.slice(line - 1, endLine - 1).join('\n')}\n`;
-      const found = findFieldLine(
-        text,
-        line,
-        items === undefined ? path : ['items', index, ...path],
-      );
-      if (found === undefined) return { source: manifest.source, line };
-      return { source: describeSource(name, { document, line: found }), line: found };
+    origin: {
+      file: name,
+      document,
+      line,
+      parsed,
+      path: items === undefined ? [] : ['items', index],
     },
   }));
 }

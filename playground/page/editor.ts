@@ -1,4 +1,4 @@
-// The manifest editor. It marks the server's errors at their lines.
+// The manifest editor. It underlines mistakes during typing, and the server's errors after an apply.
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { yaml } from '@codemirror/lang-yaml';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
@@ -6,6 +6,7 @@ import { setDiagnostics, type Diagnostic } from '@codemirror/lint';
 import { EditorState, type Extension } from '@codemirror/state';
 import { EditorView, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
+import { findMistakes } from '../shell/find-mistakes.js';
 import type { Problem } from '../shell/types.js';
 
 const colors = HighlightStyle.define([
@@ -14,9 +15,13 @@ const colors = HighlightStyle.define([
   { tag: [tags.comment, tags.meta, tags.punctuation], color: 'var(--muted)' },
 ]);
 
+/** A line is usually invalid while it is being typed, so the check waits for a pause. */
+const checkDelayMs = 500;
+
 export class Editor {
   readonly #view: EditorView;
   readonly #extensions: Extension;
+  #checkTimer: number | undefined;
 
   /** @param onApply Called for Ctrl+Enter. Tab is not bound, so that it moves the focus. */
   constructor(text: string, onApply: () => void) {
@@ -28,6 +33,9 @@ export class Editor {
       lineNumbers(),
       history(),
       yaml(),
+      EditorView.updateListener.of(({ docChanged }) => {
+        if (docChanged) this.#scheduleCheck();
+      }),
       syntaxHighlighting(colors),
       keymap.of([{ key: 'Mod-Enter', run: apply }, ...defaultKeymap, ...historyKeymap]),
       EditorView.contentAttributes.of({ 'aria-label': 'Manifest' }),
@@ -62,9 +70,9 @@ export class Editor {
 
   /** Underlines the problems that have a line, and scrolls to the first. */
   showProblems(problems: readonly Problem[]): void {
-    const diagnostics = problems.flatMap(({ line, severity, message }): Diagnostic[] =>
-      line === undefined ? [] : [{ ...this.#rangeOf(line), severity, message }],
-    );
+    // The server's answer includes what only the cluster knows, so it stays until the next edit.
+    if (problems.length > 0) clearTimeout(this.#checkTimer);
+    const diagnostics = this.#toDiagnostics(problems);
     const [first] = diagnostics;
     this.#view.dispatch(setDiagnostics(this.#view.state, diagnostics), {
       effects: first ? EditorView.scrollIntoView(first.from, { y: 'center' }) : [],
@@ -76,10 +84,29 @@ export class Editor {
     this.#view.focus();
   }
 
-  /** The range leaves out the indentation. The text may have become shorter since it was applied. */
-  #rangeOf(line: number): { from: number; to: number } {
+  #scheduleCheck(): void {
+    clearTimeout(this.#checkTimer);
+    this.#checkTimer = window.setTimeout(() => void this.#check(), checkDelayMs);
+  }
+
+  async #check(): Promise<void> {
+    const { text } = this;
+    const mistakes = await findMistakes(text);
+    if (text === this.text)
+      this.#view.dispatch(setDiagnostics(this.#view.state, this.#toDiagnostics(mistakes)));
+  }
+
+  #toDiagnostics(problems: readonly Problem[]): Diagnostic[] {
+    return problems.flatMap(({ line, column, endColumn, severity, message }) =>
+      line === undefined ? [] : [{ ...this.#rangeOf(line, column, endColumn), severity, message }],
+    );
+  }
+
+  /** A whole line leaves out its indentation. The text may have become shorter since it was applied. */
+  #rangeOf(line: number, column?: number, endColumn = Infinity): { from: number; to: number } {
     const { doc } = this.#view.state;
-    const { to, text } = doc.line(Math.min(line, doc.lines));
-    return { from: to - text.trimStart().length, to };
+    const { from, to, text } = doc.line(Math.min(line, doc.lines));
+    const start = column === undefined ? to - text.trimStart().length : from + column - 1;
+    return { from: Math.min(start, to), to: Math.min(from + endColumn - 1, to) };
   }
 }

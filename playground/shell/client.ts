@@ -116,8 +116,8 @@ export class ClientProgram {
       manifests: {
         exists: (path) => files.has(path),
         read: (argument) => readManifests(argument, context),
-        onWarning: (text) => {
-          reportWarning(host, text);
+        onWarning: (text, diagnostic) => {
+          reportWarning(host, text, diagnostic);
         },
       },
       readFile: (path) => Promise.resolve(files.read(path)),

@@ -2,6 +2,8 @@
 import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
 import { plainScreen, type Screen } from '../../cli/output/screen.js';
 import { describeFailure } from '../../client/describe-failure.js';
+import { diagnosticsOf } from '../../client/manifests/diagnosed-error.js';
+import { toProblem } from './find-mistakes.js';
 import { wrap } from '../../cluster/flags/parser/help.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { ClientProgram } from './client.js';
@@ -72,7 +74,9 @@ export class Shell {
     const problems: Problem[] = [];
     const onProblem = (severity: Problem['severity'], problem: unknown): void => {
       const line = problem instanceof ManifestError ? problem.line : undefined;
-      problems.push({ severity, message: describeFailure(problem).line, line });
+      const diagnostics = diagnosticsOf(problem);
+      if (diagnostics.length > 0) problems.push(...diagnostics.map(toProblem));
+      else problems.push({ severity, message: describeFailure(problem).line, line });
     };
     try {
       if (Buffer.byteLength(text) > maxManifestBytes)

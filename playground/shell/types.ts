@@ -61,6 +61,9 @@ export interface Problem {
   readonly message: string;
   /** The line of the text, from 1. */
   readonly line: number | undefined;
+  /** The part of the line, from 1 and without its end. The default is the whole line. */
+  readonly column?: number;
+  readonly endColumn?: number;
 }
 
 export const maxManifestBytes = 2 ** 20;

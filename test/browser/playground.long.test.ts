@@ -49,11 +49,22 @@ describeWithBrowser('the playground', (executablePath) => {
     );
     await ui.page.keyboard.press('ControlOrMeta+Enter');
     expect(await problems().innerText()).toMatch(
-      /^Line 10.*containerPort: Invalid value: 99999: must be between 1 and 65535/s,
+      /^Line 10.*containerPort of Pod bad must be between 1 and 65535/s,
     );
     const underlined = await editor().locator('.cm-lintRange-error').allInnerTexts();
-    expect(underlined.join('')).toBe('- containerPort: 99999');
+    expect(underlined.join('')).toBe('99999');
     await ui.console.screenshot('playground-rejected');
+  });
+
+  it('underlines mistakes during typing, until they are corrected', async () => {
+    const marks = editor().locator('.cm-lintRange-error');
+    await ui.setManifest('apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: My_Map\ndta: {}\n');
+    await marks.getByText('dta').hover();
+    expect(await ui.page.locator('.cm-diagnostic').innerText()).toContain('did you mean "data"?');
+    expect(await marks.allInnerTexts()).toEqual(['My_Map', 'dta']);
+    await ui.console.screenshot('playground-typing');
+    await ui.setManifest('apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n');
+    await marks.first().waitFor({ state: 'detached' });
   });
 
   it('rejects a manifest above 1 MiB with a message that names the limit', async () => {

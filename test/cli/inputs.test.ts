@@ -58,7 +58,8 @@ const booleanError =
 
 describe('frontdesk', () => {
   it.each(accepted)('apply stores %s', async (file, objects) => {
-    expect(await cli.run('apply', '-f', input(file))).toMatchObject({ code: 0, stderr: '' });
+    const stderr = file === 'dup-label.yaml' ? expect.stringContaining('repeated key "app"') : '';
+    expect(await cli.run('apply', '-f', input(file))).toMatchObject({ code: 0, stderr });
     for (const expected of objects)
       expect(await cli.client().get(expected)).toMatchObject(expected);
   });

@@ -38,7 +38,10 @@ function ignoreNotFound(error: unknown): undefined {
 
 function throwAsOverHttp(error: unknown): never {
   if (!(error instanceof ApiError)) throw error;
-  const { message = '' } = error.toStatus();
-  const fields = error.details?.causes?.flatMap(({ field }) => field ?? []);
-  throw new ServerError(error.code, `error from server (${error.reason}): ${message}`, fields);
+  const status = error.toStatus();
+  throw new ServerError(
+    error.code,
+    `error from server (${error.reason}): ${status.message ?? ''}`,
+    status,
+  );
 }

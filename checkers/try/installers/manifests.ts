@@ -12,7 +12,8 @@ import {
 import { adminName } from '../../../apiserver/pki/pki.js';
 import { Applier, type ApplierOptions } from '../../../client/apply/applier.js';
 import { openClient } from '../../../client/transport/http-transport.js';
-import { describeManifestError, sourceOfError } from '../../../client/manifests/manifest-errors.js';
+import { diagnosticsOf } from '../../../client/manifests/diagnosed-error.js';
+import { describeManifestError } from '../../../client/manifests/manifest-errors.js';
 import type { ManifestSet } from '../../../client/manifests/manifests.js';
 import { describeFailure } from '../../../client/describe-failure.js';
 import { findManifestFiles } from '../../../runtime/glob.js';
@@ -43,6 +44,7 @@ export function manifestProject(
       trial.stepLog.errors.push({
         message: describeFailure(error).line,
         source: toSource({ file: error.file ?? '', line: error.line }),
+        diagnostics: diagnosticsOf(error),
       });
     const { accepted, errors } = await applyManifests(trial, files.manifests);
     const skipsSubdirectories = filename !== undefined && settings.recursive !== true;
@@ -147,11 +149,16 @@ function toStepError(
   defaultNamespace: string,
 ): StepError {
   const { object, position } = manifest;
-  const message = `${sourceOfError(error, manifest)}: ${describeFailure(error).line}`;
+  const { message, diagnostics, line = position?.line } = describeManifestError(error, manifest);
   const { name = '', namespace = defaultNamespace } = object.metadata;
-  const line = describeManifestError(error, manifest).line ?? position?.line;
   const source = toSource(position && { file: position.file, line });
-  return { type: 'object', message, source, object: { kind: object.kind, namespace, name } };
+  return {
+    type: 'object',
+    message,
+    source,
+    diagnostics,
+    object: { kind: object.kind, namespace, name },
+  };
 }
 
 /** The API server shortens `generateName` to this length, and adds five characters. */

@@ -168,7 +168,15 @@ export async function runStep(
       error.source ??
       findSource(error, trial, snapshot, sinceMs) ??
       trial.origins.sourceOf({ object: error.delivery });
-    stepLog.errors.push({ message: prefix + error.message, source, cause: error, isPartial });
+    // The diagnostics replace the message on a terminal, and would lose its prefix.
+    const diagnostics = prefix === '' ? error.diagnostics : undefined;
+    stepLog.errors.push({
+      message: prefix + error.message,
+      source,
+      diagnostics,
+      cause: error,
+      isPartial,
+    });
   }
   if (isPartial) return { hasFailed: false, input };
   const isFullyExplained = problems.length > 0 && unexplained.length === 0;

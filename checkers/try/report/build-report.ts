@@ -31,6 +31,7 @@ export function buildReport(
     reason,
     ...(keepsOldVersion && { keepsOldVersion }),
   }));
+  const errorDiagnostics = errors.map((error) => error.diagnostics ?? []);
   const report = {
     ok: ok && phases.every(({ result }) => result !== 'failed'),
     note: simulationNotice,
@@ -40,6 +41,7 @@ export function buildReport(
     command: results.command,
     errors: errors.map((error) => namingTemplate(error).message),
     ...(errors.length > 0 && { errorSources: errors.map((error) => error.source ?? null) }),
+    ...(errorDiagnostics.flat().length > 0 && { errorDiagnostics }),
     ...(source && { source }),
     objects: installed?.snapshot.installed.map(nameOf) ?? [],
     workloads: installed ? listWorkloads(installed, findings) : [],

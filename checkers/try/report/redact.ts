@@ -1,4 +1,5 @@
 // Removes the values of Secrets from the report of `frontdesk try`.
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import { KnownSecrets } from '../../known-secrets.js';
 import type { Trial } from '../trial/trial.js';
 import type { TryReport } from '../types.js';
@@ -13,7 +14,12 @@ export function redactReport(report: TryReport, trials: readonly Trial[]): TryRe
     ...item,
     message: redact(item.message),
   });
-  const { command, coverage, lowestRelease, notRendered } = report;
+  const redactDiagnostic = (diagnostic: Diagnostic): Diagnostic => ({
+    ...redactMessage(diagnostic),
+    hint: diagnostic.hint && redact(diagnostic.hint),
+    excerpt: diagnostic.excerpt?.filter(({ text }) => redact(text) === text),
+  });
+  const { errorDiagnostics, command, coverage, lowestRelease, notRendered } = report;
   const waitingFor = command?.waitingFor?.map((it) => ({ ...it, reason: redact(it.reason) }));
   return {
     ...report,
@@ -23,6 +29,9 @@ export function redactReport(report: TryReport, trials: readonly Trial[]): TryRe
       ...(waitingFor && { waitingFor }),
     },
     errors: report.errors.map(redact),
+    ...(errorDiagnostics && {
+      errorDiagnostics: errorDiagnostics.map((it) => it.map(redactDiagnostic)),
+    }),
     workloads: report.workloads.map((workload) => ({
       ...workload,
       reasons: workload.reasons.map(redact),

@@ -1,4 +1,5 @@
 // The moments of a run at which rules look at the cluster, and what their checks get at each.
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
 import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -158,6 +159,8 @@ export interface Upgrade {
 
 export interface ToolError {
   readonly message: string;
+  /** The mistakes in a manifest that the message is about. */
+  readonly diagnostics?: readonly Diagnostic[] | undefined;
   readonly source?: Source | undefined;
 }
 

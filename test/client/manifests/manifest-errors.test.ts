@@ -1,7 +1,9 @@
+import { stripVTControlCharacters } from 'node:util';
 import { expect, it } from '@jest/globals';
 import { ServerError } from '../../../client/api-client.js';
 import { describeManifestError } from '../../../client/manifests/manifest-errors.js';
 import { useCli } from '../../cli/in-process.js';
+import { onTestFinished } from '../../support/cleanup.js';
 
 const cli = useCli();
 
@@ -89,4 +91,46 @@ it.each([
       .message;
   expect(messageFor('Secret')).toBe(`a: ${start}<secret contents redacted>}`);
   expect(messageFor('ConfigMap')).toBe(`a: ${start}${value}}`);
+});
+
+it('apply names every mistake of an object with its line, on one line', async () => {
+  const text = valid
+    .replace('replicas', 'replica')
+    .replace("'80'", '80')
+    .replace('Port: 80', 'Port: 80800');
+  expect(await apply(text)).toMatch(
+    /^document 2, line 11: error from server.*; line 11: .*did you mean "replicas"\?; line 24: .*; line 26: .*\n$/,
+  );
+});
+
+it('apply reports an unclosed quote at the line that opens it', async () => {
+  expect(await apply(valid.replace('redis', "'redis"))).toMatch(
+    /^document 2, line 21: .*the quote that opens here is not closed/,
+  );
+});
+
+it('apply warns of a repeated key, and uses its last value', async () => {
+  const result = await cli.run(
+    'apply',
+    '-f',
+    await cli.write('a.yaml', valid.replace('---\n', '')),
+  );
+  expect(result).toMatchObject({ code: 0, stdout: 'deployment.apps/web created\n' });
+  expect(result.stderr).toMatch(
+    /^Warning: .*line 5: repeated key "apiVersion".*is a "---" missing/,
+  );
+});
+
+it.each(['apply', 'create', 'diff'])('%s shows an excerpt on a terminal', async (command) => {
+  const { isTTY } = process.stderr;
+  onTestFinished(() => (process.stderr.isTTY = isTTY));
+  process.stderr.isTTY = true;
+  const { stderr } = await cli.run(
+    command,
+    '-f',
+    await cli.write('a.yaml', valid.replace('replicas: 1', 'replicas: -1')),
+  );
+  expect(stripVTControlCharacters(stderr)).toContain(
+    '  11 |   replicas: -1\n     |             ^^\n',
+  );
 });

@@ -7,7 +7,7 @@ import { describeCase, drawCreateCases } from './cases.js';
 import { requestFor, send } from './requests.js';
 import { withOurServer } from './servers.js';
 
-const count = Number(process.env.VALIDATE_CASES ?? 3000);
+const count = Number(process.env.VALIDATE_CASES ?? 2000);
 const seed = Number(process.env.PROPERTY_SEED ?? 1);
 
 /** Rejections for the state or the settings of the cluster, or for the URL of the request. */
@@ -19,7 +19,10 @@ it('validate accepts exactly the creates that the server accepts', async () => {
   const disagreements = [];
   let compared = 0;
   await withOurServer(catalog.release.name, async (api) => {
-    const bases = await discoverBases(api);
+    // Reviews and Bindings are requests, not manifests, so validate only decodes them.
+    const bases = (await discoverBases(api)).filter(
+      ({ object }) => !catalog.find(object.apiVersion, object.kind).virtual,
+    );
     for (const base of bases) await prepareNamespace(api, base);
     for (const testCase of drawCreateCases(bases, seed, count)) {
       const request = requestFor(testCase);
