@@ -84,6 +84,13 @@ const hasHookOrFixedName = (file: string): Exception => ({
   reason: "its chart uses a hook's ConfigMap, or cannot be installed twice, which is now reported",
 });
 
+const repeatsKeySilently: Exception = {
+  file: 'test/cli/inputs.test.ts',
+  title: /dup-label/,
+  message: /Warning: .*repeated key/,
+  reason: 'a repeated key lost its first value silently, and now gets a warning on stderr',
+};
+
 /** These apply to each release before 0.3.0. */
 const olderLinesAndFlags: Exception[] = [
   {
@@ -118,8 +125,9 @@ const olderHelpAndHints: Exception[] = [
 
 /** Each release has an entry, because `--all-releases` tests those that are listed here. */
 export const exceptions: Record<string, Exception[]> = {
-  f2188568: [],
+  f2188568: [repeatsKeySilently],
   e6d70b6f: [
+    repeatsKeySilently,
     {
       file: 'test/cli/try/diagnostics.test.ts',
       title: /reports a usage error, and keeps its exit code/,
@@ -171,6 +179,7 @@ export const exceptions: Record<string, Exception[]> = {
     expectsMissingCommands,
   ],
   '6a4228fd': [
+    repeatsKeySilently,
     expectsMissingCommands,
     expectsCachedCleanRuns('test/checkers/test-controller/all-faults.long.test.ts'),
     hasUnmountedClaim('test/checkers/try/checks.long.test.ts'),
@@ -191,6 +200,7 @@ export const exceptions: Record<string, Exception[]> = {
     },
   ],
   c5eb6fc0: [
+    repeatsKeySilently,
     expectsMissingCommands,
     hasUnmountedClaim('test/cli/try/checks.long.test.ts'),
     ...olderHelpAndHints,
@@ -222,6 +232,7 @@ export const exceptions: Record<string, Exception[]> = {
     },
   ],
   '2733fdb1': [
+    repeatsKeySilently,
     ...olderLinesAndFlags,
     ...olderHelpAndHints,
     {
