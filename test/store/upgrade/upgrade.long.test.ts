@@ -63,7 +63,11 @@ for (const commit of ['6aae9dd', '3bf1aeac', 'f2188568']) {
   describeIfPossible(`${prefix}a rolling upgrade of three members from ${commit}`, () => {
     let earlier;
     beforeAll(() => {
-      earlier = buildEarlier(commit, join(directory, commit));
+      const cwd = join(directory, commit);
+      earlier = buildEarlier(commit, cwd);
+      // This release reads schemas that its own bundler generates.
+      if (commit === 'f2188568')
+        execFileSync(process.execPath, ['scripts/bundle.mjs', '--assets-only'], { cwd });
     }, 120_000);
 
     const members = new Map();
