@@ -123,7 +123,9 @@ export class PeerLink {
   ): Promise<Buffer> {
     const { self, to, isEmpty, historyId } = this.#deps;
     if (!this.#session) return Promise.reject(new PeerCallError(unavailable, 'not connected'));
-    const all = { ...identityHeaders(self, to, isEmpty(), historyId()), ...headers };
+    // A batch is forwarded only beside an accepted message stream, so it need not repeat the ID.
+    const announcedId = path === methods.forward.path ? undefined : historyId();
+    const all = { ...identityHeaders(self, to, isEmpty(), announcedId), ...headers };
     const response = this.#session.connection.unaryCall(path, all, request, timeoutMs);
     this.#calls.add(response);
     const forget = (): void => {
