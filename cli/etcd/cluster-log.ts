@@ -10,16 +10,17 @@ export interface ClusterLogLine {
   readonly fields: LogFields;
 }
 
+const line = (msg: string, fields: LogFields, level: LogLevel = 'info'): ClusterLogLine => ({
+  level,
+  msg,
+  fields,
+});
+
 export function clusterLogLine(
   event: ClusterEvent,
   { memberId, clusterId }: ClusterIdentity,
 ): ClusterLogLine {
   const localId = memberId.toString(16);
-  const line = (msg: string, fields: LogFields, level: LogLevel = 'info'): ClusterLogLine => ({
-    level,
-    msg,
-    fields,
-  });
   const clusterFields = { 'cluster-id': clusterId.toString(16), 'local-member-id': localId };
   switch (event.type) {
     case 'waiting':
