@@ -11,6 +11,10 @@ inputs:
     description: Globs of values files, relative to each chart, one on each line. Each file is a case.
   values:
     description: Values files for every case, one on each line.
+  base:
+    description: Judges only the change since this git commit, branch or tag, such as origin/main.
+  source:
+    description: Local directories for Flux sources, with one NAMESPACE/NAME=DIR on each line.
   upgrade-from-ref:
     description: The git commit, branch or tag that has the old version of each project.
   changed-since:
@@ -60,6 +64,8 @@ runs:
         TRY_CONFIG: ${{ inputs.config }}
         TRY_EACH_VALUES: ${{ inputs.each-values }}
         TRY_VALUES: ${{ inputs.values }}
+        TRY_BASE: ${{ inputs.base }}
+        TRY_SOURCE: ${{ inputs.source }}
         TRY_UPGRADE_FROM_REF: ${{ inputs.upgrade-from-ref }}
         TRY_CHANGED_SINCE: ${{ inputs.changed-since }}
         TRY_ONLY_CHANGED: ${{ inputs.only-changed }}
@@ -88,6 +94,8 @@ runs:
         add --config= "$TRY_CONFIG"
         add --each-values= "$TRY_EACH_VALUES"
         add --values= "$TRY_VALUES"
+        add --base= "$TRY_BASE"
+        add --source= "$TRY_SOURCE"
         add --upgrade-from-ref= "$TRY_UPGRADE_FROM_REF"
         add --changed-since= "$TRY_CHANGED_SINCE"
         add --only-changed= "$TRY_ONLY_CHANGED"

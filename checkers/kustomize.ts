@@ -57,9 +57,11 @@ function extractErrorMessage(stderr: string): string {
     .trim();
 }
 
+export const isKustomizationFile = (path: string): boolean => fileNames.includes(basename(path));
+
 /** Returns a kustomization's directory, given that directory or its kustomization.yaml. */
 export function findKustomization(path: string): string | undefined {
-  const directory = fileNames.includes(basename(path)) ? dirname(path) : path;
+  const directory = isKustomizationFile(path) ? dirname(path) : path;
   return fileNames.some((name) => existsSync(join(directory, name))) ? directory : undefined;
 }
 

@@ -67,6 +67,8 @@ export interface TryOptions extends FailOptions {
   readonly downloadFrom?: string | readonly string[] | undefined;
   /** The directory of pulled charts. Default: `frontdesk/charts` in the user's cache directory. */
   readonly chartCache?: string | undefined;
+  /** Local directories for GitRepositories and OCIRepositories, each as `NAMESPACE/NAME=DIR`. */
+  readonly source?: string | readonly string[] | undefined;
   /** Receives each line of progress, and of the command's output. Default: they are dropped. */
   readonly onProgress?: ((line: string) => void) | undefined;
   /** Ends the run and its command. The call then rejects with the signal's reason. */
@@ -168,6 +170,8 @@ export interface TryReport extends CheckerReport {
   readonly phases: readonly TryPhaseResult[];
   /** Undefined unless an upgrade was applied. */
   readonly upgrade: TryChanges | undefined;
+  /** Set with `base`. `notChecked` has the lines of `coverage.notChecked` that concern the change. */
+  readonly change?: { readonly base: string; readonly notChecked: readonly string[] };
   /** Absent unless the project was uninstalled. `remaining` has the objects that this left behind. */
   readonly uninstall?: { readonly remaining: readonly ObjectName[] };
   readonly command: TryCommand | undefined;

@@ -49,11 +49,14 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
   rejectMisplacedCommand(firstFlag < 0 ? own : own.slice(0, firstFlag));
   const { flags, positionals } = parseArguments(flagsWithoutDefaults, splitShorthands(own));
   rejectMisplacedCommand(positionals);
+
   const request: RepositoryRequest = {
     ...optionsFromFlags<TryOptions>(tryOptionTable, flags),
     ...optionsFromFlags<Omit<TryRepositoryOptions, keyof TryOptions>>(repositoryOptionTable, flags),
     paths: positionals,
     command: argv.slice(end + 1),
   };
+  if (flags.verbose === true && request.base === undefined)
+    throw new UsageError('--verbose needs --base');
   return { argv, flags, request };
 }

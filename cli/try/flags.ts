@@ -1,6 +1,7 @@
 // The flags of `frontdesk try`. They have their own file so that help does not load the server.
 import { flagsOf } from '../../checkers/option-table.js';
 import { repositoryOptionTable, tryOptionTable } from '../../checkers/try/input/option-table.js';
+import { switchFlag } from '../../cluster/flags/parser/flag-builders.js';
 import { oneOf } from '../../cluster/flags/parser/value-parsers.js';
 import { clientFlags } from '../client/flags.js';
 import { reportFlag } from '../output/report-flag.js';
@@ -13,5 +14,6 @@ export const tryFlags = {
     help: "Output format: text (the default), or json, junit, sarif or github, which move the command's output to stderr.",
     parse: oneOf('text', 'json', 'junit', 'sarif', 'github'),
   },
+  verbose: switchFlag('With --base, also print what the change does not concern.'),
   report: reportFlag,
 };

@@ -38,6 +38,7 @@ The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
     {
       title: 'Repository',
       names: [
+        'base',
         'config',
         'each-values',
         'changed-since',
@@ -46,9 +47,15 @@ The exit code is 0 if the run passes, 1 if it fails, and 2 for a usage error.`,
         'parallel',
       ],
     },
-    { title: 'Remote charts', names: ['download', 'download-from', 'chart-cache'] },
+    {
+      title: 'Remote charts and sources',
+      names: ['download', 'download-from', 'chart-cache', 'source'],
+    },
     { title: 'Phases', names: ['phases', 'upgrade-from*', 'upgrade-*', 'before'] },
-    { title: 'Verdict', names: ['output', 'report', 'fail-on-*', 'only-new-findings', 'ignore'] },
+    {
+      title: 'Verdict',
+      names: ['output', 'verbose', 'report', 'fail-on-*', 'only-new-findings', 'ignore'],
+    },
     {
       title: 'Cluster',
       names: [

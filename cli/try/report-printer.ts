@@ -9,7 +9,9 @@ import type { TryReport } from '../../checkers/try/types.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { printable } from '../../runtime/sanitize.js';
 import { formatJson } from '../output/checker-report.js';
+import { formatChangeReport } from './change-report.js';
 import type { CommandLine } from './command-line.js';
+import type { NamedReport } from './diagnostics.js';
 import { defuseCommands, formatGithub } from './github.js';
 import { OutputTail, writeSummaryReport, writeTryReport } from './html-report.js';
 import { formatJobSummary, type JobResult } from './job-summary.js';
@@ -54,8 +56,10 @@ export class ReportPrinter {
     cluster?: CheckedCluster,
   ): Promise<string> {
     const { flags, argv } = this.#commandLine;
-    this.#write(formatters[this.output](report, options), cluster === undefined);
-    const text = formatters.text(report, options);
+    const brief = this.#formatChange([{ name: '', report }], options);
+    const isRefusal = cluster === undefined && report.errors.length > 0;
+    this.#write(brief[this.output] ?? formatters[this.output](report, options), isRefusal);
+    const text = brief.text ?? formatters.text(report, options);
     await this.#writeJobSummary(
       { ok: report.ok, cases: [{ name: '', report }], skipped: [] },
       text,
@@ -66,9 +70,13 @@ export class ReportPrinter {
   }
 
   async printSummary(summary: TryRepositoryReport, options: FailOptions): Promise<void> {
-    this.#write(summaryFormatters[this.output](summary, options), summary.errors.length > 0);
+    const brief = this.#formatChange(summary.cases, options);
+    this.#write(
+      brief[this.output] ?? summaryFormatters[this.output](summary, options),
+      summary.errors.length > 0,
+    );
     const result = { ...summary, cases: namedReportsOf(summary) };
-    await this.#writeJobSummary(result, summaryFormatters.text(summary, options));
+    await this.#writeJobSummary(result, brief.text ?? summaryFormatters.text(summary, options));
     await this.#writeSummaryHtml(summary, options);
   }
 
@@ -88,6 +96,18 @@ export class ReportPrinter {
     if (shape === 'summary')
       await this.printSummary({ ok: false, cases: [], skipped: [], errors: [error] }, {});
     else await this.printReport(reportOfRefusal(error, listOf(paths)[0] ?? kustomize), {});
+  }
+
+  /** Returns the formats that --base shortens to the change. */
+  #formatChange(
+    cases: readonly NamedReport[],
+    options: FailOptions,
+  ): Partial<Record<keyof typeof formatters, string>> {
+    const { base } = this.#commandLine.request;
+    const { verbose } = this.#commandLine.flags;
+    if (base === undefined || verbose === true || cases.length === 0) return {};
+    const text = formatChangeReport(cases, base, options);
+    return { text, github: defuseCommands(text) + formatGithub(cases) };
   }
 
   /** As text, a refusal is only its line on stderr. */

@@ -155,8 +155,15 @@ export const formatUpgradeChanges = ({ upgrade }: TryReport): string[] =>
 const describeUpgrade = (verb: string, objects: readonly ObjectName[]): string =>
   printable(`The upgrade ${verb} ${objects.map(describeObject).join(', ') || 'nothing'}.`);
 
-function formatUpgrade({ upgrade }: TryReport): string[] {
+function formatUpgrade(report: TryReport): string[] {
+  const { upgrade, findings } = report;
   if (upgrade === undefined) return [];
+  // What was not checked may restart or delete anything.
+  const isIncomplete = findings.some(
+    ({ rule, phase }) =>
+      rule === 'upgrade-not-checked' || (rule === 'source-not-rendered' && phase === 'upgrade'),
+  );
+  if (isIncomplete) return formatUpgradeChanges(report);
   return [
     describeUpgrade('restarted', upgrade.restarted),
     describeUpgrade('deleted', upgrade.deleted),
@@ -187,6 +194,9 @@ function formatLowestRelease({ lowestRelease, errors, command }: TryReport): str
 
 export const countWarnings = ({ findings }: TryReport): number =>
   findings.filter(({ severity, ignored }) => severity === 'warning' && !ignored).length;
+
+export const describeToleratedWarnings = (count: number): string =>
+  `Found ${pluralize(count, 'warning')}. With --fail-on-warning, this run would fail.`;
 
 export function describePass({ workloads, findings }: TryReport): string {
   if (workloads.length === 0) return 'Passed, with no workloads.';
@@ -257,10 +267,7 @@ function formatVerdict(report: TryReport, options: FailOptions): string[] {
   const ignoredCount = report.findings.filter(({ ignored }) => ignored).length;
   if (ignoredCount > 0) lines.push(`Ignored ${pluralize(ignoredCount, 'finding')}.`);
   const warnings = countWarnings(report);
-  if (report.ok && warnings > 0)
-    lines.push(
-      `Found ${pluralize(warnings, 'warning')}. With --fail-on-warning, this run would fail.`,
-    );
+  if (report.ok && warnings > 0) lines.push(describeToleratedWarnings(warnings));
   if (hasCheckedNothing(report)) lines.push(nothingCheckedNotice);
   const verdict = report.ok ? describePass(report) : describeFailedRun(report, options);
   return [...lines, `${verdict}${describeNotRendered([report])} ${report.note}`];

@@ -16,6 +16,7 @@ import {
   describeFailedRun,
   describeNotRendered,
   describePass,
+  describeToleratedWarnings,
   formatProblems,
   formatUpgradeChanges,
   hasCheckedNothing,
@@ -125,10 +126,7 @@ function formatVerdict(summary: TryRepositoryReport): string[] {
   if (cases[0] === undefined) return [describeNothingChecked(summary)];
   const lines = [];
   const warningCount = cases.reduce((sum, { report }) => sum + countWarnings(report), 0);
-  if (summary.ok && warningCount > 0)
-    lines.push(
-      `Found ${pluralize(warningCount, 'warning')}. With --fail-on-warning, this run would fail.`,
-    );
+  if (summary.ok && warningCount > 0) lines.push(describeToleratedWarnings(warningCount));
   const failedCount = cases.filter(({ report }) => !report.ok).length;
   const total = pluralize(cases.length, 'case');
   const verdict = summary.ok ? `Passed: ${total}.` : `Failed: ${failedCount} of ${total}.`;

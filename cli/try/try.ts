@@ -8,6 +8,7 @@ import {
   type Schedule,
 } from '../../checkers/try/repository/run-repository.js';
 import { asksForSeveral, selectCases } from '../../checkers/try/repository/select-cases.js';
+import type { TryReport } from '../../checkers/try/types.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';
 import { debuggingConsole } from '../../cluster/server/serving/console.js';
@@ -48,8 +49,7 @@ async function runSeveral(
   if (readKeepOnFailureMs() > 0)
     onProgress('frontdesk: FRONTDESK_KEEP_ON_FAILURE keeps no cluster of several cases');
   const summary = await runCases(schedule, { onProgress, signal });
-  // The options that decide a verdict are the same for all cases.
-  await printer.printSummary(summary, schedule.cases[0]?.options ?? {});
+  await printer.printSummary(summary, schedule.failOptions);
   return summary.ok;
 }
 
@@ -59,29 +59,37 @@ async function runSingle(
   printer: ReportPrinter,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const [only] = schedule.cases;
+  const {
+    cases: [only],
+    changedFiles,
+  } = schedule;
   if (only === undefined) {
-    await printer.printSkipped(schedule.skipped);
-    return true;
+    const [files] = changedFiles?.addToCases([]) ?? [];
+    if (files === undefined) await printer.printSkipped(schedule.skipped);
+    else await printer.printReport(files.report, schedule.failOptions);
+    return files?.report.ok ?? true;
   }
   const { onProgress, writesHtml, output } = printer;
   const settings: TrySettings = {
     ...resolveOptions({ ...only.options, onProgress, signal }, argumentNameOf),
     ...only.settings,
+    onRead: changedFiles?.markRead,
     // With JSON or JUnit, stdout has only the report, so the command writes to stderr.
     // For GitHub, its output must pass through `onProgress`, so it gets no terminal.
     ...(!printer.isForGithub && { terminal: output === 'text' ? 1 : 2 }),
     onTerminalLine: writesHtml ? printer.tail.add : undefined,
   };
   const keepMs = readKeepOnFailureMs();
-  const { ok } = await runCase(settings, only.old, {
+  const complete = (report: TryReport): TryReport => changedFiles?.addToReport(report) ?? report;
+  const result = await runCase(settings, only.old, {
     keepsFailure: keepMs > 0,
     onStart: async (trial) => {
       trial.logsRequests = writesHtml || keepMs > 0;
       if (writesHtml) await trial.cluster.startRequestLog();
       if (keepMs > 0) await trial.cluster.openConsole(debuggingConsole);
     },
-    onReport: async (report, { cluster, kubeconfigPath }) => {
+    onReport: async (ownReport, { cluster, kubeconfigPath }) => {
+      const report = complete(ownReport);
       const text = await printer.printReport(report, only.options, cluster);
       if (report.ok) return;
       const failure = { title: 'frontdesk try', error: text };
@@ -91,5 +99,5 @@ async function runSingle(
       );
     },
   });
-  return ok;
+  return complete(result).ok;
 }

@@ -30,8 +30,17 @@ import { exclusiveClaims, volumeBinding, volumeZone } from './volumes.js';
 
 const cordonTaint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
 
-const devices: Filter = ({ pod }) =>
-  pod.spec.resourceClaims ? 'simulated nodes cannot allocate devices for resourceClaims' : anyNode;
+/** `try` sets it on the Nodes that it assumes to have a device for every claim. */
+export const anyDeviceAnnotation = 'frontdesk.test/any-device';
+
+const hasAnyDevice = ({ metadata }: Node): boolean =>
+  metadata.annotations?.[anyDeviceAnnotation] === 'true';
+
+const devices: Filter = ({ pod, nodes }) => {
+  if (!pod.spec.resourceClaims) return anyNode;
+  const reason = 'simulated nodes cannot allocate devices for resourceClaims';
+  return nodes.some(hasAnyDevice) ? rejectUnless(hasAnyDevice, reason) : reason;
+};
 
 const cordon: Filter = ({ pod }) =>
   rejectUnless(

@@ -39,6 +39,12 @@ export const parseTimeout = durationIn(0, 3600_000);
 const parseNodeCount = integerIn(1, 5000);
 const splitAtCommas = (list: string): string[] => list.split(',');
 
+function parseLocalSource(assignment: string): { name: string; directory: string } {
+  const [, name, directory] = /^([^/=]+\/[^/=]+)=(.+)$/s.exec(assignment) ?? [];
+  if (name === undefined || directory === undefined) throw new Error('expected NAMESPACE/NAME=DIR');
+  return { name, directory };
+}
+
 const text = (value: string, help: string) => ({ type: aString, flag: textFlag(value, help) });
 
 /** Helm reads the commas that join the repeated values. */
@@ -186,6 +192,17 @@ export const tryOptionTable = {
     ),
     parse: nonEmpty,
   },
+  source: {
+    type: stringOrStrings,
+    flag: {
+      ...textFlag(
+        'NAMESPACE/NAME=DIR',
+        'Local directory with the files of a Flux GitRepository or OCIRepository. Repeatable.',
+      ),
+      ...separateValues,
+    },
+    parseEach: parseLocalSource,
+  },
   onProgress: { type: aFunction },
   signal: { type: aSignal },
 } satisfies OptionTable<TryOptions>;
@@ -208,13 +225,17 @@ export const repositoryOptionTable = {
       parse: (list) => separateValues.parse(list).map(nonEmpty),
     },
   },
+  base: text(
+    'REF',
+    'Judge only the change since this git commit, and report each changed file that was not checked.',
+  ),
   changedSince: text('REF', 'Skip the projects that have not changed since this git commit.'),
   onlyChanged: onOrOff(
     'With --changed-since, install only the HelmReleases that the change concerns.',
   ),
   upgradeFromRef: text('REF', 'Like --upgrade-from, with the version in this git commit.'),
   confineToRepository: onOrOff(
-    'Refuse a link, a base or a dependency that leads out of the repository. The action sets it.',
+    'Refuse a link, a base or a dependency that leads out of the repository. It is the default with --base, --config and the action.',
   ),
   parallel: {
     type: {

@@ -1,7 +1,7 @@
 // Validates the options of `frontdesk try`, for both the library and the command line, and turns
 // them into `TrySettings`. For example, `timeout: '1m'` becomes `timeoutMs: 60000`, and `values` is
 // rejected unless `path` is a chart.
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { defaultRelease, type GateSettings } from '../../../apiserver/releases/release.js';
 import { featureGates, releaseWithGates } from '../../../cluster/flags/feature-gates.js';
 import { systemClock } from '../../../runtime/clock.js';
@@ -22,6 +22,10 @@ import { isStandardInput, isUrl, listOf, valuesFilesOf } from './values-files.js
 export interface CaseSettings {
   /** Whether the project's files may come from an untrusted pull request. */
   readonly isConfined?: boolean;
+  /** The value of --base. */
+  readonly base?: string | undefined;
+  /** Whether no release is left out despite `changedFrom`, as after a change to a file of `-f`. */
+  readonly installsAllReleases?: boolean;
   /** With --only-changed, the path of the project's version to compare with. */
   readonly changedFrom?: string | undefined;
 }
@@ -33,6 +37,14 @@ export interface TrySettings extends TryOptions, CaseSettings {
   readonly command: readonly string[];
   readonly switches: Switches;
   readonly phases: readonly TryPhase[];
+  /** The phases as the user has given them. */
+  readonly namedPhases: readonly TryPhase[] | undefined;
+  /** Whether the old version is only set-up, as it is with --base for a Flux or Argo CD project. */
+  readonly assumesBaseWorks?: boolean;
+  /** The directories of --source, by `NAMESPACE/NAME`. */
+  readonly localSources: ReadonlyMap<string, string>;
+  /** Is called with the absolute path of each file, or chart directory, that has been rendered. */
+  readonly onRead?: ((path: string) => void) | undefined;
   /**
    * If set, the user's command may share the terminal. Its output goes to stdout (1) or stderr (2).
    */
@@ -82,12 +94,17 @@ export function resolveOptions(options: TryOptions, nameOf: OptionNamer): TrySet
   const phases = choosePhases(options, wantsDefaultPhases ? 'default' : parsed.phases, nameOf);
   rejectInvalidCombinations(options, phases, nameOf);
   const parseIgnore = (text: string): IgnorePattern => parseIgnorePattern(text, ignorableNames);
+  for (const { directory } of parsed.source)
+    if (!existsSync(directory) || !statSync(directory).isDirectory())
+      throw new UsageError(`${nameOf('source')}: ${directory} is not a directory`, 'source');
   return {
     ...options,
     filename,
     command,
     switches: chooseSwitches(hasPath, hasPhases),
     phases,
+    namedPhases: options.phases,
+    localSources: new Map(parsed.source.map(({ name, directory }) => [name, directory])),
     patterns: ignore.map((text) => parseOptionValue('ignore', text, parseIgnore, nameOf)),
     apis: listOf(options.apiVersions)
       .flatMap((list) => list.split(','))
@@ -199,7 +216,7 @@ function rejectInvalidCombinations(
   const path = options.path ?? options.kustomize;
   const downloadOptions: OptionName[] = options.download ? ['download'] : ['downloadFrom'];
   if (path === undefined)
-    rejectIfGiven(['upgradeFrom', ...downloadOptions], `needs ${nameOf('path')}`);
+    rejectIfGiven(['upgradeFrom', 'source', ...downloadOptions], `needs ${nameOf('path')}`);
   if (!phases.includes('upgrade')) rejectIfGiven(upgradeOptions, 'needs the phase upgrade');
   for (const project of [path, upgradeFrom])
     if (project !== undefined) requireLocalProject(project);

@@ -48,8 +48,8 @@ function listFiles(
 const skippedDirectoriesOf = (paths: readonly string[]): string[] =>
   paths.some((path) => formatOf(path) === 'chart') ? ['.git'] : ['.git', 'node_modules'];
 
-const fluxApiVersion = /\b(kustomize|helm)\.toolkit\.fluxcd\.io\/v/;
-const argoApplication = /\bkind"?:\s*["']?Application\b/;
+const fluxApiVersion = /\b((kustomize|helm)\.toolkit\.fluxcd|fluxcd\.controlplane)\.io\/v/;
+const argoApplication = /\bkind"?:\s*["']?Application(Set)?\b/;
 
 function hasGitOpsObject(file: string): boolean {
   if (!/\.(ya?ml|json)$/.test(file)) return false;
@@ -62,6 +62,8 @@ function hasGitOpsObject(file: string): boolean {
 interface ListOptions {
   /** Lets the caller create each path first, as by extracting it from git. */
   readonly beforeRead?: (path: string) => Promise<void>;
+  /** Whether a Flux or Argo CD object makes the whole repository an input. Default: true. */
+  readonly followsGitOps?: boolean;
   /** The absolute paths of subdirectories that are not searched. */
   readonly ignored?: ReadonlySet<string>;
 }
@@ -73,7 +75,7 @@ interface ListOptions {
 export async function listInputs(
   paths: readonly string[],
   root: string,
-  { beforeRead, ignored }: ListOptions = {},
+  { beforeRead, ignored, followsGitOps = true }: ListOptions = {},
 ): Promise<string[]> {
   // The loop also visits the paths that it adds.
   const inputs = new Set(paths.map((path) => resolve(path)));
@@ -99,7 +101,8 @@ export async function listInputs(
     for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
     for (const base of basesOf(path)) inputs.add(resolve(path, base));
     // Flux and Argo CD objects can point to any path, which is known only after rendering.
-    needsWholeRepository ||= files.some((file) => !file.isLink && hasGitOpsObject(file.path));
+    needsWholeRepository ||=
+      followsGitOps && files.some((file) => !file.isLink && hasGitOpsObject(file.path));
   }
   if (!needsWholeRepository) return [...inputs];
   await beforeRead?.(root);

@@ -8,16 +8,19 @@ import { UsageError } from '../../../runtime/flag-parser.js';
 import { ChartStore } from '../downloads/chart-store.js';
 import { readKustomizationFiles } from '../input/kustomization-files.js';
 import type { TrySettings } from '../input/options.js';
-import { requireValidKustomizations } from '../input/project-inputs.js';
+import { locationOf, requireValidKustomizations } from '../input/project-inputs.js';
 import { formatOf, rejectProjectRoot, rejectRawSources } from '../input/sources.js';
 import { copyValuesFiles } from '../input/values-files.js';
 import type { Trial } from '../trial/trial.js';
 import { loadChart } from './chart.js';
 import { commandProject, shellCommand } from './command.js';
 import { survey, type Survey } from './gitops/changed-releases.js';
-import { readClusterDirectory } from './gitops/flux/flux-kustomization.js';
+import { readEntryDirectory } from './gitops/flux/entry-directory.js';
 import { followGitOps, type ProjectVersion } from './gitops/follow.js';
-import { SourceResolver } from './gitops/model/source-resolver.js';
+import { findSourceRoot, SourceResolver } from './gitops/model/source-resolver.js';
+import { listLocalFiles } from './gitops/render/build-inputs.js';
+import { markChartRead } from './gitops/render/charts.js';
+import type { RenderContext } from './gitops/render/directories.js';
 import type { Workspace } from './helm.js';
 import { renderWithPositions } from './kustomization.js';
 import { manifestProject } from './manifests.js';
@@ -108,41 +111,54 @@ async function loadVersion(
   settings: TrySettings,
   workspace: Workspace,
 ): Promise<ProjectVersion> {
-  const currentVersionPath = settings.path ?? settings.kustomize;
-  const repository = new SourceResolver(path, currentVersionPath);
+  const workTree = findSourceRoot(settings.path ?? settings.kustomize ?? path);
+  const repository = new SourceResolver(findSourceRoot(path), {
+    workTree,
+    onRead: settings.onRead,
+  });
   const { directory, charts, cache } = workspace;
   const context = { repository, directory, charts, cache, signal: settings.signal };
-  const isPlainManifests = path !== settings.kustomize && formatOf(path) === 'manifests';
-  // A directory that `flux bootstrap` has set up is read as Flux reads it. Others give undefined.
-  const fluxManifests = isPlainManifests ? await readClusterDirectory(path, context) : undefined;
-  const project = fluxManifests
-    ? manifestProject(fluxManifests)
-    : await loadByFormat(path, settings, workspace);
-  return { project, context };
+  return { project: await loadByFormat(path, settings, workspace, context), context };
 }
 
 async function loadByFormat(
   path: string,
   settings: TrySettings,
   workspace: Workspace,
+  context: RenderContext,
 ): Promise<Project> {
-  switch (path === settings.kustomize ? 'kustomization' : formatOf(path)) {
-    case 'chart':
-      return loadChart(path, settings, workspace);
-    case 'kustomization': {
-      if (settings.isConfined === true) await requireValidKustomizations(path);
-      const manifests = await renderWithPositions(path, workspace.directory, settings.signal);
-      const kustomization = {
-        files: readKustomizationFiles(path),
-        rendered: manifests.map(({ object }) => object),
-      };
-      return manifestProject({ manifests, errors: [], kustomization });
-    }
-    case 'manifests':
-      // This throws for a directory that only contains other projects, such as `charts/`.
-      await rejectProjectRoot(path);
-      return manifestProject(await loadManifests({ ...settings, filename: path }), path);
+  const { repository } = context;
+  const format = path === settings.kustomize ? 'kustomization' : formatOf(path);
+  if (format === 'chart') {
+    if (settings.onRead !== undefined) await markChartRead(locationOf(path), repository);
+    return loadChart(path, settings, workspace);
   }
+  const entry = await readEntryDirectory(path, settings.base !== undefined, context);
+  if (format === 'kustomization') {
+    const files = entry ?? (await renderPlainKustomization(path, settings, context));
+    const kustomization = {
+      files: readKustomizationFiles(path),
+      rendered: files.manifests.map(({ object }) => object),
+    };
+    return manifestProject({ ...files, kustomization });
+  }
+  if (entry !== undefined) return manifestProject(entry);
+  // This throws for a directory that only contains other projects, such as `charts/`.
+  await rejectProjectRoot(path);
+  const files = await loadManifests({ ...settings, filename: path });
+  repository.markRead(files.manifests.flatMap(({ position }) => position?.file ?? []));
+  return manifestProject(files, path);
+}
+
+async function renderPlainKustomization(
+  path: string,
+  { isConfined }: TrySettings,
+  { repository, directory, signal }: RenderContext,
+): Promise<ManifestSet> {
+  if (isConfined === true) await requireValidKustomizations(path);
+  const manifests = await renderWithPositions(path, directory, signal);
+  repository.markRead(listLocalFiles(locationOf(path), repository));
+  return { manifests, errors: [] };
 }
 
 async function loadOldVersion(

@@ -19,14 +19,18 @@ import type { Trial } from '../trial/trial.js';
 import type { Readiness } from '../types.js';
 import type { PhaseContext, PhaseResult } from './phase.js';
 
-export async function restart({ trial, before }: PhaseContext): Promise<PhaseResult> {
+export async function restart({ trial, before, earlier }: PhaseContext): Promise<PhaseResult> {
   const run = trial.runContext(trial.clock.monotonic());
   const rolledOut: Entry[] = [];
   const rejections: RuleProblem[] = [];
   const notChecked: string[] = [];
-  for (const workload of before.snapshot.installed.filter(({ type }) =>
-    rolloutKinds.includes(type),
-  )) {
+  const base = trial.settings.assumesBaseWorks === true ? earlier.beforeUpgrade : undefined;
+  const isAsInBase = ({ object: { metadata } }: Entry): boolean =>
+    base?.get(metadata.uid)?.object.metadata.generation === metadata.generation;
+  const workloads = before.snapshot.installed.filter(
+    (it) => rolloutKinds.includes(it.type) && !isAsInBase(it),
+  );
+  for (const workload of workloads) {
     const obstacle = findRestartObstacle(workload, readinessOf(workload, before));
     if (obstacle !== undefined) {
       notChecked.push(`a rollout of ${labelOf(workload.object)}, because ${obstacle}`);

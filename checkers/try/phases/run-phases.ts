@@ -9,6 +9,7 @@ import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked
 import type { RuleProblem } from '../rules/rule.js';
 import type { Trial } from '../trial/trial.js';
 import type { TryPhase, TryPhaseResult } from '../types.js';
+import { compareWithBase } from './compare-with-base.js';
 import { drain } from './drain.js';
 import { install } from './install.js';
 import { addResults, type PhaseResult, type Results } from './phase.js';
@@ -93,7 +94,14 @@ async function runPhase(
     {
       ...others,
       ...(steps.command && { command: steps.command }),
-      problems: inPhase(name, withoutFailedHooks([...stepProblems, ...problems], earlier)),
+      problems: inPhase(
+        name,
+        compareWithBase(
+          trial,
+          withoutFailedHooks([...stepProblems, ...problems], earlier),
+          earlier,
+        ),
+      ),
       errors: steps.errors,
       checked: checked.map((line) => `${name}: ${line}`),
       notChecked: [...steps.notChecked, ...notChecked],

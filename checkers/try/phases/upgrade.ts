@@ -17,6 +17,7 @@ import type { Snapshot } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import { compareWithOldVersion } from '../trial/verdict.js';
 import { checkInstalled, describeObjectChecks } from './check-installed.js';
+import { describeUnvalidatedChanges } from './compare-with-base.js';
 import { stoppedAtFailure, type PhaseContext, type PhaseResult, type Results } from './phase.js';
 import { runStep } from './run-step.js';
 
@@ -60,11 +61,10 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
     changesOnlyVersions,
     reuseError,
   };
+  const ofObjects = await checkInstalled(trial, after, { inputs, sinceMs, stuck });
   const problems = [
-    ...attributeToOldVersion(
-      await checkInstalled(trial, after, { inputs, sinceMs, stuck }),
-      earlier,
-    ),
+    // With --base, `runPhase` compares the problems of every phase.
+    ...(trial.settings.base === undefined ? attributeToOldVersion(ofObjects, earlier) : ofObjects),
     ...applyRules('rollout', { during: 'upgrade', before, after, rolledOut, stuck }, run),
     ...applyRules('upgrade', upgraded, run),
     ...checkCrds(after.snapshot),
@@ -77,6 +77,10 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
     currentVersion: earlier.currentVersion ?? after.snapshot,
     changes: describeChanges(before, after.snapshot),
     problems: [...problems, ...(repetition.problems ?? [])],
+    notChecked: [
+      ...(repetition.notChecked ?? []),
+      ...(installOld ? describeUnvalidatedChanges(trial, earlierManifestCount) : []),
+    ],
     checked: [installOld ? `${description}, and then ${describeObjectChecks(after)}` : description],
   };
 }

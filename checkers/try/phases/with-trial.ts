@@ -6,6 +6,7 @@ import { startCheckedCluster } from '../../checked-cluster.js';
 import type { TrySettings } from '../input/options.js';
 import { listOf } from '../input/values-files.js';
 import { providePlaceholders } from '../prerequisites/placeholders.js';
+import { serviceRange } from '../prerequisites/provide-addresses.js';
 import { Trial } from '../trial/trial.js';
 import { reportedRelease } from '../versions/version-check.js';
 
@@ -26,8 +27,10 @@ export async function withTrial<T>(
         settings.kubernetesVersion === undefined ? listOf(settings.featureGates) : undefined,
       // Pods that start at once would hide outages.
       simulationTiming: settings.switches.simulatesTime ? 'realistic' : 'instant',
-      // The server's default range holds only 253 Services.
-      serviceClusterIpRange: ['10.0.0.0/16'],
+      serviceClusterIpRange: [serviceRange],
+      // `provideAddresses` reports a port outside the default range.
+      ...(settings.switches.providesStandIns &&
+        simulationStrict !== true && { serviceNodePortRange: '1-65535' }),
       // On an overloaded machine, the default of a minute would fail a correct chart's installation.
       requestTimeout: '10m',
     },

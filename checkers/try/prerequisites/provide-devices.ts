@@ -3,9 +3,11 @@
 // https://kubernetes.io/docs/concepts/extend-kubernetes/compute-storage-net/device-plugins/
 import { getObject, getObjects, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { anyDeviceAnnotation } from '../../../simulation/scheduler/select-node.js';
 import { noMatchingNodeRule } from '../rules/installation/no-matching-node.js';
 import { podSpecOfManifest } from '../snapshot/pods.js';
 import type { Trial } from '../trial/trial.js';
+import { isAccepted } from './is-accepted.js';
 import { definesNodes } from './provide-nodes.js';
 
 /** The number of the user's devices is unknown, so each Node gets enough for any workload. */
@@ -24,6 +26,7 @@ function devicesOf(object: KubeObject): string[] {
 }
 
 export async function provideDevices(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
+  await provideClaimedDevices(trial, objects);
   if (definesNodes(trial, objects)) return;
   for (const object of objects)
     for (const device of devicesOf(object)) {
@@ -46,9 +49,29 @@ export async function provideDevices(trial: Trial, objects: readonly KubeObject[
       if (isSet(node, 'status', 'allocatable', device)) continue;
       const amounts = { [device]: capacity };
       // The server rejects an invalid name, as it will in the project's own object.
-      await client
-        .subresource(node, 'status')
-        .patch({ status: { capacity: amounts, allocatable: amounts } })
-        .catch(() => undefined);
+      await isAccepted(
+        client
+          .subresource(node, 'status')
+          .patch({ status: { capacity: amounts, allocatable: amounts } }),
+      );
     }
+}
+
+/** Dynamic resource allocation is not simulated, so each Node is taken to have the claimed devices. */
+async function provideClaimedDevices(trial: Trial, objects: readonly KubeObject[]): Promise<void> {
+  const claimants = objects.filter(
+    (it) => getObjects(podSpecOfManifest(it), 'resourceClaims').length > 0,
+  );
+  if (claimants.length === 0) return;
+  const message = 'no Node has a device for its resourceClaims, so one was added';
+  for (const object of claimants)
+    trial.report(noMatchingNodeRule, {
+      object: trial.nameOfManifest(object),
+      message,
+      group: message,
+      hasAddedNodes: true,
+    });
+  const patch = { metadata: { annotations: { [anyDeviceAnnotation]: 'true' } } };
+  for (const node of (await trial.client.list({ apiVersion: 'v1', kind: 'Node' })).items)
+    await isAccepted(trial.client.patch(node, patch));
 }

@@ -11,6 +11,7 @@ import { standInAnnotation } from '../../unknown-kinds.js';
 import { missingTopologyKey, noMatchingNodeRule } from '../rules/installation/no-matching-node.js';
 import { correctLabelKey, type Labels } from '../rules/shared/labels.js';
 import type { Trial } from '../trial/trial.js';
+import { isAccepted } from './is-accepted.js';
 import {
   excludesPods,
   fitsTerm,
@@ -30,9 +31,6 @@ const listNodes = async ({ client }: Trial): Promise<readonly KubeObject[]> =>
   (await client.list(nodeKind)).items;
 
 const labelsOf = ({ metadata }: KubeObject): Labels => metadata.labels ?? {};
-
-const succeeds = (request: Promise<unknown>): Promise<boolean> =>
-  request.then(() => true).catch(() => false);
 
 /** Returns the term, as JSON, for which a Node was added. The cluster's initial Nodes have none. */
 const poolOf = ({ metadata }: KubeObject): string | undefined =>
@@ -130,7 +128,7 @@ async function addNodes(
     // its own, and remove it as surplus.
     const metadata = { ...node.metadata, labels, annotations: { [standInAnnotation]: pool } };
     // The server rejects an invalid label, as it will in the project's own object.
-    const isCreated = await succeeds(trial.client.create({ ...node, metadata }));
+    const isCreated = await isAccepted(trial.client.create({ ...node, metadata }));
     if (!isCreated) return false;
   }
   return wantedSize > 0;
@@ -148,7 +146,7 @@ async function provideTopologyKey(trial: Trial, object: KubeObject, key: string)
   if (isTypo) return;
   for (const { metadata } of nodes.filter((node) => !Object.hasOwn(labelsOf(node), key))) {
     const patch = { metadata: { labels: { [key]: metadata.name ?? '' } } };
-    const isLabeled = await succeeds(trial.client.patch({ ...nodeKind, metadata }, patch));
+    const isLabeled = await isAccepted(trial.client.patch({ ...nodeKind, metadata }, patch));
     if (!isLabeled) return;
   }
   if (!existingKeys.includes(key))

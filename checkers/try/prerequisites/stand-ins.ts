@@ -9,9 +9,9 @@
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getBool, getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { keepProcessAlive } from '../../../runtime/keep-process-alive.js';
 import { isCrd, isNamespace } from '../../../client/apply/apply-order.js';
 import { sleep } from '../../../runtime/clock.js';
+import { keepProcessAlive } from '../../../runtime/keep-process-alive.js';
 import { groupKindOf, isKind, type GroupKind } from '../../recorder.js';
 import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
 import { formatApi, isCustomApi } from '../input/api-versions.js';
@@ -21,6 +21,7 @@ import { unknownValue } from '../rules/shared/absence.js';
 import { correctTypo } from '../rules/shared/suggest.js';
 import type { Trial } from '../trial/trial.js';
 import { capabilitiesOfCrd, servedCapabilities } from './capabilities.js';
+import { provideAddresses } from './provide-addresses.js';
 import { provideClasses } from './provide-classes.js';
 import { provideDevices } from './provide-devices.js';
 import { provideNodes } from './provide-nodes.js';
@@ -47,6 +48,7 @@ async function addStandIns(trial: Trial, objects: readonly KubeObject[]): Promis
     await provideClasses(trial, objects);
     await provideNodes(trial, objects);
     await provideDevices(trial, objects);
+    await provideAddresses(trial, objects);
   }
   for (const unknownKind of findUnknownKinds(objects, realResources)) {
     if (await provideCrd(trial, unknownKind, objects)) hasAdded = true;

@@ -37,6 +37,9 @@ export function buildReport(
     note: simulationNotice,
     phases,
     upgrade: results.changes,
+    ...(settings.base !== undefined && {
+      change: { base: settings.base, notChecked: results.notChecked },
+    }),
     ...(leftovers && { uninstall: { remaining: leftovers } }),
     command: results.command,
     errors: errors.map((error) => namingTemplate(error).message),
@@ -81,23 +84,30 @@ function listWorkloads(
   });
 }
 
+export const emptyReport: TryReport = {
+  ok: true,
+  note: simulationNotice,
+  phases: [],
+  upgrade: undefined,
+  command: undefined,
+  lowestRelease: undefined,
+  errors: [],
+  objects: [],
+  workloads: [],
+  findings: [],
+  notes: [],
+  coverage: { checked: [], notChecked: [] },
+};
+
 /** Returns the report of a run that could not start or go on, as when its input cannot be read. */
 export function reportOfRefusal(error: string, path?: string): TryReport {
   const source = mainFileOf(path);
   return {
+    ...emptyReport,
     ok: false,
-    note: simulationNotice,
-    phases: [],
-    upgrade: undefined,
-    command: undefined,
-    lowestRelease: undefined,
     errors: [error],
     errorSources: [null],
     ...(source && { source }),
-    objects: [],
-    workloads: [],
-    findings: [],
-    notes: [],
     coverage: { checked: [], notChecked: [...defaultPhases] },
   };
 }

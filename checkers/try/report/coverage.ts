@@ -33,7 +33,7 @@ export function describeCoverage(trial: Trial, plan: Plan, results: ComparedResu
 
 /** Lists the phases that did not run, and the variants of a phase that the run did not take. */
 function describeOtherScenarios(
-  { settings: { upgradeFrom }, gitOps }: Trial,
+  { settings: { upgradeFrom, assumesBaseWorks }, gitOps }: Trial,
   { project, installOld }: Plan,
   { phases, hasFreshInstallation, freshFailure }: ComparedResults,
 ): string[] {
@@ -55,7 +55,7 @@ function describeOtherScenarios(
     );
   if (phasesThatRan.includes('rollback')) lines.push('other values and helm test');
   else if (isChart) lines.push('other values, helm test and helm rollback');
-  else if (upgradeFrom !== undefined)
+  else if (upgradeFrom !== undefined && assumesBaseWorks !== true)
     lines.push(
       `pruning of the objects that the new version lacks${gitOps.hasDeliveries ? ', outside Kustomizations, releases and Applications' : ''}`,
     );

@@ -19,7 +19,7 @@ export function redactReport(report: TryReport, trials: readonly Trial[]): TryRe
     hint: diagnostic.hint && redact(diagnostic.hint),
     excerpt: diagnostic.excerpt?.filter(({ text }) => redact(text) === text),
   });
-  const { errorDiagnostics, command, coverage, lowestRelease, notRendered } = report;
+  const { change, errorDiagnostics, command, coverage, lowestRelease, notRendered } = report;
   const waitingFor = command?.waitingFor?.map((it) => ({ ...it, reason: redact(it.reason) }));
   return {
     ...report,
@@ -42,6 +42,7 @@ export function redactReport(report: TryReport, trials: readonly Trial[]): TryRe
     ...(notRendered && {
       notRendered: notRendered.map((it) => ({ ...it, reason: redact(it.reason) })),
     }),
+    ...(change && { change: { ...change, notChecked: change.notChecked.map(redact) } }),
     coverage: {
       checked: coverage.checked.map(redact),
       notChecked: coverage.notChecked.map(redact),

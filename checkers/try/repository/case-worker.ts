@@ -27,14 +27,20 @@ async function serve({
   let matchedPatterns: string[] = [];
   try {
     const settings = resolveOptions({ ...options, signal: stopping.signal }, nameOfOption);
-    const report = await runCase({ ...settings, ...caseSettings, startedAtMs }, oldVersion, {
-      onReport: (_report, _trial, { unusedPatterns }) => {
-        const matched = settings.patterns.filter((pattern) => !unusedPatterns.includes(pattern));
-        matchedPatterns = matched.map(({ text }) => text);
-        return Promise.resolve();
+    const readPaths = new Set<string>();
+    const onRead = (path: string): void => void readPaths.add(path);
+    const report = await runCase(
+      { ...settings, ...caseSettings, startedAtMs, onRead },
+      oldVersion,
+      {
+        onReport: (_report, _trial, { unusedPatterns }) => {
+          const matched = settings.patterns.filter((pattern) => !unusedPatterns.includes(pattern));
+          matchedPatterns = matched.map(({ text }) => text);
+          return Promise.resolve();
+        },
       },
-    });
-    return { report, matchedPatterns };
+    );
+    return { report, matchedPatterns, readPaths: [...readPaths] };
   } catch (error) {
     return { report: reportOfRefusal(describeFailure(error).line, options.path), matchedPatterns };
   }

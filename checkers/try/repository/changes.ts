@@ -20,7 +20,7 @@ const searchedPathOf = (path: string): string =>
   isGlob(path) ? path.replace(/[^\\/]*[*?{].*/s, '') : path;
 
 /** Returns the files besides the project that a case (one run on that project) reads. */
-async function pathsReadBy({ options }: PlannedCase): Promise<string[]> {
+export async function pathsReadBy({ options }: PlannedCase): Promise<string[]> {
   const { values, upgradeValues, podBehaviorFile, upgradeFrom, filename } = options;
   // `valuesFilesOf` only splits options at commas, so it serves for any option with paths.
   const files = valuesFilesOf(values, upgradeValues, podBehaviorFile, upgradeFrom);
@@ -40,7 +40,7 @@ function configuredPathsOf(config: Config | undefined, project: string): string[
 }
 
 /** Whether `helm dependency build` writes this file: a lock, or the archive of a dependency. */
-function isBuiltDependency(path: string): boolean {
+export function isBuiltDependency(path: string): boolean {
   if (['Chart.lock', 'requirements.lock'].includes(basename(path))) return true;
   if (!isArchive(path)) return false;
   const chart = dirname(dirname(path));

@@ -25,6 +25,8 @@ export type OldVersion = { readonly ref: string } & (
       readonly type: 'found';
       /** The directory that stands for the root of the repository. */
       readonly root: string;
+      /** The root of the work tree. */
+      readonly workTree: string;
       /** The old project, below `root`. */
       readonly path: string;
       /** The values files to install it with. */
@@ -59,9 +61,14 @@ export class OldTree {
       if (isInside(git.root, entry.path)) this.#unextracted.set(entry, git);
   }
 
-  /** `directory` is for temporary files. @throws UsageError if the repository lacks `ref`. */
-  static async open(git: GitRepository, ref: string, directory: string): Promise<OldTree> {
-    const entries = await git.listTree(await git.resolveCommit(ref));
+  /** `ref` names `commit` in messages. `directory` is for temporary files. */
+  static async open(
+    git: GitRepository,
+    ref: string,
+    directory: string,
+    commit = ref,
+  ): Promise<OldTree> {
+    const entries = await git.listTree(await git.resolveCommit(commit));
     const root = join(realpathSync.native(directory), 'old');
     // This marks the root of the repository, against which Flux and Argo CD paths are resolved.
     await mkdir(join(root, '.git'), { recursive: true });
@@ -93,7 +100,14 @@ export class OldTree {
         oldValues.push(copy ?? file);
       }
       await this.#reuseSubcharts(path);
-      return { ref, type: 'found', root: this.#root, path, values: oldValues };
+      return {
+        ref,
+        type: 'found',
+        root: this.#root,
+        workTree: this.#git.root,
+        path,
+        values: oldValues,
+      };
     } catch (error) {
       if (!(error instanceof IncompleteVersion)) throw error;
       return { ref, type: 'unavailable', reason: error.message };

@@ -79,6 +79,10 @@ async function attemptUpgrade(
     oldValues: old.values,
     checksFreshInstallation: true,
     toleratesOldFailures: true,
+    onRead: (path: string) =>
+      settings.onRead?.(
+        isInside(old.root, path) ? join(old.workTree, relative(old.root, path)) : path,
+      ),
   };
   const progress = { hasCluster: false };
   const upgradeHooks: TryHooks = {

@@ -10,9 +10,10 @@ import { systemClock } from '../../../runtime/clock.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { findInvalidOption, formatOptionValue } from '../../../runtime/option-validation.js';
-import { pluralize } from '../../report.js';
+import { pluralize, type FailOptions } from '../../report.js';
 import { repositoryOptionTable, tryOptionTable } from '../input/option-table.js';
 import { findRepositoryRoot } from '../input/repository-root.js';
+import { ChangedFiles } from './changed-files.js';
 import { findUnchanged, hasChangedSettings } from './changes.js';
 import { GitRepository } from './git.js';
 import { OldTree, type OldVersion } from './old-version.js';
@@ -26,6 +27,10 @@ type ScheduledCase = PlannedCase & { readonly old?: OldVersion };
 /** The cases that remain to be run, each with its old version. */
 export interface Schedule extends Pick<Selection, 'skipped' | 'parallel'> {
   readonly cases: readonly ScheduledCase[];
+  /** The options that decide a verdict, which are the same for all cases. */
+  readonly failOptions: FailOptions;
+  /** Set if the cases are upgraded from a commit. */
+  readonly changedFiles?: ChangedFiles | undefined;
 }
 
 type RunOptions = Pick<TryRepositoryOptions, 'onProgress' | 'signal'>;
@@ -61,29 +66,41 @@ export async function withSchedule<T>(
   selection: Selection,
   run: (schedule: Schedule) => Promise<T>,
 ): Promise<T> {
-  const { upgradeFromRef, changedSince, onlyChanged, parallel } = selection;
+  const { base, upgradeFromRef, changedSince, onlyChanged, parallel } = selection;
   const paths = selection.cases.flatMap(({ path }) => path ?? []);
+  const failOptions = selection.cases[0]?.options ?? {};
   const needsGit = (upgradeFromRef ?? changedSince) !== undefined;
-  if (paths.length === 0 || !needsGit) return run(selection);
+  if (paths.length === 0 || !needsGit) return run({ ...selection, failOptions });
 
   const git = await openOutermostRepository(paths);
   const { cases, skipped } =
     changedSince === undefined ? selection : await skipUnchanged(git, changedSince, selection);
-  if (upgradeFromRef === undefined && !onlyChanged) return run({ cases, skipped, parallel });
+  if (upgradeFromRef === undefined && !onlyChanged)
+    return run({ cases, skipped, parallel, failOptions });
 
   const directory = await mkdtemp(join(tmpdir(), 'frontdesk-try-'));
   try {
     let scheduled: readonly ScheduledCase[] = cases;
-    if (upgradeFromRef !== undefined)
-      scheduled = await addOldVersions(cases, await OldTree.open(git, upgradeFromRef, directory));
-    if (onlyChanged && changedSince !== undefined) {
-      const base = await git.findMergeBase(await git.resolveCommit(changedSince));
-      const tree = await OldTree.open(git, base, await mkdtemp(join(directory, 'base-')));
-      scheduled = await addBaseVersions(scheduled, tree, (it) =>
-        hasChangedSettings(git, base, it, selection.config),
+    let changedFiles: ChangedFiles | undefined;
+    let baseTree: OldTree | undefined;
+    if (upgradeFromRef !== undefined) {
+      const mergeBase = await git.findMergeBase(await git.resolveCommit(upgradeFromRef));
+      // What the base branch has gained since the merge base is not a part of the change.
+      const tree = await OldTree.open(git, upgradeFromRef, directory, base && mergeBase);
+      scheduled = await addOldVersions(cases, tree);
+      changedFiles = await ChangedFiles.since(mergeBase, git, selection);
+      if (base !== undefined) baseTree = tree;
+    }
+    if ((onlyChanged || base !== undefined) && changedSince !== undefined) {
+      const commit = await git.findMergeBase(await git.resolveCommit(changedSince));
+      baseTree ??= await OldTree.open(git, commit, await mkdtemp(join(directory, 'base-')));
+      scheduled = await addBaseVersions(
+        scheduled,
+        baseTree,
+        async (it) => !onlyChanged || (await hasChangedSettings(git, commit, it, selection.config)),
       );
     }
-    return await run({ cases: scheduled, skipped, parallel });
+    return await run({ cases: scheduled, skipped, parallel, failOptions, changedFiles });
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
@@ -130,29 +147,29 @@ async function addOldVersions(
   return cases;
 }
 
-/** Gives each case the version with which --only-changed compares it, unless all of it is affected. */
+/** Gives each case the version with which --only-changed compares it. */
 async function addBaseVersions(
   scheduled: readonly ScheduledCase[],
   tree: OldTree,
-  isAffected: (planned: PlannedCase) => Promise<boolean>,
+  affectsAllReleases: (planned: PlannedCase) => Promise<boolean>,
 ): Promise<ScheduledCase[]> {
   const cases: ScheduledCase[] = [];
   for (const planned of scheduled) {
     const { path, options, valuesFile } = planned;
-    const isComparable = path !== undefined && !(await isAffected(planned));
-    const base = isComparable ? await tree.find(path, options.values, valuesFile) : undefined;
-    cases.push(
-      base?.type === 'found'
-        ? { ...planned, settings: { ...planned.settings, changedFrom: base.path } }
-        : planned,
-    );
+    const base = path === undefined ? undefined : await tree.find(path, options.values, valuesFile);
+    const settings = {
+      ...planned.settings,
+      changedFrom: base?.type === 'found' ? base.path : undefined,
+      installsAllReleases: await affectsAllReleases(planned),
+    };
+    cases.push({ ...planned, settings });
   }
   return cases;
 }
 
 /** A case that fails, or cannot start, does not stop the others. */
 export async function runCases(
-  { cases, skipped, parallel }: Schedule,
+  { cases, skipped, parallel, changedFiles }: Schedule,
   { onProgress: log = () => undefined, signal }: RunOptions,
 ): Promise<TryRepositoryReport> {
   const results: TryCase[] = [];
@@ -163,10 +180,11 @@ export async function runCases(
   const runOne = async ([index, planned]: [number, ScheduledCase]): Promise<void> => {
     const { name, path, valuesFile } = planned;
     signal?.throwIfAborted();
-    const { report, matchedPatterns } = await pool.run({ ...planned, startedAtMs });
+    const { report, matchedPatterns, readPaths = [] } = await pool.run({ ...planned, startedAtMs });
     signal?.throwIfAborted();
     results[index] = { name, path, valuesFile, report };
     for (const pattern of matchedPatterns) usedIgnorePatterns.add(pattern);
+    for (const read of readPaths) changedFiles?.markRead(read);
     doneCount += 1;
     log(`frontdesk: ${name} ${report.ok ? 'passed' : 'failed'} (${doneCount} of ${cases.length})`);
   };
@@ -189,5 +207,6 @@ export async function runCases(
       if (!usedIgnorePatterns.has(pattern))
         log(`frontdesk: --ignore ${pattern} matches no finding`);
   }
-  return { ok: results.every(({ report }) => report.ok), cases: results, skipped, errors: [] };
+  const all = changedFiles?.addToCases(results) ?? results;
+  return { ok: all.every(({ report }) => report.ok), cases: all, skipped, errors: [] };
 }

@@ -39,6 +39,8 @@ export interface Selection {
   readonly cases: readonly PlannedCase[];
   readonly skipped: readonly SkippedProject[];
   readonly config: Config | undefined;
+  /** The value of --base, which `upgradeFromRef` and `changedSince` then have too. */
+  readonly base?: string | undefined;
   /** The git ref that has the old version of each project, from which it is upgraded. */
   readonly upgradeFromRef: string | undefined;
   /** If set, only the projects that have changed since this git ref are run. */
@@ -81,13 +83,27 @@ export async function selectCases(
   request: RepositoryRequest,
   nameOf: OptionNamer,
 ): Promise<Selection> {
-  const selection = await planSelection(request, nameOf);
+  const { base } = request;
+  // An error about an option that --base implies must name --base.
+  const nameOfGiven: OptionNamer = (option) =>
+    nameOf(base !== undefined && option === 'upgradeFromRef' ? 'base' : option);
+  const selection = await planSelection(withImpliedOptions(request, nameOf), nameOfGiven);
   const hasConfig = selection.config !== undefined;
-  const confinesArguments = request.confineToRepository ?? (hasConfig && hasPathOrCommand(request));
+  const confinesArguments =
+    request.confineToRepository ?? (base !== undefined || (hasConfig && hasPathOrCommand(request)));
   // The paths of the configuration file were checked when it was read.
   if (confinesArguments) await confineCases(selection.cases);
-  const settings = { isConfined: confinesArguments || hasConfig };
-  return { ...selection, cases: selection.cases.map((it) => ({ ...it, settings })) };
+  const settings = { isConfined: confinesArguments || hasConfig, base };
+  return { ...selection, base, cases: selection.cases.map((it) => ({ ...it, settings })) };
+}
+
+function withImpliedOptions(request: RepositoryRequest, nameOf: OptionNamer): RepositoryRequest {
+  const { base, onlyChanged = true, onlyNewFindings = true } = request;
+  if (base === undefined) return request;
+  for (const option of ['upgradeFromRef', 'changedSince'] as const)
+    if ((request[option] ?? base) !== base)
+      throw new UsageError(`${nameOf('base')} cannot be combined with ${nameOf(option)}`, option);
+  return { ...request, upgradeFromRef: base, changedSince: base, onlyChanged, onlyNewFindings };
 }
 
 async function planSelection(request: RepositoryRequest, nameOf: OptionNamer): Promise<Selection> {

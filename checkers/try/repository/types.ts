@@ -14,6 +14,11 @@ export interface TryRepositoryOptions extends Omit<TryOptions, 'path' | 'kustomi
   readonly eachValues?: string | readonly string[] | undefined;
   /** The configuration file. Default: `.frontdesk.yaml`, unless `paths` or `filename` is given. */
   readonly config?: string | undefined;
+  /**
+   * Judges only the change since this git commit, branch or tag. It takes the place of `upgradeFromRef`,
+   * `changedSince`, `onlyChanged` and `onlyNewFindings`, and reports each changed file that no project reads.
+   */
+  readonly base?: string | undefined;
   /** The git commit, branch or tag that has the old version of each project. */
   readonly upgradeFromRef?: string | undefined;
   /** Skips the projects that have not changed since this git commit, branch or tag. */
@@ -22,7 +27,7 @@ export interface TryRepositoryOptions extends Omit<TryOptions, 'path' | 'kustomi
   readonly onlyChanged?: boolean | undefined;
   /**
    * Whether to refuse a link, a base or a dependency that leads out of the repository. The projects
-   * of a configuration file are always confined. Default: false.
+   * of a configuration file are always confined. Default: true with `base` or `config`.
    */
   readonly confineToRepository?: boolean | undefined;
   /** How many cases run at a time. Default: the number of cores, but at most 8. */

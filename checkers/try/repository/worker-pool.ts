@@ -22,6 +22,8 @@ export interface CaseResult {
   readonly report: TryReport;
   /** The patterns of --ignore that have matched a finding or a note. */
   readonly matchedPatterns: readonly string[];
+  /** The files and the chart directories that the case has rendered. */
+  readonly readPaths?: readonly string[];
 }
 
 class Worker {

@@ -90,6 +90,8 @@ export interface RunContext {
   readonly ignorableNames: IgnorableNames;
   /** The sources of Flux and Argo CD objects that the last step could not render. */
   readonly notRendered: readonly Omission[];
+  /** Whether the run installs only what a change concerns, as with --base. */
+  readonly assumesBaseWorks?: boolean | undefined;
   /** At the moment `object`, the result of a dry run that creates each CronJob's Pod, by its UID. */
   readonly cronJobPods?: ReadonlyMap<string, Pod | ApiError>;
 }
@@ -185,4 +187,6 @@ export interface Omission extends UnrenderedSource {
   readonly isRenderable?: boolean;
   /** The names of all objects that it would create, if they are known. */
   readonly objectNames?: readonly string[] | undefined;
+  /** The kinds of those objects, if only these are known. */
+  readonly objectKinds?: readonly string[] | undefined;
 }

@@ -84,6 +84,8 @@ export type RuleProblem = Problem<{
   readonly phase?: TryPhase | undefined;
   /** Whether a comparison with another installation has ruled out all assumptions. */
   readonly isCertain?: boolean;
+  /** The file that was not checked, relative to the repository's root, by which --ignore can name it. */
+  readonly changedFile?: string;
 }>;
 
 export const problemOf = <Facts>(rule: Rule<Facts>, problem: Problem<Facts>): RuleProblem => ({

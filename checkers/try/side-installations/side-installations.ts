@@ -25,8 +25,10 @@ export async function withSideInstallations(
   settings: TrySettings,
   runMain: () => Promise<RunResults>,
 ): Promise<ComparedResults> {
-  const second = startSecondInstallation(plan, settings);
-  const fresh = startFreshInstallation(plan, settings);
+  const isWanted =
+    settings.assumesBaseWorks !== true || settings.namedPhases?.includes('install') === true;
+  const second = isWanted ? startSecondInstallation(plan, settings) : undefined;
+  const fresh = isWanted ? startFreshInstallation(plan, settings) : undefined;
   try {
     let results: ComparedResults = {
       ...(await runMain()),

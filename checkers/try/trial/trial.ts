@@ -99,8 +99,13 @@ export class Trial {
     this.kubeconfigPath = kubeconfigPath;
     this.client = cluster.adminClient('system:apiserver');
     this.origins = new Origins(cluster.recorder);
-    this.versions = new VersionCheck(cluster, settings, (problem) => {
-      this.report(kubernetesVersionRule, problem);
+    this.versions = new VersionCheck(cluster, settings, ({ curingGate, ...problem }) => {
+      // A run of only -f or a command keeps the messages of published versions.
+      const namesGate = curingGate !== undefined && settings.switches.appliesAllRules;
+      const advice = namesGate
+        ? `; if your cluster has the gate, pass --feature-gates=${curingGate}=true`
+        : '';
+      this.report(kubernetesVersionRule, { ...problem, advice });
     });
   }
 
@@ -150,6 +155,7 @@ export class Trial {
       behaviors: this.cluster.simulation?.settings.behaviors ?? { rules: [] },
       ignorableNames,
       notRendered: this.gitOps.notRendered,
+      assumesBaseWorks: this.settings.assumesBaseWorks,
     };
   }
 

@@ -9,13 +9,18 @@ import { ruleNeedsPhases } from '../rules/all-rules.js';
 import type { Omission } from '../rules/moments.js';
 import type { RuleProblem } from '../rules/rule.js';
 import { unknownValueIsValid } from '../rules/shared/hidden-values.js';
-import type { Candidate, IgnorePattern } from '../rules/shared/ignore-pattern.js';
+import {
+  mayStayUnused,
+  type Candidate,
+  type IgnorePattern,
+} from '../rules/shared/ignore-pattern.js';
 import type { TryFinding, TryNote } from '../types.js';
 
 export interface VerdictOptions extends FailOptions {
   readonly switches: Pick<Switches, 'reportsPhases' | 'appliesAllRules'>;
   readonly notRendered?: readonly Omission[];
   readonly onlyNewFindings?: boolean | undefined;
+  readonly base?: string | undefined;
   /** The patterns of --ignore. */
   readonly patterns: readonly IgnorePattern[];
   /** Returns the other names that kubectl accepts for a kind. */
@@ -50,7 +55,9 @@ export function judge(problems: readonly RuleProblem[], options: VerdictOptions)
 
   const candidates = [...standing, ...excused];
   const unusedPatterns = options.patterns.filter(
-    (pattern) => !candidates.some((candidate) => pattern.matches(candidate, options.aliasesOf)),
+    (pattern) =>
+      !mayStayUnused(pattern, options.base) &&
+      !candidates.some((candidate) => pattern.matches(candidate, options.aliasesOf)),
   );
   return { ok: !hasFailingFinding && !hasFailingNote, findings, notes, unusedPatterns };
 }
@@ -108,9 +115,11 @@ function toNote(
     assumption,
     object,
     message: `${message}${advice}; assuming that ${reason}`,
-    // A note that cannot fail the run needs no excuse.
+    // A note that cannot fail the run needs no excuse, unless the report is only about a change.
     ...commonFieldsOf(
-      causesFailure('note', options) ? problem : { ...problem, isInOldVersion: false },
+      causesFailure('note', options) || options.base !== undefined
+        ? problem
+        : { ...problem, isInOldVersion: false },
       sharedGroups,
       options,
     ),

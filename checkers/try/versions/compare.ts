@@ -4,6 +4,7 @@
 // A release keeps a use, drops it silently, or rejects the write, as in `1.32 drops spec.hostUsers;
 // it needs 1.33`.
 import type { Feature } from '../../../apiserver/releases/features.js';
+import { gates as knownGates } from '../../../apiserver/releases/gates.js';
 import {
   defaultMinor,
   defaultRelease,
@@ -34,6 +35,8 @@ export interface Difference {
   readonly isHarmless: boolean;
   /** For example, `1.32 drops spec.hostUsers; it needs 1.33`. */
   readonly message: string;
+  /** The feature gate with which the release would accept a rejected write. */
+  readonly curingGate: string | undefined;
 }
 
 type Effect = Difference['effect'] | 'keeps';
@@ -134,6 +137,13 @@ function describeRequirement({ neededRelease, feature }: AffectedUse, release: R
   return needsNewerRelease ? `1.${firstMinor} and a feature gate` : 'a feature gate';
 }
 
+function findCuringGate({ effect, feature }: AffectedUse, release: Release): string | undefined {
+  if (effect !== 'rejects' || feature.gate === undefined || !release.knows(feature))
+    return undefined;
+  const { since = 0, isImplemented = true } = knownGates[feature.gate];
+  return isImplemented && since <= release.minor ? feature.gate : undefined;
+}
+
 function describeUse(use: AffectedUse, otherCount: number, release: Release): string {
   const { effect, subject, feature } = use;
   const isUnknown = effect === 'rejects' && release.effectOf(feature) === 'unknown';
@@ -167,6 +177,7 @@ export function findDifferences(
       effect: use.effect,
       isHarmless: use.effect === 'drops' && use.content === 'no-effect',
       message: describeUse(use, uses.length - 1, release),
+      curingGate: findCuringGate(use, release),
     };
   });
 }

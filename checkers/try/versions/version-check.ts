@@ -19,7 +19,13 @@ import type { CheckedCluster } from '../../checked-cluster.js';
 import type { Problem } from '../rules/rule.js';
 import { isUserRequest } from '../snapshot/snapshot.js';
 import type { LowestRelease } from '../types.js';
-import { findDifferences, findLowestRelease, isNewerThanDefault, type Write } from './compare.js';
+import {
+  findDifferences,
+  findLowestRelease,
+  isNewerThanDefault,
+  type Difference,
+  type Write,
+} from './compare.js';
 import { describeWrite } from './describe-write.js';
 import { findUses } from './find-uses.js';
 
@@ -64,7 +70,7 @@ function withOnlyNewerFeatures(write: Write): Write {
   return { ...write, uses: write.uses.filter(isNewerThanDefault) };
 }
 
-type VersionProblem = Problem<{ readonly isHarmless: boolean }>;
+type VersionProblem = Problem<Pick<Difference, 'isHarmless' | 'curingGate'>>;
 
 export class VersionCheck {
   readonly #settings: ReleaseSettings;
@@ -130,12 +136,13 @@ export class VersionCheck {
       kubernetesVersion === undefined
         ? findDifferences(withOnlyNewerFeatures(write), defaultRelease.name, gates)
         : findDifferences(write, kubernetesVersion, gates);
-    for (const { object, effect, isHarmless, message } of differences)
+    for (const { object, effect, isHarmless, message, curingGate } of differences)
       this.#onProblem({
         severity: effect === 'rejects' ? 'error' : 'warning',
         object,
         message,
         isHarmless,
+        curingGate,
       });
   }
 }

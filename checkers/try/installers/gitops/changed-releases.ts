@@ -14,11 +14,13 @@ import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { Trial } from '../../trial/trial.js';
 import { digestOf } from '../render-cache.js';
 import { fluxHelmRelease } from './flux/flux-helm-release.js';
+import { fluxKustomization } from './flux/flux-kustomization.js';
 import { applyEntrypoint, gitOpsContextOf, type ProjectVersion } from './follow.js';
 import type { Delivery, GitOpsContext } from './model/delivery.js';
 import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
 import { closureOf, definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
 import { previewRelease } from './reconcile/releases.js';
+import { isFluxSource } from './render/flux-sources.js';
 
 /** One version of a project, with its deliveries, of which none has been applied. */
 export interface Survey {
@@ -50,6 +52,7 @@ interface Declaration {
   /** It is undefined for a cluster-scoped object. */
   readonly namespace: string | undefined;
   readonly deliveryKey: string | undefined;
+  readonly object: KubeObject;
 }
 
 /** Without its CRD, a custom resource is taken to be cluster-scoped if its manifest or kind suggests it. */
@@ -73,7 +76,7 @@ function declare(
       const namespace = namespaceOf(object, crds, trial);
       const key = JSON.stringify([groupKindOf(object), namespace, object.metadata.name]);
       const text = stringifyYaml([ancestryOf(delivery), object]);
-      return [key, { text, namespace, deliveryKey: delivery?.key }];
+      return [key, { text, namespace, deliveryKey: delivery?.key, object }];
     }),
   );
 }
@@ -139,7 +142,10 @@ function findChangedReleases(old: Survey, current: Survey): Set<string> {
     new Map(
       deliveries
         .filter(isRelease)
-        .map((it) => [it.key, it.digest && digestOf(it.digest, ...ancestryOf(it))]),
+        .map((it) => [
+          it.key,
+          it.digest && digestOf(it.digest, it.locations[0]?.revision ?? '', ...ancestryOf(it)),
+        ]),
     );
   const [before, after] = [digestsOf(old), digestsOf(current)];
   const keys = [...before.keys(), ...after.keys()];
@@ -167,10 +173,31 @@ function withRelatives(keys: ReadonlySet<string>, { deliveries }: Survey): Set<D
   return closureOf([...changed, ...affected], dependenciesOf);
 }
 
+/** Returns the releases whose CRDs validate the changed objects, or for which a changed chart asks. */
+function findCrdProviders(
+  changed: readonly Declaration[],
+  changedKeys: ReadonlySet<string>,
+  releases: readonly Delivery[],
+): Delivery[] {
+  const askedApis = releases
+    .filter(({ key }) => changedKeys.has(key))
+    .flatMap(({ release }) => release?.askedApis ?? []);
+  const groups = [...changed.map(({ object }) => object.apiVersion), ...askedApis]
+    .map((api) => api.replace(/\/.*/, ''))
+    .filter((group) => group.includes('.'));
+  return releases.filter(({ release }) => groups.some((group) => release?.mayDefineGroup(group)));
+}
+
 /** Resolves to the keys of the releases that need not be installed. */
 export async function findUnchangedReleases(old: Survey, current: Survey): Promise<Set<string>> {
   const changedKeys = findChangedReleases(old, current);
-  const changedObjects = compare(listManifests(old), listManifests(current));
+  const hasBase = current.context.trial.settings.base !== undefined;
+  // What a source or a Kustomization means for a release shows in that release's digest.
+  const isOnlyForFlux = ({ object }: Declaration): boolean =>
+    isFluxSource(object) || gitOpsKindOf(object) === fluxKustomization;
+  const changedObjects = compare(listManifests(old), listManifests(current)).filter(
+    (it) => !(hasBase && isOnlyForFlux(it)),
+  );
   const isClusterScoped = ({ namespace }: Declaration): boolean => namespace === undefined;
   if (changedObjects.some(isClusterScoped)) return new Set();
   const chartObjects = [old, current].map((it) => listChartObjects(it, changedKeys));
@@ -193,5 +220,12 @@ export async function findUnchangedReleases(old: Survey, current: Survey): Promi
   const needed = new Set(
     [old, current].flatMap((it) => [...withRelatives(selected, it)]).map(({ key }) => key),
   );
+  if (hasBase)
+    for (const { key } of findCrdProviders(
+      [...changedObjects, ...changedChartObjects],
+      changedKeys,
+      releases,
+    ))
+      needed.add(key);
   return new Set(releases.map(({ key }) => key).filter((key) => !needed.has(key)));
 }

@@ -1,18 +1,21 @@
 // Records for the report which deliveries were checked, which were not, and their likely mistakes.
-import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { append } from '../../../append.js';
 import { groupKindOf } from '../../../recorder.js';
 import { describeObject } from '../../../report.js';
 import { hasStandInCrd } from '../../prerequisites/stand-ins.js';
 import { misspelledFieldRule } from '../../rules/installation/deliveries.js';
+import { objectRejectedRule } from '../../rules/later-phases/rejections.js';
 import type { Omission } from '../../rules/moments.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
 import type { Delivery, GitOpsContext } from './model/delivery.js';
 import type { SourceResolver } from './model/source-resolver.js';
-import { listUncheckedFields } from './model/spec-fields.js';
+import { listInvalidFields, listUncheckedFields } from './model/spec-fields.js';
 import { notAppliedReason } from './reconcile/next-action.js';
 import type { Reconciled } from './reconcile/reconciliation.js';
+import { describeRemoteBase } from './render/build-inputs.js';
 
 export function listProblems(
   all: readonly Delivery[],
@@ -23,7 +26,11 @@ export function listProblems(
     const { object, problems = [], omissions = [] } = delivery;
     // A source that was not rendered has a `problem` if a mistake is likely.
     const own = [...problems, ...omissions.flatMap(({ problem }) => problem ?? [])];
-    return [...own, ...findMisspelledFields(delivery, trial)].map((it) => ({ ...it, object }));
+    return [
+      ...own,
+      ...findMisspelledFields(delivery, trial),
+      ...findInvalidFields(delivery, trial),
+    ].map((it) => ({ ...it, object }));
   });
   const ofResults = [...reconciled.attempts.values()].flatMap(({ problems }) => problems);
   return [...ofSources, ...ofResults, ...reconciled.problems];
@@ -40,6 +47,14 @@ function findMisspelledFields({ manifest, kind }: Delivery, trial: Trial): RuleP
         advice: `; did you mean "${intended}"?`,
       }),
     );
+}
+
+/** Stands in for the real CRD. Only --base says that the objects are complete, and not patched later. */
+function findInvalidFields({ manifest, kind }: Delivery, trial: Trial): RuleProblem[] {
+  if (trial.settings.base === undefined || !hasStandInCrd(trial, groupKindOf(manifest))) return [];
+  return listInvalidFields(manifest, kind.fields).map((it) =>
+    problemOf(objectRejectedRule, { message: `its CRD would reject it: ${it}` }),
+  );
 }
 
 /** `isUnchanged` tells whether a delivery is the same as in the old version. */
@@ -109,10 +124,13 @@ const omissionOf = ({ object, kind, manifest }: Delivery, reason: string): Omiss
   targetNamespace: kind.targetNamespaceOf(manifest),
 });
 
+/** An operator may create further objects for a custom resource, whose group is not built in. */
+const isBuiltIn = (object: JsonObject): boolean =>
+  /^[^.]*$|\.k8s\.io\//.test(getString(object, 'apiVersion'));
+
 function notApplied(delivery: Delivery, reason: string): Omission {
   const { objects } = delivery;
-  // An operator may create further objects for a custom resource, whose group is not built in.
-  const isBuiltIn = (it: KubeObject): boolean => /^[^.]*$|\.k8s\.io$/.test(groupKindOf(it).group);
+
   const isKnown = objects.length > 0 && delivery.errors.length === 0 && objects.every(isBuiltIn);
   const objectNames = isKnown ? objects.map(({ metadata }) => metadata.name ?? '') : undefined;
   return { ...omissionOf(delivery, reason), isRenderable: true, objectNames };
@@ -131,15 +149,27 @@ function listUnrenderedSources(
   isUnchanged: boolean,
   { gitOps }: Trial,
 ): Omission[] {
-  const { key, locations, omissions = [] } = delivery;
+  const { key, locations, omissions = [], remoteBases, kind, manifest } = delivery;
+  const templates = kind.templatesOf?.(manifest) ?? [];
+  const objectKinds =
+    templates.length > 0 && templates.every(isBuiltIn)
+      ? templates.map((it) => getString(it, 'kind'))
+      : undefined;
   // If an upgrade renders fewer sources than the installation did, the objects of the others stay in
   // the cluster in their old version.
   const keepsOldVersion = locations.length < (gitOps.installedSourceCounts.get(key) ?? 0);
-  return omissions.map(({ message, needsDownload, isCertain }) => ({
+  // A change to a remote base gets the finding `upgrade-not-checked`.
+  const ofBases = (remoteBases?.urls ?? []).map((url) => ({
+    ...omissionOf(delivery, describeRemoteBase(url)),
+    isUnchanged: true,
+  }));
+  const ofSources = omissions.map(({ message, needsDownload, isCertain }) => ({
     ...omissionOf(delivery, message),
     needsDownload,
     isCertain,
     isUnchanged,
     ...(keepsOldVersion && { keepsOldVersion }),
+    objectKinds,
   }));
+  return [...ofSources, ...ofBases];
 }

@@ -8,6 +8,7 @@ import { describeObject } from '../../../report.js';
 import { portablePath } from '../../input/repository-root.js';
 import { deliveryFailedRule } from '../../rules/installation/deliveries.js';
 import { problemOf } from '../../rules/rule.js';
+import { splitComplaints, withoutValues } from '../../rules/shared/complaints.js';
 import type { Trial } from '../../trial/trial.js';
 import { deleteObjects, resultOf } from '../manifests.js';
 import {
@@ -23,15 +24,22 @@ import type { Delivery, GitOpsContext, ProjectContext } from './model/delivery.j
 import { findFluxInstallation } from './model/flux-installation.js';
 import type { Outcome } from './reconcile/apply-objects.js';
 import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
+import type { Attempted } from './reconcile/delivery-state.js';
 import { Inventories } from './reconcile/inventories.js';
 import { Reconciliation, type Reconciled } from './reconcile/reconciliation.js';
 import { errorsOf, uninstallReleases } from './reconcile/releases.js';
-import { hasSameDigest, listUncheckedChanges, type DeliveredVersion } from './unchecked-changes.js';
+import {
+  hasSameDigest,
+  isUntouched,
+  listUncheckedChanges,
+  type DeliveredVersion,
+} from './unchecked-changes.js';
 
 /** One version of a project, without what its Flux and Argo CD objects deliver. */
 export interface ProjectVersion {
   readonly project: Project;
   readonly context: ProjectContext;
+  readonly isOld?: boolean;
 }
 
 /** The project's own manifests, after a step has applied them. */
@@ -48,7 +56,7 @@ interface Version extends DeliveredVersion {
   readonly entrypoint: Entrypoint;
   readonly inventories: Inventories;
   readonly errors: readonly StepError[];
-  /** The `signatureOf` each error. */
+  /** The `signaturesOf` each error. */
   readonly signatures: ReadonlySet<string>;
 }
 
@@ -94,7 +102,10 @@ export function followGitOps(
       uninstall: (trial) => uninstallAll(trial, uninstall, histories.get(trial) ?? {}),
     }),
   };
-  return { project, installOld: old && extend(old.project.install, deliverOld, old) };
+  return {
+    project,
+    installOld: old && extend(old.project.install, deliverOld, { ...old, isOld: true }),
+  };
 }
 
 export async function applyEntrypoint(
@@ -181,20 +192,28 @@ async function deliver(entrypoint: Entrypoint, { old, current }: History): Promi
     ...(leftOut && { leftOut }),
   });
   const inventories = installed?.inventories ?? new Inventories(trial);
+  const { assumesBaseWorks = false } = trial.settings;
+  const isBase = entrypoint.isOld === true && assumesBaseWorks;
   const reconciled = await new Reconciliation(all, context, {
     inventories,
     project: { objects, errors: errorsOf(result) },
-    // Helm itself deletes what leaves a chart.
-    prunesProject: entrypoint.project.releaseName === undefined,
-    knownFailures: new Set(all.filter((it) => current && hasFailedAsItIs(it, current))),
+    prunable: installed ? listPrunable(installed) : [],
+    knownFailures: current
+      ? findKnownFailures(all, current)
+      : findKnownFailures(
+          all.filter(({ release }) => release && assumesBaseWorks),
+          old,
+        ),
+    toleratesError: (error, delivery) =>
+      isBase || (assumesBaseWorks && hadError(old, attributeTo(delivery, error), entrypoint)),
   }).run();
 
-  recordCoverage(all, reconciled, (it) => hasSameDigest(it, old), context);
+  recordCoverage(all, reconciled, (it) => isUntouched(it, old, assumesBaseWorks), context);
   for (const error of errorsOf(result))
     if (error.type === 'object')
       trial.gitOps.failedObjects.add(describeObject({ apiVersion: '', ...error.object }));
   const errors = listErrors(errorsOf(result), reconciled);
-  const signatures = new Set(errors.map((it) => signatureOf(it, context)));
+  const signatures = new Set(errors.flatMap((it) => signaturesOf(it, entrypoint)));
   const byKey = new Map(all.map((it) => [it.key, it]));
   return { entrypoint, inventories, byKey, reconciled, errors, signatures };
 }
@@ -228,10 +247,24 @@ const isUnchanged = (object: KubeObject, { byKey }: Version): boolean => {
   return earlier !== undefined && equalJson(earlier.declared['spec'], object['spec']);
 };
 
-function hasFailedAsItIs(delivery: Delivery, previous: Version): boolean {
-  const earlier = previous.byKey.get(delivery.key);
-  const hasFailed = earlier !== undefined && previous.reconciled.stateOf(earlier).type === 'failed';
-  return hasFailed && hasSameDigest(delivery, previous);
+/** Returns the earlier state of each delivery that has failed with the same content. */
+function findKnownFailures(
+  deliveries: readonly Delivery[],
+  earlier: Version | undefined,
+): Map<Delivery, Attempted> {
+  const failures = new Map<Delivery, Attempted>();
+  for (const [{ key }, state] of earlier?.reconciled.attempts ?? []) {
+    const delivery = deliveries.find((it) => it.key === key);
+    if (state.type === 'failed' && delivery && hasSameDigest(delivery, earlier))
+      failures.set(delivery, state);
+  }
+  return failures;
+}
+
+function listPrunable({ entrypoint: { project, trial, objects } }: Version): readonly KubeObject[] {
+  // Helm itself deletes what leaves a chart.
+  if (project.releaseName !== undefined) return [];
+  return trial.settings.assumesBaseWorks === true ? objects : objects.filter(gitOpsKindOf);
 }
 
 /** An upgrade is repeated to find random values, so Helm must run again for what it has upgraded. */
@@ -243,17 +276,17 @@ function forgetUpgrades({ reconciled, inventories }: Version): void {
   }
 }
 
-/** Names the Flux or Argo CD object in each error that does not name an object of its own. */
+/** Names the Flux or Argo CD object in an error that does not name an object of its own. */
+const attributeTo = ({ key, object }: Delivery, error: StepError): StepError => ({
+  ...error,
+  delivery: object,
+  message: error.type === 'object' ? error.message : `${key}: ${error.message}`,
+});
+
 function listErrors(projectErrors: readonly StepError[], reconciled: Reconciled) {
   const ofDeliveries = [...reconciled.attempts]
     .sort(([a], [b]) => a.key.localeCompare(b.key))
-    .flatMap(([{ key, object }, { errors }]) =>
-      errors.map((error) => ({
-        ...error,
-        delivery: object,
-        message: error.type === 'object' ? error.message : `${key}: ${error.message}`,
-      })),
-    );
+    .flatMap(([delivery, { errors }]) => errors.map((error) => attributeTo(delivery, error)));
   // The Kustomization of `flux bootstrap` applies the project's own manifests once more.
   const isRepeated = (error: StepError): boolean =>
     error.type === 'object' &&
@@ -263,20 +296,26 @@ function listErrors(projectErrors: readonly StepError[], reconciled: Reconciled)
   return [...projectErrors, ...ofDeliveries.filter((it) => !isRepeated(it)), ...reconciled.errors];
 }
 
-/** Returns the text of an error without what differs between two checkouts: the root, and lines. */
-function signatureOf(error: StepError, { repository }: ProjectContext): string {
-  const text = toolTextOf(error);
-  const root = portablePath('.', repository.root);
-  const relative = root === '' ? text : text.replaceAll(`${root}/`, '');
-  return `${describeObject(error.delivery)} ${relative.replace(/\bline \d+/g, '')}`;
+/**
+ * Returns the text of an error without what differs between two checkouts: the root, and lines. With
+ * --base, each field has a text of its own, without its value.
+ */
+function signaturesOf(error: StepError, { context, trial }: Entrypoint): string[] {
+  const root = portablePath('.', context.repository.root);
+  const relative = root === '' ? toolTextOf(error) : toolTextOf(error).replaceAll(`${root}/`, '');
+  const text = relative.replace(/\bline \d+/g, '');
+  const parts =
+    trial.settings.base === undefined ? [text] : splitComplaints(text).map(withoutValues);
+  const object = error.type === 'object' ? error.object : undefined;
+  return parts.map((part) => JSON.stringify([describeObject(error.delivery), object, part]));
 }
 
 /** Whether an earlier version had an error of the version with this entrypoint. */
 const hadError = (
   earlier: Version | undefined,
   error: StepError,
-  { context }: Entrypoint,
-): boolean => earlier?.signatures.has(signatureOf(error, context)) === true;
+  entrypoint: Entrypoint,
+): boolean => signaturesOf(error, entrypoint).every((it) => earlier?.signatures.has(it) === true);
 
 /** Returns the errors that fail the step, and problems for those that the old version had too. */
 function judgeUpgrade(current: Version, old: Version): Outcome {

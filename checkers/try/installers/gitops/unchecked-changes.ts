@@ -2,11 +2,12 @@
 // A delivery that the change does not touch gets no finding here, even if it was not rendered.
 import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
+import { hideUrlSecrets } from '../../downloads/remote-chart.js';
 import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import { hasHiddenValue } from '../../rules/shared/hidden-values.js';
-import type { Delivery } from './model/delivery.js';
 import { describeAbsence } from './flux/flux-variables.js';
+import type { Delivery } from './model/delivery.js';
 import { Suspended, type NotRendered } from './model/not-rendered.js';
 import type { Reconciled } from './reconcile/reconciliation.js';
 
@@ -21,6 +22,18 @@ export const hasSameDigest = (
   other: DeliveredVersion | undefined,
 ): boolean => digest !== undefined && digest === other?.byKey.get(key)?.digest;
 
+/** @param accountsForFiles Whether a change to an unknown input gets a finding for its file. */
+export function isUntouched(
+  delivery: Delivery,
+  old: DeliveredVersion | undefined,
+  accountsForFiles: boolean,
+): boolean {
+  const earlier = old?.byKey.get(delivery.key);
+  if (!accountsForFiles || earlier === undefined || delivery.digest !== undefined)
+    return hasSameDigest(delivery, old);
+  return earlier.locations.length === delivery.locations.length && !isTouched(delivery, earlier);
+}
+
 /** @param isFailureExcused Whether no error fails the run for what is still held back. */
 export function listUncheckedChanges(
   version: DeliveredVersion,
@@ -29,7 +42,7 @@ export function listUncheckedChanges(
 ): RuleProblem[] {
   const explain = (delivery: Delivery): string | undefined => {
     const earlier = old.byKey.get(delivery.key);
-    const omitted = explainOmission(delivery, earlier);
+    const omitted = explainOmission(delivery, earlier) ?? explainRemoteChange(delivery, earlier);
     if (omitted !== undefined) return omitted;
     if (delivery.locations.length === 0 || hasSameDigest(delivery, old)) return undefined;
     const state = version.reconciled.stateOf(delivery);
@@ -46,7 +59,10 @@ export function listUncheckedChanges(
     ...[...version.byKey.values()].map((it) => ({ object: it.object, message: explain(it) })),
     ...removed.map((it) => ({
       object: it.object,
-      message: explainOldOmission(it) ?? explainHiddenValue('old', it, old, undefined),
+      message:
+        explainOldOmission(it) ??
+        explainHiddenValue('old', it, old, undefined) ??
+        explainRemoteChange(undefined, it),
     })),
   ].flatMap(({ object, message }) =>
     message === undefined ? [] : problemOf(upgradeNotCheckedRule, { object, message }),
@@ -78,6 +94,26 @@ function explainOmission(delivery: Delivery, earlier: Delivery | undefined): str
     !(omission instanceof Suspended);
   if (earlier !== undefined && !isLost && !isTouched(delivery, earlier)) return undefined;
   return `its new version was not rendered, because ${reasonOf(omission, delivery)}`;
+}
+
+/** Explains a change to the remote parts of a delivery that was rendered without them. */
+function explainRemoteChange(
+  delivery: Delivery | undefined,
+  earlier: Delivery | undefined,
+): string | undefined {
+  // A build that has failed has an error of its own.
+  if (delivery !== undefined && delivery.errors.length > 0) return undefined;
+  const [before = [], after = []] = [earlier?.remoteBases?.urls, delivery?.remoteBases?.urls];
+  const url = [...after, ...before].find((it) => before.includes(it) !== after.includes(it));
+  if (url !== undefined) return `its resource ${hideUrlSecrets(url)} has changed, and is remote`;
+  if (delivery === undefined || earlier === undefined) return undefined;
+  const hasNewInputs = delivery.remoteBases?.inputsDigest !== earlier.remoteBases?.inputsDigest;
+  if (hasNewInputs && equalJson([...delivery.objects], [...earlier.objects]))
+    return 'its change affects no local object, and its remote resources were not rendered';
+  const [oldRevision, revision] = [earlier, delivery].map((it) => it.locations[0]?.revision);
+  if (oldRevision === undefined || revision === undefined || oldRevision === revision)
+    return undefined;
+  return 'the URL or the ref of its source has changed, but --source gives one directory for both';
 }
 
 function isTouched(delivery: Delivery, earlier: Delivery): boolean {

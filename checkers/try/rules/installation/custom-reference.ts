@@ -17,8 +17,8 @@ import { objectsInSpec, type CustomReference } from '../../../known-projects.js'
 import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule, Target } from '../rule.js';
+import { absenceAssumptions, findFluxInstance, fluxKinds } from '../shared/absence-assumptions.js';
 import { unknownValue, type AbsenceFacts, type Diagnosis } from '../shared/absence.js';
-import { absenceAssumptions, fluxKinds } from '../shared/absence-assumptions.js';
 import { customReferencesOf } from '../shared/list-references.js';
 import { checkMonitor } from '../shared/monitors.js';
 import { checkKeys, checkTarget, resolveReferences } from '../shared/references.js';
@@ -104,7 +104,10 @@ function* checkNamedTarget(
   const found = subject.find(type, namespace, name);
   if (found === undefined) {
     const message = `${kind} "${name}" not found (${field.path})`;
-    yield { target, message, ...diagnoseAbsence(subject, field, type, target) };
+    // Flux stops reconciling an object whose source or dependency is gone.
+    if (fluxKinds.includes(kind) && subject.snapshot.latest(type, namespace, name)?.isGone === true)
+      yield { target, message, severity: 'error', advice: '; it has been deleted' };
+    else yield { target, message, ...diagnoseAbsence(subject, field, type, target) };
   } else if (kind === 'Gateway') {
     for (const problem of checkListener(found, field, reference)) yield { target, ...problem };
   }
@@ -183,9 +186,11 @@ function diagnoseExternalTarget(subject: Subject, type: string, target: Target):
   };
 }
 
-/** A project with the Kustomization of `flux bootstrap` describes all Flux objects of its cluster. */
+/** A project with the Kustomization of `flux bootstrap`, or a FluxInstance, has all Flux objects of its cluster. */
 function diagnoseAbsentTarget(subject: Subject, type: string, target: Target): Diagnosis {
-  const root = subject.find('Kustomization.kustomize.toolkit.fluxcd.io', undefined, 'flux-system');
+  const root =
+    subject.find('Kustomization.kustomize.toolkit.fluxcd.io', undefined, 'flux-system') ??
+    findFluxInstance(subject);
   if (root === undefined || !fluxKinds.includes(target.kind)) return mayExistInCluster();
   return {
     advice: suggest(target.name, subject.names(type, target.namespace), 'there are'),

@@ -7,15 +7,18 @@ import { hasPodTemplate } from '../../snapshot/pods.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule } from '../rule.js';
+import { unrenderedSourceProvides } from '../shared/absence-assumptions.js';
+import type { AbsenceFacts } from '../shared/absence.js';
 import { suggest } from '../shared/suggest.js';
 
-export const missingScaleTargetRule: Rule = {
+export const missingScaleTargetRule: Rule<AbsenceFacts> = {
   name: 'missing-scale-target',
   severity: 'warning',
   summary: 'The target of an autoscaler does not exist.',
   example: 'An autoscaler names a Deployment, and the workload is a StatefulSet.',
   fix: 'Correct `scaleTargetRef`.',
   checks: { object: checkScaleTarget },
+  assumptions: [unrenderedSourceProvides],
 };
 
 type Autoscaler = Objects['HorizontalPodAutoscaler'];
@@ -50,7 +53,7 @@ export function findScaleTarget(subject: Subject): AnyObject | undefined {
   return subject.find(targetTypeOf(autoscaler), subject.namespace, name);
 }
 
-function* checkScaleTarget(subject: Subject): Iterable<Problem> {
+function* checkScaleTarget(subject: Subject): Iterable<Problem<AbsenceFacts>> {
   const autoscaler = subject.as('HorizontalPodAutoscaler');
   if (autoscaler === undefined) return;
   const workload = findScaleTarget(subject);
@@ -61,9 +64,12 @@ function* checkScaleTarget(subject: Subject): Iterable<Problem> {
   const { apiVersion = '', kind, name } = autoscaler.spec.scaleTargetRef;
   const isBuiltIn = hasBuiltInTarget(autoscaler);
   const label = `${kind} "${name}"${isBuiltIn ? '' : ` with apiVersion "${apiVersion}"`}`;
+  const target = { kind, namespace: subject.namespace, name };
+  const suggestion = suggestTarget(subject, autoscaler);
   yield {
-    target: { kind, namespace: subject.namespace, name },
-    message: `no scalable ${label} (scaleTargetRef)${suggestTarget(subject, autoscaler)}`,
+    target,
+    message: `no scalable ${label} (scaleTargetRef)${suggestion}`,
+    absence: suggestion === '' ? { type: 'missing-object', subject, target } : undefined,
   };
 }
 

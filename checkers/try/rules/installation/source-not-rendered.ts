@@ -15,7 +15,7 @@ export const sourceNotRenderedRule: Rule<{ readonly needsDownload: boolean }> = 
     'A HelmRelease has a remote chart. It is an error if the repository lacks that version, or if no workload is left to check.',
   fix: 'Pass `--download` or `--download-from`.',
   checks: {
-    *end(snapshot, { notRendered, projectStartMs }) {
+    *end(snapshot, { notRendered, projectStartMs, assumesBaseWorks = false }) {
       const hasWorkloads = snapshot.entries
         .filter(({ isUserCreated, createdAtMs }) => isUserCreated && createdAtMs >= projectStartMs)
         .some((entry) => workloadKinds.includes(entry.type) && !isPartOfFlux(entry));
@@ -28,7 +28,8 @@ export const sourceNotRenderedRule: Rule<{ readonly needsDownload: boolean }> = 
           isUnchanged = false,
         } = omission;
         const message = `it was not rendered, because ${reason}`;
-        const severity = isCertain || (needsDownload && !hasWorkloads) ? 'error' : 'warning';
+        const severity =
+          isCertain || (needsDownload && !hasWorkloads && !assumesBaseWorks) ? 'error' : 'warning';
         yield {
           object,
           message,

@@ -45,13 +45,20 @@ export const fieldConflictRule: Rule = {
   checks: { rejectedWrite: checkConflict },
 };
 
-export const objectRejectedRule: Rule = {
+export const objectRejectedRule: Rule<{ readonly isOutOfRange?: boolean }> = {
   name: 'object-rejected',
   severity: 'error',
   summary: 'The server rejects an object of the new version.',
   example: 'The new version has an invalid or forbidden object.',
   fix: "Follow the server's message.",
   checks: { rejectedWrite: checkOtherRejection },
+  assumptions: [
+    {
+      name: 'cluster-provides',
+      summary: "Its ranges include a Service's fixed cluster IP or node port.",
+      explain: ({ isOutOfRange }) => isOutOfRange && "your cluster's range includes it",
+    },
+  ],
 };
 
 const maxDetailLength = 300;

@@ -6,6 +6,7 @@ export const upgradeNotCheckedRule: Rule = {
   name: 'upgrade-not-checked',
   severity: 'warning',
   summary: 'The requested upgrade could not run.',
-  example: 'The old version cannot be installed, or a changed delivery cannot be rendered.',
+  example:
+    'The old version cannot be installed, a changed delivery cannot be rendered, or no project reads a changed manifest.',
   fix: 'Supply what the message names, or ignore it if you have checked the change in another way.',
 };

@@ -1,8 +1,10 @@
 // The assumptions that something which is missing here exists in the user's real cluster. For
 // example, a missing Secret is only a note if a cert-manager Certificate names it, "assuming that"
 // the Certificate's controller creates it.
+import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { describeObject } from '../../../report.js';
-import { labelOf } from '../../snapshot/snapshot.js';
+import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
+import { Subject } from '../../snapshot/subject.js';
 import type { Omission } from '../moments.js';
 import type { RuleAssumption } from '../rule.js';
 import type { AbsenceFacts, MissingObject } from './absence.js';
@@ -53,7 +55,10 @@ export const originAssumptions: readonly RuleAssumption<AbsenceFacts>[] = [
       "`k8s-app: kube-dns` in `kube-system` selects your cluster's Pods. Your cluster also has the system accounts, and OpenShift's roles.",
     explain: ({ absence }) => {
       if (absence?.type === 'missing-object')
-        return isSystemObject(absence) && 'it is part of your cluster';
+        return (
+          (isSystemObject(absence) || isCreatedByFluxOperator(absence)) &&
+          'it is part of your cluster'
+        );
       if (absence?.type !== 'no-matching-pod') return undefined;
       return selectsSystemPods(absence) && 'it selects system Pods, which are not simulated';
     },
@@ -150,6 +155,26 @@ export const fluxKinds = [
   'OCIRepository',
 ];
 
+/** The Flux Operator's chart flux-instance has the FluxInstance, and may not have been rendered. */
+export const findFluxInstance = (subject: Subject): AnyObject | undefined =>
+  subject.list('FluxInstance.fluxcd.controlplane.io')[0] ??
+  subject.find('HelmRelease.helm.toolkit.fluxcd.io', undefined, 'flux-instance');
+
+const fluxServices = ['notification-controller', 'source-controller', 'webhook-receiver'];
+
+/** The operator installs Flux, and a source and a Kustomization for the instance's `sync`. */
+function isCreatedByFluxOperator({
+  subject,
+  target: { kind, namespace, name },
+}: MissingObject): boolean {
+  const instance = findFluxInstance(subject);
+  if (instance === undefined || instance.metadata.namespace !== namespace) return false;
+  if (kind === 'Service') return fluxServices.includes(name);
+  return (
+    fluxKinds.includes(kind) && name === (getString(instance, 'spec', 'sync', 'name') || namespace)
+  );
+}
+
 /** Returns undefined if the reference looks like a mistake, such as a typo. */
 function findUnrenderedProvider(
   absence: AbsenceFacts['absence'],
@@ -166,6 +191,7 @@ function findUnrenderedProvider(
   const isTypo = findSimilarName(target.name, candidateNames(subject, target)) !== undefined;
   const candidates = notRendered
     .filter(({ object }) => object.kind !== 'HelmRelease' || !fluxKinds.includes(target.kind))
+    .filter(({ objectKinds }) => objectKinds?.includes(target.kind) ?? true)
     .filter(({ objectNames }) => objectNames?.includes(target.name) ?? true);
   return hasEverExisted || isTypo ? undefined : findSourceFor(target.namespace, candidates);
 }

@@ -2,11 +2,12 @@
 // an assumption. For example, `missing-secret:deploy/web-*` accepts each missing Secret of the
 // Deployments whose names start with `web-`.
 import { didYouMean } from '../../../../runtime/suggest.js';
+import { upgradeNotCheckedRule } from '../later-phases/upgrade-not-checked.js';
 import type { IgnorableNames } from '../moments.js';
 import type { RuleProblem, Target } from '../rule.js';
 
 /** A problem to match against a pattern. `assumption` is set if the problem is a note. */
-export type Candidate = Pick<RuleProblem, 'rule' | 'object' | 'target'> & {
+export type Candidate = Pick<RuleProblem, 'rule' | 'object' | 'target' | 'changedFile'> & {
   assumption?: string | undefined;
 };
 
@@ -19,7 +20,10 @@ export interface IgnorePattern {
   matches(candidate: Candidate, aliasesOf: (kind: string) => string[]): boolean;
 }
 
-/** Parses `RULE`, `RULE:KIND/NAME` or `RULE:KIND/NAMESPACE/NAME`. @throws Error with the reason. */
+/**
+ * Parses `RULE`, `RULE:KIND/NAME`, `RULE:KIND/NAMESPACE/NAME` or `upgrade-not-checked:PATH`.
+ * @throws Error with the reason.
+ */
 export function parseIgnorePattern(text: string, known: IgnorableNames): IgnorePattern {
   // The text is split at its first colon, as into `missing-secret` and `deploy/web-*`.
   const [, name = '', path] = /^([^:]*)(?::(.*))?$/s.exec(text) ?? [];
@@ -32,15 +36,17 @@ export function parseIgnorePattern(text: string, known: IgnorableNames): IgnoreP
     [rule.name, assumption].includes(name);
   if (path === undefined) return { text, name, matches: matchesName };
   const hasTwoOrThreeSegments = /^[^/]+(\/[^/]+){1,2}$/.test(path);
-  if (!hasTwoOrThreeSegments)
+  const mayBeFile = name === upgradeNotCheckedRule.name && path !== '';
+  if (!hasTwoOrThreeSegments && !mayBeFile)
     throw new Error('expected RULE, RULE:KIND/NAME or RULE:KIND/NAMESPACE/NAME');
-  const pathRegExp = compileWildcards(path);
+  const pathRegExp = compileWildcards(path.replace(/^\.\/|\/$/g, ''));
   // The path may name the object with the problem (the Deployment) or its target (the Secret).
   const matches: IgnorePattern['matches'] = (candidate, aliasesOf) =>
     matchesName(candidate) &&
     [candidate.object, candidate.target]
       .filter((object) => object !== undefined)
       .flatMap((object) => pathsOf(object, aliasesOf(object.kind)))
+      .concat(withDirectories(candidate.changedFile))
       .some((objectPath) => pathRegExp.test(objectPath));
   return { text, name, matches };
 }
@@ -54,3 +60,11 @@ function compileWildcards(path: string): RegExp {
 /** Returns each way in which a pattern can name the object. */
 const pathsOf = ({ kind, namespace = '', name }: Target, aliases: readonly string[]): string[] =>
   [kind, ...aliases].flatMap((alias) => [`${alias}/${name}`, `${alias}/${namespace}/${name}`]);
+
+/** Returns `a`, `a/b` and `a/b/c` for `a/b/c`, so that a directory's pattern accepts its files. */
+const withDirectories = (file: string | undefined): string[] =>
+  file?.split('/').map((_, index, segments) => segments.slice(0, index + 1).join('/')) ?? [];
+
+/** Which findings there are depends on the change, so a pattern may be meant for another one. */
+export const mayStayUnused = ({ name }: IgnorePattern, base: string | undefined): boolean =>
+  base !== undefined || name === upgradeNotCheckedRule.name;

@@ -254,7 +254,7 @@ function matchesWildcards(pattern: string, file: string): boolean {
   return new RegExp(`^${expression}$`).test(file);
 }
 
-function readDirectory(
+async function readDirectory(
   source: JsonObject,
   path: string,
   { repository }: GitOpsContext,
@@ -271,7 +271,12 @@ function readDirectory(
     .filter((file) => !/(^|\/)\./.test(portablePath(path, file)))
     .filter((file) => isSelected(portablePath(path, file)));
   if (files.some((file) => file.endsWith('.jsonnet'))) throw new NotRendered('it uses Jsonnet');
-  return readFiles(files.map((file) => repository.confine(file)).filter(hasManifests), repository);
+  const rendering = await readFiles(
+    files.map((file) => repository.confine(file)).filter(hasManifests),
+    repository,
+  );
+  if (rendering.errors.length === 0) repository.markRead(files);
+  return rendering;
 }
 
 const tools = ['helm', 'kustomize', 'directory'] as const;
@@ -338,6 +343,7 @@ async function load(application: KubeObject, context: GitOpsContext): Promise<De
   const namespace = targetNamespaceOf(application);
   const createsNamespace =
     namespace !== '' && syncOptionsOf(application).includes('CreateNamespace=true');
+  const remote = renderings.flatMap(({ remoteBases }) => remoteBases ?? []);
   return {
     locations: renderings.map(({ location }) => location),
     manifests: renderings
@@ -347,6 +353,12 @@ async function load(application: KubeObject, context: GitOpsContext): Promise<De
     ...(createsNamespace && { createdNamespace: namespace }),
     errors: renderings.flatMap(({ errors }) => errors),
     omissions,
+    ...(remote.length > 0 && {
+      remoteBases: {
+        urls: remote.flatMap(({ urls }) => urls),
+        inputsDigest: remote.map((it) => it.inputsDigest).join(),
+      },
+    }),
   };
 }
 

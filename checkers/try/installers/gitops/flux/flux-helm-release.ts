@@ -19,7 +19,6 @@ import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.j
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.js';
 import { digestOf } from '../../render-cache.js';
-import { prepareRelease } from '../render/charts.js';
 import {
   passivePolicy,
   type DeliveryContent,
@@ -29,20 +28,22 @@ import {
   type HelmAction,
   type SyncPolicy,
 } from '../model/delivery.js';
-import { requireKustomize } from '../render/directories.js';
 import { listHiddenFields } from '../model/encryption.js';
-import { describeExclusion, isExcluded } from './flux-exclusions.js';
-import { requireActive } from './flux-kustomization.js';
+import { NotRendered } from '../model/not-rendered.js';
+import { SourceResolver, type Location } from '../model/source-resolver.js';
+import { prepareRelease } from '../render/charts.js';
+import { requireKustomize } from '../render/directories.js';
 import {
   dependenciesOf,
   describeSource,
+  findLocalSource,
   locateInSource,
   targetOf,
 } from '../render/flux-sources.js';
-import { InvalidValues, readValues } from './flux-values.js';
-import { NotRendered } from '../model/not-rendered.js';
 import { findFluxChart, locateRemoteChart } from '../render/remote-charts.js';
-import type { Location } from '../model/source-resolver.js';
+import { describeExclusion, isExcluded } from './flux-exclusions.js';
+import { requireActive } from './flux-kustomization.js';
+import { InvalidValues, readValues } from './flux-values.js';
 
 const maxReleaseNameLength = 53;
 const hashLength = 12;
@@ -84,6 +85,7 @@ function findChart(
 }
 
 interface LocatedChart {
+  readonly repository: SourceResolver;
   readonly location: Location;
   /** The directory to which the chart's `valuesFiles` are relative. */
   readonly valuesRoot: string;
@@ -99,11 +101,11 @@ async function locateChart(
   const remote = findFluxChart(spec, owner, context);
   if (remote !== undefined) {
     const location = await locateRemoteChart(remote, context);
-    return { location, valuesRoot: location.pulled.directory };
+    return { repository: context.repository, location, valuesRoot: location.pulled.directory };
   }
   const reference = getObject(spec, 'sourceRef');
   const location = locateInSource(reference, getString(spec, 'chart'), owner, context);
-  const { repository } = context;
+  const { repository } = location;
   const excludes = (file: string): boolean => isExcluded(file, repository.root, location.ignore);
   const valuesRoot = join(repository.root, location.prefix);
   const chartFile = join(location.path, 'Chart.yaml');
@@ -115,7 +117,7 @@ async function locateChart(
     ...requiredFiles.map((file) => join(valuesRoot, file)),
   ].find(excludes);
   if (excluded !== undefined) throw describeExclusion(excluded, repository);
-  return { location, valuesRoot, excludes };
+  return { repository, location, valuesRoot, excludes };
 }
 
 function actionOf(
@@ -179,7 +181,11 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   requireActive(object);
   const spec = getObject(object, 'spec') ?? {};
   const chart = findChart(object, context);
-  const { location, valuesRoot, excludes } = await locateChart(chart.spec, chart.owner, context);
+  const { repository, location, valuesRoot, excludes } = await locateChart(
+    chart.spec,
+    chart.owner,
+    context,
+  );
   let values: JsonObject;
   try {
     values = readValues(object, context);
@@ -209,7 +215,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     set: [],
     setString: [],
   };
-  const prepared = await prepareRelease(request, context);
+  const prepared = await prepareRelease(request, { ...context, repository });
   const storageNamespace = getString(spec, 'storageNamespace') || object.metadata.namespace;
   const release: FluxRelease = {
     ...prepared,
@@ -232,7 +238,9 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
 function describeRemoteInputs(object: KubeObject, context: GitOpsContext): string | undefined {
   const { spec, owner } = findChart(object, context);
   const source = targetOf(getObject(spec, 'sourceRef'), owner);
-  const isRemote = source.kind === 'HelmRepository' || source.kind === 'OCIRepository';
+  const isRemote =
+    ['HelmRepository', 'OCIRepository'].includes(source.kind) &&
+    findLocalSource(source, context.trial) === undefined;
   if (!isRemote && !getBool(object, 'spec', 'suspend')) return undefined;
   const targets = [
     source,
@@ -297,5 +305,7 @@ export const fluxHelmRelease: GitOpsKind = {
       uninstall.{disableWait,keepHistory}`,
     notChecked: `chart.spec.verify dependsOn.readyExpr driftDetection healthCheckExprs serviceAccountName
       test timeout install.timeout upgrade.timeout uninstall.timeout waitStrategy`,
+    required: 'interval',
+    durations: 'interval timeout',
   },
 };

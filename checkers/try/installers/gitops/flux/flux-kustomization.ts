@@ -4,7 +4,6 @@
 // report lists it as not checked.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/
 import { existsSync } from 'node:fs';
-import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   getBool,
@@ -15,17 +14,11 @@ import {
   isSet,
 } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import {
-  ManifestError,
-  type SourceManifest,
-} from '../../../../../apiserver/apimachinery/manifest-reader.js';
-import type { ManifestSet } from '../../../../../client/manifests/manifests.js';
-import { inApplyOrder } from '../../../../../client/apply/apply-order.js';
+import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
 import { findKustomization, findKustomizationFile } from '../../../../kustomize.js';
 import { portablePath } from '../../../input/repository-root.js';
 import { toSource } from '../../../trial/origins.js';
 import type { StepError } from '../../step.js';
-import { listEntries } from '../render/build-inputs.js';
 import {
   withCommonMetadata,
   type ApplyOptions,
@@ -35,22 +28,18 @@ import {
   type Rendering,
   type SyncPolicy,
 } from '../model/delivery.js';
-import {
-  hasManifests,
-  readFiles,
-  renderOverlay,
-  type RenderContext,
-} from '../render/directories.js';
 import { withoutEncryption } from '../model/encryption.js';
-import { describeExclusion, isExcluded, isExcludedByDefault } from './flux-exclusions.js';
+import { NotRendered, Suspended } from '../model/not-rendered.js';
+import { listEntries } from '../render/build-inputs.js';
+import { hasManifests, renderOverlay, type RenderContext } from '../render/directories.js';
 import {
   dependenciesOf,
   describeSource,
   locateInSource,
   targetOf,
 } from '../render/flux-sources.js';
+import { describeExclusion, isExcluded, isExcludedByDefault } from './flux-exclusions.js';
 import { readVariables, substituteVariables } from './flux-variables.js';
-import { NotRendered, Suspended } from '../model/not-rendered.js';
 
 /**
  * Renders the directory's kustomization. If it has none, Flux takes the kustomizations and the YAML
@@ -58,7 +47,7 @@ import { NotRendered, Suspended } from '../model/not-rendered.js';
  * @param ignore The `spec.ignore` of the directory's GitRepository.
  * @param fields Fields to add to the kustomization, such as `patches`.
  */
-async function renderDirectory(
+export async function renderDirectory(
   path: string,
   context: RenderContext,
   ignore: string,
@@ -82,33 +71,6 @@ async function renderDirectory(
     if (!isIncluded(file)) throw describeExclusion(file, repository);
   };
   return renderOverlay({ path, entries, fields, isFlux: true, onNeededFile }, context);
-}
-
-/**
- * Reads a directory as Flux does, if `flux bootstrap` has set it up. Otherwise returns undefined.
- */
-export async function readClusterDirectory(
-  path: string,
-  context: RenderContext,
-): Promise<ManifestSet | undefined> {
-  const syncFile = join(path, 'flux-system', 'gotk-sync.yaml');
-  if (!existsSync(syncFile)) return undefined;
-  try {
-    const sync = await readFiles([syncFile], context.repository);
-    const source = sync.manifests.find(({ object }) => object.kind === 'GitRepository');
-    const ignore = getString(source?.object, 'spec', 'ignore');
-    const { manifests, errors } = await renderDirectory(await realpath(path), context, ignore);
-    return {
-      manifests: inApplyOrder(manifests.map(withoutEncryption)),
-      errors: errors.map(({ message }) => new ManifestError(message)),
-    };
-  } catch (error) {
-    if (!(error instanceof NotRendered)) throw error;
-    if (error.problem !== undefined)
-      return { manifests: [], errors: [new ManifestError(error.message)] };
-    // The caller then reads the directory as plain manifests, and a finding names what that omits.
-    return undefined;
-  }
 }
 
 /** @throws NotRendered for a Kustomization or a HelmRelease that does not act on this cluster. */
@@ -138,9 +100,9 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   const spec = getObject(object, 'spec') ?? {};
   const reference = getObject(spec, 'sourceRef');
   const location = locateInSource(reference, getString(spec, 'path'), object, context);
-  const { path, ignore } = location;
+  const { path, ignore, repository } = location;
   const variables = readVariables(object, context);
-  const renderContext = { ...context, signal: context.trial.settings.signal };
+  const renderContext = { ...context, repository, signal: context.trial.settings.signal };
   const built = await renderDirectory(path, renderContext, ignore, overlayFieldsOf(spec, path));
   const undecrypted = isSet(spec, 'decryption')
     ? []
@@ -151,6 +113,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     manifests: substituted.manifests.map((it) => withCommonMetadata(it, spec)),
     errors: [...built.errors, ...undecrypted.map(describeUndecrypted), ...substituted.errors],
     problems: substituted.problems,
+    remoteBases: built.remoteBases,
     variables: substituted.variables,
   };
 }
@@ -213,5 +176,7 @@ export const fluxKustomization: GitOpsKind = {
       sourceRef.{apiVersion,kind,name,namespace} suspend targetNamespace wait`,
     withoutEffect: 'interval retryInterval',
     notChecked: 'dependsOn.readyExpr healthCheckExprs serviceAccountName timeout',
+    required: 'interval prune sourceRef',
+    durations: 'interval retryInterval timeout',
   },
 };

@@ -40,6 +40,9 @@ export interface GitOpsContext extends ProjectContext {
 export interface Rendering {
   readonly manifests: readonly SourceManifest[];
   readonly errors: readonly StepError[];
+  /** The resources of a kustomization that were left out, and a digest of the files that may patch them. */
+  readonly remoteBases?:
+    { readonly urls: readonly string[]; readonly inputsDigest: string } | undefined;
 }
 
 /** A chart with its values. */
@@ -50,6 +53,10 @@ export interface Release extends Pick<HelmOperation, 'chart' | 'values'> {
   readonly helm: HelmRelease;
   /** The name in Chart.yaml. */
   readonly chartName: string;
+  /** The APIs that the templates look up in `.Capabilities.APIVersions`. */
+  readonly askedApis: readonly string[];
+  /** Whether the chart's text may have a CRD of the API group. It needs no rendering. */
+  readonly mayDefineGroup: (group: string) => boolean;
   /** Changes with the chart's files, the values, the name and the namespace. */
   readonly digest: string;
 }
@@ -163,6 +170,8 @@ export interface GitOpsKind {
   ) => string | undefined;
   /** For an object that was not rendered, returns a text that changes with its known inputs. */
   readonly describeKnownInputs?: (object: KubeObject, context: GitOpsContext) => string;
+  /** For a generator, returns the templates of its objects, if they are known. */
+  readonly templatesOf?: (object: KubeObject) => readonly JsonObject[];
   readonly fields: FieldTable;
 }
 

@@ -3,7 +3,7 @@
 // matches a checkout with the remote `git@github.com:acme/infra.git`. Any other source throws
 // `NotRendered`, because no Git repository is cloned.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fallBackOnError } from '../../../../command.js';
 import type { PulledChart } from '../../../downloads/chart-store.js';
 import { hideUrlSecrets } from '../../../downloads/remote-chart.js';
@@ -26,6 +26,8 @@ export interface GitSource {
   readonly isBootstrap?: boolean;
   /** The path of the Kustomization `flux-system`. It is empty if the project has no such object. */
   readonly clusterPath?: string;
+  /** Whether --source has mapped it to this directory. */
+  readonly isMapped?: boolean;
   /** Whether the source names a tag or a commit, whose paths may differ from those of the work tree. */
   readonly isPinned: boolean;
   /** The source's branch. It is empty if the source is known to track the one that deploys the cluster. */
@@ -41,6 +43,8 @@ export interface Location {
   readonly assumedUrl: string | undefined;
   /** Set if `path` is the archive of a remote chart, which is outside the repository. */
   readonly pulled?: PulledChart;
+  /** For a directory of --source, the URL and the ref of the source that it stands for. */
+  readonly revision?: string | undefined;
 }
 
 /** Returns a text such as `acme/infra`, which is the same over HTTPS and SSH. */
@@ -92,29 +96,55 @@ type Confidence =
 const hasNamedSegment = (path: string): boolean => /[^./]/.test(path);
 
 /** Outside git, the working directory is the root if it has the project. */
-function findRoot(project: string): string {
+export function findSourceRoot(project: string): string {
   const directory = statSync(project).isDirectory() ? project : dirname(project);
   const root = findRepositoryRoot(project) ?? (isInside('.', project) ? '.' : directory);
   return realpathSync.native(root);
 }
 
+interface ResolverOptions {
+  /** The user's checkout, from which the remotes are read. The copy of an old version has none. */
+  readonly workTree: string;
+  readonly onRead?: ((path: string) => void) | undefined;
+}
+
 export class SourceResolver {
+  readonly #options: ResolverOptions;
   readonly root: string;
   readonly #remotes: readonly string[];
   readonly #defaultBranches: readonly string[];
 
-  /**
-   * @param project The path of the manifests whose sources are resolved.
-   * @param current The project's path in the user's checkout, from which the remotes are read. It
-   * differs if `project` is a copy of an old version, which has no remotes.
-   */
-  constructor(project: string, current = project) {
-    this.root = findRoot(project);
-    this.#remotes = readRemotes(findRoot(current));
-    const remoteHead = readGitFile(findRoot(current), 'refs/remotes/origin/HEAD');
+  /** `root` is a real path. */
+  constructor(root: string, options: ResolverOptions) {
+    this.root = root;
+    this.#options = options;
+    this.#remotes = readRemotes(options.workTree);
+    const remoteHead = readGitFile(options.workTree, 'refs/remotes/origin/HEAD');
     const branch = /^ref: refs\/remotes\/origin\/(.+)/.exec(remoteHead)?.[1];
     // A checkout in CI often lacks that file.
     this.#defaultBranches = branch === undefined ? ['main', 'master'] : [branch];
+  }
+
+  /** Records that a change to these files or directories is checked. */
+  markRead(paths: Iterable<string>): void {
+    const { onRead } = this.#options;
+    if (onRead === undefined) return;
+    for (const path of paths) {
+      onRead(resolve(path));
+      onRead(fallBackOnError(resolve(path), () => realpathSync.native(path)));
+    }
+  }
+
+  /**
+   * Opens a directory of --source. One that belongs to the repository has an old version too.
+   * @throws NotRendered if that one is a link out of the repository.
+   */
+  openLocalSource(directory: string): SourceResolver {
+    const { workTree } = this.#options;
+    const own = join(this.root, relative(workTree, directory));
+    const isOwn = isInside(workTree, directory) && existsSync(own);
+    const root = isOwn ? this.confine(own) : realpathSync.native(directory);
+    return new SourceResolver(root, this.#options);
   }
 
   /** An empty name stands for the default branch. */
@@ -179,7 +209,8 @@ export class SourceResolver {
     throw confidence === 'possible' ? remoteError : new NotRendered(message);
   }
 
-  #confidenceIn({ url, isBootstrap }: GitSource, relativePath: string): Confidence {
+  #confidenceIn({ url, isBootstrap, isMapped }: GitSource, relativePath: string): Confidence {
+    if (isMapped === true) return 'certain';
     const repository = ownerAndName(hideUrlSecrets(url));
     if (this.#remotes.includes(repository)) return 'certain';
     const mayBeFork = this.#remotes.some((remote) => basename(remote) === basename(repository));

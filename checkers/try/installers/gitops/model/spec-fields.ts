@@ -1,5 +1,9 @@
 // Compares the `spec` of a Flux or Argo CD object with the table of its kind's fields.
-import { getObject } from '../../../../../apiserver/apimachinery/field-accessors.js';
+import {
+  getObject,
+  getString,
+  isSet,
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
   type Json,
@@ -17,6 +21,9 @@ export interface FieldTable {
   readonly withoutEffect: string;
   /** The report lists these under "Not checked", like a field that is not in the table. */
   readonly notChecked: string;
+  /** The top-level fields that the kind's CRD requires, and those that it limits to a duration. */
+  readonly required?: string;
+  readonly durations?: string;
 }
 
 export const expandPaths = (text: string): string[] =>
@@ -49,4 +56,24 @@ export function listUncheckedFields(object: KubeObject, table: FieldTable): Unch
     }
   }
   return [...visit(getObject(object, 'spec'), '')];
+}
+
+const duration = /^(\d+(\.\d+)?(ms|s|m|h))+$/;
+
+export function listInvalidFields(
+  object: KubeObject,
+  { required = '', durations = '' }: FieldTable,
+): string[] {
+  const spec = getObject(object, 'spec') ?? {};
+  const missing = expandPaths(required).filter((name) => (spec[name] ?? undefined) === undefined);
+  const invalid = expandPaths(durations).filter(
+    (name) => isSet(spec, name) && !duration.test(getString(spec, name)),
+  );
+  return [
+    ...missing.map((name) => `spec.${name} is required`),
+    ...invalid.map(
+      (name) =>
+        `spec.${name} is ${JSON.stringify(spec[name])}, which is not a duration in ms, s, m or h`,
+    ),
+  ];
 }

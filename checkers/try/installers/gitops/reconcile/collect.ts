@@ -12,21 +12,28 @@ import { groupKindOf, isKind } from '../../../../recorder.js';
 import { describeObject } from '../../../../report.js';
 import { digestOf } from '../../render-cache.js';
 import { argoApplication, argoApplicationSet } from '../argo/argo-application.js';
+import { fluxHelmRelease } from '../flux/flux-helm-release.js';
+import { fluxKustomization } from '../flux/flux-kustomization.js';
+import { fluxResourceSet } from '../flux/flux-resource-set.js';
+import { requireSameSubstitutes } from '../flux/flux-variables.js';
 import {
   maxParallelPrograms,
-  type DeliveryContent,
   type Delivery,
+  type DeliveryContent,
   type GitOpsContext,
   type GitOpsKind,
 } from '../model/delivery.js';
-import { fluxHelmRelease } from '../flux/flux-helm-release.js';
-import { fluxKustomization } from '../flux/flux-kustomization.js';
-import { dependenciesOf, targetOf } from '../render/flux-sources.js';
-import { requireSameSubstitutes } from '../flux/flux-variables.js';
 import { NotRendered } from '../model/not-rendered.js';
+import { dependenciesOf, targetOf } from '../render/flux-sources.js';
 import { previewRelease } from './releases.js';
 
-const gitOpsKinds = [fluxKustomization, fluxHelmRelease, argoApplication, argoApplicationSet];
+const gitOpsKinds = [
+  fluxKustomization,
+  fluxHelmRelease,
+  fluxResourceSet,
+  argoApplication,
+  argoApplicationSet,
+];
 
 export const gitOpsKindOf = (object: KubeObject): GitOpsKind | undefined =>
   gitOpsKinds.find((kind) => isKind(kind, groupKindOf(object)));

@@ -29,6 +29,8 @@ export interface Attempted extends Outcome {
     | undefined;
   /** For a failure that another delivery may cure, whether one has been applied since. */
   readonly retry?: 'waiting' | 'due';
+  /** For a failure, whether the base has it too, so that it is taken for a limit of the simulation. */
+  readonly isTolerated?: boolean;
   /** Set if its release has been upgraded. */
   readonly unappliedCrds?: readonly UnappliedCrd[];
 }
@@ -37,3 +39,7 @@ export type StateLookup = (delivery: Delivery) => DeliveryState;
 
 export const isAttempted = (state: DeliveryState): state is Attempted =>
   state.type !== 'pending' && state.type !== 'held-back';
+
+/** Whether the delivery holds back those that depend on it. */
+export const isBlocking = (state: DeliveryState): boolean =>
+  state.type === 'failed' && state.isTolerated !== true;

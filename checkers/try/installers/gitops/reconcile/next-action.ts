@@ -6,7 +6,7 @@ import { describeObject } from '../../../../report.js';
 import type { StepError } from '../../step.js';
 import type { Delivery } from '../model/delivery.js';
 import { DeliveryGraph, type Need } from './delivery-graph.js';
-import { isAttempted, type Attempted, type StateLookup } from './delivery-state.js';
+import { isAttempted, isBlocking, type Attempted, type StateLookup } from './delivery-state.js';
 
 export interface Progress {
   readonly graph: DeliveryGraph;
@@ -68,7 +68,7 @@ function isStartable(delivery: Delivery, progress: Progress): boolean {
   const prerequisites = prerequisitesOf(delivery, progress.graph).map(progress.stateOf);
   return (
     isObjectApplied(delivery, progress) &&
-    prerequisites.every((state) => isAttempted(state) && state.type !== 'failed')
+    prerequisites.every((state) => isAttempted(state) && !isBlocking(state))
   );
 }
 

@@ -70,14 +70,12 @@ export class Pruning {
 
   /**
    * Removes the deliveries whose objects have left the project's own manifests.
-   * @param deletesObjects Whether those objects are deleted here, as after `flux bootstrap`.
+   * @param candidates The earlier manifests that are deleted here, as after `flux bootstrap`.
    */
-  async pruneProject(deletesObjects: boolean): Promise<Deletions> {
+  async pruneProject(candidates: readonly KubeObject[]): Promise<Deletions> {
     const { all } = this.#inventories;
     if (all.length === 0) return { keys: [], errors: [] };
-    const candidates = all
-      .filter(({ delivery }) => deletesObjects && delivery.parent === undefined)
-      .map(({ delivery }) => delivery.manifest);
+
     const isDelivered = (key: string): boolean =>
       this.#declarers.has(key) || all.some(({ objects }) => objects.has(key));
     const deletions = await this.#inventories.delete(

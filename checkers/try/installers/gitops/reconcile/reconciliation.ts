@@ -45,10 +45,12 @@ export interface ReconciliationOptions {
     readonly objects: readonly KubeObject[];
     readonly errors: readonly StepError[];
   };
-  /** Whether a Flux or Argo CD object that has left the project's own manifests is deleted. */
-  readonly prunesProject: boolean;
+  /** The project's earlier manifests that are deleted if it no longer has them. */
+  readonly prunable: readonly KubeObject[];
   /** The deliveries that have failed with the same content, and are not tried again. */
-  readonly knownFailures: ReadonlySet<Delivery>;
+  readonly knownFailures: ReadonlyMap<Delivery, Attempted>;
+  /** Whether an error neither holds back other deliveries nor prevents pruning. */
+  readonly toleratesError: (error: StepError, delivery: Delivery) => boolean;
 }
 
 /** Its `errors` and `problems` are those that belong to no single delivery. */
@@ -91,7 +93,7 @@ export class Reconciliation {
 
   async run(): Promise<Reconciled> {
     this.#reportCycles();
-    this.#noteDeletions(await this.#pruning.pruneProject(this.#options.prunesProject));
+    this.#noteDeletions(await this.#pruning.pruneProject(this.#options.prunable));
     let action: Action;
     do {
       this.#trial.settings.signal?.throwIfAborted();
@@ -268,7 +270,8 @@ export class Reconciliation {
   }
 
   async #reconcile(delivery: Delivery): Promise<void> {
-    const result = await this.#apply(delivery);
+    const attempt = await this.#apply(delivery);
+    const result = { isTolerated: this.#tolerates(attempt, delivery), ...attempt };
     // What has been applied may be what another delivery lacked.
     for (const [other, { health, retry }] of this.#attempts) {
       if (health?.type === 'unhealthy') this.#update(other, { health: undefined });
@@ -278,10 +281,16 @@ export class Reconciliation {
     this.#states.set(delivery, isRetried ? { ...result, retry: 'waiting' } : result);
   }
 
+  #tolerates({ errors }: Outcome, delivery: Delivery): boolean {
+    return errors.every((error) => this.#options.toleratesError(error, delivery));
+  }
+
   async #apply(delivery: Delivery): Promise<Attempted> {
     const trial = this.#trial;
     const { release, createdNamespace } = delivery;
-    if (this.#options.knownFailures.has(delivery)) return { ...unchanged, type: 'failed' };
+    const known = this.#options.knownFailures.get(delivery);
+    if (known !== undefined)
+      return { ...unchanged, type: 'failed', isTolerated: known.isTolerated === true };
     // An annotation may have kept the object from being applied, or its Namespace has been deleted.
     if ((await findLive(trial, delivery.manifest)) === undefined)
       return { ...unchanged, type: 'absent' };
@@ -354,7 +363,7 @@ export class Reconciliation {
       current.has(key) ? [] : object,
     );
     // Nothing is pruned after a failure, or if a source that was not rendered may have the object.
-    const isComplete = outcome.errors.length === 0 && omissions.length === 0;
+    const isComplete = this.#tolerates(outcome, delivery) && omissions.length === 0;
     inventory.objects = isComplete ? current : new Map([...inventory.objects, ...current]);
     if (isComplete && dropped.length > 0)
       this.#noteDeletions(await this.#pruning.prune(delivery, dropped));

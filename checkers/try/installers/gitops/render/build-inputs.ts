@@ -1,6 +1,7 @@
 // Finds the files that kustomize reads for a kustomization, and checks that all are in the repository.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, resolve } from 'node:path';
+import { getStrings } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { fallBackOnError } from '../../../../command.js';
 import { findKustomizationFile } from '../../../../kustomize.js';
@@ -19,7 +20,7 @@ import type { SourceResolver } from '../model/source-resolver.js';
 export function listEntries(path: string, isLeaf: (directory: string) => boolean): string[] {
   if (!statSync(path).isDirectory() || isLeaf(path)) return [path];
   return readdirSync(path, { withFileTypes: true })
-    .filter(({ name }) => name !== '.git')
+    .filter(({ name }) => name !== '.git' && name !== 'node_modules')
     .flatMap((entry) => {
       const child = join(path, entry.name);
       return entry.isDirectory() ? listEntries(child, isLeaf) : child;
@@ -50,6 +51,9 @@ export interface BuildInputs {
   readonly links: ReadonlyMap<string, string>;
   /** Whether a kustomization has `transformers` or the like. `files` then has its whole directory. */
   readonly hasPlugins: boolean;
+  readonly remoteBases: readonly string[];
+  /** The kustomizations that list remote bases, without those, by their directory. */
+  readonly localParts: ReadonlyMap<string, JsonObject>;
 }
 
 /**
@@ -67,6 +71,8 @@ export function listBuildInputs(
   const files = new Set<string>();
   const links = new Map<string, string>();
   let hasPlugins = false;
+  const remoteBases: string[] = [];
+  const localParts = new Map<string, JsonObject>();
   const addNeeded = (file: string): void => {
     repository.confine(file);
     onNeededFile?.(file);
@@ -74,7 +80,10 @@ export function listBuildInputs(
   };
   // The loop also visits the bases that it adds.
   const contentByDirectory = new Map([[directory, kustomization]]);
-  for (const [current, content] of contentByDirectory) {
+  for (const [current, whole] of contentByDirectory) {
+    const { content, urls } = withoutRemoteBases(whole);
+    remoteBases.push(...urls);
+    if (urls.length > 0) localParts.set(current, content);
     for (const path of listNamedPaths(current, content, repository)) {
       const realPath = repository.confine(path);
       const baseFile = isFile(path) ? undefined : findKustomizationFile(realPath);
@@ -90,14 +99,30 @@ export function listBuildInputs(
     for (const file of listEntries(current, () => false).filter(isFile))
       files.add(repository.confine(file));
   }
-  return { files, links, hasPlugins };
+  return { files, links, hasPlugins, remoteBases, localParts };
 }
 
+/** A remote component or patch stays, because it would change the local objects too. */
+function withoutRemoteBases(kustomization: JsonObject): { content: JsonObject; urls: string[] } {
+  const all = ['resources', 'bases'].flatMap((field) => getStrings(kustomization, field));
+  const urls = all.filter((it) => remoteBase.test(it));
+  if (urls.length === 0) return { content: kustomization, urls };
+  const resources = all.filter((it) => !urls.includes(it));
+  // Kustomize rejects a kustomization without any content.
+  return {
+    content: { metadata: { name: 'local' }, ...kustomization, resources, bases: undefined },
+    urls,
+  };
+}
+
+export const describeRemoteBase = (url: string): string =>
+  `its resource ${hideUrlSecrets(url)} is remote`;
+
 /**
- * Returns a digest of the local files of a chart, a kustomization with its bases, or a directory of
- * manifests. Unlike `listBuildInputs`, it skips what is remote or outside the repository.
+ * Lists the local files of a chart, a kustomization with its bases, or a directory of manifests.
+ * Unlike `listBuildInputs`, it skips what is remote or outside the repository.
  */
-export function digestOfFiles(path: string, repository: SourceResolver): string {
+export function listLocalFiles(path: string, repository: SourceResolver): string[] {
   const files = new Set<string>();
   const isKustomization = (it: string): boolean => findKustomizationFile(it) !== undefined;
   // A work tree may have files that no commit has, such as those of `helm dependency build`.
@@ -118,7 +143,14 @@ export function digestOfFiles(path: string, repository: SourceResolver): string 
     const { bases, files: named } = listNames(readYamlOrEmpty(kustomizationFile));
     for (const name of [...bases, ...named]) entries.add(resolve(realPath, name));
   }
-  return digestOf(...[...files].flatMap((it) => [repository.describe(it), readFileSync(it)]));
+  return [...files];
+}
+
+/** The files count as read, because a new digest gives their delivery a finding. */
+export function digestOfFiles(path: string, repository: SourceResolver): string {
+  const files = listLocalFiles(path, repository);
+  repository.markRead(files);
+  return digestOf(...files.flatMap((it) => [repository.describe(it), readFileSync(it)]));
 }
 
 const listNames = (kustomization: JsonObject) => ({
@@ -132,8 +164,7 @@ function listNamedPaths(directory: string, content: JsonObject, repository: Sour
   const { bases, files } = listNames(content);
   const remote =
     bases.find((it) => remoteBase.test(it)) ?? files.find((it) => /^https?:/i.test(it));
-  if (remote !== undefined)
-    throw new NotRendered(`its resource ${hideUrlSecrets(remote)} is remote`);
+  if (remote !== undefined) throw new NotRendered(describeRemoteBase(remote));
   // A `path` such as `/spec/selector` may name a field.
   const names = [...bases, ...files].filter((it) => !isAbsolute(it) || existsSync(it));
   const paths = names.map((it) => resolve(directory, it));

@@ -11,13 +11,15 @@ import type { PulledChart } from '../../../downloads/chart-store.js';
 import { addDependencies, unchanged, type CompleteChart } from '../../../downloads/dependencies.js';
 import { findAskedApis } from '../../../input/asked-apis.js';
 import { readChartMetadata, unpackChart } from '../../../input/chart-files.js';
+import { listInputs } from '../../../input/project-inputs.js';
 import { isInside, portablePath } from '../../../input/repository-root.js';
 import { isArchive } from '../../../input/sources.js';
 import { HelmRelease } from '../../helm.js';
 import { digestOf } from '../../render-cache.js';
-import { isFile } from './build-inputs.js';
 import type { GitOpsContext, Release } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
+import { SourceResolver } from '../model/source-resolver.js';
+import { isFile } from './build-inputs.js';
 import { rethrowAsNotRendered } from './remote-charts.js';
 
 export interface ChartRequest {
@@ -64,6 +66,7 @@ export async function prepareRelease(
   // Helm would read a name with a leading dash as a flag.
   if (!/^[a-z\d]/i.test(name)) throw new NotRendered(`"${name}" is no name for a release`);
   const complete = pulled === undefined ? await completeLocalChart(path, context) : unchanged(path);
+  if (pulled === undefined) await markChartRead(path, context.repository);
   const displayPath = pulled === undefined ? portablePath('.', path) || '.' : path;
   const declaration = pulled && trial.origins.sourceOf({ object: trial.nameOfManifest(owner) });
 
@@ -81,9 +84,10 @@ export async function prepareRelease(
   const files = allFiles.filter((file) => !isLeftOut(file));
   const chart =
     files.length < allFiles.length ? await copyFiles(unpacked, files, directory) : complete.path;
+  const contents = new Map(files.map((file) => [file, readFileSync(join(unpacked, file))]));
   const digest = digestOf(
     JSON.stringify([name, namespace, set, setString]),
-    ...files.flatMap((file) => [file, readFileSync(join(unpacked, file))]),
+    ...[...contents].flat(),
     ...[...valuesCopies.values()].map((copy) =>
       fallBackOnError<Buffer | string>('?', () => readFileSync(copy)),
     ),
@@ -103,8 +107,25 @@ export async function prepareRelease(
     },
   );
   const values = { files: [...valuesCopies.keys()], set, setString };
-  return { name, namespace, helm, chart, values, digest, chartName: metadata?.name ?? '' };
+  const groups = new Set([...contents.values()].flatMap(listCrdGroups));
+  const mayDefineGroup = (group: string): boolean => groups.has(group) || files.some(isArchive);
+  return {
+    name,
+    namespace,
+    helm,
+    chart,
+    values,
+    digest,
+    chartName: metadata?.name ?? '',
+    askedApis: askedApis.names,
+    mayDefineGroup,
+  };
 }
+
+const listCrdGroups = (content: Buffer): string[] =>
+  content.includes('CustomResourceDefinition')
+    ? [...content.toString().matchAll(/\bgroup"?: *["']?([\w.-]+)/g)].map(([, group = '']) => group)
+    : [];
 
 /** Returns paths relative to the chart. Like Helm, it follows links, but none that forms a cycle. */
 function listChartFiles(directory: string, parents: readonly string[] = []): string[] {
@@ -161,6 +182,7 @@ async function writeValuesFiles(
     const copy = join(directory, `${index}.yaml`);
     const exists = existsSync(file) && statSync(file).isFile();
     if (exists) await copyFile(file, copy);
+    repository.markRead([path]);
     // A required file is listed even if it is missing, so that Helm reports it.
     if (exists || !request.skipsMissingFiles) copies.set(shownName, copy);
   }
@@ -170,4 +192,9 @@ async function writeValuesFiles(
     copies.set(file, join(directory, file));
   }
   return copies;
+}
+
+/** Marks a chart, its local dependencies and the targets of its links. */
+export async function markChartRead(chart: string, repository: SourceResolver): Promise<void> {
+  repository.markRead(await listInputs([chart], repository.root, { followsGitOps: false }));
 }

@@ -37,10 +37,10 @@ import { toSource } from '../../../trial/origins.js';
 import { createOriginReader, originAnnotation } from '../../kustomization.js';
 import { digestOf } from '../../render-cache.js';
 import type { StepError } from '../../step.js';
-import { listBuildInputs, type BuildInputs } from './build-inputs.js';
 import type { GitOpsContext, Rendering } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
+import { describeRemoteBase, listBuildInputs, type BuildInputs } from './build-inputs.js';
 
 /** Rendering needs no cluster, so this omits the `trial`, which holds it. */
 export type RenderContext = Pick<GitOpsContext, 'repository' | 'directory' | 'cache'> & {
@@ -109,10 +109,13 @@ export async function renderOverlay(overlay: Overlay, context: RenderContext): P
   const plain = await readFiles(plainFiles, context.repository);
   const hasBases = plainFiles.length < overlay.entries.length;
   const hasFields = !Object.values(overlay.fields).every(isEmpty);
-  if (plain.errors.length > 0 || !(hasBases || hasFields || hasDuplicates(plain))) return plain;
+  if (plain.errors.length > 0 || !(hasBases || hasFields || hasDuplicates(plain))) {
+    if (plain.errors.length === 0) context.repository.markRead(plainFiles);
+    return plain;
+  }
   requireKustomize();
   try {
-    return { manifests: await build(overlay, context), errors: [] };
+    return await build(overlay, context);
   } catch (error) {
     if (!(error instanceof UsageError || error instanceof ManifestError)) throw error;
     const flags = findUnsafeFlags(error.message);
@@ -171,8 +174,11 @@ function editKustomization(
   return { ...own, ...Object.fromEntries(added) };
 }
 
+/** Kustomize's errors have no codes. */
+const unloadableResource = /no such file or directory|MalformedYAMLError|already registered id/;
+
 /** @throws UsageError with kustomize's message. */
-async function build(overlay: Overlay, context: RenderContext): Promise<Rendering['manifests']> {
+async function build(overlay: Overlay, context: RenderContext): Promise<Rendering> {
   const { repository, cache } = context;
   const directory = statSync(overlay.path).isDirectory() ? overlay.path : dirname(overlay.path);
   const kustomization = editKustomization(overlay, directory, repository);
@@ -180,6 +186,8 @@ async function build(overlay: Overlay, context: RenderContext): Promise<Renderin
   const contents = new Map([...inputs.files].map((file) => [file, readFileSync(file)]));
   const ownFile = findKustomizationFile(directory) ?? join(directory, 'kustomization.yaml');
   contents.set(ownFile, Buffer.from(stringifyJson(kustomization)));
+  for (const [base, content] of inputs.localParts)
+    contents.set(findKustomizationFile(base) ?? ownFile, Buffer.from(stringifyJson(content)));
   // The configuration of a plugin may name any path, and `listBuildInputs` does not check those.
   const readsAnyFile = overlay.isFlux === true && !inputs.hasPlugins;
   const key = digestOf(
@@ -187,16 +195,28 @@ async function build(overlay: Overlay, context: RenderContext): Promise<Renderin
     ...[...contents].flatMap(([file, content]) => [repository.describe(file), content]),
     ...[...inputs.links].flat().map((path) => repository.describe(path)),
   );
-  const objects = await cache.builds.get(key, () =>
-    buildCopy(directory, { contents, links: inputs.links, readsAnyFile }, context),
-  );
+  const objects = await cache.builds
+    .get(key, () => buildCopy(directory, { contents, links: inputs.links, readsAnyFile }, context))
+    .catch((error: unknown) => {
+      // A patch may need an object of the remote base. A resource that cannot be loaded is a mistake anyway.
+      const [url] = inputs.remoteBases;
+      const mayNeedBase = error instanceof UsageError && !unloadableResource.test(error.message);
+      throw url !== undefined && mayNeedBase ? new NotRendered(describeRemoteBase(url)) : error;
+    });
+  repository.markRead(contents.keys());
   const name = portablePath('.', directory) || '.';
   const positionOf = createOriginReader(directory);
-  return objects.map((object) => ({
+  const manifests = objects.map((object) => ({
     object: withoutOrigin(object),
     source: `${name} (${object.kind} ${object.metadata.name ?? ''})`,
     position: positionOf(object) ?? { file: ownFile },
   }));
+  const urls = inputs.remoteBases;
+  return {
+    manifests,
+    errors: [],
+    remoteBases: urls.length === 0 ? undefined : { urls, inputsDigest: key },
+  };
 }
 
 interface Copy extends Pick<BuildInputs, 'links'> {

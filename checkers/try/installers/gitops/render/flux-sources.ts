@@ -14,6 +14,7 @@ import {
 } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { groupKindOf } from '../../../../recorder.js';
 import { hideUrlSecrets } from '../../../downloads/remote-chart.js';
 import {
   missingConfigMapRule,
@@ -21,16 +22,25 @@ import {
 } from '../../../rules/installation/missing-objects.js';
 import { problemOf, type Target } from '../../../rules/rule.js';
 import { correctTypo } from '../../../rules/shared/suggest.js';
-import { digestOfFiles } from './build-inputs.js';
+import { Trial } from '../../../trial/trial.js';
 import type { GitOpsContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
-import { isSameUrl, type GitSource, type Location } from '../model/source-resolver.js';
+import {
+  isSameUrl,
+  SourceResolver,
+  type GitSource,
+  type Location,
+} from '../model/source-resolver.js';
+import { digestOfFiles } from './build-inputs.js';
 
 /** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
 export function targetOf(reference: JsonObject | undefined, referrer: KubeObject) {
   const namespace = getString(reference, 'namespace') || referrer.metadata.namespace;
   return { kind: getString(reference, 'kind'), namespace, name: getString(reference, 'name') };
 }
+
+export const isFluxSource = (object: KubeObject): boolean =>
+  groupKindOf(object).group === 'source.toolkit.fluxcd.io';
 
 /** `dependsOn` names objects of the same kind. */
 export const dependenciesOf = (object: KubeObject): Target[] =>
@@ -44,12 +54,49 @@ const branchOf = (source: KubeObject | undefined): string =>
   getString(source, 'spec', 'ref', 'branch');
 
 /** Flux calls the files that a source provides its artifact. Here, it is a directory in Git. */
-interface Artifact {
+interface Artifact extends Pick<Location, 'revision'> {
+  /** The user's repository, or the directory of --source. */
+  readonly repository: SourceResolver;
   readonly git: GitSource;
   /** The directory, relative to the root of the repository. */
   readonly prefix: string;
   /** The GitRepository's `spec.ignore`, which lists files to leave out. */
   readonly ignore: string;
+}
+
+const mappableKinds = ['GitRepository', 'OCIRepository'];
+
+/** Returns the directory that --source gives for a source. */
+export const findLocalSource = (
+  { kind, namespace = '', name }: Target,
+  { settings }: Trial,
+): string | undefined =>
+  mappableKinds.includes(kind) ? settings.localSources.get(`${namespace}/${name}`) : undefined;
+
+/** Returns the names of --source that no source of the project has. Flux creates `flux-system` itself. */
+export function listUnusedSources({ settings, origins }: Trial): string[] {
+  const names = origins
+    .listManifests()
+    .filter(({ kind }) => mappableKinds.includes(kind))
+    .map(({ metadata: { namespace = '', name = '' } }) => `${namespace}/${name}`);
+  return [...settings.localSources.keys()].filter(
+    (it) => !names.includes(it) && !it.endsWith('/flux-system'),
+  );
+}
+
+function toLocalArtifact(
+  directory: string,
+  source: KubeObject | undefined,
+  { repository }: GitOpsContext,
+): Artifact {
+  const { url, ref } = getObject(source, 'spec') ?? {};
+  return {
+    repository: repository.openLocalSource(directory),
+    git: { url: '', isMapped: true, isPinned: false, branch: '', isOtherBranch: false },
+    revision: stringifyJson({ url, ref }),
+    prefix: '',
+    ignore: getString(source, 'spec', 'ignore'),
+  };
 }
 
 function findArtifact(
@@ -61,6 +108,8 @@ function findArtifact(
   const { kind, name } = target;
   if (kind === 'ExternalArtifact') return findGeneratedArtifact(name, target.namespace, context);
   const source = context.trial.origins.findManifest(target);
+  const directory = findLocalSource(target, context.trial);
+  if (directory !== undefined) return toLocalArtifact(directory, source, context);
   // `flux bootstrap` creates this source in the cluster, so the project need not define it.
   const isBootstrap = kind === 'GitRepository' && name === 'flux-system';
   if (source === undefined && !isBootstrap)
@@ -86,6 +135,7 @@ function findArtifact(
     name: 'flux-system',
   });
   return {
+    repository: context.repository,
     git: {
       url,
       isBootstrap,
@@ -167,8 +217,8 @@ export function locateInSource(
   referrer: KubeObject,
   context: GitOpsContext,
 ): Location & Omit<Artifact, 'git'> {
-  const { git, prefix, ignore } = findArtifact(reference, referrer, context);
-  return { ...context.repository.locate(git, posix.join(prefix, path)), prefix, ignore };
+  const { git, ...artifact } = findArtifact(reference, referrer, context);
+  return { ...artifact.repository.locate(git, posix.join(artifact.prefix, path)), ...artifact };
 }
 
 /**
@@ -187,7 +237,7 @@ export function describeSource(
   const fields = stringifyJson({ url, ref, include, ignore, bucketName });
   try {
     const location = locateInSource(reference, path, referrer, context);
-    return fields + digestOfFiles(location.path, context.repository);
+    return fields + digestOfFiles(location.path, location.repository);
   } catch (error) {
     if (!(error instanceof NotRendered)) throw error;
     return fields;
@@ -195,7 +245,7 @@ export function describeSource(
 }
 
 /** A generator of kustomize appends this to a name, and updates only the references that it knows. */
-const generatedSuffix = /-[2456789bcdfghkmt]{10}$/;
+export const generatedSuffix = /-[2456789bcdfghkmt]{10}$/;
 
 function adviseOnName(name: string, names: readonly string[]): string | undefined {
   const generated = names.find((it) => it.replace(generatedSuffix, '') === name);

@@ -7,6 +7,7 @@ import {
   isSet,
 } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import type { PulledChart } from '../../../downloads/chart-store.js';
 import {
   ChartUnavailable,
   parseTag,
@@ -16,9 +17,9 @@ import {
 } from '../../../downloads/remote-chart.js';
 import { getText } from '../../../input/chart-dependencies.js';
 import type { GitOpsContext } from '../model/delivery.js';
-import { targetOf } from './flux-sources.js';
 import { NotDownloaded, NotPublished, NotRendered } from '../model/not-rendered.js';
 import type { Location } from '../model/source-resolver.js';
+import { findLocalSource, targetOf } from './flux-sources.js';
 
 /** Splits a URL such as `oci://registry.example.com/charts/web`, which ends with the chart's name. */
 function splitOciUrl(url: string): Pick<RemoteChart, 'repository' | 'name'> {
@@ -49,7 +50,9 @@ export function findFluxChart(
   owner: KubeObject,
   { trial }: GitOpsContext,
 ): RemoteChart | undefined {
-  const source = trial.origins.findManifest(targetOf(getObject(spec, 'sourceRef'), owner));
+  const target = targetOf(getObject(spec, 'sourceRef'), owner);
+  if (findLocalSource(target, trial) !== undefined) return undefined;
+  const source = trial.origins.findManifest(target);
   const url = getString(source, 'spec', 'url');
   const isInsecure = getBool(source, 'spec', 'insecure');
   if (source?.kind === 'HelmRepository') {
@@ -89,7 +92,7 @@ export function rethrowAsNotRendered(error: unknown): never {
 export async function locateRemoteChart(
   chart: RemoteChart,
   { charts }: GitOpsContext,
-): Promise<Required<Location>> {
+): Promise<Location & { readonly pulled: PulledChart }> {
   const pulled = await charts.resolve(chart).catch(rethrowAsNotRendered);
   return { path: pulled.archive, assumedUrl: undefined, pulled };
 }

@@ -1,0 +1,96 @@
+// With --base, decides which problems the change has caused, and what it leaves unchecked.
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
+import { append } from '../../append.js';
+import { groupKindOf } from '../../recorder.js';
+import { describeObject } from '../../report.js';
+import { gitOpsKindOf } from '../installers/gitops/reconcile/collect.js';
+import { generatedSuffix, isFluxSource } from '../installers/gitops/render/flux-sources.js';
+import { hasStandInCrd } from '../prerequisites/stand-ins.js';
+import { isUnservedApi } from '../prerequisites/unserved-apis.js';
+import type { RuleProblem, Target } from '../rules/rule.js';
+import { withoutValues } from '../rules/shared/complaints.js';
+import { Trial } from '../trial/trial.js';
+import { distinct, identityOf, separateExcused } from '../trial/verdict.js';
+import type { Results } from './phase.js';
+
+/** The name that kustomize has generated for an object changes with its content. */
+const stableNameOf = (object: Target | undefined) =>
+  object && [object.kind, object.namespace, object.name.replace(generatedSuffix, '')];
+
+/** A problem stays the same if only a value in its field, or the API version of its object, differs. */
+const keyOf = ({ rule, severity, object, target, message }: RuleProblem): string =>
+  JSON.stringify([
+    rule.name,
+    severity,
+    stableNameOf(object),
+    stableNameOf(target),
+    rule.isOnePerObject === true ? '' : withoutValues(message),
+  ]);
+
+/** Returns the `identityOf` each problem that is a note in the trial's present state. */
+export function findExcused(
+  { settings, gitOps }: Trial,
+  problems: readonly RuleProblem[],
+): Set<string> {
+  const { excused } = separateExcused(problems, { ...settings, notRendered: gitOps.incomplete });
+  return new Set(excused.map(identityOf));
+}
+
+/** Marks the problems of one phase that the base has too. */
+export function compareWithBase(
+  trial: Trial,
+  problems: readonly RuleProblem[],
+  earlier: Results,
+): readonly RuleProblem[] {
+  const { oldVersion } = earlier;
+  if (trial.settings.base === undefined || oldVersion === undefined) return problems;
+  const old = distinct([
+    ...oldVersion.problems,
+    ...earlier.problems.filter((it) => it.isInOldVersion),
+  ]);
+  const oldByIdentity = new Map(old.map((it) => [identityOf(it), it]));
+  const identities = new Set(problems.map(identityOf));
+  // Each of these accounts for only one problem, so that a second wrong port is new.
+  const vanishedByKey = new Map<string, RuleProblem[]>();
+  for (const [identity, problem] of oldByIdentity)
+    if (!identities.has(identity)) append(vanishedByKey, keyOf(problem), problem);
+  const excused = findExcused(trial, problems);
+  return distinct(problems).map((problem) => {
+    const match =
+      oldByIdentity.get(identityOf(problem)) ?? vanishedByKey.get(keyOf(problem))?.pop();
+    if (match === undefined) return problem;
+    // For example, a Secret is missing in both versions, and the change removes its ExternalSecret.
+    const hasLostExcuse =
+      oldVersion.excused.has(identityOf(match)) && !excused.has(identityOf(problem));
+    const hasNewCause = (problem.causes ?? []).some((it) => match.causes?.includes(it) !== true);
+    const isWorse = problem.severity === 'error' && match.severity !== 'error';
+    return { ...problem, isInOldVersion: !hasLostExcuse && !hasNewCause && !isWorse };
+  });
+}
+
+/**
+ * Returns a line of "Not checked" for the changed objects that no schema has validated.
+ * @param firstIndex The index in `trial.origins` of the new version's first manifest.
+ */
+export function describeUnvalidatedChanges(trial: Trial, firstIndex: number): string[] {
+  if (trial.settings.base === undefined) return [];
+  // `try` reads the objects of Flux and Argo CD itself.
+  const isFollowed = (it: KubeObject): boolean =>
+    gitOpsKindOf(it) !== undefined || isFluxSource(it);
+  const lacksSchema = (it: KubeObject): boolean =>
+    !isFollowed(it) && (hasStandInCrd(trial, groupKindOf(it)) || isUnservedApi(it, trial));
+  const labelOf = (it: KubeObject): string => describeObject(trial.nameOfManifest(it));
+  // A chart puts its version into the labels of every object.
+  const contentOf = (it: KubeObject): string => stringifyYaml({ ...it, metadata: labelOf(it) });
+  const old = new Set(
+    trial.origins.listManifests(0, firstIndex).filter(lacksSchema).map(contentOf),
+  );
+  const changed = trial.origins
+    .listManifests(firstIndex)
+    .filter((it) => lacksSchema(it) && !old.has(contentOf(it)));
+  if (changed.length === 0) return [];
+  return [
+    `the fields of ${[...new Set(changed.map(labelOf))].join(', ')}, for lack of a schema; -f can supply a CRD`,
+  ];
+}

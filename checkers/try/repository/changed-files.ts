@@ -1,0 +1,154 @@
+// Accounts for every changed file: a manifest, a kustomization or a part of a chart that no case has
+// read gets the warning `upgrade-not-checked`. This covers generators and tools that `try` does not know.
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { fallBackOnError } from '../../command.js';
+import { isKustomizationFile } from '../../kustomize.js';
+import { isInside, isInWorkTree, portablePath } from '../input/repository-root.js';
+import { isFile } from '../installers/gitops/render/build-inputs.js';
+import { emptyReport } from '../report/build-report.js';
+import { ignorableNames } from '../rules/all-rules.js';
+import { upgradeNotCheckedRule } from '../rules/later-phases/upgrade-not-checked.js';
+import { problemOf, type RuleProblem } from '../rules/rule.js';
+import { parseIgnorePattern } from '../rules/shared/ignore-pattern.js';
+import { toSource } from '../trial/origins.js';
+import { judge } from '../trial/verdict.js';
+import type { TryReport } from '../types.js';
+import { isBuiltDependency, pathsReadBy } from './changes.js';
+import { GitRepository } from './git.js';
+import type { Selection } from './select-cases.js';
+import type { TryCase } from './types.js';
+
+const hasObjectFields = (value: Json | undefined): boolean =>
+  isJsonObject(value) &&
+  'apiVersion' in value &&
+  'kind' in value &&
+  ('metadata' in value || 'items' in value);
+
+/** A file that does not parse counts if its text has the keys of an object. */
+function isManifest(content: Buffer): boolean {
+  const hasKeys = content.includes('apiVersion') && content.includes('kind');
+  return fallBackOnError(hasKeys, () =>
+    readDocuments(content).some(({ value }) => hasObjectFields(value)),
+  );
+}
+
+/** Resolves to the changed files that are deployable in the commit or in the work tree. */
+async function listDeployableChanges(git: GitRepository, commit: string): Promise<string[]> {
+  const changes = (await git.listChanges(commit)).filter(
+    ({ path, isUntracked }) => !(isUntracked && isBuiltDependency(path)),
+  );
+  const paths = new Set(changes.map(({ path }) => path));
+  const oldEntries = new Map((await git.listTree(commit)).map((it) => [it.path, it]));
+  const mayBeManifest = (path: string): boolean => /\.(ya?ml|json)$/.test(path);
+  const oldContents = await git.readContents(
+    [...paths]
+      .filter(mayBeManifest)
+      .flatMap((path) => oldEntries.get(path) ?? [])
+      .filter(({ type }) => type === 'file'),
+  );
+  const oldManifests = new Set(
+    [...oldContents].filter(([, content]) => isManifest(content)).map(([{ path }]) => path),
+  );
+  const isNewManifest = (path: string): boolean =>
+    mayBeManifest(path) &&
+    isFile(path) &&
+    isInWorkTree(git.root, realpathSync.native(path)) &&
+    isManifest(readFileSync(path));
+  const isInChart = (path: string): boolean => {
+    if (path === git.root) return false;
+    const chartFile = join(dirname(path), 'Chart.yaml');
+    return oldEntries.has(chartFile) || existsSync(chartFile) || isInChart(dirname(path));
+  };
+  return [...paths]
+    .sort()
+    .filter(
+      (path) =>
+        isKustomizationFile(path) ||
+        (isInChart(path) && !path.endsWith('.md')) ||
+        oldManifests.has(path) ||
+        isNewManifest(path),
+    );
+}
+
+export class ChangedFiles {
+  readonly #root: string;
+  readonly #selection: Selection;
+  #unread: readonly string[];
+
+  private constructor(root: string, paths: readonly string[], selection: Selection) {
+    this.#root = root;
+    this.#unread = paths;
+    this.#selection = selection;
+  }
+
+  static async since(
+    commit: string,
+    git: GitRepository,
+    selection: Selection,
+  ): Promise<ChangedFiles> {
+    const files = new ChangedFiles(git.root, await listDeployableChanges(git, commit), selection);
+    // The files of -f describe the cluster, and have no old version to be read in.
+    for (const planned of selection.cases)
+      for (const path of await pathsReadBy(planned)) files.markRead(resolve(path));
+    return files;
+  }
+
+  /** A directory stands for all files below it. */
+  readonly markRead = (path: string): void => {
+    this.#unread = this.#unread.filter((it) => !isInside(path, it));
+  };
+
+  /** Adds the warnings as a case of their own. */
+  addToCases(cases: readonly TryCase[]): readonly TryCase[] {
+    const report = this.addToReport(
+      emptyReport,
+      cases.map((it) => it.report),
+    );
+    if (report.findings.length === 0) return cases;
+    return [...cases, { name: 'changed files', path: undefined, valuesFile: undefined, report }];
+  }
+
+  /** `all` has the report of each case that has run. */
+  addToReport(report: TryReport, all: readonly TryReport[] = [report]): TryReport {
+    const { base, cases } = this.#selection;
+    // A HelmRelease that was not rendered names its own files, so it cannot hide another one.
+    const mayHideFiles = all.some(({ notRendered = [] }) =>
+      notRendered.some(({ object }) => object.kind !== 'HelmRelease'),
+    );
+    // The files of a build that has failed are unread too, and its error says more.
+    const hasErrors = all.some(({ errors }) => errors.length > 0);
+    if ((base === undefined && !mayHideFiles) || hasErrors) return report;
+    const { ok, findings } = judge(
+      this.#unread.map((path) => this.#describe(path)),
+      {
+        ...cases[0]?.options,
+        switches: { reportsPhases: true, appliesAllRules: true },
+        patterns: cases
+          .flatMap(({ options }) => options.ignore ?? [])
+          .map((it) => parseIgnorePattern(it, ignorableNames)),
+        aliasesOf: () => [],
+      },
+    );
+    return {
+      ...report,
+      ok: report.ok && ok,
+      phases: report.phases.map((it) =>
+        it.name === 'upgrade' && !ok ? { ...it, result: 'failed' } : it,
+      ),
+      findings: [...report.findings, ...findings],
+    };
+  }
+
+  #describe(path: string): RuleProblem {
+    const changedFile = portablePath(this.#root, path);
+    const message = `${changedFile} ${existsSync(path) ? 'has changed' : 'was deleted'}, but nothing that was rendered reads it`;
+    return {
+      ...problemOf(upgradeNotCheckedRule, { message, source: toSource({ file: path }) }),
+      phase: 'upgrade',
+      changedFile,
+    };
+  }
+}

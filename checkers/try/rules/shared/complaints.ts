@@ -1,0 +1,17 @@
+// Takes apart the texts of the server and of Helm, which has no structured errors.
+
+/** Helm joins objects with `&&` or a line break, and the server lists fields as `[a.b: …, a.c: …]`. */
+const separator = / && |\n|, (?=[a-z]\w*[.[]\S*: [A-Z])/;
+
+/** Splits an error into one text for each object and field. A heading such as `shop:` is left out. */
+export function splitComplaints(error: string): string[] {
+  const parts = error
+    .split(separator)
+    .map((it) => it.trim())
+    .filter((it) => it !== '' && !it.endsWith(':') && !it.startsWith('Use --debug'));
+  return parts.length === 0 ? [error] : parts;
+}
+
+/** Removes rejected values and numbers, but no name or index, so that the field and the reason remain. */
+export const withoutValues = (complaint: string): string =>
+  complaint.replace(/(?<=[vV]alue:? )"[^"]*"/g, '').replace(/(?<![\w[./-])-?\d[\w.]*/g, '');

@@ -1,0 +1,70 @@
+// The text of `frontdesk try --base`, which has only what the change breaks, deletes, restarts and
+// leaves unchecked. With --verbose, report.ts and summary.ts print everything instead.
+import { pluralize, type FailOptions } from '../../checkers/report.js';
+import type { TryReport } from '../../checkers/try/types.js';
+import { printable } from '../../runtime/sanitize.js';
+import { formatCoverage, joinSections } from '../output/checker-report.js';
+import type { NamedReport } from './diagnostics.js';
+import {
+  countWarnings,
+  describeFailedRun,
+  describeToleratedWarnings,
+  formatProblems,
+  formatUpgradeChanges,
+} from './report.js';
+
+function formatChange(report: TryReport): string[] {
+  const ofChange = {
+    ...report,
+    findings: report.findings.filter(({ ignored }) => !ignored),
+    notes: report.notes.filter(({ ignored }) => ignored !== true),
+  };
+  return [
+    ...formatUpgradeChanges(report),
+    ...formatProblems(ofChange).flat(),
+    ...formatCoverage({ checked: [], notChecked: report.change?.notChecked ?? [] }),
+  ].flatMap((text) => text.split('\n'));
+}
+
+function formatVerdict(
+  cases: readonly NamedReport[],
+  base: string,
+  options: FailOptions,
+): string[] {
+  const reports = cases.map(({ report }) => report);
+  const ignored = reports.flatMap(({ findings }) => findings).filter((it) => it.ignored);
+  const oldCount = ignored.filter(({ inOldVersion }) => inOldVersion).length;
+  const warningCount = reports.reduce((sum, report) => sum + countWarnings(report), 0);
+  const failed = reports.filter(({ ok }) => !ok);
+  const lines = [];
+  if (oldCount > 0)
+    lines.push(
+      `Left out ${pluralize(oldCount, 'finding')} that ${base} has too, which --verbose lists.`,
+    );
+  if (ignored.length > oldCount)
+    lines.push(`Ignored ${pluralize(ignored.length - oldCount, 'finding')}.`);
+  if (failed.length === 0 && warningCount > 0) lines.push(describeToleratedWarnings(warningCount));
+  let verdict = `Passed: the change since ${base}.`;
+  if (failed[0] !== undefined)
+    verdict =
+      cases.length === 1
+        ? describeFailedRun(failed[0], options)
+        : `Failed: ${failed.length} of ${cases.length} cases.`;
+  return [...lines, `${verdict} ${reports[0]?.note ?? ''}`].map(printable);
+}
+
+export function formatChangeReport(
+  cases: readonly NamedReport[],
+  base: string,
+  options: FailOptions,
+): string {
+  const sections = cases.map(({ name, report }) => {
+    const lines = formatChange(report);
+    if (cases.length === 1) return lines;
+    return [
+      printable(`${name}: ${report.ok ? 'passed' : 'failed'}`),
+      ...lines.map((line) => `  ${line}`),
+    ];
+  });
+  return joinSections([...sections, formatVerdict(cases, base, options)]);
+}
