@@ -57,6 +57,11 @@ export class ChartCache {
     return isCurrent ? this.#findIntact(resolution.key) : undefined;
   }
 
+  /** Whether this very request has been answered before, and not only one with another spelling. */
+  async hasResolved(): Promise<boolean> {
+    return (await this.#readResolution()) !== undefined;
+  }
+
   /** Resolves to the best archive for a range or a tag, whose repository may have a newer one. */
   async findBest(): Promise<string | undefined> {
     const { type, text } = this.#chart.version;

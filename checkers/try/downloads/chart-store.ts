@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.js';
 import { isRecord } from '../../../runtime/fields.js';
 import { userCacheDir } from '../../../runtime/user-cache-dir.js';
-import { readChartMetadata, unpackChart } from '../input/chart-files.js';
+import { readChartMetadata, unpackChart, UnsafeArchive } from '../input/chart-files.js';
 import type { TrySettings } from '../input/options.js';
 import { ChartCache } from './chart-cache.js';
 import { ChartNotFound, HelmPuller, PullFailure } from './helm-puller.js';
@@ -55,7 +55,9 @@ export class ChartStore {
   async #findOrPull(chart: RemoteChart): Promise<PulledChart> {
     const permission = findPermission(chart, this.#settings);
     const cache = new ChartCache(this.#cacheRoot, chart);
-    const current = await cache.findCurrent(this.#settings.startedAtMs);
+    const current = await (permission.type === 'allowed'
+      ? this.#findConfirmed(chart, cache)
+      : cache.findCurrent(this.#settings.startedAtMs));
     if (current !== undefined) return this.#open(chart, current);
     let failure: string | undefined;
     let reason: string;
@@ -82,19 +84,32 @@ export class ChartStore {
     };
   }
 
+  /** The cache has one entry for `v1.2.3` and `1.2.3`, of which a registry may have only one as a tag. */
+  async #findConfirmed(chart: RemoteChart, cache: ChartCache): Promise<string | undefined> {
+    const archive = await cache.findCurrent(this.#settings.startedAtMs);
+    const isExactTag = chart.isTag === true && chart.version.type === 'exact';
+    if (archive === undefined || !isExactTag || (await cache.hasResolved())) return archive;
+    const { version } = await readChartMetadata(await unpackChart(archive, this.#directory));
+    return version === chart.version.text ? archive : undefined;
+  }
+
   /** Resolves to the archive in the cache. */
   #pull(chart: RemoteChart, cache: ChartCache, how: { usesPlainHttp: boolean }): Promise<string> {
-    const { startedAtMs, timeoutMs, signal, log } = this.#settings;
+    const { timeoutMs, signal, log } = this.#settings;
     const pull = async (): Promise<string> => {
       // Another process may have pulled it while this one waited for the lock.
-      const current = await cache.findCurrent(startedAtMs);
+      const current = await this.#findConfirmed(chart, cache);
       if (current !== undefined) return current;
       log(`frontdesk: pulling ${describeChart(chart)}`);
       const archive = await this.#helm.pull(chart, how);
       const { version } = await unpackChart(archive, this.#directory)
         .then(readChartMetadata)
         .catch((cause: unknown) => {
-          throw new PullFailure('the download is not a complete chart archive', { cause });
+          const reason =
+            cause instanceof UnsafeArchive
+              ? `is refused: ${cause.reason}`
+              : 'is not a complete chart archive';
+          throw new PullFailure(`the download ${reason}`, { cause });
         });
       return cache.add(await readFile(archive), version);
     };

@@ -8,8 +8,11 @@ import type { FilePosition } from '../../../apiserver/apimachinery/manifest-read
 import {
   dependenciesOf,
   findLockedVersion,
+  getText,
+  hasLockFile,
   listSubcharts,
   positionOfDependency,
+  readYamlOrEmpty,
   type ChartDependency,
   type Subchart,
 } from '../input/chart-dependencies.js';
@@ -30,8 +33,15 @@ export interface CompleteChart {
   /** The chart's own directory if it lacks nothing, and otherwise the copy. */
   readonly path: string;
   readonly dependencies: readonly PulledChart[];
-  /** The dependencies that could not be pulled, and of which `charts/` has another version. */
-  readonly outdated: readonly MissingDependency[];
+  readonly outdated: readonly OutdatedDependency[];
+}
+
+/** A dependency with which the chart was rendered, although `helm dependency build` would not give it. */
+interface OutdatedDependency {
+  /** It completes "was rendered with". */
+  readonly description: string;
+  readonly position: FilePosition;
+  readonly isUnpublished?: boolean;
 }
 
 export const unchanged = (path: string): CompleteChart => ({
@@ -77,7 +87,7 @@ export async function addDependencies(
   const declared = dependenciesOf(chart);
   const chain = [...parents, await realpath(chart)];
   const added: { name: string; found: CompleteChart }[] = [];
-  const outdated: MissingDependency[] = [];
+  const outdated: OutdatedDependency[] = [];
   // Helm reads the name inside an archive, so one with an unknown file name may be any dependency.
   const hasUnknownArchive = subcharts.some(
     ({ path, name }) => isArchive(path) && !declared.some((it) => it.name === name),
@@ -89,12 +99,15 @@ export async function addDependencies(
     if (present.some((it) => provides(it, dependency) || !isArchive(it.path))) continue;
     try {
       added.push({ name, found: await findDependency(dependency, context, chain) });
+      const description = describeRefusal(dependency);
+      if (description !== undefined)
+        outdated.push({ description, position: positionOfDependency(dependency) });
     } catch (error) {
       if (!(error instanceof ChartUnavailable)) throw error;
       const missing =
         error instanceof MissingDependency ? error : new MissingDependency(dependency, error);
       // Helm installs whichever version is in `charts/`.
-      if (present.length > 0) outdated.push(missing);
+      if (present.length > 0) outdated.push(describeOutdatedArchive(dependency, missing));
       else if (!hasUnknownArchive) throw missing;
     }
   }
@@ -121,6 +134,33 @@ export async function addDependencies(
     dependencies: added.flatMap(({ found }) => found.dependencies),
     outdated: [...outdated, ...added.flatMap(({ found }) => found.outdated)],
   };
+}
+
+function describeOutdatedArchive(
+  { name, version, repository }: ChartDependency,
+  { message, position, isUnpublished }: MissingDependency,
+): OutdatedDependency {
+  const reason =
+    repository === ''
+      ? `its dependency ${name} has no repository from which to pull ${version}`
+      : message;
+  return {
+    description: `an outdated archive in charts/, because ${reason}`,
+    position,
+    isUnpublished,
+  };
+}
+
+/** Says why `helm dependency build` would refuse a dependency that has been found. */
+function describeRefusal(dependency: ChartDependency): string | undefined {
+  const { name, version: range, directory } = dependency;
+  const refused = `the dependency ${name}, which helm dependency build refuses`;
+  const local = directory && getText(readYamlOrEmpty(join(directory, 'Chart.yaml')), 'version');
+  if (local !== undefined && parseVersion(local).type === 'exact' && !isInRange(local, range))
+    return `${refused}: its version ${local} is not in the range ${range}`;
+  const locked = findLockedVersion(dependency, (it) => it === range || isInRange(it, range));
+  if (locked !== undefined || !hasLockFile(dependency)) return undefined;
+  return `${refused}: the lock file does not have ${range}; run: helm dependency update`;
 }
 
 /** Helm follows links, so the copy has their targets. */

@@ -8,12 +8,22 @@ import { Command, fallBackOnError } from '../../command.js';
 import type { TrySettings } from '../input/options.js';
 import { parseUrlPrefix } from '../input/url-prefix.js';
 import { shorten } from '../rules/shared/shorten.js';
-import { chartUrlOf, hideUrlSecrets, repositoryUrlOf, type RemoteChart } from './remote-chart.js';
+import {
+  chartUrlOf,
+  hideUrlSecrets,
+  isInRange,
+  repositoryUrlOf,
+  type RemoteChart,
+} from './remote-chart.js';
+import compareLoose from 'semver/functions/compare-loose.js';
 
 const maxErrorLength = 500;
 
 /** The message has the answer of Helm or of the server. */
-export class PullFailure extends Error {}
+export class PullFailure extends Error {
+  /** All that Helm has printed to stderr. */
+  log = '';
+}
 
 /** The repository has answered, and has no such chart or version. */
 export class ChartNotFound extends PullFailure {}
@@ -23,7 +33,9 @@ export class ChartNotFound extends PullFailure {}
  * without the tag or digest, for one without a tag in the range, and for one without the chart.
  */
 const notFoundAnswer =
-  /not found in \S+ index|: not found$|could not locate a version matching|404: name unknown/;
+  /not found in \S+ index|: not found$|could not locate a version matching|404: name unknown/i;
+
+const quotedVersionTag = /(?<=")v\d+\.\d+\.\d+[\w.-]*(?=\\?")/g;
 
 /** An entry of `helm repo list`. */
 interface UserRepository {
@@ -61,7 +73,7 @@ export class HelmPuller {
     const pull = ['pull', `--destination=${destination}`];
     if (scheme === 'oci') {
       const plainHttp = usesPlainHttp ? ['--plain-http'] : [];
-      await this.#run([...pull, ...plainHttp, ...ociArgumentsOf(chart)], host);
+      await this.#pullFromRegistry(chart, [...pull, ...plainHttp], host);
     } else {
       const { alias, env } = await this.#indexOf(chart, host);
       const version = `--version=${chart.version.text}`;
@@ -69,6 +81,33 @@ export class HelmPuller {
     }
     const [archive = ''] = await readdir(destination);
     return join(destination, archive);
+  }
+
+  /**
+   * Helm resolves a range without the tags that start with `v`, whereas Flux includes them. No command
+   * lists tags, but --debug logs the registry's list.
+   */
+  async #pullFromRegistry(
+    chart: RemoteChart,
+    pull: readonly string[],
+    host: string,
+  ): Promise<void> {
+    const { type, text } = chart.version;
+    const debug = type === 'range' ? ['--debug'] : [];
+    try {
+      await this.#run([...pull, ...debug, ...ociArgumentsOf(chart)], host);
+    } catch (error) {
+      const tags =
+        error instanceof PullFailure && type === 'range'
+          ? error.log.match(quotedVersionTag)
+          : undefined;
+      const tag = tags
+        ?.filter((it) => isInRange(it, text))
+        .sort(compareLoose)
+        .at(-1);
+      if (tag === undefined) throw error;
+      await this.#run([...pull, `${chartUrlOf(chart)}:${tag}`], host);
+    }
   }
 
   /** Resolves to the result of `helm repo list`, which sends no request. */
@@ -126,8 +165,11 @@ export class HelmPuller {
     if (end.type === 'not-started') throw new PullFailure(`helm ${end.description}`);
     const answer = describeAnswer(end);
     if (end.exitCode === 0 && !failedUpdate.test(end.stdout)) return end.stdout;
-    if (notFoundAnswer.test(answer)) throw new ChartNotFound(answer);
-    if (!timeout.aborted) throw new PullFailure(answer);
+    const failure = notFoundAnswer.test(answer)
+      ? new ChartNotFound(answer)
+      : new PullFailure(answer);
+    failure.log = end.stderr;
+    if (!timeout.aborted) throw failure;
     this.#silentHosts.add(host);
     throw new PullFailure(silence);
   }
@@ -144,7 +186,9 @@ function ociArgumentsOf(chart: RemoteChart): string[] {
 const failedUpdate = /^\.\.\.Unable to get an update.*\n(.*)/m;
 
 function describeAnswer(end: { stdout: string; stderr: string; description: string }): string {
-  const error = failedUpdate.exec(end.stdout)?.[1] ?? /^Error: (.*)/ms.exec(end.stderr)?.[1];
+  const error =
+    failedUpdate.exec(end.stdout)?.[1] ??
+    /^Error: (.*?)(?:\n\S+ .*\[debug\]|(?![^]))/ms.exec(end.stderr)?.[1];
   const line = hideUrlSecrets(error ?? `helm ${end.description}`).replace(/\s+/g, ' ');
   // Helm's advice to run `helm repo update` does not apply, because the index is new.
   return shorten(line.replace(/\.? \(try 'helm repo update'\)/, '').trim(), maxErrorLength);

@@ -35,7 +35,7 @@ export function findPermission(
   // An oci:// URL does not say whether its registry has TLS, so an http:// prefix covers it too.
   const allowsPlainHttp = url.scheme !== 'https' && isListed('http');
   const needsPlainHttp = url.scheme === 'http' || (url.scheme === 'oci' && chart.isInsecure);
-  if (!needsPlainHttp && (download === true || isListed(url.scheme)))
+  if (!needsPlainHttp && ((download === true && !allowsPlainHttp) || isListed(url.scheme)))
     return { type: 'allowed', usesPlainHttp: false };
   if (allowsPlainHttp) return { type: 'allowed', usesPlainHttp: true };
 

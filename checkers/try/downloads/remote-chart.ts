@@ -8,6 +8,8 @@ export interface RemoteChart {
   readonly version: ChartVersion;
   /** Whether the source says that its registry speaks plain HTTP, as Flux's `insecure` does. */
   readonly isInsecure?: boolean;
+  /** Whether an exact version is a tag, for which `v1.2.3` and `1.2.3` differ. */
+  readonly isTag?: boolean;
 }
 
 /** An exact version and a digest always mean the same chart. A range and an OCI tag can move. */
@@ -44,13 +46,14 @@ export function parseTag(tag: string): ChartVersion {
 
 /**
  * Helm's ranges are those of npm, except that a comma may separate two conditions, that `!=`
- * excludes a version, and that one prerelease in a range admits all.
+ * excludes a version, that `=>` means `>=`, and that one prerelease in a range admits all.
  * https://github.com/Masterminds/semver#checking-version-constraints
  */
 export function isInRange(version: string, range: string): boolean {
   const options = { loose: true, includePrerelease: /\d-\w/.test(range) };
   const exclusion = /!=\s*([^\s,]+)/g;
-  return range.split('||').some((conditions) => {
+  const normalized = range.replaceAll('=>', '>=').replaceAll('=<', '<=');
+  return normalized.split('||').some((conditions) => {
     const excluded = [...conditions.matchAll(exclusion)].map(([, text = '']) => text);
     const others = conditions.replace(exclusion, '').replaceAll(',', ' ');
     return (

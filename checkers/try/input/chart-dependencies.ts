@@ -1,6 +1,6 @@
 // Reads the dependencies that a chart declares, and the subcharts that its `charts/` directory has.
 // A chart with apiVersion v1 has requirements.yaml and requirements.lock instead.
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -65,6 +65,9 @@ export const findLockedVersion = (
     .flatMap((lock) => readDependencies(dirname(file), lock))
     .find((locked) => locked.name === name && locked.version !== '' && accepts(locked.version))
     ?.version;
+
+export const hasLockFile = ({ file }: ChartDependency): boolean =>
+  existsSync(file.replace(/\.yaml$/, '.lock'));
 
 export function positionOfDependency({ file, index }: ChartDependency): FilePosition {
   const text = fallBackOnError('', () => decodeText(readFileSync(file)));

@@ -4,6 +4,8 @@
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, realpath, rm, unlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { gunzip } from 'node:zlib';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
@@ -11,13 +13,37 @@ import { Command } from '../../command.js';
 import { isInside } from './repository-root.js';
 import { isArchive } from './sources.js';
 
+/** Helm has the same limit. */
+const maxUnpackedBytes = 100 * 2 ** 20;
+const tooLarge = 'its unpacked size exceeds the limit of 100 MiB';
+
+export class UnsafeArchive extends Error {
+  readonly reason: string;
+
+  constructor(archive: string, reason: string) {
+    super(`${archive} is refused: ${reason}`);
+    this.reason = reason;
+  }
+}
+
+/** An archive that cannot be read is left to tar, which reports it. */
+async function exceedsSizeLimit(archive: string): Promise<boolean> {
+  try {
+    await promisify(gunzip)(await readFile(archive), { maxOutputLength: maxUnpackedBytes });
+    return false;
+  } catch (error) {
+    return error instanceof RangeError;
+  }
+}
+
 /** Resolves to a new directory below `parent` that has the chart. */
 export async function unpackChart(archive: string, parent: string): Promise<string> {
+  if (await exceedsSizeLimit(archive)) throw new UnsafeArchive(archive, tooLarge);
   const cwd = await mkdtemp(join(parent, 'chart-'));
   const args = ['tar', '-xzf', resolve(archive), '--strip-components=1'];
   const end = await new Command(args, { env: process.env, cwd, output: { type: 'capture' } }).ended;
   const isUnpacked = end.type === 'exited' && end.exitCode === 0;
-  if (isUnpacked) await removeOutsideLinks(cwd, await realpath(cwd));
+  if (isUnpacked) await checkEntries(cwd, await realpath(cwd), archive);
   if (isUnpacked && existsSync(join(cwd, 'Chart.yaml'))) {
     // `helm package` has applied .helmignore already. If it stayed, Helm would also apply it to the
     // files of the unpacked subcharts.
@@ -28,11 +54,16 @@ export async function unpackChart(archive: string, parent: string): Promise<stri
   throw new Error(`${archive} is not a chart archive: ${reason}`);
 }
 
-/** Helm follows the links of a directory, so a template could otherwise read any file of the host. */
-async function removeOutsideLinks(directory: string, root: string): Promise<void> {
+/**
+ * Removes the links that lead outside, with which a template could read any file of the host.
+ * @throws UnsafeArchive for a FIFO or a device, which would block a reader.
+ */
+async function checkEntries(directory: string, root: string, archive: string): Promise<void> {
   for (const entry of await readdir(directory, { withFileTypes: true })) {
     const path = join(directory, entry.name);
-    if (entry.isDirectory()) await removeOutsideLinks(path, root);
+    if (entry.isDirectory()) await checkEntries(path, root, archive);
+    else if (!entry.isFile() && !entry.isSymbolicLink())
+      throw new UnsafeArchive(archive, `${entry.name} is not a regular file`);
     if (!entry.isSymbolicLink()) continue;
     const target = await realpath(path).catch(() => undefined);
     if (target === undefined || !isInside(root, target)) await unlink(path);

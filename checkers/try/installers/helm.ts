@@ -288,8 +288,8 @@ export class HelmRelease {
   /** Lets the report name the version of each dependency, and each chart that may be outdated. */
   #recordDownloads(trial: Trial): void {
     const { chart = [], declaration, dependencies, outdated } = this.#downloads;
-    for (const { message: reason, position, isUnpublished } of outdated) {
-      const message = `${this.#userChartPath} was rendered with an outdated archive in charts/, because ${reason}`;
+    for (const { description, position, isUnpublished = false } of outdated) {
+      const message = `${this.#userChartPath} was rendered with ${description}`;
       trial.report(sourceNotRenderedRule, {
         message,
         source: toSource(position),

@@ -28,6 +28,8 @@ class Outputs<T> {
 
 /** Each key is a digest of everything that the program reads. */
 export class RenderCache {
+  /** The directories of the charts that were copied to change their files. */
+  readonly chartCopies = new Outputs<string>();
   readonly builds = new Outputs<KubeObject[]>();
   readonly helmOutputs = new Outputs<{ stdout: string; stderr: string; exitCode: number }>();
 }

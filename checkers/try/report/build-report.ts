@@ -38,7 +38,7 @@ export function buildReport(
     phases,
     upgrade: results.changes,
     ...(settings.base !== undefined && {
-      change: { base: settings.base, notChecked: results.notChecked },
+      change: { base: settings.base, notChecked: [...new Set(results.notChecked)] },
     }),
     ...(leftovers && { uninstall: { remaining: leftovers } }),
     command: results.command,

@@ -22,7 +22,7 @@ export function describeCoverage(trial: Trial, plan: Plan, results: ComparedResu
   const notChecked = [
     ...trial.gitOps.coverage.notChecked,
     ...describeOtherScenarios(trial, plan, results),
-    ...results.notChecked,
+    ...new Set(results.notChecked),
     'images, what containers do, and optional references',
     'references in annotations, arguments and configuration files',
   ];

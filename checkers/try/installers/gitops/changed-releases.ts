@@ -16,7 +16,7 @@ import { digestOf } from '../render-cache.js';
 import { fluxHelmRelease } from './flux/flux-helm-release.js';
 import { fluxKustomization } from './flux/flux-kustomization.js';
 import { applyEntrypoint, gitOpsContextOf, type ProjectVersion } from './follow.js';
-import type { Delivery, GitOpsContext } from './model/delivery.js';
+import { ancestryOf, type Delivery, type GitOpsContext } from './model/delivery.js';
 import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
 import { closureOf, definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
 import { previewRelease } from './reconcile/releases.js';
@@ -38,13 +38,6 @@ export async function survey(version: ProjectVersion, trial: Trial): Promise<Sur
 }
 
 const isRelease = ({ kind }: Delivery): boolean => kind === fluxHelmRelease;
-
-/**
- * Returns the keys of the delivery and of those that deliver it. If these change, as when a
- * Kustomization is renamed, pruning may delete an object that is itself unchanged.
- */
-const ancestryOf = (delivery: Delivery | undefined): string[] =>
-  delivery === undefined ? [] : [delivery.key, ...ancestryOf(delivery.parent)];
 
 interface Declaration {
   /** The manifest, and the deliveries that own it. */

@@ -1,7 +1,10 @@
 // Takes apart the texts of the server and of Helm, which has no structured errors.
 
-/** Helm joins objects with `&&` or a line break, and the server lists fields as `[a.b: …, a.c: …]`. */
-const separator = / && |\n|, (?=[a-z]\w*[.[]\S*: [A-Z])/;
+/**
+ * Helm joins objects with `&&` or a line break, and indents the rest of a template's error. The server
+ * lists fields as `[a.b: …, a.c: …]`.
+ */
+const separator = / && |\n(?! +[a-z])|, (?=[a-z]\w*[.[]\S*: [A-Z])/;
 
 /** Splits an error into one text for each object and field. A heading such as `shop:` is left out. */
 export function splitComplaints(error: string): string[] {
@@ -15,3 +18,7 @@ export function splitComplaints(error: string): string[] {
 /** Removes rejected values and numbers, but no name or index, so that the field and the reason remain. */
 export const withoutValues = (complaint: string): string =>
   complaint.replace(/(?<=[vV]alue:? )"[^"]*"/g, '').replace(/(?<![\w[./-])-?\d[\w.]*/g, '');
+
+/** Gives `spec.a: Required value` for `Pod "web" is invalid: [spec.a: Required value`. */
+export const withoutObject = (complaint: string): string =>
+  complaint.replace(/^.*?" is invalid: \[?|\]$/g, '');

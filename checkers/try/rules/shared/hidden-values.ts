@@ -3,6 +3,7 @@
 // the real value.
 import { createHash } from 'node:crypto';
 import type { RuleAssumption, RuleProblem } from '../rule.js';
+import { splitComplaints, withoutObject } from './complaints.js';
 
 export const hiddenValuePrefix = 'unknownval';
 
@@ -20,6 +21,7 @@ export const unknownValueIsValid: RuleAssumption<RuleProblem> = {
   summary:
     'A value that SOPS has encrypted, or whose source of `substituteFrom` is absent, is valid, although its substitute is not.',
   explain: ({ message, evidence = '', target }) =>
-    [message, evidence, target?.name ?? ''].some(hasHiddenValue) &&
+    (splitComplaints(message).map(withoutObject).every(hasHiddenValue) ||
+      [evidence, target?.name ?? ''].some(hasHiddenValue)) &&
     'this does not happen with the real value, which is encrypted or not in the project',
 };

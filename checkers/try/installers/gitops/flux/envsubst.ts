@@ -1,6 +1,7 @@
 // Expands the expressions of Flux's variable substitution, such as `${name:=default}`. They look
 // like those of bash, but differ in details, so a test compares each form with `flux envsubst`.
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#post-build-variable-substitution
+import { fallBackOnError } from '../../../../command.js';
 
 /** The message is the one that Flux gives. */
 export class ExpressionError extends Error {
@@ -11,6 +12,19 @@ export class ExpressionError extends Error {
     super(message);
     this.excerpt = /^[^}\n]{0,40}\}?/.exec(rest)?.[0] ?? '';
   }
+}
+
+/** The message completes "postBuild exceeds its limit:". */
+export class ExpansionLimitError extends Error {}
+
+/** No object can be larger than a request. */
+const maxLength = 3 * 2 ** 20;
+const maxNesting = 100;
+/** The limit for a value's length times that of its pattern. */
+const maxMatchSteps = 10_000_000;
+
+function requireLength(length: number): void {
+  if (length > maxLength) throw new ExpansionLimitError('the result is larger than 3 MiB');
 }
 
 /** `isNeeded` is false if the expression has a default, so that the variable may be undefined. */
@@ -35,7 +49,10 @@ const caseOperators: Partial<Record<string, (value: string) => string>> = {
 /** Flux leaves the value as it is if the replacement of a prefix or a suffix is empty. */
 function replace(operator: string, value: string, from: string, to: string): string {
   if (operator === '/') return value.replace(from, () => to);
-  if (operator === '//') return value.replaceAll(from, () => to);
+  if (operator === '//') {
+    requireLength((value.split(from).length - 1) * to.length);
+    return value.replaceAll(from, () => to);
+  }
   if (to === '') return value;
   if (operator === '/#') return value.startsWith(from) ? to + value.slice(from.length) : value;
   return value.endsWith(from) ? value.slice(0, value.length - from.length) + to : value;
@@ -52,30 +69,37 @@ function substring(value: string, positionText: string, lengthText = String(2 **
 
 const reverse = (text: string): string => Array.from(text).reverse().join('');
 
-/** Returns undefined for a pattern with an unclosed `[`. */
-function compilePattern(pattern: string): RegExp | undefined {
-  const quote = (character: string): string =>
-    `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`;
-  let source = '';
-  for (const token of pattern.match(/\[[^\]]+\]|\\.|./gsu) ?? []) {
-    if (token === '[') return undefined;
-    if (token === '*') source += '.*';
-    else if (token === '?') source += '.';
-    else if (token.startsWith('[')) source += token.replace(/\\(?![\\\]])/g, '');
-    else source += quote(token.replace(/^\\(?=.)/su, ''));
-  }
-  try {
-    return new RegExp(`^${source}$`, 'su');
-  } catch {
-    return undefined;
-  }
+/** Returns a test of one character. Nothing matches an unclosed `[` or an invalid class. */
+function compileToken(token: string): (character: string) => boolean {
+  if (token === '?') return () => true;
+  const literal = token.replace(/^\\(?=.)/su, '');
+  if (!token.startsWith('[')) return (character) => character === literal;
+  const expression = fallBackOnError(
+    undefined,
+    () => new RegExp(token.replace(/\\(?![\\\]])/g, ''), 'su'),
+  );
+  return (character) => expression?.test(character) === true;
 }
 
+/** A regular expression would need exponential time for a pattern with many stars. */
 function trimPrefix(value: string, pattern: string, isLongest: boolean): string {
-  const expression = compilePattern(pattern);
-  const lengths = Array.from({ length: value.length }, (_, index) => index + 1);
-  if (isLongest) lengths.reverse();
-  return value.slice(lengths.find((it) => expression?.test(value.slice(0, it))) ?? 0);
+  if (value.length * pattern.length > maxMatchSteps)
+    throw new ExpansionLimitError('a pattern is too long for its value');
+  const characters = Array.from(value);
+  // These are the lengths of the prefixes that match the tokens so far, in ascending order.
+  let lengths = [0];
+  for (const token of pattern.match(/\[[^\]]+\]|\\.|./gsu) ?? []) {
+    const [shortest] = lengths;
+    if (shortest === undefined) return value;
+    const matches = compileToken(token);
+    lengths =
+      token === '*'
+        ? Array.from({ length: characters.length - shortest + 1 }, (_, index) => shortest + index)
+        : lengths
+            .filter((it) => it < characters.length && matches(characters[it] ?? ''))
+            .map((it) => it + 1);
+  }
+  return characters.slice(lengths.filter((it) => it > 0).at(isLongest ? -1 : 0) ?? 0).join('');
 }
 
 /** Flux reverses the pattern of a suffix too, so a class such as `[a-z]` does not work in it. */
@@ -91,6 +115,7 @@ class Parser {
   #position = 0;
   /** Where the outermost current expression starts. */
   #start = 0;
+  #depth = 0;
 
   constructor(text: string, lookup: Lookup) {
     this.#text = text;
@@ -104,6 +129,7 @@ class Parser {
       if (this.#take(/\$\$/y)) result += '$';
       else if (this.#take(/\$\{/y)) result += this.#readExpression()();
       else result += this.#take(/[^$]+|\$/y);
+      requireLength(result.length - this.#position);
     }
     return result;
   }
@@ -124,6 +150,9 @@ class Parser {
 
   /** Reads what follows `${`, including the closing brace. */
   #readExpression(): Value {
+    this.#depth += 1;
+    if (this.#depth > maxNesting)
+      throw new ExpansionLimitError(`an expression has more than ${maxNesting} levels`);
     const isLength = this.#take(/#/y) !== '';
     const name = this.#require(/[\p{L}\p{Nd}_]+/uy, 'unable to parse variable name');
     const variable = (): string => this.#lookup(name, true);
@@ -131,6 +160,7 @@ class Parser {
       ? () => String(Buffer.byteLength(variable()))
       : this.#readOperation(name, variable);
     this.#require(/\}/y, value === variable ? 'missing closing brace' : 'bad substitution');
+    this.#depth -= 1;
     return value;
   }
 
@@ -176,5 +206,5 @@ class Parser {
   }
 }
 
-/** @throws ExpressionError */
+/** @throws ExpressionError or ExpansionLimitError */
 export const envsubst = (text: string, lookup: Lookup): string => new Parser(text, lookup).expand();

@@ -1,9 +1,9 @@
 // Decides which files of a repository Flux never reads. A `.sourceignore` file in any directory and
 // the GitRepository's `spec.ignore` list them, in the format of `.gitignore`.
 // https://fluxcd.io/flux/components/source/gitrepositories/#excluding-files
-import { existsSync, lstatSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { isInside, portablePath } from '../../../input/repository-root.js';
+import { existsSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { isInside, isInWorkTree, portablePath } from '../../../input/repository-root.js';
 import { missingPathRule } from '../../../rules/installation/inputs.js';
 import { problemOf } from '../../../rules/rule.js';
 import { NotRendered } from '../model/not-rendered.js';
@@ -52,6 +52,13 @@ const defaultExclusions = ignore({ ignorecase: false }).add(defaultPatterns.spli
 export const isExcludedByDefault = (file: string, root: string): boolean =>
   file !== root && isInside(root, file) && defaultExclusions.ignores(portablePath(root, file));
 
+/** Flux's artifacts have no symbolic links. One that leaves the repository is refused elsewhere. */
+export function isBehindLink(path: string, root: string): boolean {
+  if (!existsSync(path)) return false;
+  const realPath = realpathSync.native(path);
+  return relative(path, realPath) !== '' && isInWorkTree(root, realPath);
+}
+
 /**
  * The last rule that matches the file decides. So unlike in Git, `/*` followed by `!/apps/web/`
  * keeps the files of `apps/web`, although the first rule excludes `apps`.
@@ -62,6 +69,7 @@ export const isExcludedByDefault = (file: string, root: string): boolean =>
 export function isExcluded(file: string, root: string, sourcePatterns: string): boolean {
   // A symbolic link can lead out of the repository. The caller's rendering reports that.
   if (!isInside(root, file)) return false;
+  if (isBehindLink(file, root)) return true;
   const rules = [...readRules(dirname(file), root), ...parseRules(sourcePatterns, root)];
   if (rules.length === 0) return isExcludedByDefault(file, root);
   const decisive = rules.findLast((rule) => rule.matches(file));
@@ -70,6 +78,10 @@ export function isExcluded(file: string, root: string, sourcePatterns: string): 
 
 /** Returns the error for a path that is needed, but that Flux would not find. */
 export function describeExclusion(path: string, repository: SourceResolver): NotRendered {
+  if (isBehindLink(path, repository.root)) {
+    const message = `Flux does not find ${repository.describe(path)}, because its artifacts have no symbolic links`;
+    return new NotRendered(message, problemOf(missingPathRule, { message, severity: 'error' }));
+  }
   const cause = isExcludedByDefault(path, repository.root)
     ? "Flux's default list"
     : '.sourceignore or spec.ignore';

@@ -108,7 +108,7 @@ async function locateChart(
   const { repository } = location;
   const excludes = (file: string): boolean => isExcluded(file, repository.root, location.ignore);
   const valuesRoot = join(repository.root, location.prefix);
-  const chartFile = join(location.path, 'Chart.yaml');
+  const chartFile = join(valuesRoot, getString(spec, 'chart'), 'Chart.yaml');
   const requiredFiles = getBool(spec, 'ignoreMissingValuesFiles')
     ? []
     : getStrings(spec, 'valuesFiles');
@@ -118,6 +118,21 @@ async function locateChart(
   ].find(excludes);
   if (excluded !== undefined) throw describeExclusion(excluded, repository);
   return { repository, location, valuesRoot, excludes };
+}
+
+/**
+ * Returns what Flux puts after a `+` in the chart's version: a digest or a commit, for which `digest`
+ * stands, and with `valuesFiles` the generation of the HelmChart.
+ * https://fluxcd.io/flux/components/source/helmcharts/#artifact-example
+ */
+function buildMetadataOf(spec: JsonObject, digest: string, { flux }: GitOpsContext): string[] {
+  const kind = getString(spec, 'sourceRef', 'kind');
+  const hasRevision =
+    kind === 'OCIRepository'
+      ? flux.tracksChartDigest
+      : kind !== 'HelmRepository' && getString(spec, 'reconcileStrategy') === 'Revision';
+  const parts = hasRevision ? [digest.slice(0, hashLength)] : [];
+  return getStrings(spec, 'valuesFiles').length > 0 ? [...parts, '1'] : parts;
 }
 
 function actionOf(
@@ -157,7 +172,7 @@ function uninstallFlagsOf(spec: JsonObject): string[] {
 }
 
 /** @throws NotRendered */
-function postRenderOf(spec: JsonObject): FluxRelease['postRender'] {
+function postRenderOf(spec: JsonObject, { flux }: GitOpsContext): FluxRelease['postRender'] {
   const overlays = getObjects(spec, 'postRenderers').map((renderer) => {
     const { patches, images, ...others } = getObject(renderer, 'kustomize') ?? {};
     // The unpatched chart could give false findings.
@@ -173,7 +188,9 @@ function postRenderOf(spec: JsonObject): FluxRelease['postRender'] {
   });
   if (overlays.length > 0) requireKustomize();
   if (overlays.length === 0 && !isSet(spec, 'commonMetadata')) return undefined;
-  return { overlays, spec: { commonMetadata: spec['commonMetadata'] } };
+  const strategy = getString(spec, 'postRenderStrategy');
+  const includesHooks = strategy === '' ? flux.postRendersHooks : strategy !== 'nohooks';
+  return { overlays, includesHooks, spec: { commonMetadata: spec['commonMetadata'] } };
 }
 
 /** @throws NotRendered if the release is suspended, for another cluster, or not reproducible. */
@@ -197,7 +214,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
       errors: [{ type: 'unspecific', message: error.message }],
     };
   }
-  const postRender = postRenderOf(spec);
+  const postRender = postRenderOf(spec, context);
   const namespace = targetNamespaceOf(object);
   const request = {
     name: releaseNameOf(object),
@@ -210,6 +227,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
       .filter((file) => excludes?.(file) !== true),
     skipsMissingFiles: getBool(chart.spec, 'ignoreMissingValuesFiles'),
     replacesDefaultValues: true,
+    buildMetadataOf: (digest: string) => buildMetadataOf(chart.spec, digest, context),
     excludes,
     texts: Object.keys(values).length === 0 ? [] : [stringifyYaml(values)],
     set: [],
@@ -221,9 +239,15 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     ...prepared,
     digest: digestOf(
       prepared.digest,
-      stringifyYaml(postRender ? [[...postRender.overlays], postRender.spec] : []),
+      stringifyYaml(
+        postRender
+          ? [[...postRender.overlays], postRender.spec, postRender.includesHooks === true]
+          : [],
+      ),
     ),
-    identity: [prepared.name, namespace, storageNamespace, prepared.chartName].join(),
+    identity: [prepared.name, namespace, storageNamespace].join(),
+    reinstallsRenamedChart:
+      getString(spec, 'upgrade', 'chartNameChangeStrategy') !== 'InPlaceUpdate',
     followsCommits: !location.pulled && getString(chart.spec, 'reconcileStrategy') === 'Revision',
     install: actionOf(spec, 'install', context),
     upgrade: actionOf(spec, 'upgrade', context),
@@ -298,7 +322,8 @@ export const fluxHelmRelease: GitOpsKind = {
       install.{disableTakeOwnership,disableWait,disableWaitForJobs,serverSideApply,skipCRDs}
       upgrade.{crds,disableHooks,disableOpenAPIValidation,disableSchemaValidation,disableTakeOwnership}
       upgrade.{disableWait,disableWaitForJobs,force,preserveValues,serverSideApply}
-      uninstall.{deletionPropagation,disableHooks}`,
+      uninstall.{deletionPropagation,disableHooks} postRenderStrategy upgrade.chartNameChangeStrategy
+      valuesFrom.literal`,
     // Remediation after a failure does not matter, because the failure is reported.
     withoutEffect: `chart.metadata chart.spec.interval interval maxHistory persistentClient rollback
       install.{remediation,replace,strategy} upgrade.{cleanupOnFail,remediation,strategy}

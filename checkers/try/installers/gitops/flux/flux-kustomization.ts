@@ -16,6 +16,7 @@ import {
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
 import { findKustomization, findKustomizationFile } from '../../../../kustomize.js';
+import { readYamlOrEmpty } from '../../../input/chart-dependencies.js';
 import { portablePath } from '../../../input/repository-root.js';
 import { toSource } from '../../../trial/origins.js';
 import type { StepError } from '../../step.js';
@@ -38,7 +39,12 @@ import {
   locateInSource,
   targetOf,
 } from '../render/flux-sources.js';
-import { describeExclusion, isExcluded, isExcludedByDefault } from './flux-exclusions.js';
+import {
+  describeExclusion,
+  isBehindLink,
+  isExcluded,
+  isExcludedByDefault,
+} from './flux-exclusions.js';
 import { readVariables, substituteVariables } from './flux-variables.js';
 
 /**
@@ -80,8 +86,19 @@ export function requireActive(object: KubeObject): void {
 }
 
 /** Returns the fields of `spec` that Flux writes into the kustomization at `path`. */
-function overlayFieldsOf(spec: JsonObject, path: string): JsonObject {
-  const { namePrefix, nameSuffix, patches, images, targetNamespace: namespace } = spec;
+function overlayFieldsOf(
+  spec: JsonObject,
+  path: string,
+  { flux, repository }: GitOpsContext,
+): JsonObject {
+  const { namePrefix, nameSuffix, patches, targetNamespace: namespace } = spec;
+  const file = flux.mergesImages && isSet(spec, 'images') ? findKustomizationFile(path) : undefined;
+  const ownImages =
+    file === undefined ? [] : getObjects(readYamlOrEmpty(repository.confine(file)), 'images');
+  const images = getObjects(spec, 'images').map((image) => ({
+    ...ownImages.find(({ name }) => name === image['name']),
+    ...image,
+  }));
   const isOptional = getBool(spec, 'ignoreMissingComponents');
   const components = getStrings(spec, 'components').filter(
     (it) => !isOptional || existsSync(join(path, it)),
@@ -101,9 +118,16 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   const reference = getObject(spec, 'sourceRef');
   const location = locateInSource(reference, getString(spec, 'path'), object, context);
   const { path, ignore, repository } = location;
+  const namedPath = join(repository.root, location.prefix, getString(spec, 'path'));
+  if (isBehindLink(namedPath, repository.root)) throw describeExclusion(namedPath, repository);
   const variables = readVariables(object, context);
   const renderContext = { ...context, repository, signal: context.trial.settings.signal };
-  const built = await renderDirectory(path, renderContext, ignore, overlayFieldsOf(spec, path));
+  const built = await renderDirectory(
+    path,
+    renderContext,
+    ignore,
+    overlayFieldsOf(spec, path, renderContext),
+  );
   const undecrypted = isSet(spec, 'decryption')
     ? []
     : built.manifests.filter((it) => it.object.kind === 'Secret' && isSet(it.object, 'sops'));

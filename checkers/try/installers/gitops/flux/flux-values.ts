@@ -35,20 +35,44 @@ function merge(base: JsonObject, overrides: JsonObject): JsonObject {
   return { ...base, ...Object.fromEntries(merged) };
 }
 
-/** Reads a value as `helm --set` does. Quotes keep it a string. */
-function parseValue(text: string): Json {
-  const quoted = /^(['"])(.*)\1$/s.exec(text)?.[2];
-  if (quoted !== undefined) return quoted;
-  const items = /^\{(.*)\}$/s.exec(text)?.[1];
-  return items === undefined ? parseScalar(text) : items.split(/(?<!\\),/).map(parseScalar);
+interface Assignment {
+  readonly path: string;
+  readonly value: Json;
 }
+
+/** Captures a list or a scalar, up to the first comma that is not escaped. */
+const firstValue = /^(?:\{((?:\\.|[^}\\])*)\}|((?:\\.|[^,])*)),?/s;
+
+/**
+ * Reads `PATH=TEXT` as `helm --set` does, for which a comma starts another assignment. Quotes around
+ * the text keep its values strings. @throws InvalidValues
+ */
+function parseAssignments(targetPath: string, text: string, description: string): Assignment[] {
+  const quoted = /^(['"])(.*)\1$/s.exec(text)?.[2];
+  const parse = quoted === undefined ? parseScalar : unescape;
+  const assignments: Assignment[] = [];
+  let rest = `${targetPath}=${quoted ?? text}`;
+  while (rest !== '') {
+    const [key, path] = /^((?:\\.|[^,=\\])*)=/s.exec(rest) ?? [];
+    if (key === undefined || path === undefined)
+      throw new InvalidValues(
+        `${description} is read as by helm --set, so what follows its comma is a key that has no value; escape the comma as \\,`,
+      );
+    const [value = '', items, scalar = ''] = firstValue.exec(rest.slice(key.length)) ?? [];
+    assignments.push({ path, value: items?.split(/(?<!\\),/).map(parse) ?? parse(scalar) });
+    rest = rest.slice(key.length + value.length);
+  }
+  return assignments;
+}
+
+const unescape = (text: string): string => text.replace(/\\(.)/gs, '$1');
 
 function parseScalar(text: string): Json {
   const word = text.toLowerCase();
   if (word === 'true' || word === 'false') return word === 'true';
   if (word === 'null') return null;
   const isInteger = /^(0|-?[1-9]\d*)$/.test(text) && Number.isSafeInteger(Number(text));
-  return isInteger ? Number(text) : text.replace(/\\(.)/gs, '$1');
+  return isInteger ? Number(text) : unescape(text);
 }
 
 /** Gives `['a.b', 'c', 0]` for `a\.b.c[0]`. Helm allows no index of more than five digits. */
@@ -77,7 +101,7 @@ function withValueAt(parent: Json | undefined, path: (string | number)[], value:
  */
 export function readValues(object: KubeObject, context: GitOpsContext): JsonObject {
   let values: JsonObject = {};
-  const assignments: { path: string; value: Json }[] = [];
+  const assignments: Assignment[] = [];
   for (const reference of getObjects(object, 'spec', 'valuesFrom')) {
     const key = getString(reference, 'valuesKey') || 'values.yaml';
     const label = `${getString(reference, 'kind')} "${getString(reference, 'name')}"`;
@@ -88,9 +112,11 @@ export function readValues(object: KubeObject, context: GitOpsContext): JsonObje
       throw new NotRendered(message, problemOf(missingKeyRule, { message }));
     }
     const path = getString(reference, 'targetPath');
-    if (path === '') values = merge(values, parseDocument(text, `the key "${key}" of ${label}`));
-    else
-      assignments.push({ path, value: isEncrypted(text) ? hiddenValueFor(key) : parseValue(text) });
+    const description = `the key "${key}" of ${label}`;
+    if (path === '') values = merge(values, parseDocument(text, description));
+    else if (isEncrypted(text)) assignments.push({ path, value: hiddenValueFor(key) });
+    else if (getBool(reference, 'literal')) assignments.push({ path, value: text });
+    else assignments.push(...parseAssignments(path, text, description));
   }
   let result: Json = merge(values, getObject(object, 'spec', 'values') ?? {});
   for (const { path, value } of assignments) result = withValueAt(result, parsePath(path), value);

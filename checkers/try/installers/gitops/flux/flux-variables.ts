@@ -26,16 +26,16 @@ import { hiddenValueFor } from '../../../rules/shared/hidden-values.js';
 import { correctTypo, suggest } from '../../../rules/shared/suggest.js';
 import { toSource } from '../../../trial/origins.js';
 import type {
-  DeliveryContent,
   Delivery,
+  DeliveryContent,
   GitOpsContext,
   UsedVariables,
   VariableUse,
 } from '../model/delivery.js';
 import { isEncrypted } from '../model/encryption.js';
-import { envsubst, ExpressionError } from './envsubst.js';
-import { describeMissingData, readData, targetOf } from '../render/flux-sources.js';
 import { NotRendered } from '../model/not-rendered.js';
+import { describeMissingData, readData, targetOf } from '../render/flux-sources.js';
+import { envsubst, ExpansionLimitError, ExpressionError } from './envsubst.js';
 
 interface Variables {
   readonly values: ReadonlyMap<string, string>;
@@ -158,6 +158,8 @@ function substituteIn(
 
 function describeError(error: unknown, { source }: SourceManifest): string {
   if (error instanceof ManifestError) return `${source} is not valid YAML with its variables`;
+  if (error instanceof ExpansionLimitError)
+    return `${source}: postBuild exceeds its limit: ${error.message}`;
   if (!(error instanceof ExpressionError)) throw error;
   return `${source}: postBuild cannot substitute ${error.excerpt}: ${error.message}; to keep it for a shell, write $${error.excerpt}`;
 }

@@ -5,6 +5,7 @@ import { availableParallelism } from 'node:os';
 import { getStringMap } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import type { FieldPath } from '../../../../../apiserver/apimachinery/yaml/field-line.js';
 import type { ObjectName } from '../../../../report.js';
 import type { ChartStore } from '../../../downloads/chart-store.js';
 import type { RuleProblem, Target } from '../../../rules/rule.js';
@@ -75,15 +76,21 @@ export interface HelmAction {
 export interface FluxRelease extends Release {
   /** If this changes, Flux uninstalls the old release before it installs the new one. */
   readonly identity: string;
+  /** Whether a new `chartName` has that effect too. */
+  readonly reinstallsRenamedChart: boolean;
   /** Whether each commit upgrades it, even if its `digest` is the same. */
   readonly followsCommits: boolean;
   readonly install: HelmAction;
   readonly upgrade: HelmAction;
   readonly uninstallFlags: readonly string[];
   /** The fields of each post-renderer's kustomization, and the `spec` with `commonMetadata`. */
-  readonly postRender?: { readonly overlays: readonly JsonObject[]; readonly spec: JsonObject };
-  /** The names of the values that SOPS has encrypted. */
-  readonly hiddenFields: readonly string[];
+  readonly postRender?: {
+    readonly overlays: readonly JsonObject[];
+    readonly spec: JsonObject;
+    readonly includesHooks?: boolean;
+  };
+  /** The values that hold a substitute. */
+  readonly hiddenFields: readonly FieldPath[];
 }
 
 /** The variables that the `postBuild` of a Kustomization has replaced. */
@@ -194,6 +201,13 @@ export interface Delivery extends DeliveryContent {
   /** For one that was not rendered, different texts mean that an input besides `spec` has changed. */
   readonly omittedInputs: string | undefined;
 }
+
+/**
+ * Returns the keys of the delivery and of those that deliver it. If these change, as when a
+ * Kustomization is renamed, pruning may delete an object that is itself unchanged.
+ */
+export const ancestryOf = (delivery: Delivery | undefined): string[] =>
+  delivery === undefined ? [] : [delivery.key, ...ancestryOf(delivery.parent)];
 
 export function withMetadata(manifest: SourceManifest, fields: JsonObject): SourceManifest {
   const { object } = manifest;

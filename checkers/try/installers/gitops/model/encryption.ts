@@ -7,6 +7,8 @@ import {
   type KubeObject,
 } from '../../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
+import type { FieldPath } from '../../../../../apiserver/apimachinery/yaml/field-line.js';
+import { splitComplaints, withoutObject } from '../../../rules/shared/complaints.js';
 import { hasHiddenValue, hiddenValueFor } from '../../../rules/shared/hidden-values.js';
 
 export const isEncrypted = (text: string): boolean => text.includes('ENC[');
@@ -35,37 +37,53 @@ export function withoutEncryption(manifest: SourceManifest): SourceManifest {
   return { ...manifest, object: replaceEncrypted(object, '') as KubeObject };
 }
 
-/** Returns the names of the fields, at any depth, that have the substitute of an encrypted value. */
-export function listHiddenFields(value: Json | undefined, field = ''): string[] {
-  if (Array.isArray(value)) return value.flatMap((item) => listHiddenFields(item, field));
+/** Returns the path of each field that holds a substitute. */
+export function listHiddenFields(value: Json | undefined, path: FieldPath = []): FieldPath[] {
+  if (Array.isArray(value))
+    return value.flatMap((item, index) => listHiddenFields(item, [...path, index]));
   if (isJsonObject(value))
-    return Object.entries(value).flatMap(([k, it]) => listHiddenFields(it, k));
-  return typeof value === 'string' && hasHiddenValue(value) ? [field] : [];
+    return Object.entries(value).flatMap(([key, it]) => listHiddenFields(it, [...path, key]));
+  return typeof value === 'string' && hasHiddenValue(value) ? [path] : [];
 }
 
-/** Whether a path in the error ends with the field, as in `spec.replicas:` or `'/image/tag'`. */
-const namesField = (error: string, field: string): boolean =>
-  [...error.matchAll(/(?<=[./])[\w-]+(?=[:'" ]|\[\d+\]:|$)/g)].some(([name]) => name === field);
+/**
+ * Whether an error has the field's whole path, in one of the notations of the server and of Helm:
+ * `spec.ports[0].port:`, `.spec.ports[name="a"].port:`, `ServicePort.spec.ports.port` or `'/image/tag'`.
+ */
+function namesField(error: string, path: FieldPath): boolean {
+  const segments = path.map((segment, index) => {
+    if (typeof segment === 'number')
+      return String.raw`(\[${segment}\]|[./]${segment}|\[\w+=[^\]]*\])?`;
+    return (index === 0 ? '' : '[./]') + segment.replace(/\W/g, '\\$&');
+  });
+  const field = segments.join('');
+  const withRoot = String.raw`(\.?[A-Z]\w*)?[./]${field}(?=[:'"> ]|$)`;
+  return new RegExp(String.raw`(?<![\w./\]-])(${withRoot}|${field}:)`).test(error);
+}
 
-/** Whether an error quotes a substitute, or names one of the fields that have one. */
-export const isAboutHiddenValue = (error: string, hiddenFields: readonly string[]): boolean =>
-  hasHiddenValue(error) || hiddenFields.some((field) => namesField(error, field));
+/** Whether each complaint of an error quotes a substitute, or names a field that holds one. */
+export const isAboutHiddenValue = (error: string, hiddenFields: readonly FieldPath[]): boolean =>
+  splitComplaints(error)
+    .map(withoutObject)
+    .every((it) => hasHiddenValue(it) || hiddenFields.some((path) => namesField(it, path)));
 
 /** Removes the substitutes that `error` is about, or all of them if it is undefined. */
 export function withoutHiddenFields(
   value: Json | undefined,
   error?: string,
-  field = '',
+  path: FieldPath = [],
 ): Json | undefined {
-  const isRemoved = (member: Json | undefined, name: string): boolean =>
-    typeof member === 'string' &&
-    hasHiddenValue(member) &&
-    (error === undefined || error.includes(member) || namesField(error, name));
+  if (typeof value === 'string' && hasHiddenValue(value))
+    return error === undefined || error.includes(value) || namesField(error, path)
+      ? undefined
+      : value;
   if (Array.isArray(value))
     return value
-      .filter((it) => !isRemoved(it, field))
-      .map((it) => withoutHiddenFields(it, error, field) ?? null);
+      .map((it, index) => withoutHiddenFields(it, error, [...path, index]))
+      .filter((it) => it !== undefined);
   if (!isJsonObject(value)) return value;
-  const kept = Object.entries(value).filter(([key, it]) => !isRemoved(it, key));
-  return Object.fromEntries(kept.map(([key, it]) => [key, withoutHiddenFields(it, error, key)]));
+  const entries = Object.entries(value).map(
+    ([key, it]) => [key, withoutHiddenFields(it, error, [...path, key])] as const,
+  );
+  return Object.fromEntries(entries.filter(([, it]) => it !== undefined));
 }

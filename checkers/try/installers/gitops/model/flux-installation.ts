@@ -1,26 +1,54 @@
 // Finds out which release of Flux the user's cluster runs, for the behavior in which releases differ.
 import {
+  getObject,
   getObjects,
   getString,
   getStrings,
 } from '../../../../../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { isInRange } from '../../../downloads/remote-chart.js';
 import { podSpecOfManifest } from '../../../snapshot/pods.js';
 
-/** Without a known release, each field has the value that rejects less. */
+/** Without a known release, each field has the value of the older ones. */
 export interface FluxInstallation {
   /** Whether an undefined variable fails the build, which is the default from Flux 2.9 on. */
   readonly hasStrictVariables: boolean;
   /** Whether a release uses server-side apply by default, as from Flux 2.8 on. */
   readonly appliesReleasesServerSide: boolean;
+  /** Whether the version of a chart from an OCIRepository ends with its digest, as by default. */
+  readonly tracksChartDigest: boolean;
+  /** Whether post-renderers change hooks by default, as from Flux 2.9 on. */
+  readonly postRendersHooks: boolean;
+  /** Whether `spec.images` keeps the other fields of the kustomization's entry, as from Flux 2.9 on. */
+  readonly mergesImages: boolean;
 }
 
-/** gotk-components.yaml labels each object with the version. The Flux Operator has a FluxInstance. */
+/** The newest release whose behavior is known, to which a range such as `2.x` resolves. */
+const newestMinor = 9;
+
+/** Returns the spec of the Flux Operator's FluxInstance, which the chart flux-instance has as values. */
+function instanceOf(object: KubeObject): JsonObject | undefined {
+  if (object.kind === 'FluxInstance') return getObject(object, 'spec');
+  const isChart = object.kind === 'HelmRelease' && object.metadata.name === 'flux-instance';
+  return isChart ? getObject(object, 'spec', 'values', 'instance') : undefined;
+}
+
+/** gotk-components.yaml labels each object with the version. */
 function versionOf(object: KubeObject): string {
-  if (object.kind === 'FluxInstance') return getString(object, 'spec', 'distribution', 'version');
+  const instance = instanceOf(object);
+  if (instance !== undefined) return getString(instance, 'distribution', 'version') || '2.x';
   const label = (name: string): string =>
     getString(object, 'metadata', 'labels', `app.kubernetes.io/${name}`);
   return label('part-of') === 'flux' ? label('version') : '';
+}
+
+function minorOfVersion(version: string): number | undefined {
+  const exact = /^v?2\.(\d+)\./.exec(version)?.[1];
+  if (exact !== undefined) return Number(exact);
+  const minors = Array.from({ length: newestMinor + 1 }, (_, minor) => minor);
+  return minors.findLast((minor) =>
+    [0, 99].some((patch) => isInRange(`2.${minor}.${patch}`, version)),
+  );
 }
 
 /** Returns the value that a controller's --feature-gates gives a gate, if it names the gate. */
@@ -29,18 +57,30 @@ function findGate(manifests: readonly KubeObject[], controller: string, gate: st
     ({ kind, metadata }) => kind === 'Deployment' && metadata.name === controller,
   );
   const containers = getObjects(deployment && podSpecOfManifest(deployment), 'containers');
-  const args = containers.flatMap((container) => getStrings(container, 'args')).join(' ');
+  const patches = manifests.flatMap((it) => getObjects(instanceOf(it), 'kustomize', 'patches'));
+  const args = [
+    ...containers.flatMap((it) => getStrings(it, 'args')),
+    ...patches.map((it) => getString(it, 'patch')),
+  ].join(' ');
   const value = new RegExp(`\\b${gate}=(\\w+)`).exec(args)?.[1];
   return value === undefined ? undefined : value === 'true';
 }
 
 export function findFluxInstallation(manifests: readonly KubeObject[]): FluxInstallation {
-  const minors = manifests.flatMap((it) => /^v?2\.(\d+)\./.exec(versionOf(it))?.[1] ?? []);
-  const minor = Number(minors.at(-1) ?? 0);
+  const minor =
+    manifests
+      .map(versionOf)
+      .filter(Boolean)
+      .flatMap((it) => minorOfVersion(it) ?? [])
+      .at(-1) ?? 0;
+  const usesHelm3Defaults = findGate(manifests, 'helm-controller', 'UseHelm3Defaults') === true;
   return {
     hasStrictVariables:
       findGate(manifests, 'kustomize-controller', 'StrictPostBuildSubstitutions') ?? minor >= 9,
-    appliesReleasesServerSide:
-      minor >= 8 && findGate(manifests, 'helm-controller', 'UseHelm3Defaults') !== true,
+    appliesReleasesServerSide: minor >= 8 && !usesHelm3Defaults,
+    tracksChartDigest:
+      findGate(manifests, 'helm-controller', 'DisableChartDigestTracking') !== true,
+    postRendersHooks: minor >= 9 && !usesHelm3Defaults,
+    mergesImages: minor >= 9,
   };
 }

@@ -21,7 +21,7 @@ export class NotDownloaded extends NotRendered {
   override readonly needsDownload = true;
 }
 
-/** The repository has answered that it lacks the chart or its version. */
+/** The repository has answered that it lacks the chart or its version, or Flux cannot ask it. */
 export class NotPublished extends NotDownloaded {
   override readonly isCertain = true;
 }

@@ -23,13 +23,14 @@ import { hookFailedRule } from '../../../rules/installation/hook-failed.js';
 import { tooLargeForApplyRule } from '../../../rules/installation/inputs.js';
 import { immutableText } from '../../../rules/later-phases/rejections.js';
 import { problemOf, type RuleProblem } from '../../../rules/rule.js';
+import { splitComplaints, withoutObject } from '../../../rules/shared/complaints.js';
 import { hiddenValuePrefix } from '../../../rules/shared/hidden-values.js';
 import type { Trial } from '../../../trial/trial.js';
 import { applyManifests, type ApplyFunction } from '../../manifests.js';
 import type { StepError } from '../../step.js';
-import { definedKindOf } from './delivery-graph.js';
 import type { ApplyOptions, Delivery, SyncPolicy } from '../model/delivery.js';
 import { isAboutHiddenValue, listHiddenFields, withoutHiddenFields } from '../model/encryption.js';
+import { definedKindOf } from './delivery-graph.js';
 import { waitForDeletions, waitForHealth, type UnreadyWorkload } from './waits.js';
 
 export interface Outcome {
@@ -149,11 +150,12 @@ class ObjectApplier {
       await applyWithout(errorMessage(error))
         .catch(() => applyWithout())
         .catch((other: unknown) => {
-          const message = errorMessage(other);
-          const isRelated =
-            message.includes('Required value') || isAboutHiddenValue(message, hiddenFields);
-          // The same error without any substitute has another cause.
-          if (message === errorMessage(error) || !isRelated) throw other;
+          const followsFromRemoval = (complaint: string): boolean =>
+            complaint.includes('Required value') || isAboutHiddenValue(complaint, hiddenFields);
+          const complaints = splitComplaints(errorMessage(other)).map(withoutObject);
+          // A complaint that remains without any substitute has another cause.
+          const remains = complaints.some((it) => errorMessage(error).includes(it));
+          if (remains || !complaints.some(followsFromRemoval)) throw other;
           this.unapplied.push(object);
         });
       this.problems.push(

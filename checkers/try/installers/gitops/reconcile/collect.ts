@@ -17,15 +17,20 @@ import { fluxKustomization } from '../flux/flux-kustomization.js';
 import { fluxResourceSet } from '../flux/flux-resource-set.js';
 import { requireSameSubstitutes } from '../flux/flux-variables.js';
 import {
+  ancestryOf,
   maxParallelPrograms,
   type Delivery,
   type DeliveryContent,
   type GitOpsContext,
   type GitOpsKind,
 } from '../model/delivery.js';
+import { findFluxInstallation } from '../model/flux-installation.js';
 import { NotRendered } from '../model/not-rendered.js';
 import { dependenciesOf, targetOf } from '../render/flux-sources.js';
 import { previewRelease } from './releases.js';
+
+const maxNesting = 16;
+const maxDeliveries = 5000;
 
 const gitOpsKinds = [
   fluxKustomization,
@@ -74,6 +79,7 @@ export async function collectDeliveries(
       const { namespace, name = '' } = manifest.metadata;
       const object = { apiVersion: manifest.apiVersion, kind: manifest.kind, namespace, name };
       const key = describeObject(object);
+      if (!found.has(key)) requireWithinLimits(key, parent, found.size);
       // A Kustomization may deliver a patched version of an object that is not yet rendered.
       found.set(key, {
         key,
@@ -96,7 +102,9 @@ export async function collectDeliveries(
     const batch = chooseBatch(open, context);
     if (batch.length === 0) return [...found.keys()].flatMap((key) => outcomes.get(key) ?? []);
     const countBefore = renderedCount;
-    for (const [item, delivery] of await renderAll(batch, context, options)) {
+    // An earlier batch may have delivered Flux itself.
+    const flux = findFluxInstallation(origins.listCurrentManifests());
+    for (const [item, delivery] of await renderAll(batch, { ...context, flux }, options)) {
       const outcome = toOutcome(item, delivery, context);
       outcomes.set(item.key, outcome);
       const current = found.get(item.key) ?? item;
@@ -108,6 +116,16 @@ export async function collectDeliveries(
       discover(outcome.objects, outcome);
     }
   }
+}
+
+/** A Kustomization can deliver itself under a new name without end. */
+function requireWithinLimits(key: string, parent: Delivery | undefined, count: number): void {
+  if (ancestryOf(parent).length >= maxNesting)
+    throw new Error(
+      `${key} is nested in ${maxNesting} other deliveries, which is the limit; does one deliver itself?`,
+    );
+  if (count >= maxDeliveries)
+    throw new Error(`${key} exceeds the limit of ${maxDeliveries} deliveries in one project`);
 }
 
 /** Returns the objects to render next. Those that may still get an input from another one wait. */

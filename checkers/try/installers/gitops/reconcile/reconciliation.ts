@@ -10,14 +10,13 @@ import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installa
 import { problemOf, type RuleProblem } from '../../../rules/rule.js';
 import { hiddenValuePrefix } from '../../../rules/shared/hidden-values.js';
 import type { Trial } from '../../../trial/trial.js';
-import { toolTextOf, type StepError } from '../../step.js';
+import type { StepError } from '../../step.js';
 import {
   maxParallelPrograms,
   type Delivery,
   type FluxRelease,
   type GitOpsContext,
 } from '../model/delivery.js';
-import { isAboutHiddenValue } from '../model/encryption.js';
 import { applyDelivery, findLive, listRecovered, type Outcome } from './apply-objects.js';
 import { definedKindOf, DeliveryGraph, namespaceObject, type Need } from './delivery-graph.js';
 import {
@@ -35,7 +34,13 @@ import {
   type Progress,
 } from './next-action.js';
 import { Pruning } from './pruning.js';
-import { deployRelease, forgetFailedRelease, uninstallReleases } from './releases.js';
+import {
+  deployRelease,
+  forgetFailedRelease,
+  isCausedBySubstitute,
+  needsReinstallation,
+  uninstallReleases,
+} from './releases.js';
 import { waitForDeletions, waitForHealth } from './waits.js';
 
 export interface ReconciliationOptions {
@@ -314,7 +319,7 @@ export class Reconciliation {
   async #deploy(delivery: Delivery, release: FluxRelease): Promise<Attempted> {
     const trial = this.#trial;
     const inventory = this.#options.inventories.open(delivery);
-    if (inventory.release !== undefined && inventory.release.identity !== release.identity) {
+    if (inventory.release !== undefined && needsReinstallation(inventory.release, release)) {
       const errors = await uninstallReleases([inventory.release], trial);
       if (errors.length > 0) return { type: 'failed', errors, problems: [] };
       inventory.release = undefined;
@@ -334,10 +339,8 @@ export class Reconciliation {
     inventory.failedInstallation = hasFailed && verb === 'install' ? delivery : undefined;
     if (!hasFailed) inventory.release = release;
     const upgrade = verb === 'upgrade' ? { unappliedCrds } : {};
-    const isHidden = (error: StepError): boolean =>
-      release.hiddenFields.length > 0 &&
-      isAboutHiddenValue(toolTextOf(error), release.hiddenFields);
-    if (!hasFailed || !errors.every(isHidden))
+
+    if (!hasFailed || !errors.every((it) => isCausedBySubstitute(it, delivery)))
       return { type: hasFailed ? 'failed' : 'applied', errors, problems: [], ...upgrade };
     const problems = errors.map(({ message }) =>
       problemOf(deliveryFailedRule, {

@@ -11,11 +11,12 @@ import { findUnfinishedHooks } from '../../../snapshot/waiting-for.js';
 import type { Trial } from '../../../trial/trial.js';
 import { listCapabilities, type HelmOperation } from '../../helm.js';
 import { applyManifests } from '../../manifests.js';
-import type { StepError, StepResult } from '../../step.js';
+import { toolTextOf, type StepError, type StepResult } from '../../step.js';
 import { findUnappliedCrds } from '../../unapplied-crds.js';
-import { findLive } from './apply-objects.js';
-import type { FluxRelease, GitOpsContext } from '../model/delivery.js';
+import type { Delivery, FluxRelease, GitOpsContext } from '../model/delivery.js';
+import { isAboutHiddenValue, listHiddenFields } from '../model/encryption.js';
 import { deployPostRendered } from '../render/post-render.js';
+import { findLive } from './apply-objects.js';
 
 type Verb = HelmOperation['verb'];
 
@@ -43,6 +44,9 @@ export async function previewRelease(
     .manifests;
 }
 
+const helm3Caveat =
+  "what Flux's server-side apply of a release would reject, because Helm 3 cannot do that; install Helm 4";
+
 /** Flux forces conflicts in a server-side apply, and ignores `force`. Helm 3 has no such apply. */
 async function listDeployFlags(release: FluxRelease, verb: Verb, context: GitOpsContext) {
   const { isServerSide, isForced, keepsValues } = release[verb];
@@ -50,6 +54,8 @@ async function listDeployFlags(release: FluxRelease, verb: Verb, context: GitOps
   const flags = keepsValues ? ['--reset-then-reuse-values'] : [];
   // Without any values, Helm would reuse those of the last revision.
   if (verb === 'upgrade' && !keepsValues) flags.push('--reset-values');
+  const { notChecked } = context.trial.stepLog;
+  if (isHelm3 && isServerSide && !notChecked.includes(helm3Caveat)) notChecked.push(helm3Caveat);
   if (isHelm3) return isForced && !isServerSide ? [...flags, '--force'] : flags;
   if (isServerSide) return [...flags, '--server-side=true', '--force-conflicts'];
   return [...flags, '--server-side=false', ...(isForced ? ['--force-replace'] : [])];
@@ -148,4 +154,19 @@ export async function uninstallReleases(
     errors.push(...errorsOf(await first.helm.run(trial, args)));
   }
   return errors;
+}
+
+export const needsReinstallation = (installed: FluxRelease, wanted: FluxRelease): boolean =>
+  installed.identity !== wanted.identity ||
+  (wanted.reinstallsRenamedChart && installed.chartName !== wanted.chartName);
+
+export function isCausedBySubstitute(error: StepError, { release, objects }: Delivery): boolean {
+  if (release === undefined || release.hiddenFields.length === 0) return false;
+  const hiddenFields = [
+    ...release.hiddenFields,
+    // The schema of a subchart names a value without the subchart's key.
+    ...release.hiddenFields.filter((path) => path.length > 1).map((path) => path.slice(1)),
+    ...objects.flatMap((object) => listHiddenFields(object)),
+  ];
+  return isAboutHiddenValue(toolTextOf(error), hiddenFields);
 }

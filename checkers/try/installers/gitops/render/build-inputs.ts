@@ -89,7 +89,10 @@ export function listBuildInputs(
       const baseFile = isFile(path) ? undefined : findKustomizationFile(realPath);
       if (isFile(path)) addNeeded(path);
       if (baseFile === undefined) continue;
-      if (realPath !== path) links.set(path, realPath);
+      if (realPath !== path) {
+        onNeededFile?.(join(path, basename(baseFile)));
+        links.set(path, realPath);
+      }
       if (contentByDirectory.has(realPath)) continue;
       addNeeded(baseFile);
       contentByDirectory.set(realPath, readKustomization(baseFile));

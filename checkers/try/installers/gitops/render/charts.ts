@@ -2,14 +2,16 @@
 // user's repository, or has been pulled. For example, the object's inline values are written to a
 // temporary file, which Helm gets after the values files. If the chart cannot be used here, `NotRendered` says why.
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { copyFile, cp, mkdtemp, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { copyFile, mkdir, mkdtemp, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.js';
 import { findProgram } from '../../../../../runtime/programs.js';
 import { fallBackOnError } from '../../../../command.js';
 import type { PulledChart } from '../../../downloads/chart-store.js';
 import { addDependencies, unchanged, type CompleteChart } from '../../../downloads/dependencies.js';
 import { findAskedApis } from '../../../input/asked-apis.js';
+import { getText, readYamlOrEmpty } from '../../../input/chart-dependencies.js';
 import { readChartMetadata, unpackChart } from '../../../input/chart-files.js';
 import { listInputs } from '../../../input/project-inputs.js';
 import { isInside, portablePath } from '../../../input/repository-root.js';
@@ -42,6 +44,8 @@ export interface ChartRequest {
   readonly setString: readonly string[];
   /** Whether `files` take the place of the chart's values.yaml, as in Flux, if any of them exists. */
   readonly replacesDefaultValues?: boolean;
+  /** Returns the parts that replace what follows a `+` in the version, given a digest of the chart. */
+  readonly buildMetadataOf?: (digest: string) => string[];
   /** Whether a file below `path` is left out of the chart. */
   readonly excludes?: ((file: string) => boolean) | undefined;
 }
@@ -75,19 +79,14 @@ export async function prepareRelease(
   const unpacked =
     pulled?.directory ??
     (isArchive(complete.path) ? await unpackChart(complete.path, directory) : complete.path);
-  const hasValuesFile = request.files.some(isFile);
-  const isLeftOut = (file: string): boolean =>
-    (file === 'values.yaml' && request.replacesDefaultValues === true && hasValuesFile) ||
-    // A dependency that was added to the chart is not a file of the repository.
-    (request.excludes?.(join(path, file)) === true && existsSync(join(path, file)));
-  const allFiles = listChartFiles(unpacked);
-  const files = allFiles.filter((file) => !isLeftOut(file));
-  const chart =
-    files.length < allFiles.length ? await copyFiles(unpacked, files, directory) : complete.path;
-  const contents = new Map(files.map((file) => [file, readFileSync(join(unpacked, file))]));
+  const { contents, isEdited } = readChartFiles(unpacked, request);
+  const filesDigest = digestOf(...[...contents].flat());
+  const chart = isEdited
+    ? await cache.chartCopies.get(filesDigest, () => writeChartFiles(contents, directory))
+    : complete.path;
   const digest = digestOf(
     JSON.stringify([name, namespace, set, setString]),
-    ...[...contents].flat(),
+    filesDigest,
     ...[...valuesCopies.values()].map((copy) =>
       fallBackOnError<Buffer | string>('?', () => readFileSync(copy)),
     ),
@@ -108,7 +107,8 @@ export async function prepareRelease(
   );
   const values = { files: [...valuesCopies.keys()], set, setString };
   const groups = new Set([...contents.values()].flatMap(listCrdGroups));
-  const mayDefineGroup = (group: string): boolean => groups.has(group) || files.some(isArchive);
+  const hasArchives = [...contents.keys()].some(isArchive);
+  const mayDefineGroup = (group: string): boolean => groups.has(group) || hasArchives;
   return {
     name,
     namespace,
@@ -141,9 +141,42 @@ function listChartFiles(directory: string, parents: readonly string[] = []): str
     });
 }
 
-async function copyFiles(chart: string, files: readonly string[], parent: string): Promise<string> {
+/** Returns the files as the tool gives them to Helm, and whether they differ from the directory's. */
+function readChartFiles(
+  directory: string,
+  request: ChartRequest,
+): { contents: Map<string, Buffer>; isEdited: boolean } {
+  const { path, excludes, buildMetadataOf } = request;
+  const replacesValues = request.replacesDefaultValues === true && request.files.some(isFile);
+  const isLeftOut = (file: string): boolean =>
+    (file === 'values.yaml' && replacesValues) ||
+    // A dependency that was added to the chart is not a file of the repository.
+    (excludes?.(join(path, file)) === true && existsSync(join(path, file)));
+  const allFiles = listChartFiles(directory);
+  const contents = new Map<string, Buffer>(
+    allFiles
+      .filter((file) => !isLeftOut(file))
+      .map((file) => [file, readFileSync(join(directory, file))]),
+  );
+  const buildMetadata = buildMetadataOf?.(digestOf(...contents.values())) ?? [];
+  const metadata = readYamlOrEmpty(join(directory, 'Chart.yaml'));
+  const [release = ''] = getText(metadata, 'version').split('+');
+  if (buildMetadata.length === 0 || release === '')
+    return { contents, isEdited: contents.size < allFiles.length };
+  const version = `${release}+${buildMetadata.join('.')}`;
+  contents.set('Chart.yaml', Buffer.from(stringifyYaml({ ...metadata, version })));
+  return { contents, isEdited: true };
+}
+
+async function writeChartFiles(
+  contents: ReadonlyMap<string, Buffer>,
+  parent: string,
+): Promise<string> {
   const copy = await mkdtemp(join(parent, 'chart-'));
-  for (const file of files) await cp(join(chart, file), join(copy, file), { dereference: true });
+  for (const [file, content] of contents) {
+    await mkdir(dirname(join(copy, file)), { recursive: true });
+    await writeFile(join(copy, file), content);
+  }
   return copy;
 }
 

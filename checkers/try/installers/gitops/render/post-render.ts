@@ -35,7 +35,8 @@ export async function deployPostRendered(
   if (errors.length > 0) return { ok: false, errors };
 
   const isLeftAlone = ({ object }: SourceManifest): boolean =>
-    directoryCrds.includes(object) || isSet(object, 'metadata', 'annotations', 'helm.sh/hook');
+    directoryCrds.includes(object) ||
+    (postRender.includesHooks !== true && isSet(object, 'metadata', 'annotations', 'helm.sh/hook'));
   let changed = manifests.filter((it) => !isLeftAlone(it));
   try {
     for (const overlay of postRender.overlays)

@@ -56,12 +56,21 @@ export function findFluxChart(
   const url = getString(source, 'spec', 'url');
   const isInsecure = getBool(source, 'spec', 'insecure');
   if (source?.kind === 'HelmRepository') {
+    if (url.startsWith('oci://') !== (getString(source, 'spec', 'type') === 'oci'))
+      throw new NotPublished(
+        `HelmRepository ${target.name} must have both an oci:// URL and type: oci, or neither`,
+      );
     const version = parseVersion(getText(spec, 'version'));
     return { repository: url, name: getString(spec, 'chart'), version, isInsecure };
   }
   if (source?.kind !== 'OCIRepository') return undefined;
   const version = versionOfOciRepository(getObject(source, 'spec', 'ref'));
-  return { ...splitOciUrl(url), version, isInsecure };
+  return {
+    ...splitOciUrl(url),
+    version,
+    isInsecure,
+    isTag: !isSet(source, 'spec', 'ref', 'semver'),
+  };
 }
 
 /**
