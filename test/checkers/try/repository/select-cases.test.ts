@@ -159,12 +159,16 @@ changedSince: main
   it('is valid in each example of the guide', async () => {
     const blocks = blocksOf('docs/guides/check-a-repository.md').map(({ code }) => code);
     const counts = [];
-    enterRepository({ ...files, 'test/cluster/a.yaml': configMap('a') });
+    enterRepository({
+      ...files,
+      'test/cluster/a.yaml': configMap('a'),
+      'clusters/prod/a.yaml': configMap('a'),
+    });
     for (const code of blocks.filter((it) => it.includes('projects:'))) {
       writeFiles({ '.frontdesk.yaml': code });
       counts.push((await namesOf()).length);
     }
-    expect(counts).toEqual([3, 4]);
+    expect(counts).toEqual([1, 4]);
   });
 
   const project = 'projects:\n  - path: charts/web\n';
