@@ -70,6 +70,13 @@ need_flux() {
   export PATH="$PATH:$scratch/flux/bin"
 }
 
+# with_helm3 COMMAND...: runs a command with Helm 3, which GitHub's runners have.
+with_helm3() {
+  [ -d "$scratch/helm3" ] ||
+    micromamba create -q -y -p "$scratch/helm3" -c conda-forge kubernetes-helm=3
+  PATH="$scratch/helm3/bin:$PATH" "$@"
+}
+
 # with_node VERSION COMMAND...: runs a command with that version of Node.js. Inside the project, the
 # package would shadow `node` in every npm script.
 with_node() {

@@ -78,6 +78,7 @@ stage_all-tests() {
   echo "PROPERTY_SEED=$PROPERTY_SEED"
   # These two paths select every project. The short tests fill the time that the long ones leave.
   npm test -- test/ .long. --testPathIgnorePatterns=/$browser_tests
+  with_helm3 npm test -- test/checkers/try/gitops/flux-and-helm.long. test/checkers/try/downloads/
 }
 
 stage_browser() {

@@ -17,7 +17,10 @@ function formatChange(report: TryReport): string[] {
   const ofChange = {
     ...report,
     findings: report.findings.filter(({ ignored }) => !ignored),
-    notes: report.notes.filter(({ ignored }) => ignored !== true),
+    // A changed source that was not rendered has a warning with the same reason.
+    notes: report.notes.filter(
+      ({ ignored, assumption }) => ignored !== true && assumption !== 'unrendered-source-works',
+    ),
   };
   return [
     ...formatUpgradeChanges(report),

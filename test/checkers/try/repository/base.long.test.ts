@@ -1,0 +1,281 @@
+import { rmSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { tryRepository } from '../../../../index.js';
+import { runCli } from '../../../cli/in-process.js';
+import {
+  gitRepository,
+  helmRelease,
+  kustomization,
+  source,
+  url,
+  withSpec,
+} from '../gitops/flux-objects.js';
+import { putProgramsOnPath } from '../programs-on-path.js';
+import { runTry } from '../run-try.js';
+import {
+  chart,
+  commit,
+  configMap,
+  enterRepository,
+  git,
+  writeFiles,
+  type Files,
+} from './test-repository.js';
+
+putProgramsOnPath();
+
+const delivery = (name: string, spec = {}) =>
+  kustomization(name, { interval: '5m', prune: true, ...spec });
+const release = (name: string, spec = {}) =>
+  helmRelease(name, `charts/${name}`, { interval: '5m', ...spec });
+const web = (container = {}, pod = {}) =>
+  withSpec('apps/v1', 'Deployment')('web', {
+    selector: { matchLabels: { app: 'web' } },
+    template: {
+      metadata: { labels: { app: 'web' } },
+      spec: { containers: [{ name: 'web', image: 'web:1', ...container }], ...pod },
+    },
+  });
+const claim = withSpec('v1', 'PersistentVolumeClaim')('data', {
+  accessModes: ['ReadWriteOnce'],
+  resources: { requests: { storage: '1Gi' } },
+});
+const bump = { 'apps/web.yaml': web({ image: 'web:2' }) };
+
+function enterCluster(files: Files = {}) {
+  enterRepository({
+    'cluster/source.yaml': source,
+    'cluster/apps.yaml': delivery('apps'),
+    'apps/web.yaml': web(),
+    ...files,
+  });
+  git('remote', 'add', 'origin', url);
+}
+
+/** Resolves to the errors and the findings that fail the change. */
+async function judge(files: Files, ...args: string[]): Promise<string[]> {
+  writeFiles(files);
+  const { ok, errors, findings, lines } = await runTry(
+    'cluster',
+    '--base=main',
+    '--fail-on-warning',
+    ...args,
+  );
+  const failures = [...errors, ...lines.filter((_, index) => !findings[index].ignored)];
+  expect(ok).toBe(failures.length === 0);
+  return failures;
+}
+const only = (pattern: RegExp) => [expect.stringMatching(pattern)];
+
+describe('try --base', () => {
+  it('prints only the effect of the change, although the base branch has moved on', async () => {
+    enterCluster();
+    git('switch', 'main');
+    commit({ 'apps/claim.yaml': claim });
+    git('switch', 'change');
+    writeFiles(bump);
+    expect((await runCli(['try', 'cluster', '--base=main'])).stdout).toBe(
+      'The upgrade restarted Deployment default/web.\n\nPassed: the change since main. No container ran: the Pods were simulated.\n',
+    );
+    expect((await runCli(['try', 'cluster', '--base=main', '--verbose'])).stdout).toContain(
+      '  drain, uninstall\n',
+    );
+  });
+
+  it('lets a failure of the base hide neither a deletion nor a dependent', async () => {
+    enterCluster({
+      'apps/invalid.yaml': configMap('Invalid'),
+      'apps/claim.yaml': claim,
+      'cluster/later.yaml': delivery('later', { dependsOn: [{ name: 'apps' }] }),
+      'later/a.yaml': configMap('a'),
+    });
+    expect(await judge({ ...bump, 'later/a.yaml': configMap('a', { b: 'c' }) })).toEqual([]);
+    rmSync('apps/claim.yaml');
+    expect(await judge({})).toEqual(only(/^data-lost/));
+  });
+
+  it('accepts an old finding whose value has changed, but not one for another field', async () => {
+    const withMemory = (memory: string, others = {}) => ({
+      'apps/web.yaml': web({ resources: { limits: { memory }, ...others } }),
+    });
+    enterCluster(withMemory('1.2Gi'));
+    expect(await judge(withMemory('1.3Gi'))).toEqual([]);
+    expect(await judge(withMemory('2Gi', { requests: { memory: '1.2Gi' } }))).toEqual(
+      only(/^server-warning.*requests/),
+    );
+  });
+
+  it('reports a Secret whose ExternalSecret the change removes', async () => {
+    enterCluster({
+      'apps/web.yaml': web({ envFrom: [{ secretRef: { name: 'db' } }] }),
+      'apps/db.yaml': withSpec('external-secrets.io/v1', 'ExternalSecret')('db', {}),
+    });
+    rmSync('apps/db.yaml');
+    expect(await judge({})).toEqual(only(/^missing-secret Deployment/));
+  });
+
+  it('validates a new object with the CRD of an unchanged release in another namespace', async () => {
+    const spec = { type: 'object', properties: { size: { type: 'integer' } } };
+    const crd = withSpec('apiextensions.k8s.io/v1', 'CustomResourceDefinition')(
+      'pies.example.com',
+      {
+        group: 'example.com',
+        scope: 'Namespaced',
+        names: { kind: 'Pie', plural: 'pies' },
+        versions: [
+          {
+            name: 'v1',
+            served: true,
+            storage: true,
+            schema: { openAPIV3Schema: { type: 'object', properties: { spec } } },
+          },
+        ],
+      },
+    );
+    const pie = (size) => ({ 'apps/pie.yaml': withSpec('example.com/v1', 'Pie')('one', { size }) });
+    enterCluster({
+      ...chart('charts/oven'),
+      'charts/oven/crds/pie.yaml': crd,
+      'apps/oven.yaml': release('oven', { targetNamespace: 'kube-system' }),
+    });
+    expect(await judge(pie(1))).toEqual([]);
+    expect(await judge(pie('big'))).toEqual(only(/^object-rejected Pie.*spec.size/));
+  });
+
+  it('reports a removed dependency, and an interval that Flux rejects', async () => {
+    enterCluster({
+      'cluster/db.yaml': delivery('db'),
+      'db/a.yaml': configMap('a'),
+      'cluster/apps.yaml': delivery('apps', { dependsOn: [{ name: 'db' }] }),
+    });
+    rmSync('cluster/db.yaml');
+    expect(await judge({})).toEqual(only(/"db" not found .*it has been deleted/));
+    expect(await judge({ 'cluster/apps.yaml': delivery('apps', { interval: '1d' }) })).toEqual(
+      only(/spec.interval is "1d"/),
+    );
+  });
+
+  it('warns about a deleted manifest that only a generator reads, unless its path is ignored', async () => {
+    enterCluster({
+      'apps/set.yaml': withSpec('argoproj.io/v1alpha1', 'ApplicationSet')('teams', {}),
+      'teams/a/claim.yaml': claim,
+    });
+    rmSync('teams/a/claim.yaml');
+    expect(await judge({ 'notes.yaml': { a: 1 } })).toEqual(
+      only(/^upgrade-not-checked: teams.a.claim.yaml was deleted/),
+    );
+    expect(await judge({}, '--ignore=upgrade-not-checked:teams')).toEqual([]);
+    const { stdout } = await runCli([
+      'try',
+      'cluster',
+      '--upgrade-from-ref=main',
+      '--phases=upgrade',
+    ]);
+    expect(stdout).toContain('teams/a/claim.yaml was deleted');
+    expect(stdout).not.toContain('deleted nothing');
+  });
+
+  it('accounts for the files of all projects together', async () => {
+    enterRepository({
+      'a/kustomization.yaml': { resources: ['one.yaml'] },
+      'a/one.yaml': configMap('one'),
+      'b/two.yaml': configMap('two'),
+    });
+    writeFiles({
+      'a/unlisted.yaml': configMap('unlisted'),
+      'b/two.yaml': configMap('two', { a: 'b' }),
+    });
+    const { ok, cases } = await tryRepository({
+      paths: ['a', 'b'],
+      base: 'main',
+      failOnWarning: true,
+    });
+    expect(cases.map(({ report }) => report.findings.map(({ message }) => message))).toEqual([
+      [],
+      [],
+      only(/^a.unlisted.yaml has changed/),
+    ]);
+    expect(ok).toBe(false);
+  });
+
+  it('takes a claim of a ResourceSet for granted, and warns if the set changes', async () => {
+    const set = (inputs) => ({
+      'apps/set.yaml': withSpec('fluxcd.controlplane.io/v1', 'ResourceSet')('claims', {
+        inputs,
+        resources: [claim],
+      }),
+    });
+    enterCluster(set([{ app: 'a' }]));
+    const user = web(
+      { volumeMounts: [{ name: 'd', mountPath: '/d' }] },
+      { volumes: [{ name: 'd', persistentVolumeClaim: { claimName: 'data' } }] },
+    );
+    expect(await judge({ 'apps/web.yaml': user })).toEqual([]);
+    expect(await judge(set([]))).toEqual(only(/^upgrade-not-checked ResourceSet/));
+  });
+
+  it('checks the objects beside a remote base, and warns if that changes', async () => {
+    const withBase = (name: string) => ({
+      'apps/kustomization.yaml': { resources: ['web.yaml', `https://127.0.0.1:1/${name}.yaml`] },
+    });
+    enterCluster(withBase('v1'));
+    expect(await judge(bump)).toEqual([]);
+    expect(await judge(withBase('v2'))).toEqual(only(/^upgrade-not-checked.*v2.yaml has changed/));
+  });
+
+  it('renders a second repository with --source, but not another ref of it', async () => {
+    const shop = (name: string) => ({
+      'apps/shop.yaml': release('shop', {
+        chart: { spec: { chart: 'shop', sourceRef: { kind: 'GitRepository', name: 'charts' } } },
+        values: { name },
+      }),
+    });
+    const charts = (tag: string) => ({
+      'cluster/charts.yaml': gitRepository('charts', { url: `${url}-charts`, ref: { tag } }),
+    });
+    const flag = '--source=default/charts=../charts';
+    enterCluster({ ...shop('one'), ...charts('v1'), ...chart('../charts/shop') });
+    expect(await judge(shop('two'))).toEqual(only(/^upgrade-not-checked HelmRelease/));
+    expect(await judge({}, flag)).toEqual([]);
+    expect(await judge({ ...shop('one'), ...charts('v2') }, flag)).toEqual(
+      only(/the ref of its source has changed/),
+    );
+  });
+
+  it('provides a fixed cluster IP, a node port and a claimed device', async () => {
+    enterCluster();
+    expect(
+      await judge({
+        'apps/service.yaml': withSpec('v1', 'Service')('web', {
+          type: 'NodePort',
+          clusterIP: '10.200.0.10',
+          selector: { app: 'web' },
+          ports: [{ port: 53, nodePort: 53 }],
+        }),
+        'apps/web.yaml': web({}, { resourceClaims: [{ name: 'gpu', resourceClaimName: 'gpu' }] }),
+      }),
+    ).toEqual([]);
+  });
+
+  it('builds and prunes an entry directory that lists a file outside itself', async () => {
+    const entry = (...others: string[]) => ({
+      'cluster/kustomization.yaml': { resources: ['source.yaml', 'apps.yaml', ...others] },
+    });
+    enterCluster({ ...entry('../claim.yaml'), 'claim.yaml': claim });
+    expect(await judge(entry())).toEqual(only(/^data-lost/));
+  });
+
+  it.each([
+    [['--base=main', '--changed-since=HEAD'], '--base cannot be combined with --changed-since'],
+    [['--base=main', '--phases=install'], '--base needs the phase upgrade'],
+    [['--verbose'], '--verbose needs --base'],
+    [['--source=charts=.'], 'expected NAMESPACE/NAME=DIR'],
+    [['--source=a/b=absent'], 'absent is not a directory'],
+  ])('rejects %j', async (args, message) => {
+    enterCluster();
+    expect(await runCli(['try', 'cluster', ...args])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(message),
+    });
+  });
+});
