@@ -2,6 +2,10 @@
 // old version, in the new one and in its fresh installation, and starting a program is slow.
 import { createHash } from 'node:crypto';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { CompleteChart } from '../downloads/dependencies.js';
+import type { AskedApis } from '../input/asked-apis.js';
+import type { StepError } from './step.js';
 
 export function digestOf(...parts: readonly (string | Buffer)[]): string {
   const hash = createHash('sha256');
@@ -26,10 +30,31 @@ class Outputs<T> {
   }
 }
 
-/** Each key is a digest of everything that the program reads. */
+/** The result of turning a source, such as a kustomization or a chart, into manifests. */
+export interface Rendering {
+  readonly manifests: readonly SourceManifest[];
+  readonly errors: readonly StepError[];
+  /** The resources of a kustomization that were left out, and a digest of the files that may patch them. */
+  readonly remoteBases?:
+    { readonly urls: readonly string[]; readonly inputsDigest: string } | undefined;
+}
+
+/** The part of a release that does not depend on its name and values. */
+export interface PreparedChart {
+  /** The directory or archive to give to Helm. */
+  readonly path: string;
+  /** The name in Chart.yaml. */
+  readonly name: string;
+  readonly digest: string;
+  readonly complete: CompleteChart;
+  readonly askedApis: AskedApis;
+  readonly mayDefineGroup: (group: string) => boolean;
+}
+
+/** Each key stands for everything that is read to make the output. */
 export class RenderCache {
-  /** The directories of the charts that were copied to change their files. */
-  readonly chartCopies = new Outputs<string>();
+  readonly directories = new Outputs<Rendering>();
+  readonly charts = new Outputs<PreparedChart>();
   readonly builds = new Outputs<KubeObject[]>();
   readonly helmOutputs = new Outputs<{ stdout: string; stderr: string; exitCode: number }>();
 }

@@ -123,7 +123,12 @@ async function listChartObjects({ deliveries, context }: Survey, keys: ReadonlyS
   const objects: { object: KubeObject }[] = [];
   for (const { key, release } of deliveries) {
     if (release === undefined || !keys.has(key)) continue;
-    for (const { object } of await previewRelease(release, context))
+    // With --base, an object that needs the CRD of another release selects that release.
+    const apis =
+      context.trial.settings.base === undefined
+        ? []
+        : release.askedApis.filter((api) => findProviders([api], deliveries).length > 0);
+    for (const { object } of await previewRelease(release, context, apis))
       objects.push({ object: sharedPartOf(object, release.namespace) });
   }
   return declare(objects, context.trial);
@@ -166,19 +171,23 @@ function withRelatives(keys: ReadonlySet<string>, { deliveries }: Survey): Set<D
   return closureOf([...changed, ...affected], dependenciesOf);
 }
 
-/** Returns the releases whose CRDs validate the changed objects, or for which a changed chart asks. */
-function findCrdProviders(
-  changed: readonly Declaration[],
-  changedKeys: ReadonlySet<string>,
-  releases: readonly Delivery[],
-): Delivery[] {
-  const askedApis = releases
-    .filter(({ key }) => changedKeys.has(key))
-    .flatMap(({ release }) => release?.askedApis ?? []);
-  const groups = [...changed.map(({ object }) => object.apiVersion), ...askedApis]
-    .map((api) => api.replace(/\/.*/, ''))
-    .filter((group) => group.includes('.'));
-  return releases.filter(({ release }) => groups.some((group) => release?.mayDefineGroup(group)));
+/** Returns the releases that may have a CRD for one of the APIs, each given as `GROUP/VERSION[/KIND]`. */
+function findProviders(apis: readonly string[], deliveries: readonly Delivery[]): Delivery[] {
+  const groups = apis.map((api) => api.replace(/\/.*/, '')).filter((group) => group.includes('.'));
+  return deliveries.filter(({ release }) => groups.some((group) => release?.mayDefineGroup(group)));
+}
+
+/** Returns the APIs for which the charts ask that cannot be rendered without further ones. */
+async function listRequiredApis(
+  { deliveries, context }: Survey,
+  keys: ReadonlySet<string>,
+): Promise<string[]> {
+  const apis: string[] = [];
+  for (const { key, release } of deliveries) {
+    if (release === undefined || !keys.has(key) || release.askedApis.length === 0) continue;
+    if ((await previewRelease(release, context)).length === 0) apis.push(...release.askedApis);
+  }
+  return apis;
 }
 
 /** Resolves to the keys of the releases that need not be installed. */
@@ -213,12 +222,10 @@ export async function findUnchangedReleases(old: Survey, current: Survey): Promi
   const needed = new Set(
     [old, current].flatMap((it) => [...withRelatives(selected, it)]).map(({ key }) => key),
   );
-  if (hasBase)
-    for (const { key } of findCrdProviders(
-      [...changedObjects, ...changedChartObjects],
-      changedKeys,
-      releases,
-    ))
-      needed.add(key);
+  if (hasBase) {
+    const apis = [...changedObjects, ...changedChartObjects].map(({ object }) => object.apiVersion);
+    apis.push(...(await listRequiredApis(current, changedKeys)));
+    for (const { key } of findProviders(apis, releases)) needed.add(key);
+  }
   return new Set(releases.map(({ key }) => key).filter((key) => !needed.has(key)));
 }

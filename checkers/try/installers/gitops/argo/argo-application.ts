@@ -21,21 +21,21 @@ import { groupKindOf } from '../../../../recorder.js';
 import { hideUrlSecrets } from '../../../downloads/remote-chart.js';
 import { portablePath } from '../../../input/repository-root.js';
 import { isUrl } from '../../../input/values-files.js';
-import { isPartOfSync, syncOptionsOf, syncPolicyOf } from './argo-sync.js';
-import { listEntries } from '../render/build-inputs.js';
-import { assignment, prepareRelease } from '../render/charts.js';
+import type { Rendering } from '../../render-cache.js';
 import {
   passivePolicy,
   withMetadata,
   type DeliveryContent,
   type GitOpsContext,
   type GitOpsKind,
-  type Rendering,
 } from '../model/delivery.js';
-import { hasManifests, readFiles, renderOverlay } from '../render/directories.js';
 import { NotRendered } from '../model/not-rendered.js';
-import { findArgoChart, locateRemoteChart } from '../render/remote-charts.js';
 import { isSameUrl, type GitSource, type Location } from '../model/source-resolver.js';
+import { listEntries } from '../render/build-inputs.js';
+import { assignment, prepareRelease } from '../render/charts.js';
+import { hasManifests, readFiles, renderOverlay } from '../render/directories.js';
+import { findArgoChart, locateRemoteChart } from '../render/remote-charts.js';
+import { isPartOfSync, syncOptionsOf, syncPolicyOf } from './argo-sync.js';
 
 const group = 'argoproj.io';
 

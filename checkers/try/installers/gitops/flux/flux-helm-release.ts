@@ -31,7 +31,7 @@ import {
 import { listHiddenFields } from '../model/encryption.js';
 import { NotRendered } from '../model/not-rendered.js';
 import { SourceResolver, type Location } from '../model/source-resolver.js';
-import { prepareRelease } from '../render/charts.js';
+import { prepareRelease, type BuildMetadata, type ChartRequest } from '../render/charts.js';
 import { requireKustomize } from '../render/directories.js';
 import {
   dependenciesOf,
@@ -89,8 +89,8 @@ interface LocatedChart {
   readonly location: Location;
   /** The directory to which the chart's `valuesFiles` are relative. */
   readonly valuesRoot: string;
-  /** Whether Flux leaves a file of the repository out of its source. */
-  readonly excludes?: (file: string) => boolean;
+  /** The files of the repository that Flux leaves out of its source. */
+  readonly exclusions?: ChartRequest['exclusions'];
 }
 
 async function locateChart(
@@ -117,22 +117,21 @@ async function locateChart(
     ...requiredFiles.map((file) => join(valuesRoot, file)),
   ].find(excludes);
   if (excluded !== undefined) throw describeExclusion(excluded, repository);
-  return { repository, location, valuesRoot, excludes };
+  return { repository, location, valuesRoot, exclusions: { key: location.ignore, excludes } };
 }
 
 /**
- * Returns what Flux puts after a `+` in the chart's version: a digest or a commit, for which `digest`
- * stands, and with `valuesFiles` the generation of the HelmChart.
+ * Returns what Flux puts after a `+` in the chart's version.
  * https://fluxcd.io/flux/components/source/helmcharts/#artifact-example
  */
-function buildMetadataOf(spec: JsonObject, digest: string, { flux }: GitOpsContext): string[] {
+function buildMetadataOf(spec: JsonObject, { flux }: GitOpsContext): BuildMetadata[] {
   const kind = getString(spec, 'sourceRef', 'kind');
   const hasRevision =
     kind === 'OCIRepository'
       ? flux.tracksChartDigest
       : kind !== 'HelmRepository' && getString(spec, 'reconcileStrategy') === 'Revision';
-  const parts = hasRevision ? [digest.slice(0, hashLength)] : [];
-  return getStrings(spec, 'valuesFiles').length > 0 ? [...parts, '1'] : parts;
+  const parts: BuildMetadata[] = hasRevision ? ['revision'] : [];
+  return getStrings(spec, 'valuesFiles').length > 0 ? [...parts, 'generation'] : parts;
 }
 
 function actionOf(
@@ -198,7 +197,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   requireActive(object);
   const spec = getObject(object, 'spec') ?? {};
   const chart = findChart(object, context);
-  const { repository, location, valuesRoot, excludes } = await locateChart(
+  const { repository, location, valuesRoot, exclusions } = await locateChart(
     chart.spec,
     chart.owner,
     context,
@@ -224,11 +223,11 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
     owner: object,
     files: getStrings(chart.spec, 'valuesFiles')
       .map((file) => join(valuesRoot, file))
-      .filter((file) => excludes?.(file) !== true),
+      .filter((file) => exclusions?.excludes(file) !== true),
     skipsMissingFiles: getBool(chart.spec, 'ignoreMissingValuesFiles'),
     replacesDefaultValues: true,
-    buildMetadataOf: (digest: string) => buildMetadataOf(chart.spec, digest, context),
-    excludes,
+    buildMetadata: buildMetadataOf(chart.spec, context),
+    exclusions,
     texts: Object.keys(values).length === 0 ? [] : [stringifyYaml(values)],
     set: [],
     setString: [],

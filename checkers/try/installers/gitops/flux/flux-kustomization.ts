@@ -13,12 +13,14 @@ import {
   getStrings,
   isSet,
 } from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
 import { findKustomization, findKustomizationFile } from '../../../../kustomize.js';
 import { readYamlOrEmpty } from '../../../input/chart-dependencies.js';
 import { portablePath } from '../../../input/repository-root.js';
 import { toSource } from '../../../trial/origins.js';
+import type { Rendering } from '../../render-cache.js';
 import type { StepError } from '../../step.js';
 import {
   withCommonMetadata,
@@ -26,7 +28,6 @@ import {
   type DeliveryContent,
   type GitOpsContext,
   type GitOpsKind,
-  type Rendering,
   type SyncPolicy,
 } from '../model/delivery.js';
 import { withoutEncryption } from '../model/encryption.js';
@@ -122,11 +123,10 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   if (isBehindLink(namedPath, repository.root)) throw describeExclusion(namedPath, repository);
   const variables = readVariables(object, context);
   const renderContext = { ...context, repository, signal: context.trial.settings.signal };
-  const built = await renderDirectory(
-    path,
-    renderContext,
-    ignore,
-    overlayFieldsOf(spec, path, renderContext),
+  const fields = overlayFieldsOf(spec, path, renderContext);
+  const built = await context.cache.directories.get(
+    stringifyJson([repository.root, path, ignore, fields]),
+    () => renderDirectory(path, renderContext, ignore, fields),
   );
   const undecrypted = isSet(spec, 'decryption')
     ? []

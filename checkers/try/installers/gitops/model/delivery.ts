@@ -11,8 +11,7 @@ import type { ChartStore } from '../../../downloads/chart-store.js';
 import type { RuleProblem, Target } from '../../../rules/rule.js';
 import type { Trial } from '../../../trial/trial.js';
 import type { HelmOperation, HelmRelease } from '../../helm.js';
-import type { RenderCache } from '../../render-cache.js';
-import type { StepError } from '../../step.js';
+import type { RenderCache, Rendering } from '../../render-cache.js';
 import type { FluxInstallation } from './flux-installation.js';
 import type { NotRendered } from './not-rendered.js';
 import type { Location, SourceResolver } from './source-resolver.js';
@@ -35,15 +34,6 @@ export interface GitOpsContext extends ProjectContext {
   /** The current run of `frontdesk try`, with its cluster. */
   readonly trial: Trial;
   readonly flux: FluxInstallation;
-}
-
-/** The result of turning a source, such as a kustomization or a chart, into manifests. */
-export interface Rendering {
-  readonly manifests: readonly SourceManifest[];
-  readonly errors: readonly StepError[];
-  /** The resources of a kustomization that were left out, and a digest of the files that may patch them. */
-  readonly remoteBases?:
-    { readonly urls: readonly string[]; readonly inputsDigest: string } | undefined;
 }
 
 /** A chart with its values. */

@@ -38,8 +38,12 @@ const operationOf = (release: FluxRelease, verb: Verb): HelmOperation => ({
 export async function previewRelease(
   release: FluxRelease,
   { trial }: GitOpsContext,
+  furtherApis: readonly string[] = [],
 ): Promise<SourceManifest[]> {
-  const capabilities = listCapabilities(trial, { includesCrds: false });
+  const capabilities = new Set([
+    ...listCapabilities(trial, { includesCrds: false }),
+    ...furtherApis,
+  ]);
   return (await release.helm.template(trial, operationOf(release, 'install'), capabilities))
     .manifests;
 }

@@ -12,17 +12,20 @@ import type { PulledChart } from '../../../downloads/chart-store.js';
 import { addDependencies, unchanged, type CompleteChart } from '../../../downloads/dependencies.js';
 import { findAskedApis } from '../../../input/asked-apis.js';
 import { getText, readYamlOrEmpty } from '../../../input/chart-dependencies.js';
-import { readChartMetadata, unpackChart } from '../../../input/chart-files.js';
+import { unpackChart } from '../../../input/chart-files.js';
 import { listInputs } from '../../../input/project-inputs.js';
 import { isInside, portablePath } from '../../../input/repository-root.js';
 import { isArchive } from '../../../input/sources.js';
 import { HelmRelease } from '../../helm.js';
-import { digestOf } from '../../render-cache.js';
+import { digestOf, type PreparedChart } from '../../render-cache.js';
 import type { GitOpsContext, Release } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import { SourceResolver } from '../model/source-resolver.js';
 import { isFile } from './build-inputs.js';
 import { rethrowAsNotRendered } from './remote-charts.js';
+
+/** `revision` is a commit or a digest, and `generation` that of Flux's HelmChart. */
+export type BuildMetadata = 'revision' | 'generation';
 
 export interface ChartRequest {
   /** The name of the release. */
@@ -44,10 +47,11 @@ export interface ChartRequest {
   readonly setString: readonly string[];
   /** Whether `files` take the place of the chart's values.yaml, as in Flux, if any of them exists. */
   readonly replacesDefaultValues?: boolean;
-  /** Returns the parts that replace what follows a `+` in the version, given a digest of the chart. */
-  readonly buildMetadataOf?: (digest: string) => string[];
-  /** Whether a file below `path` is left out of the chart. */
-  readonly excludes?: ((file: string) => boolean) | undefined;
+  /** The parts that replace what follows a `+` in the chart's version. */
+  readonly buildMetadata?: readonly BuildMetadata[];
+  /** Which files below `path` are left out of the chart. Equal keys stand for equal tests. */
+  readonly exclusions?:
+    { readonly key: string; readonly excludes: (file: string) => boolean } | undefined;
 }
 
 /**
@@ -69,32 +73,28 @@ export async function prepareRelease(
   if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
   // Helm would read a name with a leading dash as a flag.
   if (!/^[a-z\d]/i.test(name)) throw new NotRendered(`"${name}" is no name for a release`);
-  const complete = pulled === undefined ? await completeLocalChart(path, context) : unchanged(path);
-  if (pulled === undefined) await markChartRead(path, context.repository);
+  // Many releases share one chart, such as a generic one for applications.
+  const key = JSON.stringify([
+    path,
+    replacesValues(request),
+    request.buildMetadata,
+    request.exclusions?.key,
+  ]);
+  const chart = await cache.charts.get(key, () => prepareChart(request, context));
+  const { complete, askedApis, mayDefineGroup } = chart;
   const displayPath = pulled === undefined ? portablePath('.', path) || '.' : path;
   const declaration = pulled && trial.origins.sourceOf({ object: trial.nameOfManifest(owner) });
 
   const directory = await mkdtemp(join(context.directory, 'values-'));
   const valuesCopies = await writeValuesFiles(request, directory, context);
-  const unpacked =
-    pulled?.directory ??
-    (isArchive(complete.path) ? await unpackChart(complete.path, directory) : complete.path);
-  const { contents, isEdited } = readChartFiles(unpacked, request);
-  const filesDigest = digestOf(...[...contents].flat());
-  const chart = isEdited
-    ? await cache.chartCopies.get(filesDigest, () => writeChartFiles(contents, directory))
-    : complete.path;
   const digest = digestOf(
     JSON.stringify([name, namespace, set, setString]),
-    filesDigest,
+    chart.digest,
     ...[...valuesCopies.values()].map((copy) =>
       fallBackOnError<Buffer | string>('?', () => readFileSync(copy)),
     ),
   );
-  // Helm reports a Chart.yaml that is missing or invalid.
-  const metadata = await readChartMetadata(unpacked).catch(() => undefined);
-  // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
-  const askedApis = await findAskedApis(unpacked, directory);
+
   const helm = new HelmRelease(
     name,
     displayPath,
@@ -106,19 +106,42 @@ export async function prepareRelease(
     },
   );
   const values = { files: [...valuesCopies.keys()], set, setString };
-  const groups = new Set([...contents.values()].flatMap(listCrdGroups));
-  const hasArchives = [...contents.keys()].some(isArchive);
-  const mayDefineGroup = (group: string): boolean => groups.has(group) || hasArchives;
   return {
     name,
     namespace,
     helm,
-    chart,
+    chart: chart.path,
     values,
     digest,
-    chartName: metadata?.name ?? '',
+    chartName: chart.name,
     askedApis: askedApis.names,
     mayDefineGroup,
+  };
+}
+
+const replacesValues = ({ replacesDefaultValues = false, files }: ChartRequest): boolean =>
+  replacesDefaultValues && files.some(isFile);
+
+/** @throws NotRendered */
+async function prepareChart(request: ChartRequest, context: GitOpsContext): Promise<PreparedChart> {
+  const { path, pulled } = request;
+  const { directory, repository } = context;
+  const complete = pulled === undefined ? await completeLocalChart(path, context) : unchanged(path);
+  if (pulled === undefined) await markChartRead(path, repository);
+  const unpacked =
+    pulled?.directory ??
+    (isArchive(complete.path) ? await unpackChart(complete.path, directory) : complete.path);
+  const { contents, isEdited } = readChartFiles(unpacked, request);
+  const groups = new Set([...contents.values()].flatMap(listCrdGroups));
+  const hasArchives = [...contents.keys()].some(isArchive);
+  return {
+    path: isEdited ? await writeChartFiles(contents, directory) : complete.path,
+    // Helm reports a Chart.yaml that is missing or invalid.
+    name: getText(readYamlOrEmpty(join(unpacked, 'Chart.yaml')), 'name'),
+    digest: digestOf(...[...contents].flat()),
+    complete,
+    askedApis: await findAskedApis(unpacked, directory),
+    mayDefineGroup: (group) => hasArchives || groups.has(group),
   };
 }
 
@@ -146,24 +169,24 @@ function readChartFiles(
   directory: string,
   request: ChartRequest,
 ): { contents: Map<string, Buffer>; isEdited: boolean } {
-  const { path, excludes, buildMetadataOf } = request;
-  const replacesValues = request.replacesDefaultValues === true && request.files.some(isFile);
+  const { path, exclusions, buildMetadata = [] } = request;
   const isLeftOut = (file: string): boolean =>
-    (file === 'values.yaml' && replacesValues) ||
+    (file === 'values.yaml' && replacesValues(request)) ||
     // A dependency that was added to the chart is not a file of the repository.
-    (excludes?.(join(path, file)) === true && existsSync(join(path, file)));
+    (exclusions?.excludes(join(path, file)) === true && existsSync(join(path, file)));
   const allFiles = listChartFiles(directory);
   const contents = new Map<string, Buffer>(
     allFiles
       .filter((file) => !isLeftOut(file))
       .map((file) => [file, readFileSync(join(directory, file))]),
   );
-  const buildMetadata = buildMetadataOf?.(digestOf(...contents.values())) ?? [];
+
   const metadata = readYamlOrEmpty(join(directory, 'Chart.yaml'));
   const [release = ''] = getText(metadata, 'version').split('+');
   if (buildMetadata.length === 0 || release === '')
     return { contents, isEdited: contents.size < allFiles.length };
-  const version = `${release}+${buildMetadata.join('.')}`;
+  const parts = { revision: digestOf(...contents.values()).slice(0, 12), generation: '1' };
+  const version = `${release}+${buildMetadata.map((it) => parts[it]).join('.')}`;
   contents.set('Chart.yaml', Buffer.from(stringifyYaml({ ...metadata, version })));
   return { contents, isEdited: true };
 }

@@ -35,9 +35,9 @@ import { readKustomization } from '../../../input/kustomization-files.js';
 import { portablePath } from '../../../input/repository-root.js';
 import { toSource } from '../../../trial/origins.js';
 import { createOriginReader, originAnnotation } from '../../kustomization.js';
-import { digestOf } from '../../render-cache.js';
+import { digestOf, type Rendering } from '../../render-cache.js';
 import type { StepError } from '../../step.js';
-import type { GitOpsContext, Rendering } from '../model/delivery.js';
+import type { GitOpsContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import { describeRemoteBase, listBuildInputs, type BuildInputs } from './build-inputs.js';
@@ -64,8 +64,14 @@ export async function readFiles(
   // The reader's warnings are dropped, because they are about encodings that the GitOps tools accept.
   const inputs = { ...localInputs, onWarning: () => undefined };
   const sets = [];
-  for (const file of files.map((it) => repository.confine(it)).filter((it) => !hasNoObjects(it)))
-    sets.push(await readManifestSet({ filename: portablePath('.', file) }, inputs));
+  for (const file of files.map((it) => repository.confine(it))) {
+    const set = await readManifestSet({ filename: portablePath('.', file) }, inputs).catch(
+      (error: unknown) => {
+        if (!hasNoObjects(file)) throw error;
+      },
+    );
+    if (set !== undefined) sets.push(set);
+  }
   const errors = sets
     .flatMap((set) => set.errors)
     .map(({ message, file = '', line }): StepError => ({
