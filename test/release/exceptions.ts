@@ -123,11 +123,28 @@ const olderHelpAndHints: Exception[] = [
   },
 ];
 
+const hasCommaInTargetPath: Exception = {
+  file: 'test/checkers/try/gitops.long.test.ts',
+  title: /gives Helm the value of a Secret with targetPath/,
+  message: /is read as by helm --set/,
+  reason: 'its value has an unescaped comma, for which Flux fails the release',
+};
+
 /** Each release has an entry, because `--all-releases` tests those that are listed here. */
 export const exceptions: Record<string, Exception[]> = {
-  f2188568: [repeatsKeySilently],
+  f2188568: [
+    repeatsKeySilently,
+    hasCommaInTargetPath,
+    {
+      file: 'test/checkers/try/downloads/remote-charts.long.test.ts',
+      title: /is pulled for both versions, and nothing is written/,
+      message: /the lock file does not have 2\.0\.0/,
+      reason: 'its Chart.lock is stale, which helm dependency build refuses, and is now a warning',
+    },
+  ],
   e6d70b6f: [
     repeatsKeySilently,
+    hasCommaInTargetPath,
     {
       file: 'test/cli/try/diagnostics.test.ts',
       title: /reports a usage error, and keeps its exit code/,

@@ -365,7 +365,7 @@ describe('try with Flux', () => {
   it(
     'gives Helm the value of a Secret with targetPath, but not in its arguments',
     async () => {
-      const password = "Hun,ter2'Hunter2";
+      const password = "Hun=ter2'Hunter2";
       enterRepository({
         ...chart,
         'chart/templates/map.yaml': '{{ fail (print "length " (len .Values.a)) }}',

@@ -156,6 +156,10 @@ describe("a chart's dependency", () => {
     const { findings, coverage } = await runTry('shop', allow(), ...upgrade);
     expect(findings).toMatchObject([
       {
+        rule: 'source-not-rendered',
+        message: expect.stringContaining('the lock file does not have 2.0.0'),
+      },
+      {
         rule: 'immutable-field',
         message: expect.stringContaining('(in shop/charts/front/templates/web.yaml)'),
         source: { file: 'shop/Chart.yaml', line: 5 },
