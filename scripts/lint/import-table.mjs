@@ -44,6 +44,11 @@ const tryPublicTypes = ['types', 'rule-names', 'repository/types'].map(
 );
 
 const tryBase = [...checkerBase, ...checkerCores, ...tryPublicTypes];
+const installerBase = [
+  ...tryBase,
+  ...tryStages.slice(0, tryStages.indexOf('installers')).map((it) => `checkers/try/${it}`),
+  ...filesIn('checkers/try/installers'),
+];
 const gitOpsStages = ['model', 'render', 'flux', 'argo', 'reconcile'];
 
 const controllerStages = [
@@ -347,11 +352,8 @@ export const mayImport = {
   checkers: checkerBase,
   'checkers/index': [...checkerBase, 'checkers'],
   ...inStages('checkers/try', tryStages, tryBase),
-  ...inStages('checkers/try/installers/gitops', gitOpsStages, [
-    ...tryBase,
-    ...tryStages.slice(0, tryStages.indexOf('installers')).map((it) => `checkers/try/${it}`),
-    ...filesIn('checkers/try/installers'),
-  ]),
+  ...inStages('checkers/try/installers/gitops', gitOpsStages, installerBase),
+  'checkers/try/installers/plan': [...installerBase, 'checkers/try/installers/gitops'],
   'checkers/validate': [...checkerBase, ...checkerCores, 'checkers/try/input/repository-root'],
   ...inStages('checkers/test-controller', controllerStages, [...checkerBase, ...checkerCores]),
   cli: [

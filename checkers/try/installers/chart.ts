@@ -4,7 +4,11 @@
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import { addDependencies, MissingDependency } from '../downloads/dependencies.js';
+import {
+  addDependencies,
+  MissingDependency,
+  type CompleteChart,
+} from '../downloads/dependencies.js';
 import { ChartUnavailable } from '../downloads/remote-chart.js';
 import { findAskedApis } from '../input/asked-apis.js';
 import {
@@ -40,17 +44,7 @@ export async function loadChart(
     : resolve(source);
   const { name } = await readChartMetadata(directory);
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
-  // Helm takes the dependencies of an archive only from the archive itself.
-  const confine = (dependency: string): void => {
-    if (isArchive(source) && !isInside(directory, dependency))
-      throw new ChartUnavailable('its file:// repository leads out of the archive');
-  };
-  const complete = await addDependencies(directory, { ...workspace, confine }).catch(
-    (error: unknown) => {
-      if (error instanceof MissingDependency) return error;
-      throw error;
-    },
-  );
+  const complete = await completeChart(source, directory, workspace);
   if (complete instanceof MissingDependency) return incompleteChart(source, releaseName, complete);
   const chart = complete.path;
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
@@ -99,6 +93,23 @@ export async function loadChart(
     listAbsentApis: () => release.absentApis,
     uninstall: (trial) => release.run(trial, ['uninstall', releaseName]),
   };
+}
+
+/** `directory` has the files of `source`, which may be an archive. */
+function completeChart(
+  source: string,
+  directory: string,
+  workspace: Workspace,
+): Promise<CompleteChart | MissingDependency> {
+  // Helm takes the dependencies of an archive only from the archive itself.
+  const confine = (dependency: string): void => {
+    if (isArchive(source) && !isInside(directory, dependency))
+      throw new ChartUnavailable('its file:// repository leads out of the archive');
+  };
+  return addDependencies(directory, { ...workspace, confine }).catch((error: unknown) => {
+    if (error instanceof MissingDependency) return error;
+    throw error;
+  });
 }
 
 /** Adds to the result of an upgrade what it has not applied from the chart's crds/ directory. */

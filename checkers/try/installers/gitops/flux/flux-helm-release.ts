@@ -30,7 +30,7 @@ import {
 } from '../model/delivery.js';
 import { listHiddenFields } from '../model/encryption.js';
 import { NotRendered } from '../model/not-rendered.js';
-import { SourceResolver, type Location } from '../model/source-resolver.js';
+import type { SourceResolver, Location } from '../model/source-resolver.js';
 import { prepareRelease, type BuildMetadata, type ChartRequest } from '../render/charts.js';
 import { requireKustomize } from '../render/directories.js';
 import {

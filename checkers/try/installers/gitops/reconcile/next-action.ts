@@ -5,7 +5,7 @@
 import { describeObject } from '../../../../report.js';
 import type { StepError } from '../../step.js';
 import type { Delivery } from '../model/delivery.js';
-import { DeliveryGraph, type Need } from './delivery-graph.js';
+import type { DeliveryGraph, Need } from './delivery-graph.js';
 import { isAttempted, isBlocking, type Attempted, type StateLookup } from './delivery-state.js';
 
 export interface Progress {

@@ -20,7 +20,7 @@ import { HelmRelease } from '../../helm.js';
 import { digestOf, type PreparedChart } from '../../render-cache.js';
 import type { GitOpsContext, Release } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
-import { SourceResolver } from '../model/source-resolver.js';
+import type { SourceResolver } from '../model/source-resolver.js';
 import { isFile } from './build-inputs.js';
 import { rethrowAsNotRendered } from './remote-charts.js';
 

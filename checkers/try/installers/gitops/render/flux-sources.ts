@@ -22,12 +22,12 @@ import {
 } from '../../../rules/installation/missing-objects.js';
 import { problemOf, type Target } from '../../../rules/rule.js';
 import { correctTypo } from '../../../rules/shared/suggest.js';
-import { Trial } from '../../../trial/trial.js';
+import type { Trial } from '../../../trial/trial.js';
 import type { GitOpsContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import {
   isSameUrl,
-  SourceResolver,
+  type SourceResolver,
   type GitSource,
   type Location,
 } from '../model/source-resolver.js';
