@@ -88,7 +88,7 @@ export function formatJobSummary({ ok, verdict, cases, skipped }: JobResult): st
     ...section('Restarted by the upgrade', changes('restarted')),
     ...foldedSection('Notes', withSeverity('note')),
     ...foldedSection('Not checked', [
-      ...listAcross(cases, ({ coverage }) => coverage.notChecked),
+      ...listAcross(cases, ({ change, coverage }) => (change ?? coverage).notChecked),
       ...skipped.map(({ path, reason }) => quote(`${path}: ${reason}`)),
     ]),
   ];

@@ -3,16 +3,17 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { append } from '../../append.js';
 import { groupKindOf } from '../../recorder.js';
-import { describeObject } from '../../report.js';
+import { describeObject, type ObjectName } from '../../report.js';
 import { gitOpsKindOf } from '../installers/gitops/reconcile/collect.js';
 import { generatedSuffix, isFluxSource } from '../installers/gitops/render/flux-sources.js';
 import { hasStandInCrd } from '../prerequisites/stand-ins.js';
 import { isUnservedApi } from '../prerequisites/unserved-apis.js';
 import type { RuleProblem, Target } from '../rules/rule.js';
 import { withoutValues } from '../rules/shared/complaints.js';
+import { listObjects, nameOf } from '../snapshot/snapshot.js';
 import { Trial } from '../trial/trial.js';
 import { distinct, identityOf, separateExcused } from '../trial/verdict.js';
-import type { Results } from './phase.js';
+import type { PhaseContext, Results } from './phase.js';
 
 /** The name that kustomize has generated for an object changes with its content. */
 const stableNameOf = (object: Target | undefined) =>
@@ -93,4 +94,21 @@ export function describeUnvalidatedChanges(trial: Trial, firstIndex: number): st
   return [
     `the fields of ${[...new Set(changed.map(labelOf))].join(', ')}, for lack of a schema; -f can supply a CRD`,
   ];
+}
+
+/** Returns a line of "Not checked" for the objects that have left plain manifests, and stay installed. */
+export function describeUnprunedObjects(
+  { trial, plan, before }: PhaseContext,
+  declared: readonly ObjectName[],
+): string[] {
+  const { base, assumesBaseWorks = false } = trial.settings;
+  if (base === undefined || assumesBaseWorks || plan.project.releaseName !== undefined) return [];
+  const keyOfName = (name: ObjectName): string => JSON.stringify(stableNameOf(name));
+  const keys = new Set(declared.map(keyOfName));
+  const removed = before.snapshot.installed.filter(
+    (it) => it.createdAtMs >= trial.projectStartMs && !keys.has(keyOfName(nameOf(it))),
+  );
+  return removed.length === 0
+    ? []
+    : [`the deletion of ${listObjects(removed)}, because kubectl apply does not prune`];
 }

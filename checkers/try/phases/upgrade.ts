@@ -17,7 +17,7 @@ import type { Snapshot } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import { compareWithOldVersion } from '../trial/verdict.js';
 import { checkInstalled, describeObjectChecks } from './check-installed.js';
-import { describeUnvalidatedChanges } from './compare-with-base.js';
+import { describeUnprunedObjects, describeUnvalidatedChanges } from './compare-with-base.js';
 import { stoppedAtFailure, type PhaseContext, type PhaseResult, type Results } from './phase.js';
 import { runStep } from './run-step.js';
 
@@ -80,6 +80,7 @@ export async function upgrade(context: PhaseContext): Promise<PhaseResult> {
     notChecked: [
       ...(repetition.notChecked ?? []),
       ...(installOld ? describeUnvalidatedChanges(trial, earlierManifestCount) : []),
+      ...describeUnprunedObjects(context, declared),
     ],
     checked: [installOld ? `${description}, and then ${describeObjectChecks(after)}` : description],
   };

@@ -92,7 +92,7 @@ export class ChangedFiles {
     const files = new ChangedFiles(git.root, await listDeployableChanges(git, commit), selection);
     // The files of -f describe the cluster, and have no old version to be read in.
     for (const planned of selection.cases)
-      for (const path of await pathsReadBy(planned)) files.markRead(resolve(path));
+      for (const path of await pathsReadBy(planned)) if (path !== '') files.markRead(resolve(path));
     return files;
   }
 

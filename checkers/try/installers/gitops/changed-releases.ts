@@ -7,7 +7,7 @@ import {
   type KubeObject,
 } from '../../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
-import { isCrd } from '../../../../client/apply/apply-order.js';
+import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
 import { append } from '../../../append.js';
 import { groupKindOf, isKind } from '../../../recorder.js';
 import { podSpecOfManifest } from '../../snapshot/pods.js';
@@ -46,6 +46,8 @@ interface Declaration {
   readonly namespace: string | undefined;
   readonly deliveryKey: string | undefined;
   readonly object: KubeObject;
+  /** Whether only the old version has the object. */
+  readonly isRemoved?: boolean;
 }
 
 /** Without its CRD, a custom resource is taken to be cluster-scoped if its manifest or kind suggests it. */
@@ -77,7 +79,9 @@ function declare(
 /** Returns both versions of each object that was added, removed or changed. */
 function compare(a: ReadonlyMap<string, Declaration>, b: ReadonlyMap<string, Declaration>) {
   const differing = (from: typeof a, other: typeof a): Declaration[] =>
-    [...from].flatMap(([key, it]) => (other.get(key)?.text === it.text ? [] : it));
+    [...from].flatMap(([key, it]) =>
+      other.get(key)?.text === it.text ? [] : { ...it, isRemoved: !b.has(key) },
+    );
   return [...differing(a, b), ...differing(b, a)];
 }
 
@@ -190,6 +194,9 @@ async function listRequiredApis(
   return apis;
 }
 
+/** The cluster-scoped kinds that an object of any release may need. */
+const sharedKind = /Class$|^(ClusterRole|CustomResourceDefinition|PersistentVolume)$/;
+
 /** Resolves to the keys of the releases that need not be installed. */
 export async function findUnchangedReleases(old: Survey, current: Survey): Promise<Set<string>> {
   const changedKeys = findChangedReleases(old, current);
@@ -200,16 +207,20 @@ export async function findUnchangedReleases(old: Survey, current: Survey): Promi
   const changedObjects = compare(listManifests(old), listManifests(current)).filter(
     (it) => !(hasBase && isOnlyForFlux(it)),
   );
-  const isClusterScoped = ({ namespace }: Declaration): boolean => namespace === undefined;
-  if (changedObjects.some(isClusterScoped)) return new Set();
+  // With --base, an unchanged release is neither applied again nor restarted, so only a deletion can break it.
+  const affectsAll = ({ namespace, object, isRemoved = false }: Declaration): boolean =>
+    namespace === undefined && (!hasBase || (isRemoved && sharedKind.test(object.kind)));
+  if (changedObjects.some(affectsAll)) return new Set();
   const chartObjects = [old, current].map((it) => listChartObjects(it, changedKeys));
   const [before = new Map<string, Declaration>(), after = before] = await Promise.all(chartObjects);
   const changedChartObjects = compare(before, after);
-  if (changedChartObjects.some(isClusterScoped)) return new Set();
+  if (changedChartObjects.some(affectsAll)) return new Set();
 
   const releases = current.deliveries.filter(isRelease);
   const namespaces = new Set(
-    [...changedObjects, ...changedChartObjects].map(({ namespace }) => namespace),
+    [...changedObjects, ...changedChartObjects].map(({ namespace, object }) =>
+      isNamespace(object) ? object.metadata.name : namespace,
+    ),
   );
   const selected = new Set([
     ...changedKeys,

@@ -190,10 +190,12 @@ async function renderChart(
   };
   const release = await prepareRelease(request, context);
   // Without a digest, the output is not reused. Argo CD too gets new random values for each commit.
+  // With --base, those of an unchanged chart must not count as an effect of the change.
   const { manifests, errors } = await release.helm.template(context.trial, {
     verb: 'install',
     chart: release.chart,
     values: release.values,
+    digest: context.trial.settings.base === undefined ? undefined : release.digest,
     flags: flags.filter((flag) => flag !== false),
   });
   return { manifests, errors };

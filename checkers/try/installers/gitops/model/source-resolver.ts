@@ -141,10 +141,14 @@ export class SourceResolver {
    */
   openLocalSource(directory: string): SourceResolver {
     const { workTree } = this.#options;
-    const own = join(this.root, relative(workTree, directory));
-    const isOwn = isInside(workTree, directory) && existsSync(own);
-    const root = isOwn ? this.confine(own) : realpathSync.native(directory);
-    return new SourceResolver(root, this.#options);
+    if (!isInside(workTree, directory))
+      return new SourceResolver(realpathSync.native(directory), this.#options);
+    // A directory that git does not track, such as a second checkout, is only in the work tree.
+    const path = relative(workTree, directory);
+    const owner = existsSync(join(this.root, path))
+      ? this
+      : new SourceResolver(workTree, this.#options);
+    return new SourceResolver(owner.confine(join(owner.root, path)), this.#options);
   }
 
   /** An empty name stands for the default branch. */
