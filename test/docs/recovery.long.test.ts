@@ -111,8 +111,11 @@ describeWithEtcd('procedures with etcdctl', () => {
 });
 
 describe('a full heap', () => {
-  const smallHeap = 'NODE_OPTIONS=--max-old-space-size=72';
+  // With the default young generation, every collection of so small a heap would be a major one.
+  const smallHeap = "NODE_OPTIONS='--max-old-space-size=48 --max-semi-space-size=2'";
   const fillHeap = 'fails_with --max-old-space-size create_runaway_objects 500000 1';
+  // The page says to repeat a deletion that times out.
+  const deleteUntilDone = `delete_objects() { ${deleteObjects} }; eventually delete_objects`;
 
   itRuns(
     'restarts, and accepts writes after deletions',
@@ -124,7 +127,7 @@ describe('a full heap', () => {
     kill_server serve
     ${smallHeap} start_server
     ${fillHeap}
-    ${deleteObjects}
+    ${deleteUntilDone}
     check_client`,
   );
 
@@ -145,6 +148,8 @@ describe('a full heap', () => {
     ${smallHeap} ${startMembers}
     wait_for_servers
     start_client {a,b}/kubeconfig
+    # A follower caches only the kinds that its clients read.
+    kubectl --kubeconfig=a/kubeconfig get configmaps
     export KUBECONFIG=b/kubeconfig
     fails_with 'heap of member a' create_runaway_objects 500000 1
     kubectl --kubeconfig=a/kubeconfig get namespace default
@@ -160,7 +165,7 @@ describe('a full heap', () => {
     ${smallHeap} frontdesk apiserver --etcd-servers=http://127.0.0.1:2379 --data-dir=api
     start_client $KUBECONFIG
     ${fillHeap}
-    ${deleteObjects}
+    ${deleteUntilDone}
     check_client`,
   );
 });

@@ -25,6 +25,7 @@ import {
   type WatchEvent,
 } from '../../../store/index.js';
 import { scheduler } from '../../../runtime/scheduler/scheduler.js';
+import { heap } from '../../../runtime/heap.js';
 
 export { WatchCache } from './watch-cache.js';
 
@@ -266,7 +267,8 @@ export class WatchCacheManager implements CacheSource {
   /** Without this, each kind that is ever written would fill its history over days. */
   #trimHistoryIfDue(): void {
     const atMs = this.clock.monotonic();
-    if (atMs - this.#lastTrim.atMs < historyTrimIntervalMs) return;
+    // The history retains deleted objects, whose memory a full heap needs at once.
+    if (!heap.isFull && atMs - this.#lastTrim.atMs < historyTrimIntervalMs) return;
     for (const { cache } of this.#byResource.values()) cache.trimHistory(this.#lastTrim.revision);
     this.#lastTrim = { atMs, revision: this.#revision };
   }
