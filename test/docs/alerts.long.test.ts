@@ -21,7 +21,7 @@ const script = `
   ${startMembers}
   wait_for_servers
   start_client {a,b,c}/kubeconfig
-  start_member() { eval "$(grep -- "--name=$1" <<< '${startMembers}')"; }
+  start_member() { eval "$(grep -- "--name=$1" <<< '${startMembers.replaceAll('\\\n', '')}')"; }
 
   cat {a,b,c}/pki/ca.crt > ca.crt
   openssl req -new -newkey rsa:2048 -nodes -keyout prometheus.key -subj /CN=prometheus/O=system:monitoring 2> /dev/null |

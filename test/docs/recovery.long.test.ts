@@ -112,7 +112,7 @@ describeWithEtcd('procedures with etcdctl', () => {
 
 describe('a full heap', () => {
   // With the default young generation, every collection of so small a heap would be a major one.
-  const smallHeap = "NODE_OPTIONS='--max-old-space-size=48 --max-semi-space-size=2'";
+  const smallHeap = "NODE_OPTIONS='--max-old-space-size=64 --max-semi-space-size=2'";
   const fillHeap = 'fails_with --max-old-space-size create_runaway_objects 500000 1';
   // The page says to repeat a deletion that times out.
   const deleteUntilDone = `delete_objects() { ${deleteObjects} }; eventually delete_objects`;

@@ -2,7 +2,8 @@
 // failure, runs the page's commands and checks the client. shell.sh and procedure.sh have its
 // functions.
 import assert from 'node:assert/strict';
-import { rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
+import { expect } from '@jest/globals';
 import { parseBlocks, readPage, root } from './pages.js';
 import { createProject, runScript } from './run-page.js';
 
@@ -29,7 +30,9 @@ export async function runProcedure(
   const directory = await createProject();
   try {
     const functions = `ROOT='${root}'\n${readPage('test/docs/procedure.sh')}`;
-    await runScript(functions + script, directory, shellCommand);
+    await runScript(`${functions}${script}\ntouch "$STATE/finished"`, directory, shellCommand);
+    // A command of the page could end the shell with success before the checks have run.
+    expect(await readdir(directory)).toContain('finished');
   } finally {
     await rm(directory, { recursive: true, force: true, maxRetries: 5 });
   }
