@@ -6,6 +6,8 @@ import { getObjects, getString, getStrings } from '../../apiserver/apimachinery/
 import { isJsonObject, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
 import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
 import type { Completeness } from '../../client/diagnostics/root-causes.js';
+import { findRepositoryRoot } from '../try/input/repository-root.js';
+import { findFiles } from './find-files.js';
 
 /** `data` is the input of a generator or a transformer of kustomize. */
 export type FileRole = Completeness | 'chart-template' | 'data';
@@ -75,6 +77,18 @@ export class FileRoles {
       getObjects(content, 'patches').map((it) => getString(it, 'path')),
     );
   }
+}
+
+/** Also reads all other kustomizations of the files' repositories, which may list `../patch.yaml`. */
+export async function readRepositoryRoles(files: readonly string[]): Promise<FileRoles> {
+  const directories = new Set(files.map((file) => dirname(file)));
+  const roots = new Set(
+    [...directories].flatMap((directory) => findRepositoryRoot(directory) ?? []),
+  );
+  const found = await Promise.all([...roots].map((root) => findFiles(root, [])));
+  return new FileRoles(
+    found.flatMap((it) => it.files).filter((file) => kustomizationNames.includes(basename(file))),
+  );
 }
 
 /** An unreadable kustomization lists nothing. It gets its own error if it is among the inputs. */

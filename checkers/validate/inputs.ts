@@ -24,7 +24,7 @@ type Content = Uint8Array | 'too-large';
 
 export interface Input {
   readonly name: string;
-  readonly role: FileRole;
+  role: FileRole;
   /** Set for what cannot be read twice, such as a pipe. Files are not kept, to bound the memory. */
   content?: Content;
   /** Whether kustomize has rendered it, so that its lines are in no file. */

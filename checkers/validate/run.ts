@@ -8,6 +8,7 @@ import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseOptions, type OptionNamer } from '../option-table.js';
 import { causesFailure } from '../report.js';
+import { readRepositoryRoles } from './file-roles.js';
 import { checkInput, collectInputs, type Input, type Inputs } from './inputs.js';
 import { validateOptionTable } from './option-table.js';
 import type { Diagnostic, ValidateCounts, ValidateOptions, ValidateReport } from './types.js';
@@ -65,6 +66,7 @@ export async function runValidate(
   const mayBeKnown = ({ apiVersion }: KindName): boolean =>
     customGroups.has(apiVersion.split('/')[0] ?? '');
   await check(inputs.all.filter((input) => results.get(input)?.unknownKinds.some(mayBeKnown)));
+  await check(await correctRoles(results));
   signal?.throwIfAborted();
 
   errors.push(...findEmptyGroups(inputs, results));
@@ -78,6 +80,24 @@ export async function runValidate(
     files: [...results].filter(([, { objects }]) => objects > 0).map(([{ name }]) => name),
     counts: countResults(results),
   };
+}
+
+/**
+ * Returns the files that turn out to be listed by a kustomization elsewhere in their repository.
+ * That search is slow, so it runs only if a file lacks a field.
+ */
+async function correctRoles(results: Results): Promise<Input[]> {
+  const lacksField = (input: Input): boolean =>
+    results.get(input)?.diagnostics.some(({ code }) => code === 'missing-field') === true;
+  const suspects = [...results.keys()].filter(
+    (input) => input.content === undefined && lacksField(input),
+  );
+  const roles = await readRepositoryRoles(suspects.map(({ name }) => name));
+  const listed = suspects.filter(
+    ({ name, role }) => role === 'complete' && roles.of(name) !== role,
+  );
+  for (const input of listed) input.role = roles.of(input.name);
+  return listed;
 }
 
 const hasObjects = (result: FileResult | undefined): boolean =>

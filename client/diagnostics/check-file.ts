@@ -249,7 +249,8 @@ class FileCheck {
     const unknown = classifyKind(apiVersion, kind, this.#catalog);
     // The configuration files of many tools have an apiVersion and a kind, but neither of these.
     const isBare = !('metadata' in object) && !('spec' in object);
-    if (unknown.type === 'configuration' || isBare) return { problems: [] };
+    const isNearMiss = unknown.type === 'mistake' && unknown.problem.hint !== undefined;
+    if (unknown.type === 'configuration' || (isBare && !isNearMiss)) return { problems: [] };
     const { unknownKinds } = this.#result;
     const isFirst = !unknownKinds.some(
       (other) => other.kind === kind && other.apiVersion === apiVersion,

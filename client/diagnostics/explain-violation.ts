@@ -48,6 +48,19 @@ const formats: readonly { pattern: RegExp; name: string; rule: string; isDnsName
     name: 'name',
     rule: `after an optional "example.com/", use letters, digits, "-", "_" and ".", ${ends}`,
   },
+  // Many CRDs have these two patterns.
+  {
+    pattern: /should match .*\((?:ms\|s\|m\|h|h\|m\|s\|ms)\)/,
+    name: 'duration',
+    rule: 'write a number and a unit (ms, s, m or h), as in 30s or 1h30m',
+  },
+  {
+    pattern:
+      /should match '\^(?:\(\\\*\\\.\)\?)?(\[a-z0-9\]\(\[-a-z0-9\]\*\[a-z0-9\]\)\?)\(\\\.\1\)\*\$'/,
+    name: 'name',
+    rule: `use lowercase letters, digits, "-" and ".", ${ends}`,
+    isDnsName: true,
+  },
   { pattern: /^a valid config key/, name: 'key', rule: 'use letters, digits, "-", "_" and "."' },
   {
     pattern: /^a valid percent string/,

@@ -32,7 +32,7 @@ export function selectRootCauses(
   const { object, unknownValues } = context;
   const causes = violations.filter(
     (violation) =>
-      !hasPlaceholder(violation.quoted) &&
+      !hasPlaceholder(violation.quoted + violation.detail) &&
       !mayBeCompleted(violation, context) &&
       !unknownValues.some((path) => dependsOnUnknown(violation, path, object)),
   );
@@ -48,7 +48,7 @@ const isMissing = ({ reason }: Violation): boolean => reason === 'FieldValueRequ
 /** Such a rule reads other fields than its own. */
 const isConditional = ({ reason, detail }: Violation): boolean =>
   reason === 'FieldValueForbidden' ||
-  /\b(?:when|unless|if|only be|must match|not match|must be spec\.)/.test(detail);
+  /\b(?:when|unless|if|only be|must match|not match)/.test(detail);
 
 function dependsOnUnknown(violation: Violation, unknown: FieldPath, object: Json): boolean {
   const { path, value, isAtKey } = violation;
@@ -57,7 +57,13 @@ function dependsOnUnknown(violation: Violation, unknown: FieldPath, object: Json
     const isRemoved = (memberAt(object, unknown) ?? null) === null;
     if (violation.isCelRule || value === undefined || violation.detail.startsWith('must validate'))
       return true;
-    if (isRemoved && unknown.length === path.length + 1) return true;
+    if (
+      isRemoved &&
+      (isMissing(violation) ||
+        violation.detail.startsWith('empty') ||
+        unknown.length === path.length + 1)
+    )
+      return true;
   }
   // Some paths of the server skip a level, as `resources[storage]` does.
   if (
@@ -94,6 +100,13 @@ function followsFrom(violation: Violation, cause: Violation, object: Json): bool
     );
   if (isSamePath(path, cause.path) && violation.isAtKey === cause.isAtKey)
     return !isCollection(value) || detail === cause.detail;
+  // The server copies the name of a Namespace or a Job into labels.
+  if (
+    isSamePath(cause.path, ['metadata', 'name']) &&
+    quoted === cause.quoted &&
+    path.at(-1) === 'labels'
+  )
+    return true;
   if (value === undefined) {
     if (cause.value === undefined && isWithin(path, cause.path)) return true;
     // A default has copied the bad value, or the server has derived the status from it.
@@ -136,8 +149,8 @@ function readsField(violation: Violation, field: FieldPath, object: Json): boole
   }
   // The type of a Service, a strategy or a metric decides which of its siblings are allowed.
   const key = String(field.at(-1));
-  const isNamed =
-    key === 'type' || detail.includes(`\`${key}\``) || detail.includes(field.join('.'));
+  if (field.length > 1 && detail.includes(field.join('.'))) return true;
+  const isNamed = key === 'type' || detail.includes(`\`${key}\``);
   return isNamed && isConditional(violation) && isWithin(path, parentOf(field));
 }
 

@@ -33,7 +33,10 @@ export function toViolation(
   // An error of anyOf, oneOf, allOf or not has its field only in the message.
   const [, junctorField = '', detail = text] =
     (field === '<nil>' ? /^"(.*?)" (must .*)/.exec(text) : null) ?? [];
-  const named = resolvePath(field === '<nil>' ? junctorField : field, object);
+  const named = resolvePath(
+    field === '<nil>' ? junctorField : toManifestField(field, object),
+    object,
+  );
   const { path, isAtKey } = (isCelRule
     ? undefined
     : findQuotedValue(object, named, quoted, detail)) ?? { path: named, isAtKey: false };
@@ -46,6 +49,22 @@ export function toViolation(
     detail,
     isCelRule,
   };
+}
+
+/** The server validates a converted object, in which these fields have moved. */
+function toManifestField(field: string, object: Json): string {
+  const kind = memberAt(object, ['kind']);
+  if (kind === 'CustomResourceDefinition')
+    return field
+      .replace(/^spec\.validation\b/, 'spec.versions[0].schema')
+      .replace(
+        /^spec\.(?=subresources|additionalPrinterColumns|selectableFields)/,
+        'spec.versions[0].',
+      );
+  const key = kind === 'Secret' ? /^data\[(.*)\]$/.exec(field)?.[1] : undefined;
+  return key !== undefined && memberAt(object, ['stringData', key]) !== undefined
+    ? `stringData[${key}]`
+    : field;
 }
 
 /**

@@ -1,7 +1,6 @@
 // Names objects, fields and values in messages.
 import { getString } from '../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import { keyPath } from '../../apiserver/apimachinery/json/util.js';
 import {
   isJsonObject,
   type Json,
@@ -82,7 +81,10 @@ export class Subject {
   shortPath(path: FieldPath): string {
     const lastIndex = path.findLastIndex((key) => typeof key === 'number');
     const start = path.length - lastIndex > 2 ? lastIndex + 1 : Math.max(lastIndex - 1, 0);
-    return keyPath(path.slice(start).map((key) => (typeof key === 'string' ? this.key(key) : key)));
+    const steps = path.slice(start).map((key) => (typeof key === 'string' ? this.key(key) : key));
+    const format = (key: string | number): string =>
+      typeof key === 'number' || key.includes('.') ? `[${key}]` : `.${key}`;
+    return steps.map(format).join('').replace(/^\./, '');
   }
 
   /** Such as `env[1].value of Deployment web`. */

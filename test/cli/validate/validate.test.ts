@@ -66,6 +66,17 @@ describe('inputs', () => {
     expect(await validate(...args.split(' '))).toMatchObject({ code });
   });
 
+  it('a single file may lack fields only if some kustomization of the repository lists it', async () => {
+    const patch = 'apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}';
+    useFiles({
+      'a/listed.yaml': patch,
+      'a/other.yaml': patch,
+      'b/kustomization.yaml': 'patches: [{path: ../a/listed.yaml}]',
+    });
+    expect(await validate('a/listed.yaml')).toMatchObject({ code: 0 });
+    expect(await validate('a/other.yaml')).toMatchObject({ code: 1 });
+  });
+
   it('a file beyond a limit gets an error, and the others are still checked', async () => {
     useFiles({
       'a.yaml': '',

@@ -232,6 +232,21 @@ describe('what is not known is no error', () => {
         'spec: {containers: [{name: a, image: a}], volumes: [{name: a, projected: {sources: [{serviceAccountToken: {path: a}}]}}]}',
       ),
     ],
+    [
+      'a variable for the JSON of a Secret',
+      object(
+        'Secret',
+        'type: kubernetes.io/dockerconfigjson\nstringData:\n  .dockerconfigjson: ${AUTH}',
+      ),
+    ],
+    [
+      'a variable for a required number',
+      object(
+        'Ingress',
+        'spec: {defaultBackend: {service: {name: a, port: {number: "${PORT}"}}}}',
+        'networking.k8s.io/v1',
+      ),
+    ],
     ['a Chart.yaml', 'apiVersion: v2\nname: web'],
     ['a values file', 'kind: Deployment\nreplicas: 2'],
     ['the configuration of a tool', 'apiVersion: v1\nkind: Policy\npredicates: []'],
