@@ -44,6 +44,7 @@ const nodeOnlyFiles = [
   'node_modules/bcryptjs/',
   'store/member/member-auth',
   // The data directory.
+  'runtime/glob',
   'runtime/sync-path',
   'store/backend/',
   'store/backup/',
