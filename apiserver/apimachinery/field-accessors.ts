@@ -1,6 +1,6 @@
 // Typed accessors for the fields of API objects. An unset field reads as its Go zero value. So does
 // a field of the wrong type: decoding has already rejected it, and strategies never have to throw.
-import { ownValue, setKey } from './json/json.js';
+import { ownValue, setKey, equalJson } from './json/json.js';
 import { stringOrEmpty, type Json, type JsonObject, isJsonObject } from './kube-object.js';
 import { differsOnlyByRounding } from './quantity.js';
 
@@ -161,6 +161,22 @@ export function semanticDeepEqual(a: Json | undefined, b: Json | undefined): boo
     return a.length === b.length && a.every((item, index) => semanticDeepEqual(item, b[index]));
   }
   return isJsonObject(a) && isJsonObject(b) && objectsEqual(a, b, fieldsEqual);
+}
+
+/**
+ * Like `semanticDeepEqual`, for values that have been decoded. Decoding drops an empty map and adds
+ * a struct that Go holds by value, so a `{}` on only one side is a pointer that was set or cleared.
+ */
+export const decodedEqual = (a: Json | undefined, b: Json | undefined): boolean =>
+  equalJson(a, b) || (semanticDeepEqual(a, b) && haveSameStructs(a, b));
+
+function haveSameStructs(a: Json | undefined, b: Json | undefined): boolean {
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.every((item, index) => haveSameStructs(item, b[index]));
+  if (!isJsonObject(a) || !isJsonObject(b)) return isJsonObject(a) === isJsonObject(b);
+  return Object.keys({ ...a, ...b }).every((key) =>
+    haveSameStructs(ownValue(a, key), ownValue(b, key)),
+  );
 }
 
 type Comparator = (a: Json | undefined, b: Json | undefined, name: string) => boolean;

@@ -121,6 +121,27 @@ const withoutLeadingZeros = (text: string): string => text.replace(/\b0+(?=\d)/g
 const isMapped = (text: string, { family, value }: IpAddress): boolean =>
   text.includes(':') && (family === 4 || value >> 32n === 0xffffn);
 
+/** Removes what only StrictIPCIDRValidation (KEP-4858) rejects: leading zeros and IPv4 mapping. */
+export function normalizeLegacyIp(text: string): string {
+  const stripped = text.includes('.') ? withoutLeadingZeros(text) : text;
+  const address = parseIp(stripped);
+  if (address === undefined) return text;
+  return isMapped(text, address)
+    ? formatIp({ family: 4, value: address.value & 0xffff_ffffn })
+    : stripped;
+}
+
+export const parseLegacyIp = (text: string): IpAddress | undefined =>
+  parseIp(normalizeLegacyIp(text));
+
+export const parseLegacyCidr = (text: string): Cidr | undefined =>
+  parseCidr(withoutLeadingZeros(text));
+
+export const validateLegacyIp = (text: string): string[] => validateIp(normalizeLegacyIp(text));
+
+export const validateLegacyCidr = (text: string): string[] =>
+  parseLegacyCidr(text) === undefined ? validateCidr(text) : [];
+
 export const validateIpv4 = (text: string): string[] =>
   parseIp(text)?.family === 4 ? [] : ['must be a valid IPv4 address'];
 export const validateIpv6 = (text: string): string[] =>

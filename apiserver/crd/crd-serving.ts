@@ -4,7 +4,7 @@
 import { getObjects } from '../apimachinery/field-accessors.js';
 import { stringifyJson } from '../apimachinery/json/json.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
-import { parseCrd, type ParsedCrd } from './crd.js';
+import { parseCrd, type ParsedCrd, findCrdCondition } from './crd.js';
 import {
   buildCrdResources,
   buildStoredCrdResources,
@@ -112,7 +112,9 @@ class CrdServer {
 
   #serve(name: string, object: KubeObject, revision: number): void {
     const definition = parseCrd(object);
-    if (!definition.isEstablished) {
+    // A CRD whose CA bundle is still a placeholder is served, although it is not established.
+    const isUnlisted = findCrdCondition(object, 'Established')?.['reason'] === 'InvalidCABundle';
+    if (!definition.isEstablished && !isUnlisted) {
       this.#unregister(name);
       return;
     }
@@ -121,6 +123,7 @@ class CrdServer {
     const fingerprint = stringifyJson([
       object.metadata.uid ?? '',
       object['spec'] ?? null,
+      isUnlisted,
       { ...names, categories: [...acceptedNames.categories] },
     ]);
     const previous = this.#served.get(name);
@@ -140,6 +143,7 @@ class CrdServer {
     const resources = built.resources.filter(
       ({ group, version }) => !this.#builtIn.has(`${group}/${version}`),
     );
+    if (isUnlisted) for (const resource of resources) Object.assign(resource, { isUnlisted });
     registry.put(resources);
     for (const resource of resources)
       caches.for(resource).expireWatchesBefore(schemas.sinceRevision);

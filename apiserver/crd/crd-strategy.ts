@@ -26,6 +26,7 @@ import { getConversionCaBundle } from './crd-conditions.js';
 import { validateCrdRules } from './validation/schema.js';
 import { crdFromV1beta1 } from './v1beta1-conversion.js';
 import { isConditionTrue } from './crd.js';
+import { validateFixedName } from '../kinds/validation/value-validators.js';
 
 export const cleanupFinalizer = 'customresourcecleanup.apiextensions.k8s.io';
 
@@ -59,20 +60,22 @@ export const customResourceDefinition: Kind = {
     });
   },
   validate: (object) => [
-    ...nameErrors(object),
     ...validateCrdSpec(object),
     ...statusErrors(object),
     ...storedVersionErrors(object),
   ],
   validateCreate: (object) => [
+    ...nameErrors(object),
     ...validateCrdSize(object, undefined),
     ...approvalErrors(object, undefined),
     ...preserveUnknownFieldsErrors(object),
   ],
-  validateUpdate: (object, old) => [
+  validateUpdate: (object, old, release) => [
     ...validateCrdSize(object, old),
-    ...(isConditionTrue(old, 'Established') ? validateImmutableOnceEstablished(object, old) : []),
-    ...validateAlwaysImmutable(object, old),
+    ...(isConditionTrue(old, 'Established')
+      ? validateImmutableOnceEstablished(object, old, release)
+      : []),
+    ...validateAlwaysImmutable(object, old, release),
     ...approvalErrors(object, old),
     ...(getBool(old, 'spec', 'preserveUnknownFields') ? [] : preserveUnknownFieldsErrors(object)),
     ...caBundleErrors(object, old),
@@ -109,15 +112,15 @@ function recordStorageVersion(object: KubeObject): void {
   );
   const stored = getStrings(status, 'storedVersions');
   const name = getString(storageVersion, 'name');
-  if (name !== '' && !stored.includes(name)) status['storedVersions'] = [...stored, name];
+  if (storageVersion !== undefined && !stored.includes(name))
+    status['storedVersions'] = [...stored, name];
 }
 
 function nameErrors(object: KubeObject): FieldError[] {
   const spec = getObject(object, 'spec');
-  const { name = '' } = object.metadata;
+
   const expected = `${getString(spec, 'names', 'plural')}.${getString(spec, 'group')}`;
-  if (name === expected) return [];
-  return [invalid('metadata.name', name, 'must be spec.names.plural+"."+spec.group')];
+  return validateFixedName(object, expected, 'must be spec.names.plural+"."+spec.group');
 }
 
 function statusErrors(object: KubeObject): FieldError[] {
@@ -128,7 +131,7 @@ function statusErrors(object: KubeObject): FieldError[] {
 function storedVersionErrors(object: KubeObject): FieldError[] {
   const field = 'status.storedVersions';
   const stored = getStrings(object, 'status', 'storedVersions');
-  if (stored.length === 0) return [invalid(field, [], 'must have at least one stored version')];
+  if (stored.length === 0) return [invalid(field, null, 'must have at least one stored version')];
   const versions = new Set(
     getObjects(object, 'spec', 'versions').map((version) => getString(version, 'name')),
   );

@@ -1,5 +1,5 @@
-// The defaults, validation and columns that a kind gains after the default release, or with a gate
-// that is off in it. New fields and kinds are rows in releases/features.ts instead.
+// The defaults, validation and columns in which a kind differs from the default release.
+// New fields and kinds are rows in releases/features.ts instead.
 import { getObjects, getString, isSet } from '../apimachinery/field-accessors.js';
 import type { KubeObject } from '../apimachinery/kube-object.js';
 import { required, type FieldError } from '../apimachinery/validation/field-error.js';
@@ -11,12 +11,16 @@ import { createHpaValidator } from './autoscaling/horizontal-pod-autoscaler.js';
 import { podSpecPaths, type PodSpecPath } from './core/pod/privileged.js';
 import type { Kind } from './kind.js';
 import { defaults, type Defaulter } from './validation/defaults.js';
+import { cronJobDefaults } from './batch/cron-job/cron-job.js';
+import { templateDefaults } from './core/pod/defaults.js';
 
 interface Change {
   /** A key of the table in built-in-kinds.ts. */
   readonly resource: string;
   /** The minor release from which the change applies, or the gate that switches it. */
   readonly when: number | GateName;
+  /** If true, the change applies until `when` instead. */
+  readonly isBefore?: true;
   /** Returns the properties that replace those of the kind. */
   readonly change: (kind: Kind) => Kind;
 }
@@ -42,8 +46,8 @@ const requiredImageReferences = [...podSpecPaths].map(([resource, path]): Change
   resource,
   when: 37,
   change: ({ validate }) => ({
-    validate: (object) => [
-      ...(validate?.(object) ?? []),
+    validate: (object, release) => [
+      ...(validate?.(object, release) ?? []),
       ...findEmptyImageReferences(object, path),
     ],
   }),
@@ -51,6 +55,25 @@ const requiredImageReferences = [...podSpecPaths].map(([resource, path]): Change
 
 const changes: readonly Change[] = [
   ...requiredImageReferences,
+  {
+    // The failure policy in a CronJob gets no defaults.
+    resource: 'cronjobs.batch',
+    when: 33,
+    isBefore: true,
+    change: () => ({ applyDefaults: cronJobDefaults(defaults({ template: templateDefaults })) }),
+  },
+  {
+    resource: 'services',
+    when: 'RelaxedServiceNameValidation',
+    isBefore: true,
+    change: () => ({ nameFormat: 'dns1035-label' }),
+  },
+  {
+    resource: 'resourceslices.resource.k8s.io',
+    when: 35,
+    isBefore: true,
+    change: addDefaults(defaults({ spec: defaults({ devices: null }) })),
+  },
   {
     resource: 'statefulsets.apps',
     when: 'MaxUnavailableStatefulSet',
@@ -82,7 +105,10 @@ const changes: readonly Change[] = [
     when: 37,
     change: ({ warnings }) => ({
       columns: crdColumns,
-      warnings: (crd, old) => [...(warnings?.(crd, old) ?? []), ...nonScalarSetWarnings(crd, old)],
+      warnings: (crd, old, release) => [
+        ...(warnings?.(crd, old, release) ?? []),
+        ...nonScalarSetWarnings(crd, old),
+      ],
     }),
   },
   {
@@ -97,10 +123,10 @@ const changes: readonly Change[] = [
 /** Returns `kind` itself if the release does not change it, so that its descriptors are shared. */
 export function withReleaseChanges(resourceName: string, kind: Kind, release: Release): Kind {
   let changed = kind;
-  for (const { resource, when, change } of changes) {
+  for (const { resource, when, isBefore = false, change } of changes) {
     if (resource !== resourceName) continue;
     const applies = typeof when === 'number' ? release.minor >= when : release.isEnabled(when);
-    if (applies) changed = { ...changed, ...change(changed) };
+    if (applies !== isBefore) changed = { ...changed, ...change(changed) };
   }
   return changed;
 }

@@ -53,7 +53,8 @@ export class ResourceRegistry {
   /** Returns the resources of one group version, ordered by plural name. */
   version(group: string, version: string): readonly Resource[] {
     return this.#resources.filter(
-      (resource) => resource.group === group && resource.version === version,
+      (resource) =>
+        resource.group === group && resource.version === version && resource.isUnlisted !== true,
     );
   }
 
@@ -123,10 +124,14 @@ export class ResourceRegistry {
       plurals.set(resource.plural, resource);
       this.#byPlural.set(resource.group, versions.set(resource.version, plurals));
     }
-    this.#groups = [...this.#byPlural].map(([name, versions]) => ({
-      name,
-      versions: [...versions.keys()],
-    }));
+    this.#groups = [...this.#byPlural].flatMap(([name, byVersion]) => {
+      const versions = [...byVersion]
+        .filter(([, plurals]) =>
+          [...plurals.values()].some(({ isUnlisted }) => isUnlisted !== true),
+        )
+        .map(([version]) => version);
+      return versions.length === 0 ? [] : { name, versions };
+    });
     this.#generation += 1;
   }
 }

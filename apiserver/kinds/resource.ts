@@ -14,6 +14,8 @@ import type { Allocation } from '../storage/storage-types.js';
 import type { StoredEntry } from '../storage/cache/entry.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { SchemaName } from '../schema/type-registry.js';
+import type { NameKind } from '../apimachinery/validation/names.js';
+import { Release } from '../releases/release.js';
 
 export const allVerbs = [
   'create',
@@ -159,6 +161,8 @@ export interface Resource {
   readonly deprecationWarning?: string;
   /** Defined by a CustomResourceDefinition. */
   readonly isCustom?: boolean;
+  /** Served, but missing from discovery, because the CRD is not established. */
+  readonly isUnlisted?: boolean;
   /** For custom resources: the versions that are not served. */
   readonly unserved?: () => readonly Resource[];
   /** For custom resources: the current state of the CRD, or undefined if it was deleted. */
@@ -176,6 +180,8 @@ export interface Resource {
 }
 
 export interface StrategyContext {
+  /** If omitted, the default release. */
+  readonly release?: Release;
   /** The current time in RFC 3339 format, with second precision. */
   readonly now: string;
   /** Returns a uniformly distributed number in [0, 1). */
@@ -193,7 +199,7 @@ export interface StrategyContext {
 }
 
 /** The context of `Strategy.allocate`. */
-export interface AllocationContext extends Pick<StrategyContext, 'random'> {
+export interface AllocationContext extends Pick<StrategyContext, 'random' | 'release'> {
   /** Returns the names (last key segments) of the current allocations under a key prefix. */
   readonly listAllocated: (keyPrefix: string) => Promise<ReadonlySet<string>>;
   /** Lists the current objects of a cluster-scoped resource. */
@@ -233,7 +239,7 @@ export interface Strategy {
   /** Returns the cluster IPs and node ports that the object holds. */
   readonly allocations?: (object: KubeObject) => readonly Allocation[];
   /** Validates the object on create and on every update. */
-  readonly validate?: (object: KubeObject) => FieldError[];
+  readonly validate?: (object: KubeObject, release: Release) => FieldError[];
   /**
    * Validation that may be too slow for one event-loop iteration: the CEL rules of custom resources
    * and the compilation of CEL expressions. Runs after `validate`, and only if the object is
@@ -245,9 +251,9 @@ export interface Strategy {
     warn: (text: string) => void,
   ) => Incremental<FieldError[]>;
   /** Additional validation on create only. */
-  readonly validateCreate?: (object: KubeObject) => FieldError[];
+  readonly validateCreate?: (object: KubeObject, release: Release) => FieldError[];
   /** Additional validation on update, against the old object. */
-  readonly validateUpdate?: (object: KubeObject, old: KubeObject) => FieldError[];
+  readonly validateUpdate?: (object: KubeObject, old: KubeObject, release: Release) => FieldError[];
   /** Sets or restores server-owned fields in an update to /status. */
   readonly prepareForStatusUpdate?: (
     object: KubeObject,
@@ -258,14 +264,24 @@ export interface Strategy {
    * Validates an update to /status. The spec and metadata have already been reset to their old
    * values.
    */
-  readonly validateStatusUpdate?: (object: KubeObject, old: KubeObject) => FieldError[];
+  readonly validateStatusUpdate?: (
+    object: KubeObject,
+    old: KubeObject,
+    release: Release,
+  ) => FieldError[];
   /** Returns warnings about fields that are valid but discouraged. */
-  readonly warnings?: (object: KubeObject, old: KubeObject | undefined) => string[];
+  readonly warnings?: (
+    object: KubeObject,
+    old: KubeObject | undefined,
+    release: Release,
+  ) => string[];
+  /** Returns the warnings of an update to /status. */
+  readonly statusWarnings?: (object: KubeObject, release: Release) => string[];
   /**
    * The format of `metadata.name`, and of `generateName` as a prefix. The default is
    * 'dns-subdomain'.
    */
-  readonly nameFormat?: 'dns-subdomain' | 'dns-label' | 'path-segment';
+  readonly nameFormat?: NameKind;
   /**
    * Returns the grace period of a deletion. If it is undefined or 0, the object is removed
    * immediately.

@@ -32,3 +32,13 @@ export function* mergeValue(
   }
   return result;
 }
+
+/** kube-apiserver also drops the null properties of the objects inside a patch's lists. */
+export function dropNullsInLists(patch: Json | undefined, isInList = false): void {
+  if (Array.isArray(patch)) for (const item of patch) dropNullsInLists(item, true);
+  else if (isJsonObject(patch))
+    for (const key in patch) {
+      if (isInList && patch[key] === null) Reflect.deleteProperty(patch, key);
+      else dropNullsInLists(patch[key], isInList);
+    }
+}

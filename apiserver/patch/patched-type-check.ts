@@ -33,7 +33,7 @@ class TypeChecker {
   *value(value: Json, before: Json | undefined, type: Type): Incremental<string | undefined> {
     if (value === before || value === null) return undefined;
     const { leaf, map, list } = type;
-    if (leaf !== undefined) return leafMismatch(value, leaf);
+    if (leaf !== undefined) return leafMismatch(value, leaf, type.goType);
     if (map !== undefined) return yield* this.#map(value, isJsonObject(before) ? before : {}, map);
     if (list === undefined) return undefined;
     if (!Array.isArray(value)) return `cannot restore slice from ${goKind(value)}`;
@@ -78,8 +78,9 @@ const scalars: Readonly<
   bool: ['bool', 'bool'],
 };
 
-function leafMismatch(value: Json, leaf: LeafKind): string | undefined {
+function leafMismatch(value: Json, leaf: LeafKind, fieldType: string): string | undefined {
   const [name, kinds] = scalars[leaf] ?? ['', ''];
   if (kinds === '' || kinds.split(' ').includes(goKind(value))) return undefined;
-  return `cannot convert ${goType(value)} to ${name}`;
+  if (typeof value === 'string') return `unrecognized type: ${fieldType}`;
+  return `cannot convert ${goType(value)} to ${leaf === 'string' ? fieldType : name}`;
 }

@@ -5,6 +5,7 @@
 import { getObjects, isEmpty, isSet } from '../apimachinery/field-accessors.js';
 import type { JsonObject } from '../apimachinery/kube-object.js';
 import type { GateName } from './gates.js';
+import { validateDns1035Label } from '../apimachinery/validation/names.js';
 
 export interface Feature {
   /** The first minor release that has the feature. Earlier ones do not know a field. */
@@ -102,6 +103,11 @@ const podSpecFeatures = [
     since: 34,
     gate: 'ContainerRestartRules',
   }),
+  field('core.v1.EphemeralContainer restartPolicy', {
+    value: /^/,
+    since: 34,
+    gate: 'ContainerRestartRules',
+  }),
   field('core.v1.PodSpec initContainers.restartPolicy', {
     value: /^(?!Always$)/,
     since: 34,
@@ -116,7 +122,9 @@ const podSpecFeatures = [
     gate: 'RestartAllContainersOnContainerExits',
     whenOff: 'rejects',
   }),
-  field('core.v1.Container resizePolicy', { gate: 'InPlacePodVerticalScaling' }),
+  fields(['core.v1.Container resizePolicy', 'core.v1.EphemeralContainer resizePolicy'], {
+    gate: 'InPlacePodVerticalScaling',
+  }),
   field('core.v1.Lifecycle stopSignal', {
     since: 33,
     gate: 'ContainerStopSignals',
@@ -139,7 +147,7 @@ const podSpecFeatures = [
     whenOff: 'rejects',
   }),
   field('core.v1.SecurityContext procMount', {
-    value: /^Unmasked$/,
+    value: /^(?!Default$)/,
     gate: 'ProcMountType',
     drop: resetProcMount,
   }),
@@ -230,6 +238,11 @@ const deviceFeatures = [
       'resource.v1.ExactDeviceRequest capacity',
       'resource.v1.DeviceSubRequest capacity',
       'resource.v1.Device allowMultipleAllocations',
+      'resource.v1.DeviceCapacity requestPolicy',
+
+      'resource.v1.DeviceRequestAllocationResult consumedCapacity',
+      'resource.v1.DeviceRequestAllocationResult shareID',
+      'resource.v1.AllocatedDeviceStatus shareID',
     ],
     { gate: 'DRAConsumableCapacity' },
   ),
@@ -239,12 +252,24 @@ const deviceFeatures = [
       'resource.v1.Device bindsToNode',
       'resource.v1.Device bindingConditions',
       'resource.v1.Device bindingFailureConditions',
+      'resource.v1.DeviceRequestAllocationResult bindingConditions',
+      'resource.v1.DeviceRequestAllocationResult bindingFailureConditions',
+      'resource.v1.AllocationResult allocationTimestamp',
     ],
     { gate: 'DRADeviceBindingConditions' },
   ),
-  fields(['resource.v1.Device consumesCounters', 'resource.v1.ResourceSliceSpec sharedCounters'], {
-    gate: 'DRAPartitionableDevices',
-  }),
+  fields(
+    [
+      'resource.v1.Device consumesCounters',
+      'resource.v1.Device nodeName',
+      'resource.v1.Device nodeSelector',
+      'resource.v1.Device allNodes',
+      'resource.v1.ResourceSliceSpec sharedCounters',
+    ],
+    {
+      gate: 'DRAPartitionableDevices',
+    },
+  ),
   field('resource.v1.ResourceSliceSpec perDeviceNodeSelection', {
     gate: 'DRAPartitionableDevices',
     isNeeded: true,
@@ -282,7 +307,9 @@ const otherFields = [
       message: 'must be greater than or equal to 1',
     },
   ),
-  field('core.v1.NodeSpec configSource', { gate: 'DynamicKubeletConfig' }),
+  fields(['core.v1.NodeSpec configSource', 'core.v1.NodeStatus config'], {
+    gate: 'DynamicKubeletConfig',
+  }),
   field('core.v1.ServiceSpec trafficDistribution', { gate: 'ServiceTrafficDistribution' }),
   field('core.v1.ServiceSpec trafficDistribution', {
     value: /^PreferSame/,
@@ -293,6 +320,7 @@ const otherFields = [
     value: /^\d/,
     gate: 'RelaxedServiceNameValidation',
     whenOff: 'rejects',
+    message: validateDns1035Label('0').join(),
   }),
   field('discovery.v1.EndpointHints forNodes', {
     since: 33,

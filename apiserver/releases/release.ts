@@ -47,6 +47,15 @@ export class Release {
     return this.gates[gate] ?? (this.#behavesAs >= enabled && this.#behavesAs !== reverted);
   }
 
+  /**
+   * Whether a validation rule or warning applies, given its first minor release or its gate. This
+   * also holds for a nominal release, because features.ts has no row with which to explain a rule.
+   */
+  hasRule(since: number | GateName): boolean {
+    if (typeof since === 'number') return this.minor >= since;
+    return this.gates[since] ?? this.minor >= (gates[since].enabled ?? Infinity);
+  }
+
   /** Whether the release has the feature at all, even if its gate is off. */
   knows({ since = oldestMinor, kind }: Feature): boolean {
     return (kind === undefined ? this.#behavesAs : this.minor) >= since;

@@ -40,11 +40,11 @@ const stages: readonly Stage<CreateAttempt>[] = [
   validateStructure,
   validateKind,
   validateRules,
+  allocate,
   rejectIfInvalid,
   emitWarnings,
   runValidatingAdmission,
   rejectResourceVersion,
-  allocate,
 ];
 
 /** Runs the stages, which modify `object`, and returns it with its preconditions. */

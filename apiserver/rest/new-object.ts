@@ -8,6 +8,7 @@ import { fillZeros } from '../schema/zero-values.js';
 import { dropDisabledFields, findRejectedValues } from './release-rules.js';
 import type { RestDeps } from './rest-deps.js';
 import type { WriteContext } from './write-context.js';
+import { dedupeOwnerReferences } from './metadata-rules.js';
 
 interface CreateContext extends Pick<WriteContext, 'resource' | 'context'> {
   readonly deps: Pick<RestDeps, 'release' | 'types' | 'newUid'>;
@@ -47,6 +48,8 @@ export function initializeObject(
   metadata.creationTimestamp = context.now;
   const { name = '', generateName = '' } = metadata;
   if (name === '' && generateName !== '') metadata.name = names.generate(generateName);
+  // Mutating admission can add duplicates after decoding.
+  dedupeOwnerReferences(object, context.warn);
   dropDisabledFields(deps, resource.schema, object);
   resource.strategy.prepareForCreate?.(object, context);
   restoreStatusZeros(create, object);
@@ -55,8 +58,8 @@ export function initializeObject(
 
 /** Returns the errors against the rules of the kind and of the release. */
 export const kindErrors = ({ deps, resource }: CreateContext, object: KubeObject): FieldError[] =>
-  (resource.strategy.validate?.(object) ?? []).concat(
-    resource.strategy.validateCreate?.(object) ?? [],
+  (resource.strategy.validate?.(object, deps.release) ?? []).concat(
+    resource.strategy.validateCreate?.(object, deps.release) ?? [],
     findRejectedValues(deps, resource.schema, object),
   );
 

@@ -107,7 +107,11 @@ export class OfflineValidator {
     const warn = (text: string): void => {
       warnings.push(text);
     };
-    const create = { deps: this, resource, context: { warn, ...fixedContext } };
+    const create = {
+      deps: this,
+      resource,
+      context: { warn, release: this.release, ...fixedContext },
+    };
     if (isCustom) fillDefaults(object, typeOf(resource.schema, this.types), maxDefaultBytes);
     strategy.applyDefaults?.(object);
     if (resource.scope === 'Cluster') delete object.metadata.namespace;
@@ -124,7 +128,7 @@ export class OfflineValidator {
     const celErrors = cel === undefined ? [] : runToCompletion(cel);
     if (!isCustom)
       errors = errors.concat(celErrors, errors.length === 0 ? findLateErrors(object) : []);
-    if (errors.length === 0) strategy.warnings?.(object, undefined).forEach(warn);
+    if (errors.length === 0) strategy.warnings?.(object, undefined, this.release).forEach(warn);
     return { errors: dedupeFieldErrors(errors), ruleErrors: isCustom ? celErrors : [], warnings };
   }
 }

@@ -7,6 +7,7 @@ import {
   terminatingRatchet,
   ratchetsForKind,
   type Ratchet,
+  fallbackRatchet,
 } from '../kinds/validation/ratcheting.js';
 import type { WriteContext } from './write-context.js';
 import type { Incremental } from '../apimachinery/incremental.js';
@@ -48,6 +49,7 @@ export class Ratcheting {
     for (const error of errors) {
       if (this.#isOutsideEndpoint(error)) continue;
       const fitting = ratchets.filter((each) => concerns(each, error));
+      if (fitting.length === 0 && concerns(fallbackRatchet, error)) fitting.push(fallbackRatchet);
       if (
         this.#oldErrors === undefined &&
         fitting.some(({ toleratedIf }) => toleratedIf !== 'untouched')

@@ -20,6 +20,8 @@ import { sizeOf, type RestRequest } from './rest-request.js';
 import { rejectOversizedObject, rejectOversizedBody } from './size-limits.js';
 import { WriteYielder } from './write-yielder.js';
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import { isSet } from '../apimachinery/field-accessors.js';
+import { dedupeOwnerReferences } from './metadata-rules.js';
 
 /** The expected kind of a body: the resource's own, or a subresource's such as Scale or Binding. */
 export interface BodyKind {
@@ -128,6 +130,7 @@ export function* toTypedObject(
   });
   yield;
   if (storedSpec !== undefined) object['spec'] = storedSpec;
+  if (isSet(object, 'metadata')) dedupeOwnerReferences(object, warn);
   if (schemaName === resource.schema) resource.strategy.applyDefaults?.(object);
   return object;
 }

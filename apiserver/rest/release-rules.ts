@@ -11,6 +11,7 @@ import { gates } from '../releases/gates.js';
 import type { Effect, Release } from '../releases/release.js';
 import type { SchemaName } from '../schema/type-registry.js';
 import type { RestDeps } from './rest-deps.js';
+import type { WriteContext } from './write-context.js';
 
 type Deps = Pick<RestDeps, 'release' | 'types'>;
 type Finders = Readonly<Record<Exclude<Effect, 'keeps'>, FeatureFinder>>;
@@ -44,6 +45,9 @@ export function findNewUses(
   const finder = findersOf(release)[effect];
   const uses = finder.find(schemaName, object, stored);
   if (uses.length === 0) return uses;
+  // The Pod template of a StatefulSet is validated from 1.34 on.
+  if (effect === 'rejects' && schemaName.endsWith('.StatefulSet') && !release.hasRule(34))
+    return [];
   // A ReplicaSet must keep its Deployment's template, or the controller creates new ones endlessly.
   if (stored === undefined) return isOwnedByDeployment(object) ? [] : uses;
   const keyOf = ({ feature }: Use): unknown => feature.gate ?? feature;
@@ -78,6 +82,16 @@ export function dropDisabledFields(
     else feature.drop(parent, ...ancestors);
   }
 }
+
+/**
+ * Before 1.33, a Pod's /status drops nothing. The in-process client is excepted, because the
+ * simulated kubelet relies on the server to drop what a real kubelet would not send.
+ */
+export const keepsDisabledFields = ({ deps, request, resource }: WriteContext): boolean =>
+  !deps.release.hasRule(33) &&
+  resource.kind === 'Pod' &&
+  request.subresource === 'status' &&
+  request.value === undefined;
 
 /** Returns an error for each value and CEL expression that the release rejects. */
 export const findRejectedValues = (

@@ -58,7 +58,9 @@ export async function review(deps: RestDeps, request: RestRequest): Promise<Rest
   if (handler === undefined) throw methodNotSupported(resource, verb);
   const { fieldValidation } = writeParameters(request.query, 'CreateOptions');
   const object = await readBody(deps, request, ownKind(resource), fieldValidation);
+  const { resourceVersion } = object.metadata;
   wipeMetadata(object);
+  if (resourceVersion !== undefined) object.metadata.resourceVersion = resourceVersion;
   ensureNamespaceMatches(request, object);
   const spec = isJsonObject(object['spec']) ? object['spec'] : {};
   const metadata: JsonObject = { ...object.metadata };

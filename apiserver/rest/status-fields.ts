@@ -18,17 +18,40 @@ const preservedMetadata: Readonly<Record<string, readonly MetadataField[]>> = {
   volumeattachments: metadataFields,
 };
 
-export const metadataPreservedByStatus = (plural: string): readonly MetadataField[] =>
-  ownValue(preservedMetadata, plural) ?? [];
-
 const specOnly: readonly string[] = ['spec'];
-const unowned = new Map(
-  Object.entries(preservedMetadata).map(([plural, fields]) => [
-    plural,
-    [...specOnly, ...fields.map((field) => `metadata.${field}`)],
-  ]),
-);
+const specAndMetadata: readonly string[] = ['spec', 'metadata'];
+
+const unowned = new Map<string, readonly string[]>([
+  ...Object.entries(preservedMetadata).map(
+    ([plural, fields]) =>
+      [
+        plural,
+        fields === metadataFields
+          ? specAndMetadata
+          : [...specOnly, ...fields.map((field) => `metadata.${field}`)],
+      ] as const,
+  ),
+  ['pods', ['spec', 'metadata.ownerReferences', 'metadata.deletionTimestamp']],
+  ['certificatesigningrequests', ['spec', 'status.conditions']],
+  ['customresourcedefinitions', specAndMetadata],
+]);
 
 /** Returns dotted paths. The same array instance is returned for each call with a resource. */
 export const fieldsIgnoredByStatus = (plural: string): readonly string[] =>
   unowned.get(plural) ?? specOnly;
+
+/** The metadata that no subresource of a built-in kind resets. Validation rejects most changes. */
+export const identityFields = ['generateName', 'uid', 'deletionGracePeriodSeconds'] as const;
+
+/** Returns the metadata fields that a status update takes from the request. */
+export function metadataWrittenByStatus(plural: string): readonly string[] {
+  const preserved = ownValue(preservedMetadata, plural) ?? [];
+  if (plural === 'flowschemas' || plural === 'prioritylevelconfigurations') return [];
+  const ignoresDeletion =
+    plural === 'pods' || (preserved === metadataFields && plural !== 'apiservices');
+  return [
+    ...metadataFields.filter((field) => !preserved.includes(field)),
+    ...identityFields,
+    ...(ignoresDeletion ? [] : ['deletionTimestamp']),
+  ];
+}

@@ -21,7 +21,7 @@ import { restoreStatusZeros } from './new-object.js';
 import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
 import { updateOtherVersionManagers } from './conversion/managed-fields.js';
 import { Ratcheting } from './ratcheting.js';
-import { dropDisabledFields, findRejectedValues } from './release-rules.js';
+import { dropDisabledFields, findRejectedValues, keepsDisabledFields } from './release-rules.js';
 import type { WriteContext } from './write-context.js';
 import {
   addPreconditions,
@@ -31,6 +31,8 @@ import {
   type WriteAttempt,
 } from './write-stages.js';
 import type { Stage } from './write-yielder.js';
+import { Release } from '../releases/release.js';
+import { dedupeOwnerReferences } from './metadata-rules.js';
 
 /**
  * The object that admission sees when it differs from the stored one, such as a Scale or Binding.
@@ -44,7 +46,7 @@ export interface AdmissionView {
 /** Defines which fields an endpoint may change and how it validates them. */
 export interface UpdateRules {
   /** Resets the fields that this endpoint must not change. */
-  readonly isolate: (next: KubeObject, old: KubeObject) => void;
+  readonly isolate: (next: KubeObject, old: KubeObject, release: Release) => void;
   /** Runs the kind's strategy after mutating admission. */
   readonly prepare?: (write: WriteContext, next: KubeObject, old: KubeObject) => void;
   readonly validate: (write: WriteContext, next: KubeObject, old: KubeObject) => FieldError[];
@@ -61,8 +63,10 @@ export const mainRules: UpdateRules = {
   isolate: () => undefined,
   prepare: ({ resource, context }, next, old) =>
     resource.strategy.prepareForUpdate?.(next, old, context),
-  validate: ({ resource: { strategy } }, next, old) =>
-    (strategy.validate?.(next) ?? []).concat(strategy.validateUpdate?.(next, old) ?? []),
+  validate: ({ deps: { release }, resource: { strategy } }, next, old) =>
+    (strategy.validate?.(next, release) ?? []).concat(
+      strategy.validateUpdate?.(next, old, release) ?? [],
+    ),
   isMain: true,
   ownership: 'record',
 };
@@ -86,10 +90,10 @@ const stages: readonly Stage<UpdateAttempt>[] = [
   validateStructure,
   validateKind,
   validateRules,
-  rejectIfInvalid,
-  emitWarningsIfMain,
-  runValidatingAdmission,
   allocateIfMain,
+  rejectIfInvalid,
+  emitEndpointWarnings,
+  runValidatingAdmission,
 ];
 
 /** Runs the stages, which modify `object`, and decides what becomes of the stored object. */
@@ -159,8 +163,12 @@ function removeVersionAfter(
   return undefined;
 }
 
-function emitWarningsIfMain(attempt: UpdateAttempt): void {
+function emitEndpointWarnings(attempt: UpdateAttempt): void {
+  const { deps, request, resource } = attempt.write;
   if (attempt.rules.isMain) emitWarnings(attempt);
+  else if (request.subresource === 'status')
+    for (const text of resource.strategy.statusWarnings?.(attempt.object, deps.release) ?? [])
+      request.warn(text);
 }
 
 function allocateIfMain(attempt: UpdateAttempt): MaybePromise<void> {
@@ -172,7 +180,9 @@ function setServerFields({ write, object, old, rules, view }: UpdateAttempt): vo
   // Reset again, because webhooks that mutate the spec are also called for /status.
   resetProtectedFields(write, object, old, rules);
   copyField(object.metadata, old.metadata, 'creationTimestamp');
-  dropDisabledFields(write.deps, write.resource.schema, object, old);
+  dedupeOwnerReferences(object, write.context.warn);
+  if (!keepsDisabledFields(write))
+    dropDisabledFields(write.deps, write.resource.schema, object, old);
   rules.prepare?.(write, object, old);
   restoreStatusZeros(write, object);
   if (rules.hasFixedGeneration !== true) updateGeneration(write, object, old, rules.isMain);
@@ -229,12 +239,12 @@ function ratchet(
 }
 
 function resetProtectedFields(
-  { resource }: WriteContext,
+  { deps, resource }: WriteContext,
   next: KubeObject,
   old: KubeObject,
   { isolate, isMain }: UpdateRules,
 ): void {
-  isolate(next, old);
+  isolate(next, old, deps.release);
   if (isMain && resource.subresources['status'] !== undefined) keepStatus(next, old);
 }
 
@@ -297,11 +307,13 @@ function carryMetadata(next: KubeObject, old: KubeObject): void {
   copyField(next.metadata, old.metadata, 'creationTimestamp');
   copyField(next.metadata, old.metadata, 'generation');
   copyField(next.metadata, old.metadata, 'namespace');
+  if (old.metadata.deletionTimestamp !== undefined)
+    copyField(next.metadata, old.metadata, 'deletionTimestamp');
   for (const name of mayBeAbsent)
     if ((next.metadata[name] ?? '') === '') copyField(next.metadata, old.metadata, name);
 }
 
-const mayBeAbsent = ['uid', 'deletionTimestamp', 'deletionGracePeriodSeconds'] as const;
+const mayBeAbsent = ['uid', 'deletionGracePeriodSeconds'] as const;
 
 /**
  * Increments the generation if anything other than status and most metadata changed. The status of

@@ -14,6 +14,7 @@ import { runIncrementally } from '../../runtime/scheduler/yield.js';
 import type { RestDeps } from './rest-deps.js';
 import type { WriteContext } from './write-context.js';
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
+import { metadataRules } from './metadata-rules.js';
 
 /** The old object and the endpoint of an update. */
 interface Updated {
@@ -28,14 +29,11 @@ export function structuralErrors(
   update?: Updated,
 ): FieldError[] {
   rejectWrongKind(resource, object);
-  const metadataErrors = validateObjectMeta(object.metadata, {
-    namespaced: resource.scope === 'Namespaced',
-    nameKind: resource.strategy.nameFormat ?? 'dns-subdomain',
-    field: 'metadata',
-    anyFinalizer: !deps.types.isBuiltIn(resource.schema) || isExtensionGroup(resource),
-  });
+  const isStatus = update?.subresource === 'status';
+  const write = update === undefined ? 'create' : isStatus ? 'status' : 'update';
+  const metadataErrors = validateObjectMeta(object.metadata, metadataRules(resource, write));
   return metadataErrors.concat(
-    update?.subresource === 'status'
+    isStatus
       ? deps.validator.validateStatus(object, resource.schema, update.old)
       : deps.validator.validate(object, resource.schema, update?.old),
   );
@@ -75,10 +73,6 @@ export function ruleErrors(
     request.signal,
   );
 }
-
-/** In Kubernetes, separate servers handle these groups and do not restrict finalizer names. */
-const isExtensionGroup = ({ group }: Resource): boolean =>
-  group === 'apiextensions.k8s.io' || group === 'apiregistration.k8s.io';
 
 /** Only custom resources need this check, because the decoder rejects a wrong built-in kind. */
 function rejectWrongKind(

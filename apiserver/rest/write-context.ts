@@ -40,7 +40,14 @@ export function createWriteContext(
     parameters,
     manager: parameters.fieldManager || request.userAgent.slice(0, maxManagerLength),
     now,
-    context: { now, random: deps.random, user: user.name, requester: user, warn },
+    context: {
+      now,
+      random: deps.random,
+      user: user.name,
+      requester: user,
+      warn,
+      release: deps.release,
+    },
     yielder: new WriteYielder(sizeOf(request), request),
   };
 }

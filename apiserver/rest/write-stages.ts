@@ -7,6 +7,7 @@ import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 import { crdPreconditions } from './crd-precondition.js';
 import type { WriteContext } from './write-context.js';
 import { throwIfInvalid } from './validate.js';
+import { wordingIn, errorsIn } from '../releases/wording.js';
 
 /** One attempt to write an object. The stages modify `object` and append to `errors`. */
 export interface WriteAttempt {
@@ -30,16 +31,18 @@ export function addPreconditions({ write, old, admission }: WriteAttempt): Maybe
 }
 
 export function rejectIfInvalid({ write, object, errors }: WriteAttempt): void {
-  throwIfInvalid(write.resource, object, errors);
+  if (errors.length > 0)
+    throwIfInvalid(write.resource, object, errorsIn(write.deps.release, errors));
 }
 
 /** Emits the kind's warnings, even if the request is later rejected. */
 export function emitWarnings({ write, object, old }: WriteAttempt): void {
-  for (const text of write.resource.strategy.warnings?.(object, old) ?? [])
-    write.request.warn(text);
+  const { release } = write.deps;
+  for (const text of write.resource.strategy.warnings?.(object, old, release) ?? [])
+    write.request.warn(wordingIn(release, text));
 }
 
-/** Allocates cluster IPs and node ports. */
+/** Allocates cluster IPs and node ports. As in kube-apiserver, its errors precede all others. */
 export function allocate(attempt: WriteAttempt): Promise<void> | undefined {
   const { write, object, old } = attempt;
   const { resource } = write;
@@ -52,6 +55,7 @@ function allocationContext({ write, admission }: WriteAttempt): AllocationContex
   const { deps, storage } = write;
   return {
     random: deps.random,
+    release: deps.release,
     preconditions: admission.preconditions,
     listAllocated: (keyPrefix) => storage.listAllocated(keyPrefix),
     stored: async (group, plural) => {

@@ -170,8 +170,11 @@ function classifyObject(node: SchemaNode): ObjectShape {
   return additionalProperties === true || keepsUnknown(node) ? 'any' : 'struct';
 }
 
-/** These lists get their default only if they are missing, and are invalid if they are empty. */
-const listsWithDefault: ReadonlySet<string> = new Set(['v2.HPAScalingRules.policies']);
+/** These fields are valid if they are missing, but not if they are empty. */
+const keptWhenEmpty: ReadonlySet<string> = new Set([
+  'v2.HPAScalingRules.policies',
+  'v1.JSONSchemaProps.dependencies',
+]);
 
 /** Fields are compiled lazily, because most of a large type is never used and types may recurse. */
 class CompiledMap implements MapType {
@@ -260,6 +263,13 @@ class CompiledMap implements MapType {
       : undefined;
   }
 
+  /** Go omits an empty `[]byte` as it does any empty list. */
+  #isOptionalBytes(name: string, { format }: SchemaNode): boolean {
+    return (
+      this.#context.isBuiltIn && format === 'byte' && !this.zeros.some((zero) => zero.name === name)
+    );
+  }
+
   #compileFields(): ReadonlyMap<string, Field> {
     const required = new Set(this.#node.required);
     const omitted = new Set(this.#node['x-omitted-zeros']);
@@ -274,8 +284,8 @@ class CompiledMap implements MapType {
         element: `f:${name}`,
         zero: this.zeros.find((zero) => zero.name === name)?.value,
         isRequired: required.has(name),
-        omitsZero: omitted.has(name),
-        keepsEmpty: listsWithDefault.has(`${goPath}.${name}`),
+        omitsZero: omitted.has(name) || this.#isOptionalBytes(name, node),
+        keepsEmpty: keptWhenEmpty.has(`${goPath}.${name}`),
         isNullable: node['nullable'] === true,
         patchStrategy: strategies?.split(',').find((strategy) => strategy !== 'retainKeys') ?? '',
         retainsKeys: strategies?.includes('retainKeys') === true,

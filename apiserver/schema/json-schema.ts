@@ -10,9 +10,9 @@ import { objectMetaName, typeOf } from './compile-type.js';
 import {
   uniqueKeyField,
   isRequiredEnforced,
-  isPointerEnum,
   isEnumChecked,
   isValidatedWhenMissing,
+  isValidatedByKind,
 } from './required-overrides.js';
 
 export interface JsonSchema {
@@ -76,7 +76,8 @@ interface FieldSchema {
 
 function fieldSchemas(name: SchemaName, types: TypeRegistry): readonly FieldSchema[] {
   const { goType, map } = typeOf(name, types);
-  if (map?.isStruct !== true) return [];
+  const structName = goType.slice(goType.lastIndexOf('.') + 1);
+  if (map?.isStruct !== true || isValidatedByKind(structName)) return [];
   const node = types.get(name);
   const isKind = node['x-kubernetes-group-version-kind'] !== undefined;
   return Object.entries(node.properties ?? {}).map(([key, child]): FieldSchema => {
@@ -89,7 +90,6 @@ function fieldSchemas(name: SchemaName, types: TypeRegistry): readonly FieldSche
       return { ...optionalField, schema: { struct: objectMetaName } };
     if (isKind && (key === 'status' || key === 'metadata') && type.map !== undefined)
       return { ...optionalField, schema: {} };
-    const structName = goType.slice(goType.lastIndexOf('.') + 1);
     return fieldSchema(key, child, type, { name, structName, types });
   });
 }
@@ -108,20 +108,26 @@ function fieldSchema(
 ): FieldSchema {
   const isRequired =
     types.get(name).required?.includes(key) === true && isRequiredEnforced(structName, key);
-  const need = isRequired ? needOf(type, node) : undefined;
+  const isPointer = isPointerField(types.get(name), key);
+  const need = isRequired ? needOf(type, node, isPointer) : undefined;
   const distinct = uniqueKeyField(structName, key);
   const schema = {
-    ...valueSchema(node, type, isEnumChecked(structName, key), !isPointerEnum(structName, key)),
+    ...valueSchema(node, type, isEnumChecked(structName, key), !isPointer),
     ...(distinct === undefined ? {} : { distinct }),
   };
   const validatesZeroValue =
-    type.map?.isStruct === true && (isRequired || isValidatedWhenMissing(structName, key));
+    type.map?.isStruct === true && !isPointer && (isRequired || isValidatedWhenMissing(key));
   const target = validatesZeroValue ? refName(node) : undefined;
   const nestedPaths = target === undefined ? [] : requiredPathsOfZero(target, types);
   const missed = nestedPaths.length > 0 ? nestedPaths.map((path) => [key, ...path]) : [[key]];
   const isReportedIfMissing = need !== undefined || nestedPaths.length > 0;
   return { key, schema, need: need ?? 'value', pathsIfMissing: isReportedIfMissing ? missed : [] };
 }
+
+/** For a Go pointer, `''` and `{}` differ from an absent field. Any other field has a zero value. */
+const isPointerField = (struct: SchemaNode, key: string): boolean =>
+  (struct['x-zero-values']?.[key] ?? null) === null &&
+  struct['x-omitted-zeros']?.includes(key) !== true;
 
 /**
  * Returns the required paths of a struct's zero value. It ends because no struct requires itself.
@@ -133,8 +139,9 @@ const requiredPathsOfZero = (name: SchemaName, types: TypeRegistry): PropertyPat
  * Go cannot tell an unset number or bool from zero, so only explicitly marked integers are
  * required.
  */
-function needOf({ leaf, map, list }: Type, node: SchemaNode): Need | undefined {
-  if (leaf === 'string' || leaf === 'bytes') return 'content';
+function needOf({ leaf, map, list }: Type, node: SchemaNode, isPointer: boolean): Need | undefined {
+  if (leaf === 'string') return isPointer ? 'value' : 'content';
+  if (leaf === 'bytes') return 'content';
   if (leaf !== undefined) {
     const isMarked = node['x-markers']?.includes('required') === true;
     return isMarked && (leaf === 'int32' || leaf === 'int64') ? 'value' : undefined;

@@ -14,6 +14,7 @@ import type {
 } from '../apimachinery/compiled-type.js';
 import { findDecodeError } from './decode-error.js';
 import { fillStructZeros, fillZeros } from './zero-values.js';
+import { dropEmptyCollection } from './empty-collections.js';
 
 /** kube-apiserver's decoder has the same limit. */
 const maxUnknownFields = 100;
@@ -164,11 +165,17 @@ class PruneWalk implements Pruned {
     if (type.leaf === undefined) {
       const isEmpty = this.#pruneChild(value, type, key);
       const isOptional = !field.isRequired && field.keepsEmpty !== true;
-      if (isEmpty && this.#isBuiltIn && isOptional) Reflect.deleteProperty(object, key);
+      if (isEmpty && this.#isBuiltIn && isOptional) dropEmptyCollection(object, key);
     } else if (typeof value === 'object' && type.objectsAs && isJsonObject(value)) {
       // Go's nested decoder is not strict, so it drops unknown fields silently.
       const { hasMismatch } = prune(value, type.objectsAs, { isBuiltIn: this.#isBuiltIn });
       this.hasMismatch ||= hasMismatch;
+    } else if (
+      type.goType === 'v1.JSONSchemaPropsOrArray' &&
+      !(Array.isArray(value) && value.length > 0)
+    ) {
+      // Go's decoder ignores `items` unless it holds at least one schema.
+      Reflect.deleteProperty(object, key);
     } else {
       const pruned = this.#pruneLeaf(value, type, type.leaf);
       const isZero = value === '' || value === 0 || value === false;

@@ -4,25 +4,17 @@
 /** Required fields that schema validation skips, as `Struct.field` without the Go package. */
 const notEnforced: ReadonlySet<string> = new Set([
   // An empty string is valid.
-  'HTTPHeader.value',
-  'Sysctl.value',
   'ExpressionWarning.fieldRef',
   'GroupResource.group',
   // An empty list is legal.
   'CSINodeSpec.drivers',
   'LimitRangeSpec.limits',
-  'PodFailurePolicy.rules',
   // An empty audience means the API server, and a zone may have no name.
   'TokenRequest.audience',
   'ForZone.name',
   // Zero structs are legal.
   'Event.metadata',
   'Event.involvedObject',
-  'WeightedPodAffinityTerm.podAffinityTerm',
-  'PreferredSchedulingTerm.preference',
-  // Generation 0 is valid, and the count has its own rule.
-  'ResourcePool.generation',
-  'ResourcePool.resourceSliceCount',
   // apimachinery/validation/object-meta.ts reports these as `must not be empty`.
   'OwnerReference.apiVersion',
   'OwnerReference.kind',
@@ -31,6 +23,7 @@ const notEnforced: ReadonlySet<string> = new Set([
   // Reported by each kind's own validation.
   'AuditAnnotation.key',
   'AuditAnnotation.valueExpression',
+  'CertificateSigningRequestSpec.request',
   'ClusterTrustBundleSpec.trustBundle',
   'CustomResourceColumnDefinition.jsonPath',
   'CustomResourceColumnDefinition.name',
@@ -39,39 +32,32 @@ const notEnforced: ReadonlySet<string> = new Set([
   'CustomResourceDefinitionVersion.name',
   'CustomResourceSubresourceScale.specReplicasPath',
   'CustomResourceSubresourceScale.statusReplicasPath',
-  'DownwardAPIVolumeFile.path',
   'EndpointAddress.ip',
   'FlowDistinguisherMethod.type',
   'GroupResource.resource',
   'HPAScalingPolicy.type',
-  'HTTPHeader.name',
   'HTTPIngressPath.backend',
+  'MutatingWebhook.clientConfig',
+  'ValidatingWebhook.clientConfig',
   'HorizontalPodAutoscalerSpec.maxReplicas',
-  'HostAlias.ip',
   'LimitRangeItem.type',
   'LimitResponse.type',
   'NodeSelectorRequirement.key',
-  'ObjectFieldSelector.fieldPath',
-  'PodCertificateProjection.keyType',
   'PodCertificateRequestSpec.nodeName',
   'PodCertificateRequestSpec.nodeUID',
   'PodCertificateRequestSpec.podName',
   'PodCertificateRequestSpec.podUID',
   'PodCertificateRequestSpec.serviceAccountName',
   'PodCertificateRequestSpec.serviceAccountUID',
-  'PodFailurePolicyOnExitCodesRequirement.values',
-  'PodFailurePolicyOnPodConditionsPattern.type',
-  'PodReadinessGate.conditionType',
   'PriorityLevelConfigurationSpec.type',
+  'Device.name',
+  'ResourcePool.generation',
+  'ResourcePool.resourceSliceCount',
   'RoleRef.kind',
   'RuntimeClass.handler',
   'SelectableField.jsonPath',
-  'ServiceAccountTokenProjection.path',
   'StorageVersionMigrationSpec.resource',
   'Subject.kind',
-  'Taint.effect',
-  'Taint.key',
-  'TopologySelectorLabelRequirement.key',
   'ValidationRule.rule',
   'Variable.expression',
   'Variable.name',
@@ -103,43 +89,47 @@ const enumsCheckedElsewhere: ReadonlySet<string> = new Set([
   'ScopedResourceSelectorRequirement.operator',
   'ScopedResourceSelectorRequirement.scopeName',
   'NetworkPolicyPort.protocol',
+  'NetworkPolicySpec.policyTypes',
+  'DaemonSetUpdateStrategy.type',
+  'DeploymentStrategy.type',
+  'MutatingWebhook.sideEffects',
+  'ValidatingWebhook.sideEffects',
   'StatefulSetSpec.podManagementPolicy',
   'StatefulSetUpdateStrategy.type',
-  'Toleration.operator',
   'ValidationRule.reason',
 ]);
 
 export const isEnumChecked = (structName: string, field: string): boolean =>
   !enumsCheckedElsewhere.has(`${structName}.${field}`);
 
-/** Pointer fields in Go, where an empty string is a set value and therefore fails the enum. */
-const pointerEnums: ReadonlySet<string> = new Set([
-  'EndpointPort.protocol',
-  'HPAScalingRules.selectPolicy',
-  'MatchResources.matchPolicy',
-  'MutatingAdmissionPolicySpec.failurePolicy',
-  'MutatingWebhook.failurePolicy',
-  'MutatingWebhook.matchPolicy',
-  'MutatingWebhook.reinvocationPolicy',
-  'PersistentVolumeClaimSpec.volumeMode',
-  'PersistentVolumeSpec.volumeMode',
-  'PodDisruptionBudgetSpec.unhealthyPodEvictionPolicy',
-  'ServiceSpec.internalTrafficPolicy',
-  'ServiceSpec.ipFamilyPolicy',
-  'StorageClass.volumeBindingMode',
-  'ValidatingAdmissionPolicySpec.failurePolicy',
-  'ValidatingWebhook.failurePolicy',
-  'ValidatingWebhook.matchPolicy',
+/**
+ * The structs that their kind validates completely, with all that is below them. Which of their
+ * fields kube-apiserver checks, and under which path, depends on the other fields.
+ */
+const validatedByKind: ReadonlySet<string> = new Set([
+  'CSIStorageCapacity',
+  'DeviceClaim',
+  'DeviceClassSpec',
+  'IngressBackend',
+  'JobSpec',
+  'NodeSpec',
+  'PersistentVolumeClaimSpec',
+  'PersistentVolumeSpec',
+  'PodSpec',
+
+  'Scheduling',
+  'ServiceSpec',
+  'StorageClass',
+  'VolumeAttachmentSpec',
+  'WebhookClientConfig',
 ]);
 
-export const isPointerEnum = (structName: string, field: string): boolean =>
-  pointerEnums.has(`${structName}.${field}`);
+export const isValidatedByKind = (structName: string): boolean => validatedByKind.has(structName);
 
 /**
  * Optional non-pointer structs in Go, whose required fields are reported even if they are absent.
  */
-export const isValidatedWhenMissing = (structName: string, field: string): boolean =>
-  field === 'spec' || (structName === 'ReplicaSetSpec' && field === 'template');
+export const isValidatedWhenMissing = (field: string): boolean => field === 'spec';
 
 /**
  * Lists whose items must be unique by a field, or as a whole for ''. Other built-in map lists are

@@ -1,6 +1,11 @@
 // The RuntimeClass plugin. Requires a Pod's RuntimeClass to exist, and applies its overhead, node
 // selector and tolerations to the Pod (KEP-585, KEP-688).
-import { getObject, getObjects } from '../../apimachinery/field-accessors.js';
+import {
+  getObject,
+  getObjects,
+  getOptionalString,
+  getString,
+} from '../../apimachinery/field-accessors.js';
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
 import { stringOrEmpty, type JsonObject } from '../../apimachinery/kube-object.js';
 import { requireUnchanged } from '../../storage/preconditions.js';
@@ -11,6 +16,7 @@ import {
   createTolerationInterner,
   dropRedundantTolerations,
 } from './optional/toleration-superset.js';
+import { isNonNil } from '../../schema/empty-collections.js';
 
 const runtimeClasses = { group: 'node.k8s.io', version: 'v1', plural: 'runtimeclasses' };
 
@@ -21,10 +27,15 @@ export function runtimeClass(getEntry: EntryGetter): AdmissionPlugin {
     mutate: (request) => {
       const spec = getObject(matchObject(request, '', 'pods'), 'spec');
       if (spec === undefined) return undefined;
-      const violation = findOverheadViolation(spec);
+      const name = getOptionalString(spec, 'runtimeClassName');
+      // Validation rejects an empty name.
+      return name ? applyRuntimeClass(request, spec, name, getEntry) : undefined;
+    },
+    validate: (request) => {
+      const violation = findOverheadViolation(
+        getObject(matchObject(request, '', 'pods'), 'spec') ?? {},
+      );
       if (violation !== undefined) deny(request, violation);
-      const name = stringOrEmpty(spec['runtimeClassName']);
-      return name === '' ? undefined : applyRuntimeClass(request, spec, name, getEntry);
     },
   };
 }
@@ -32,11 +43,8 @@ export function runtimeClass(getEntry: EntryGetter): AdmissionPlugin {
 const overheadMismatch = "Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 const overheadWithoutClass = 'Pod Overhead set without corresponding RuntimeClass defined Overhead';
 
-export const findOverheadViolation = ({
-  runtimeClassName,
-  overhead,
-}: JsonObject): string | undefined =>
-  stringOrEmpty(runtimeClassName) === '' && overhead !== undefined
+export const findOverheadViolation = (spec: JsonObject): string | undefined =>
+  getString(spec, 'runtimeClassName') === '' && isNonNil(spec, 'overhead')
     ? overheadWithoutClass
     : undefined;
 

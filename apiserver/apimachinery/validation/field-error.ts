@@ -180,13 +180,12 @@ export const tooMany = (field: string, actual: number, max: number): FieldError 
 
 /**
  * Removes duplicates, since schema and kind-specific validation may report the same error. Of two
- * Required or NotSupported errors for a field, the later, kind-specific one is kept.
+ * Required errors for a field, the later, kind-specific one is kept.
  */
 export function dedupeFieldErrors(errors: readonly FieldError[]): FieldError[] {
   const unique = new Map<string, FieldError>();
   for (const error of errors) {
-    const ignoresMessage =
-      error.reason === 'FieldValueRequired' || error.reason === 'FieldValueNotSupported';
+    const ignoresMessage = error.reason === 'FieldValueRequired';
     const identity = `${error.field}\0${error.reason}\0${ignoresMessage ? '' : error.message}`;
     unique.set(identity, error);
   }

@@ -134,7 +134,7 @@ function checkVersions(versions: readonly JsonObject[], errors: FieldError[]): v
   for (const [index, version] of versions.entries()) {
     const path = `spec.versions[${index}]`;
     if (getObject(version, 'schema', 'openAPIV3Schema') === undefined)
-      errors.push(required(`${path}.schema.openAPIV3Schema`, 'schemas are required'));
+      errors.push(required(`${path}.schema.openAPIV3Schema`));
     const problems = validateDns1035Label(getString(version, 'name'));
     if (problems.length > 0)
       errors.push(invalid(`${path}.name`, getString(version, 'name'), problems.join(',')));

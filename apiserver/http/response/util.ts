@@ -47,7 +47,7 @@ export const textReply = (code: number, text: string): Reply => ({
 /** The response of Go's ServeMux for an unregistered path. */
 export const notFoundReply = (): Reply => textReply(404, '404 page not found\n');
 
-const maxWarningChars = 1024;
+const maxWarningChars = 2048;
 const maxTotalBytes = 4096;
 
 /**

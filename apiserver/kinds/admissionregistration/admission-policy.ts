@@ -29,6 +29,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
   unique,
+  createStatusValidator,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -205,6 +206,14 @@ export const mutatingAdmissionPolicyBinding: Kind = {
   validate: createValidator({ spec: evenIfUnset(bindingFields) }),
 };
 
+/** Rejects a JSONPath whose first character cannot start an expression. */
+const fieldRef = stringFormat((path) => {
+  const [character] = /^[!#%&()*,/:;<=>?\\^`|~]/.exec(path.trim()) ?? [];
+  if (character === undefined) return [];
+  const code = character.charCodeAt(0).toString(16).toUpperCase();
+  return [`invalid JSONPath: unrecognized character in action: U+00${code} '${character}'`];
+});
+
 export const validatingAdmissionPolicy: Kind = {
   ...policyKindBase('Validations'),
   validateCel: validatingPolicyErrors,
@@ -222,11 +231,11 @@ export const validatingAdmissionPolicy: Kind = {
         eachItem(auditAnnotation),
       );
   }),
-  validateStatusUpdate: createValidator({
+  validateStatusUpdate: createStatusValidator({
     status: {
       typeChecking: {
         expressionWarnings: eachItem(
-          objectValidator({ warning: mustBeNonEmpty(), fieldRef: mustBeNonEmpty() }),
+          objectValidator({ warning: mustBeNonEmpty(), fieldRef: mustBeNonEmpty(fieldRef) }),
         ),
       },
       conditions: metaConditions,

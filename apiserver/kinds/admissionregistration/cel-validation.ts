@@ -49,7 +49,7 @@ function* compileAll(expressions: Iterable<ExpressionField>): Incremental<FieldE
 const matchConditionExpressions = (parent: JsonObject, path: string): ExpressionField[] =>
   getObjects(parent, 'matchConditions').map((condition, index) => ({
     path: `${path}.matchConditions[${index}].expression`,
-    text: getString(condition, 'expression'),
+    text: getString(condition, 'expression').trim(),
     compile: (source) => compileMatchCondition(source, parent['paramKind'] !== undefined),
   }));
 

@@ -16,6 +16,7 @@ import {
   pathSegment,
   subdomain,
   stringWhere,
+  labelSelector,
 } from '../validation/value-validators.js';
 import { nonBlankExpression } from './webhook-configuration/match-conditions.js';
 
@@ -34,8 +35,9 @@ const apiVersion: FieldValidator = (value, ctx) => {
     dns1035Label(group, ctx);
     return;
   }
-  subdomain(group, ctx);
-  dns1035Label(version, ctx);
+  if (group !== '') subdomain(group, ctx);
+  if (version === '') ctx.invalid('', value, 'version must be specified');
+  else dns1035Label(version, ctx);
 };
 
 const kindName = stringFormat((kind) =>
@@ -63,6 +65,7 @@ export const paramRef = objectValidator((reference, ctx) => {
       ctx.forbidden(field, 'name and selector are mutually exclusive');
   else if (!isNamed && !isSet(reference, 'selector'))
     ctx.required('', 'one of name or selector must be specified');
+  ctx.check('selector', reference['selector'], labelSelector);
   if (isNamed) ctx.check('name', reference['name'], pathSegment);
   ctx.check(
     'parameterNotFoundAction',

@@ -11,14 +11,25 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   evenIfUnset,
+  createStatusValidator,
+  ifNonEmpty,
 } from '../validation/validators.js';
 import { getObject, getBool, isSet, getString } from '../../apimachinery/field-accessors.js';
 import { keepStatus } from '../validation/status.js';
-import { between, oneOf } from '../validation/value-validators.js';
+import {
+  between,
+  oneOf,
+  subdomain,
+  dns1035Label,
+  validateFixedName,
+} from '../validation/value-validators.js';
 import { localAvailability } from './local-api-services.js';
+import { decodedBytes } from '../core/config-map.js';
 
 const spec = objectValidator(
   {
+    group: ifNonEmpty(subdomain),
+    version: dns1035Label,
     groupPriorityMinimum: between(1, 20_000, 'must be positive and less than 20000'),
     versionPriority: between(1, 1000, 'must be positive and less than 1000'),
     service: {
@@ -28,6 +39,13 @@ const spec = objectValidator(
     },
   },
   (spec, ctx) => {
+    if (getString(spec, 'group') === '' && spec['version'] !== 'v1')
+      ctx.required('group', 'only v1 may have an empty group and it better be legacy kube');
+    const caBytes = decodedBytes(getString(spec, 'caBundle'));
+    if (caBytes > 0 && !isSet(spec, 'service'))
+      ctx.invalid('caBundle', `${caBytes} bytes`, 'local APIServices may not have a caBundle');
+    else if (caBytes > 0 && getBool(spec, 'insecureSkipTLSVerify'))
+      ctx.invalid('insecureSkipTLSVerify', true, 'may not be true if caBundle is present');
     if (!isSet(spec, 'service') && getBool(spec, 'insecureSkipTLSVerify'))
       ctx.invalid(
         'insecureSkipTLSVerify',
@@ -40,13 +58,13 @@ const spec = objectValidator(
 const checkName: ObjectValidator = (object, ctx) => {
   const spec = getObject(object, 'spec');
   const expected = `${getString(spec, 'version')}.${getString(spec, 'group')}`;
-  const name = getString(object, 'metadata', 'name');
-  if (name !== expected)
-    ctx.invalid(
-      'metadata.name',
-      name,
+  ctx.errors.push(
+    ...validateFixedName(
+      object,
+      expected,
       `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(expected)}`,
-    );
+    ),
+  );
 };
 
 function formatAvailability(apiService: JsonObject): string {
@@ -78,7 +96,7 @@ export const apiService: Kind = {
   },
   prepareForUpdate: keepStatus,
   validate: createValidator(checkName, { spec: evenIfUnset(spec) }),
-  validateStatusUpdate: createValidator({
+  validateStatusUpdate: createStatusValidator({
     status: { conditions: eachItem({ status: oneOf('True', 'False', 'Unknown') }) },
   }),
   allowUnconditionalUpdate: false,

@@ -46,7 +46,13 @@ const daemonSetSpec = objectValidator(selectsTemplate('daemonset'), {
   minReadySeconds: notNegative,
   revisionHistoryLimit: notNegative,
   updateStrategy: objectValidator(
-    dependingOn('type', { RollingUpdate: { rollingUpdate: mustBeNonEmpty(rollingUpdate) } }),
+    dependingOn('type', {
+      RollingUpdate: { rollingUpdate: mustBeNonEmpty(rollingUpdate) },
+      OnDelete: {},
+      otherwise: (strategy, ctx) => {
+        ctx.unsupported('', strategy, ['RollingUpdate', 'OnDelete']);
+      },
+    }),
   ),
 });
 
@@ -103,13 +109,16 @@ export const daemonSet: Kind = {
   applyDefaults: defaults({
     spec: defaultObject({
       template: templateDefaults,
-      updateStrategy: defaultObject({
-        type: whenEmpty('RollingUpdate'),
-        rollingUpdate: defaultIf(
-          ({ type }) => type === 'RollingUpdate',
-          defaultObject({ maxUnavailable: 1, maxSurge: 0 }),
-        ),
-      }),
+      updateStrategy: defaultObject(
+        {
+          type: whenEmpty('RollingUpdate'),
+          rollingUpdate: defaultIf(
+            ({ type }) => type === 'RollingUpdate',
+            defaultObject({ maxUnavailable: 1, maxSurge: 0 }),
+          ),
+        },
+        { rollingUpdate: defaults({ maxUnavailable: 0, maxSurge: 0 }) },
+      ),
       revisionHistoryLimit: 10,
     }),
   }),

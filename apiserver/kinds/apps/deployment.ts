@@ -46,7 +46,10 @@ const rollingUpdate = objectValidator(
 const strategy = objectValidator(
   dependingOn('type', {
     Recreate: noneOf(['rollingUpdate'], "may not be specified when strategy `type` is 'Recreate'"),
-    otherwise: { rollingUpdate },
+    RollingUpdate: { rollingUpdate },
+    otherwise: (strategy, ctx) => {
+      ctx.unsupported('', strategy, ['Recreate', 'RollingUpdate']);
+    },
   }),
 );
 

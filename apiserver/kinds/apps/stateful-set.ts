@@ -5,8 +5,8 @@ import type { Kind } from '../kind.js';
 import { templateDefaults } from '../core/pod/defaults.js';
 import { pvcSpec } from '../core/persistent-volume-claim/claim-spec.js';
 import { normalizeDataSources } from '../core/persistent-volume-claim/data-source.js';
-import { longRunningTemplate, podTemplateSpec } from '../core/pod/template.js';
-import { pvcSpecDefaults } from '../core/pod/volume-defaults.js';
+import { longRunningTemplate, podTemplateSpec, podTemplateMeta } from '../core/pod/template.js';
+import { pvcDefaults } from '../core/pod/volume-defaults.js';
 import { workloadWarnings } from '../core/pod/warnings.js';
 import { dependingOn } from '../validation/union-validators.js';
 import {
@@ -30,13 +30,15 @@ import {
   ifNonEmpty,
   type ObjectValidator,
   evenIfUnset,
+  fromRelease,
 } from '../validation/validators.js';
 import {
   getObject,
   getObjects,
-  semanticDeepEqual,
   getString,
   withFieldsFrom,
+  decodedEqual,
+  getInt,
 } from '../../apimachinery/field-accessors.js';
 import { fractionalPvcWarnings } from '../validation/deprecation-warnings.js';
 import {
@@ -55,10 +57,9 @@ import {
 } from '../validation/value-validators.js';
 
 const claimTemplateDefaults = {
-  apiVersion: whenEmpty('v1'),
-  kind: whenEmpty('PersistentVolumeClaim'),
-  spec: pvcSpecDefaults,
-  status: defaultObject({ phase: whenEmpty('Pending') }),
+  apiVersion: () => 'v1',
+  kind: () => 'PersistentVolumeClaim',
+  ...pvcDefaults,
 };
 
 const rollingUpdate = objectValidator({
@@ -121,6 +122,8 @@ function effectivePodTemplate(spec: JsonObject): JsonObject | undefined {
   return { ...template, spec: { ...baseSpec, volumes: [...pvcVolumes, ...otherVolumes] } };
 }
 
+const podTemplate = fromRelease(34, podTemplateSpec, podTemplateMeta);
+
 const statefulSetSpec = objectValidator(
   {
     podManagementPolicy: stringWhere(
@@ -134,16 +137,14 @@ const statefulSetSpec = objectValidator(
     }),
     replicas: notNegative,
     minReadySeconds: notNegative,
-    revisionHistoryLimit: notNegative,
     ordinals: { start: notNegative },
   },
   selectsTemplate('statefulset'),
   (spec, ctx) => {
-    ctx.check('template', effectivePodTemplate(spec), podTemplateSpec);
+    ctx.check('template', effectivePodTemplate(spec), podTemplate);
   },
   {
     template: longRunningTemplate('StatefulSet'),
-    volumeClaimTemplates: eachItem(objectValidator({ spec: evenIfUnset(pvcSpec) })),
   },
 );
 
@@ -172,9 +173,12 @@ const normalizePvcTemplates = (spec: JsonObject): JsonObject => ({
 
 const checkUpdate: ObjectValidator<KubeObject> = (object, ctx) => {
   const oldSpec = getObject(ctx.old, 'spec') ?? {};
-  const next = withFieldsFrom(getObject(object, 'spec'), oldSpec, ...mutableFields);
-  if (semanticDeepEqual(normalizePvcTemplates(next), normalizePvcTemplates(oldSpec))) return;
-  const listed = mutableFields.map((field) => `'${field}'`);
+  const mutable = mutableFields.filter(
+    (field) => field !== 'revisionHistoryLimit' || ctx.release.hasRule(33),
+  );
+  const next = withFieldsFrom(getObject(object, 'spec'), oldSpec, ...mutable);
+  if (decodedEqual(normalizePvcTemplates(next), normalizePvcTemplates(oldSpec))) return;
+  const listed = mutable.map((field) => `'${field}'`);
   const last = listed.pop() ?? '';
   ctx.forbidden(
     'spec',
@@ -218,7 +222,12 @@ export const statefulSet: Kind = {
   }),
   ...withStatus({ replicas: 0, availableReplicas: 0 }),
   validate: createValidator({ spec: evenIfUnset(statefulSetSpec) }),
-  validateCreate: createValidator({ spec: { serviceName: ifNonEmpty(dnsLabel) } }),
+  validateCreate: createValidator({
+    spec: {
+      serviceName: fromRelease(33, ifNonEmpty(dnsLabel)),
+      volumeClaimTemplates: fromRelease(34, eachItem({ spec: evenIfUnset(pvcSpec) })),
+    },
+  }),
   validateUpdate: createUpdateValidator(checkUpdate),
   validateStatusUpdate: statusCountersValidator(
     [
@@ -240,8 +249,13 @@ export const statefulSet: Kind = {
       availableBoundedByReady('cannot be greater than status.readyReplicas'),
     ],
   ),
-  warnings: (object, old) => [
-    ...workloadWarnings(object, old),
+  warnings: (object, old, release) => [
+    ...workloadWarnings(object, old, release),
+    ...(getInt(object, 'spec', 'revisionHistoryLimit') < 0
+      ? [
+          'spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended',
+        ]
+      : []),
     ...getObjects(object, 'spec', 'volumeClaimTemplates').flatMap((claim, index) => {
       // kube-apiserver's path includes `.Spec` only on update.
       const path = `spec.volumeClaimTemplates[${index}]${old === undefined ? '' : '.Spec'}`;

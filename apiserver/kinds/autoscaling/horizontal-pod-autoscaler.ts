@@ -11,6 +11,9 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   evenIfUnset,
+  allOf,
+  createStatusValidator,
+  fromRelease,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -38,7 +41,6 @@ import {
   stringFormat,
   stringWhere,
 } from '../validation/value-validators.js';
-import type { FieldError } from '../../apimachinery/validation/field-error.js';
 import { validateContainerResourceName } from '../validation/resource-names.js';
 
 // Defaults and validates autoscaling/v1 HPAs as v2, like kube-apiserver. v1 carries the v2-only
@@ -59,13 +61,27 @@ const mutateAsV2 =
     copyField(hpa.metadata, changed.metadata, 'annotations');
   };
 
+type Validate = Required<Kind>['validate'];
+type ValidateUpdate = Required<Kind>['validateUpdate'];
+
 /** Wraps a function that validates a v2 HPA, so that it also accepts v1. */
 const validateAsV2 =
-  (validate: (hpa: KubeObject, old: KubeObject) => FieldError[]) =>
-  (hpa: KubeObject, old = hpa): FieldError[] =>
-    validate(asV2(hpa), asV2(old));
+  (validate: Validate): Validate =>
+  (hpa, release) =>
+    validate(asV2(hpa), release);
+
+const validateUpdateAsV2 =
+  (validate: ValidateUpdate): ValidateUpdate =>
+  (hpa, old, release) =>
+    validate(asV2(hpa), asV2(old), release);
 
 const crossVersionReference = objectValidator({
+  apiVersion: fromRelease(
+    34,
+    stringFormat((text) =>
+      text.split('/').length > 2 ? [`unexpected GroupVersion string: ${text}`] : [],
+    ),
+  ),
   kind: mustBeNonEmpty(pathSegment),
   name: mustBeNonEmpty(pathSegment),
 });
@@ -73,8 +89,8 @@ const crossVersionReference = objectValidator({
 const targetTypes = ['Utilization', 'Value', 'AverageValue'];
 
 const metricTarget = objectValidator({
-  type: mustBeNonEmpty(
-    'must specify a metric target type',
+  type: allOf(
+    mustBeNonEmpty('must specify a metric target type'),
     stringWhere(
       (type) => targetTypes.includes(type),
       'must be either Utilization, Value, or AverageValue',
@@ -144,16 +160,15 @@ const metricSources = {
 const checkSource: ObjectValidator = (metric, ctx) => {
   const type = getString(metric, 'type');
   const source = metricSourceField(metric);
-  if (source === undefined) {
-    ctx.unsupported('type', type, Object.keys(metricTypes));
-    return;
-  }
-  if (!isSet(metric, source))
+  const present = Object.entries(metricSources).filter(([field]) => isSet(metric, field));
+  if (source === undefined) ctx.unsupported('type', type, Object.keys(metricTypes));
+  else if (!isSet(metric, source))
     ctx.required(source, 'must populate information for the given metric source');
-  for (const other of Object.keys(metricSources))
-    if (other !== source && isSet(metric, other))
-      ctx.forbidden(other, 'must populate the given metric source only');
-  ctx.check(source, metric[source], metricSources[source]);
+  for (const [index, [field, validator]] of present.entries()) {
+    if (index === 0) ctx.check(field, metric[field], validator);
+    if (present.length > 1 && field !== source)
+      ctx.forbidden(field, 'must populate the given metric source only');
+  }
 };
 
 const scalingPolicy = objectValidator({
@@ -201,6 +216,7 @@ const hpaSpec = objectValidator(
 const targetHasGroup = evenIfUnset(
   objectValidator((target, ctx) => {
     const version = getString(target, 'apiVersion');
+    if (!ctx.release.hasRule(34)) return;
     if (getString(target, 'kind') !== 'ReplicationController' && !version.includes('/'))
       ctx.invalid('apiVersion', version, 'apiVersion must specify API group');
   }),
@@ -216,7 +232,7 @@ const checkChangedTargetHasGroup: ObjectValidator<KubeObject> = (hpa, ctx) => {
 };
 
 /** `lowestMinimum` is the least `minReplicas`, which is 0 with the gate HPAScaleToZero. */
-export const createHpaValidator = (lowestMinimum: number): ((hpa: KubeObject) => FieldError[]) =>
+export const createHpaValidator = (lowestMinimum: number): Validate =>
   validateAsV2(
     createValidator({
       spec: evenIfUnset([{ minReplicas: ifSet(atLeast(lowestMinimum)) }, hpaSpec]),
@@ -249,8 +265,10 @@ export const horizontalPodAutoscaler: Kind = {
   validateCreate: validateAsV2(
     createValidator({ spec: evenIfUnset({ scaleTargetRef: targetHasGroup }) }),
   ),
-  validateUpdate: validateAsV2(createUpdateValidator(checkChangedTargetHasGroup)),
-  validateStatusUpdate: validateAsV2(
-    createValidator({ status: { currentReplicas: notNegative, desiredReplicas: notNegative } }),
+  validateUpdate: validateUpdateAsV2(createUpdateValidator(checkChangedTargetHasGroup)),
+  validateStatusUpdate: validateUpdateAsV2(
+    createStatusValidator({
+      status: { currentReplicas: notNegative, desiredReplicas: notNegative },
+    }),
   ),
 };

@@ -83,6 +83,8 @@ function flatten(metric: JsonObject, side: Side): JsonObject {
     flat[name] = (parentKey === '' ? source : getObject(source, parentKey))?.[key];
     // The value of an object metric is not optional in v1, so kube-apiserver writes "0".
     if (field === 'object' && key === 'value') flat[name] ??= '0';
+    // The same holds for the current average value of a resource.
+    if (name === 'currentAverageValue' && field !== 'external') flat[name] ??= '0';
   }
   return { type: metric['type'], [field]: omitNil(flat) };
 }

@@ -8,7 +8,7 @@ import {
   getObjects,
   getString,
   isSet,
-  semanticDeepEqual,
+  decodedEqual,
 } from '../../apimachinery/field-accessors.js';
 import {
   isJsonObject,
@@ -133,7 +133,7 @@ const checkConditions: ObjectValidator<KubeObject> = (request, ctx) => {
 
 const checkTransition: ObjectValidator<KubeObject> = (request, ctx) => {
   const status = getObject(request, 'status') ?? {};
-  if (semanticDeepEqual(status, getObject(ctx.old, 'status') ?? {})) return;
+  if (decodedEqual(status, getObject(ctx.old, 'status') ?? {})) return;
   const reject = (detail: string): void => {
     ctx.invalidWithoutValue('status', detail);
   };

@@ -7,8 +7,9 @@ import {
   createUpdateValidator,
   type ObjectValidator,
 } from '../validation/validators.js';
-import { getBool, semanticDeepEqual, getStringMap } from '../../apimachinery/field-accessors.js';
+import { getBool, getStringMap, decodedEqual } from '../../apimachinery/field-accessors.js';
 import { configMapKey } from '../validation/value-validators.js';
+import { wasSentEmpty } from '../../schema/empty-collections.js';
 
 export const maxDataBytes = 1024 * 1024;
 
@@ -43,7 +44,8 @@ export const frozenWhenImmutable =
     if (!getBool(ctx.old, 'immutable')) return;
     if (!getBool(object, 'immutable')) ctx.forbidden('immutable', detail);
     for (const field of fields)
-      if (!semanticDeepEqual(object[field], ctx.old[field])) ctx.forbidden(field, detail);
+      if (wasSentEmpty(object, field) || !decodedEqual(object[field], ctx.old[field]))
+        ctx.forbidden(field, detail);
   };
 
 export const configMap: Kind = {

@@ -19,12 +19,20 @@ import {
   portNumber,
   qualifiedName,
   subdomain,
+  stringWhere,
 } from '../validation/value-validators.js';
 import { nonSpecialIp } from './service/special-addresses.js';
+import { parseLegacyIp } from '../../apimachinery/ip.js';
+import { ipWarnings } from '../validation/address-warnings.js';
 
 const address = objectValidator(
   { ip, hostname: ifNonEmpty(dnsLabel), nodeName: ifSet(subdomain) },
-  { ip: nonSpecialIp },
+  {
+    ip: [
+      stringWhere((text) => parseLegacyIp(text) !== undefined, 'must be a valid IP address'),
+      nonSpecialIp,
+    ],
+  },
 );
 
 /** A port name is required if the subset has more than one port. */
@@ -69,6 +77,8 @@ function formatEndpoints(endpoints: JsonObject): string {
   return subsets.length === 0 ? '<none>' : joinTruncated(displayed, maxDisplayed, '', count);
 }
 
+const addressWarnings = ipWarnings('subsets.addresses.ip', 'subsets.notReadyAddresses.ip');
+
 export const endpoints: Kind = {
   shortNames: ['ep'],
   kubernetesPath: 'services/endpoints',
@@ -81,5 +91,6 @@ export const endpoints: Kind = {
     subsets: itemDefaults({ ports: itemDefaults({ protocol: whenEmpty('TCP') }) }),
   }),
   validate: createValidator({ subsets: eachItem(subset) }),
+  warnings: (object, _old, release) => addressWarnings(object, release),
   allowCreateOnUpdate: true,
 };

@@ -10,6 +10,7 @@ import {
   reportWithoutIndex,
   eachItem,
   type ObjectValidator,
+  createStatusValidator,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -95,5 +96,5 @@ export const namespace: Kind = {
   prepareForCreate,
   prepareForUpdate,
   validate: createValidator({ spec: { finalizers: eachItem(reportWithoutIndex(finalizerName)) } }),
-  validateStatusUpdate: createValidator(checkPhase),
+  validateStatusUpdate: createStatusValidator(checkPhase),
 };

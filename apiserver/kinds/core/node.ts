@@ -25,21 +25,23 @@ import {
   eachItem,
   mustBeNonEmpty,
   type ObjectValidator,
-  unique,
 } from '../validation/validators.js';
 import {
   getObject,
   getObjects,
   getBool,
-  semanticDeepEqual,
   getString,
   getStrings,
+  decodedEqual,
+  isSet,
 } from '../../apimachinery/field-accessors.js';
 import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
 import { checkResourceQuantity } from '../validation/resource-list.js';
 import { keepStatus } from '../validation/status.js';
 import { stringFormat, listWhere, cidr, qualifiedName } from '../validation/value-validators.js';
 import { cidrFamily } from '../networking/service-cidr.js';
+import { cidrWarnings } from '../validation/address-warnings.js';
+import { taintEffect } from './pod/scheduling.js';
 
 const nodeDefaults = defaults({
   spec: defaultObject({
@@ -67,7 +69,7 @@ const taint = objectValidator(
       const errors = validateLabelValue(value);
       return errors.length > 0 ? [errors.join(';')] : [];
     }),
-    effect: mustBeNonEmpty(),
+    effect: mustBeNonEmpty(taintEffect),
   },
   (taint, ctx) => {
     if (isRepeated(`${getString(taint, 'key')}:${getString(taint, 'effect')}`, ctx))
@@ -77,7 +79,7 @@ const taint = objectValidator(
 const taints = eachItem(taint);
 
 const podCidrs = allOf(
-  eachItem(allOf(cidr, unique)),
+  eachItem(cidr),
   listWhere(
     (cidrs) =>
       cidrs.length < 2 || (cidrs.length === 2 && new Set(cidrs.map(cidrFamily)).size === 2),
@@ -139,7 +141,7 @@ const validateUpdate = createUpdateValidator((node, ctx) => {
     `node updates may not change ${field} except from "" to valid`;
   if (
     getStrings(oldSpec, 'podCIDRs').length > 0 &&
-    !semanticDeepEqual(spec?.['podCIDRs'], oldSpec?.['podCIDRs'])
+    !decodedEqual(spec?.['podCIDRs'], oldSpec?.['podCIDRs'])
   )
     ctx.forbidden('spec.podCIDRs', immutableMessage('podCIDR'));
   const provider = getString(oldSpec, 'providerID');
@@ -190,6 +192,8 @@ function formatKernel(node: JsonObject): string {
   return stringOrEmpty(architecture) === '' ? kernel : `${kernel} (${stringOrEmpty(architecture)})`;
 }
 
+const rangeWarnings = cidrWarnings('spec.podCIDRs');
+
 export const node: Kind = {
   shortNames: ['no'],
   kubernetesPath: 'minions',
@@ -215,5 +219,14 @@ export const node: Kind = {
   prepareForUpdate: keepStatus,
   validate,
   validateUpdate,
-  validateStatusUpdate: (node, old) => [...validate(node), ...validateUpdate(node, old)],
+  validateStatusUpdate: (node, old, release) => [
+    ...validate(node, release),
+    ...validateUpdate(node, old, release),
+  ],
+  warnings: (node, _old, release) => [
+    ...(isSet(node, 'spec', 'externalID')
+      ? ['spec.externalID: this field is deprecated, and is unused by Kubernetes']
+      : []),
+    ...rangeWarnings(node, release),
+  ],
 };

@@ -4,8 +4,9 @@ import { column, pairCell, stringCell, wideColumn, withNameAndAge } from '../col
 import type { Kind } from '../kind.js';
 import type { StrategyContext } from '../resource.js';
 import {
-  compatibleAccessModes,
   positiveStorageQuantity,
+  accessModes,
+  volumeMode,
 } from './persistent-volume-claim/claim-spec.js';
 import {
   formatAccessModes,
@@ -20,8 +21,9 @@ import {
   volumeSourceMessages,
   sharedSources as shared,
   sourcesWithSecret,
+  iscsiSource,
 } from './pod/volume-sources.js';
-import { exactlyOneOf } from '../validation/union-validators.js';
+import { exactlyOneOf, noneOf } from '../validation/union-validators.js';
 import { defaultObject, defaults, whenEmpty } from '../validation/defaults.js';
 import {
   createValidator,
@@ -34,40 +36,61 @@ import {
   type ObjectValidator,
   evenIfUnset,
   immutableFields,
+  stopAtFirstError,
+  mustBeSet,
 } from '../validation/validators.js';
 import {
   getObject,
   getOrCreateObject,
   isSet,
-  semanticDeepEqual,
   getString,
   getStrings,
   withFieldsFrom,
+  decodedEqual,
 } from '../../apimachinery/field-accessors.js';
 import { canonicalResourceList } from '../validation/quantities.js';
 import { persistentVolumeWarnings } from '../validation/deprecation-warnings.js';
 import { keepStatus } from '../validation/status.js';
-import { csiDriverName, subdomain } from '../validation/value-validators.js';
+import {
+  csiDriverName,
+  subdomain,
+  dnsLabel,
+  stringWhere,
+  oneOf,
+} from '../validation/value-validators.js';
 
 const secretReference = objectValidator({ name: mustBeNonEmpty(), namespace: mustBeNonEmpty() });
 const { cinder, storageos } = sourcesWithSecret(secretReference);
+
+const csiSecretReference = objectValidator({
+  name: mustBeNonEmpty(subdomain),
+  namespace: mustBeNonEmpty(dnsLabel),
+});
+
+const endpointsNamespace = stopAtFirstError(
+  stringWhere(
+    (name) => name !== '',
+    'if the endpointnamespace is set, it must be a valid namespace name',
+  ),
+  dnsLabel,
+);
 
 /** Listed in the order in which kube-apiserver checks them. */
 const sources = {
   hostPath: shared.hostPath,
   gcePersistentDisk: shared.gcePersistentDisk,
   awsElasticBlockStore: shared.awsElasticBlockStore,
-  glusterfs: shared.glusterfs,
+  glusterfs: [shared.glusterfs, { endpointsNamespace: ifSet(endpointsNamespace) }],
   flocker: shared.flocker,
   nfs: shared.nfs,
   rbd: shared.rbd,
   quobyte: shared.quobyte,
   cephfs: shared.cephfs,
-  iscsi: shared.iscsi,
+  iscsi: [iscsiSource('must be valid format'), { secretRef: { name: mustBeNonEmpty() } }],
   cinder,
   fc: shared.fc,
   flexVolume: shared.flexVolume,
-  azureFile: shared.azureFile,
+  azureFile: [shared.azureFile, { secretNamespace: ifSet(mustBeNonEmpty()) }],
   vsphereVolume: shared.vsphereVolume,
   photonPersistentDisk: shared.photonPersistentDisk,
   portworxVolume: shared.portworxVolume,
@@ -78,10 +101,10 @@ const sources = {
   csi: objectValidator({
     driver: csiDriverName,
     volumeHandle: mustBeNonEmpty(),
-    controllerPublishSecretRef: secretReference,
-    controllerExpandSecretRef: secretReference,
-    nodePublishSecretRef: secretReference,
-    nodeExpandSecretRef: secretReference,
+    controllerPublishSecretRef: csiSecretReference,
+    controllerExpandSecretRef: csiSecretReference,
+    nodePublishSecretRef: csiSecretReference,
+    nodeExpandSecretRef: csiSecretReference,
   }),
 };
 
@@ -89,8 +112,7 @@ const capacity: FieldValidator = (value, ctx) => {
   const resources = isJsonObject(value) ? value : {};
   const names = Object.keys(resources);
   if (names.length === 0) ctx.required();
-  if (names.length !== 1 || names[0] !== 'storage')
-    ctx.unsupported('', names.length === 0 ? '' : JSON.stringify(resources), ['storage']);
+  if (names.length !== 1 || names[0] !== 'storage') ctx.unsupported('', value, ['storage']);
   for (const name of names) ctx.check(`[${name}]`, resources[name], positiveStorageQuantity);
 };
 
@@ -105,24 +127,57 @@ const checkSource: ObjectValidator = (spec, ctx) => {
     );
 };
 
+const attributesClass = objectValidator(
+  { volumeAttributesClassName: ifSet(mustBeNonEmpty('an empty string is disallowed', subdomain)) },
+  (spec, ctx) => {
+    if (isSet(spec, 'volumeAttributesClassName') && !isSet(spec, 'csi'))
+      ctx.required('csi', 'has to be specified when using volumeAttributesClassName');
+  },
+);
+
 const volumeSpec = objectValidator(
   {
-    accessModes: [mustBeNonEmpty(), compatibleAccessModes],
+    accessModes: [mustBeNonEmpty(), accessModes],
     capacity,
+    persistentVolumeReclaimPolicy: ifNonEmpty(oneOf('Delete', 'Recycle', 'Retain')),
+    volumeMode,
     nodeAffinity: {
       required: mustBeNonEmpty('must specify required node constraints', nodeSelector),
     },
   },
   exactlyOneOf(sources, volumeSourceMessages),
   checkSource,
+  { storageClassName: ifNonEmpty(subdomain) },
+  attributesClass,
+);
+
+const inline = 'in the context of inline volumes';
+
+const onlyValue = (allowed: string, detail: string): FieldValidator =>
+  ifSet((value, ctx) => {
+    if (value !== allowed) ctx.forbidden('', detail);
+  });
+
+/** The spec of a volume that exists only inside a VolumeAttachment. */
+export const inlineVolumeSpec = objectValidator(
+  noneOf(
+    ['claimRef', 'capacity', 'nodeAffinity', 'storageClassName'],
+    `may not be specified ${inline}`,
+  ),
   {
-    storageClassName: ifNonEmpty(subdomain),
-    volumeAttributesClassName: ifSet(mustBeNonEmpty('an empty string is disallowed', subdomain)),
+    csi: mustBeSet(`has to be specified ${inline}`),
+    accessModes: [mustBeNonEmpty(), accessModes],
+    persistentVolumeReclaimPolicy: onlyValue('Retain', `may only be Retain ${inline}`),
+    volumeMode: onlyValue(
+      'Filesystem',
+      `may not specify volumeMode other than Filesystem ${inline}`,
+    ),
   },
+  exactlyOneOf(sources, volumeSourceMessages),
   (spec, ctx) => {
-    if (isSet(spec, 'volumeAttributesClassName') && !isSet(spec, 'csi'))
-      ctx.required('csi', 'has to be specified when using volumeAttributesClassName');
+    checkSource({ ...spec, nodeAffinity: null }, ctx);
   },
+  attributesClass,
 );
 
 const pickVolumeSource = (spec: JsonObject | undefined): JsonObject =>
@@ -139,7 +194,7 @@ const checkUpdate: ObjectValidator<KubeObject> = (volume, ctx) => {
   // The only change allowed in a volume source is to add the Secret for volume expansion.
   const mayBeAdded = isSet(before, 'csi', expandSecret) ? [] : [`csi.${expandSecret}`];
   const after = withFieldsFrom(pickVolumeSource(spec), before, ...mayBeAdded);
-  if (!semanticDeepEqual(after, before)) {
+  if (!decodedEqual(after, before)) {
     const diff = formatDiff(before, after);
     ctx.forbidden(
       'spec.persistentvolumesource',
@@ -148,7 +203,7 @@ const checkUpdate: ObjectValidator<KubeObject> = (volume, ctx) => {
   }
   checkVolumeModeUnchanged(volume, ctx);
   const affinity = spec?.['nodeAffinity'];
-  if (isSet(oldSpec, 'nodeAffinity') && !semanticDeepEqual(affinity, oldSpec?.['nodeAffinity']))
+  if (isSet(oldSpec, 'nodeAffinity') && !decodedEqual(affinity, oldSpec?.['nodeAffinity']))
     ctx.invalid(
       'nodeAffinity',
       affinity ?? null,

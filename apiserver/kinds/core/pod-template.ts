@@ -5,6 +5,7 @@ import { templateDefaults } from './pod/defaults.js';
 import { podTemplateSpec } from './pod/template.js';
 import { defaults } from '../validation/defaults.js';
 import { createValidator } from '../validation/validators.js';
+import { podTemplateWarnings } from './pod/warnings.js';
 
 export const podTemplate: Kind = {
   hasGeneration: true,
@@ -17,4 +18,5 @@ export const podTemplate: Kind = {
 
   applyDefaults: defaults({ template: templateDefaults }),
   validate: createValidator({ template: podTemplateSpec }),
+  warnings: podTemplateWarnings('template'),
 };

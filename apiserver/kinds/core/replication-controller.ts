@@ -57,5 +57,9 @@ export const replicationController: Kind = {
   ...withStatus({ replicas: 0 }),
   validate: createValidator({ spec: evenIfUnset(controllerSpec) }),
   validateStatusUpdate: validateReplicaStatus,
-  warnings: workloadWarnings,
+  // For an update, kube-apiserver warns about the template that is being replaced.
+  warnings: (object, old, release) =>
+    old === undefined
+      ? workloadWarnings(object, old, release)
+      : workloadWarnings(old, object, release),
 };

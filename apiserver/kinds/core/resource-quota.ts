@@ -13,6 +13,7 @@ import {
   objectValidator,
   ifNonEmpty,
   mustBeNonEmpty,
+  createStatusValidator,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -26,6 +27,7 @@ import { checkResourceQuantity } from '../validation/resource-list.js';
 import { withStatus } from '../validation/status.js';
 import type { ValidationContext } from '../validation/validation-context.js';
 import { stringFormat, alwaysInvalid } from '../validation/value-validators.js';
+import { equalJson } from '../../apimachinery/json/json.js';
 
 const podScopes = [
   'Terminating',
@@ -155,10 +157,10 @@ export const resourceQuota: Kind = {
   validateUpdate: createUpdateValidator((quota, ctx) => {
     const after = getStrings(quota, 'spec', 'scopes');
     const before = getStrings(ctx.old, 'spec', 'scopes');
-    if ([...after].sort().join() !== [...before].sort().join())
+    if (!equalJson([...new Set(after)].sort(), [...new Set(before)].sort()))
       ctx.invalid('spec.scopes', [...after], 'field is immutable');
   }),
-  validateStatusUpdate: createValidator({
+  validateStatusUpdate: createStatusValidator({
     status: { hard: quotaResourceList, used: quotaResourceList },
   }),
 };

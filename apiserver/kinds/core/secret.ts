@@ -17,6 +17,7 @@ import {
 } from '../validation/validators.js';
 import { getObject, getString, getStringMap } from '../../apimachinery/field-accessors.js';
 import { configMapKey } from '../validation/value-validators.js';
+import { keyPairWarnings } from '../validation/key-pair.js';
 
 /** `stringData` is write-only and is never stored. */
 function mergeStringData(secret: JsonObject): void {
@@ -112,4 +113,8 @@ export const secret: Kind = {
   },
   validate: createValidator({ data: eachKey(configMapKey) }, checkSize, checkTypeRequirements),
   validateUpdate: createUpdateValidator(immutableFields('type'), frozenWhenImmutable('data')),
+  warnings: (secret) =>
+    secret['type'] === 'kubernetes.io/tls'
+      ? keyPairWarnings(getString(secret, 'data', 'tls.crt'), getString(secret, 'data', 'tls.key'))
+      : [],
 };

@@ -1,13 +1,12 @@
 // Strategy for EndpointSlice.
-import { ownValue } from '../../apimachinery/json/json.js';
-import { validateIpv4, validateIpv6 } from '../../apimachinery/ip.js';
+import { ownValue, equalJson } from '../../apimachinery/json/json.js';
+import { parseLegacyIp } from '../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { column, joinTruncated, scalarAt, scalarOr, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaults, itemDefaults } from '../validation/defaults.js';
 import {
   createValidator,
-  allOf,
   type FieldValidator,
   objectValidator,
   ifSet,
@@ -17,6 +16,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
   unique,
+  reportWithoutIndex,
 } from '../validation/validators.js';
 import {
   getObjects,
@@ -35,8 +35,12 @@ import {
   labelValue,
   qualifiedName,
   subdomain,
+  stringWhere,
+  strictIp,
 } from '../validation/value-validators.js';
 import { nonSpecialIp } from '../core/service/special-addresses.js';
+import { validateDns1123Subdomain } from '../../apimachinery/validation/names.js';
+import { ipWarnings } from '../validation/address-warnings.js';
 
 // Converts EndpointSlices that old clusters stored as discovery.k8s.io/v1beta1, which has no `zone`
 // field.
@@ -56,19 +60,34 @@ function endpointSliceFromV1beta1(slice: KubeObject): KubeObject {
   return slice;
 }
 
-const ipValidator = (...familyChecks: readonly FieldValidator[]): FieldValidator =>
-  stopAtFirstError(ip, canonicalIp, allOf(...familyChecks, nonSpecialIp));
-const anyIp = ipValidator();
+const ipOfFamily = (family: 4 | 6, format: FieldValidator): FieldValidator =>
+  stopAtFirstError(format, [
+    reportWithoutIndex(
+      stringWhere(
+        (text) => parseLegacyIp(text)?.family === family,
+        `must be an IPv${family} address`,
+      ),
+    ),
+    nonSpecialIp,
+  ]);
 
 const addressValidators: Readonly<Record<string, FieldValidator>> = {
-  FQDN: subdomain,
-  IPv4: ipValidator(stringFormat(validateIpv4)),
-  IPv6: ipValidator(stringFormat(validateIpv6)),
+  FQDN: mustBeNonEmpty(
+    stopAtFirstError(
+      stringFormat((name) => validateDns1123Subdomain(name.replace(/\.$/, ''))),
+      stringWhere(
+        (name) => /\../.test(name),
+        'should be a domain with at least two segments separated by dots',
+      ),
+    ),
+  ),
+  IPv4: ipOfFamily(4, ip),
+  IPv6: ipOfFamily(6, stopAtFirstError(strictIp, canonicalIp)),
 };
 
-/** The scope is the slice's `addressType`. */
+/** The scope is the slice's address type. */
 const address: FieldValidator<string> = (value, ctx) => {
-  (ownValue(addressValidators, ctx.scope) ?? anyIp)(value, ctx);
+  ownValue(addressValidators, ctx.scope)?.(value, ctx);
 };
 
 const topology: FieldValidator = (value, ctx) => {
@@ -106,6 +125,14 @@ const slice = objectValidator(
 const formatPort = (port: JsonObject): string =>
   scalarOr(isSet(port, 'name') ? scalarAt(port, 'name') : '*', port, 'port');
 
+/** Version v1 cannot write `deprecatedTopology`, but keeps it while the endpoints are unchanged. */
+function dropTopology(slice: KubeObject, old?: KubeObject): void {
+  if (equalJson(slice['endpoints'], old?.['endpoints'])) return;
+  for (const endpoint of getObjects(slice, 'endpoints')) delete endpoint['deprecatedTopology'];
+}
+
+const addressWarnings = ipWarnings('endpoints.addresses');
+
 export const endpointSlice: Kind = {
   upgrade: endpointSliceFromV1beta1,
   hasGeneration: true,
@@ -125,6 +152,14 @@ export const endpointSlice: Kind = {
   ),
 
   applyDefaults: defaults({ ports: itemDefaults({ name: '', protocol: 'TCP' }) }),
+  prepareForCreate: (slice) => {
+    dropTopology(slice);
+  },
+  prepareForUpdate: dropTopology,
   validate: createValidator(slice),
+  warnings: (slice, _old, release) =>
+    slice['addressType'] === 'FQDN'
+      ? ['spec.addressType: FQDN endpoints are deprecated']
+      : addressWarnings(slice, release),
   validateUpdate: immutable('addressType'),
 };

@@ -1,6 +1,6 @@
 // Compiles the CEL selectors of DeviceClasses and ResourceClaims. frontdesk never evaluates them.
 // The API reference of CELDeviceSelector describes the variable `device`.
-import { getObject, getObjects, getString } from '../../apimachinery/field-accessors.js';
+import { getObject, getObjects, getString, isSet } from '../../apimachinery/field-accessors.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { invalid, type FieldError } from '../../apimachinery/validation/field-error.js';
@@ -53,7 +53,7 @@ function* compileSelectors(owners: readonly SelectorOwner[]): Incremental<FieldE
     for (const [index, selector] of getObjects(value, 'selectors').entries()) {
       const expression = getString(selector, 'cel', 'expression');
       // Field validation reports these.
-      if (expression === '' || expression.length > maxSelectorBytes) continue;
+      if (!isSet(selector, 'cel') || expression.length > maxSelectorBytes) continue;
       const problem = findProblem(expression);
       if (problem !== undefined)
         errors.push(invalid(`${path}.selectors[${index}].cel.expression`, expression, problem));

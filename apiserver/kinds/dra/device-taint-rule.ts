@@ -7,7 +7,12 @@ import { formatAge } from '../columns/duration.js';
 import type { Kind } from '../kind.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import { clearStatus, keepStatus } from '../validation/status.js';
-import { createValidator, evenIfUnset, ifSet } from '../validation/validators.js';
+import {
+  createValidator,
+  evenIfUnset,
+  ifSet,
+  createStatusValidator,
+} from '../validation/validators.js';
 import { csiDriverName, dnsLabel, maxItems } from '../validation/value-validators.js';
 import { poolName } from './device-attributes.js';
 import { deviceTaint } from './resource-slice.js';
@@ -53,5 +58,7 @@ export const deviceTaintRule: Kind = {
       taint: evenIfUnset(deviceTaint),
     }),
   }),
-  validateStatusUpdate: createValidator({ status: { conditions: [maxItems(8), metaConditions] } }),
+  validateStatusUpdate: createStatusValidator({
+    status: { conditions: [maxItems(8), metaConditions] },
+  }),
 };

@@ -27,8 +27,8 @@ import {
   getObject,
   getObjects,
   isSet,
-  semanticDeepEqual,
   getString,
+  decodedEqual,
 } from '../../apimachinery/field-accessors.js';
 import { metaConditions } from '../validation/meta-conditions.js';
 import {
@@ -61,6 +61,8 @@ const unknownRequestMessage =
 export const requestNameRef =
   (requestNames: ReadonlySet<string>): FieldValidator =>
   (name, ctx) => {
+    const segments = stringOrEmpty(name).split('/', 3);
+    if (segments.length <= 2) for (const segment of segments) dnsLabel(segment, ctx);
     if (!requestNames.has(stringOrEmpty(name))) ctx.invalid('', name, unknownRequestMessage);
   };
 
@@ -141,7 +143,7 @@ const checkAllocation: ObjectValidator<KubeObject> = (claim, ctx) => {
       next,
       allocationValidator(deviceRequestNames(getObject(claim, 'spec', 'devices'))),
     );
-  else if (!semanticDeepEqual(next, before))
+  else if (!decodedEqual(next, before))
     ctx.invalid('status.allocation', next, 'field is immutable');
 };
 

@@ -30,6 +30,8 @@ import {
   mustBeSet,
   type ObjectValidator,
   unique,
+  fromRelease,
+  mustBeNonEmpty,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -51,6 +53,7 @@ import {
   subdomain,
   stringWhere,
 } from '../validation/value-validators.js';
+import { templateMeta } from '../core/persistent-volume-claim/claim-spec.js';
 
 function formatClaimState(claim: JsonObject): string {
   const states: string[] = [];
@@ -89,7 +92,11 @@ const selectors = allOf(
   maxItems(32),
   eachItem({ cel: mustBeSet(objectValidator({ expression: maxBytes(maxSelectorBytes) })) }),
 );
-const effects = oneOf('NoExecute', 'NoSchedule', 'None');
+const effects = fromRelease(
+  35,
+  oneOf('NoExecute', 'NoSchedule', 'None'),
+  oneOf('NoExecute', 'NoSchedule'),
+);
 const deviceToleration = objectValidator(
   { key: ifNonEmpty(qualifiedName), effect: ifNonEmpty(effects) },
   dependingOn('operator', {
@@ -101,8 +108,8 @@ const deviceToleration = objectValidator(
 
 const deviceRequest = objectValidator(
   {
-    tolerations: eachItem(deviceToleration),
-    deviceClassName: ifNonEmpty(subdomain),
+    tolerations: [maxItems(16), eachItem(deviceToleration)],
+    deviceClassName: mustBeNonEmpty(subdomain),
     allocationMode: oneOf('All', 'ExactCount'),
     selectors,
   },
@@ -119,7 +126,9 @@ const checkRequestUnion: ObjectValidator = (request, ctx) => {
 };
 
 const checkAttribute: ObjectValidator = (constraint, ctx) => {
-  if (!isSet(constraint, 'matchAttribute') && !isSet(constraint, 'distinctAttribute'))
+  if (isSet(constraint, 'matchAttribute')) return;
+  if (!ctx.release.hasRule('DRAConsumableCapacity')) ctx.required('matchAttribute');
+  else if (!isSet(constraint, 'distinctAttribute'))
     ctx.required(
       '',
       'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
@@ -129,7 +138,7 @@ const checkAttribute: ObjectValidator = (constraint, ctx) => {
 const attribute: FieldValidator = (value, ctx) => {
   const name = stringOrEmpty(value);
   if (name !== '' && !name.includes('/')) ctx.invalid('', name, 'must include a domain');
-  else deviceAttributeName(name, ctx);
+  deviceAttributeName(name, ctx);
 };
 
 /** Validates constraints and configurations, which apply to all requests or to those they name. */
@@ -137,9 +146,9 @@ const checkConstraintsAndConfig: ObjectValidator = (devices, ctx) => {
   const requestRefs = requestNameRefs(deviceRequestNames(devices));
   const constraint = objectValidator(
     {
-      requests: requestRefs,
+      requests: [maxItems(32), requestRefs],
       matchAttribute: ifSet(attribute),
-      distinctAttribute: ifSet(attribute),
+      distinctAttribute: fromRelease('DRAConsumableCapacity', ifSet(attribute)),
     },
     checkAttribute,
   );
@@ -147,7 +156,10 @@ const checkConstraintsAndConfig: ObjectValidator = (devices, ctx) => {
   ctx.check(
     'config',
     devices['config'],
-    allOf(maxItems(32), eachItem({ requests: requestRefs, opaque: opaqueDeviceConfig })),
+    allOf(
+      maxItems(32),
+      eachItem({ requests: [maxItems(32), requestRefs], opaque: opaqueDeviceConfig }),
+    ),
   );
 };
 
@@ -159,11 +171,11 @@ const claimSpec = {
         eachItem(
           objectValidator(
             {
-              name: [ifNonEmpty(dnsLabel), unique],
+              name: [dnsLabel, unique],
               exactly: deviceRequest,
               firstAvailable: [
                 maxItems(8),
-                eachItem([{ name: [ifNonEmpty(dnsLabel), unique] }, deviceRequest]),
+                eachItem([{ name: [dnsLabel, unique] }, deviceRequest]),
               ],
             },
             checkRequestUnion,
@@ -217,7 +229,7 @@ export const resourceClaimTemplate: Kind = {
   returnsDeletedObject: true,
   columns: withNameAndAge(),
 
-  validate: createValidator({ spec: { spec: claimSpec } }),
+  validate: createValidator({ spec: { metadata: templateMeta, spec: claimSpec } }),
   validateCel: claimSelectorErrors('spec.spec', (template) => getObject(template, 'spec', 'spec')),
   validateUpdate: immutable('spec'),
   applyDefaults: defaults({ spec: defaults({ spec: claimDefaults }) }),

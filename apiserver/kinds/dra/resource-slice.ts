@@ -33,6 +33,7 @@ import {
   subdomain,
   stringWhere,
 } from '../validation/value-validators.js';
+import { nodeSelector } from '../core/pod/node-selector.js';
 
 const sliceNodeFields = ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'] as const;
 const deviceNodeFields = ['nodeName', 'nodeSelector', 'allNodes'] as const;
@@ -93,7 +94,8 @@ const oneValueMessage = 'exactly one value must be specified';
 
 const checkValue: ObjectValidator = (attribute, ctx) => {
   const present = Object.values(valueFields).filter((field) => isSet(attribute, field));
-  if (present.length === 0) ctx.invalid('', '', oneValueMessage);
+  if (present.length === 0 && ctx.release.hasRule(35)) ctx.invalid('', '', oneValueMessage);
+  else if (present.length === 0) ctx.required('', oneValueMessage);
   if (present.length < 2) return;
   // kube-apiserver shows the value with Go field names.
   const goEntries = Object.entries(valueFields).map(([name, field]) => [
@@ -142,6 +144,7 @@ const device = allOf(
   objectValidator(
     {
       name: [dnsLabel, unique],
+      nodeSelector,
       attributes: eachKey(deviceAttributeName),
       capacity: eachKey(deviceAttributeName),
       taints: [maxItems(16), eachItem(deviceTaint)],
@@ -171,10 +174,17 @@ const checkDevices: ObjectValidator = (spec, ctx) => {
     ctx.invalid('', '', 'only one of `sharedCounters` or `devices` is allowed');
 };
 
+const singleTermSelector = objectValidator(nodeSelector, (selector, ctx) => {
+  const field = 'nodeSelectorTerms';
+  if (getObjects(selector, field).length !== 1)
+    ctx.invalid(field, selector[field], 'must have exactly one node selector term');
+});
+
 const spec = objectValidator(
   {
     // A DRA driver name has the same format as a CSI driver name.
     driver: csiDriverName,
+    nodeSelector: singleTermSelector,
     pool: {
       name: poolName,
       resourceSliceCount: atLeast(1, 'must be greater than zero'),

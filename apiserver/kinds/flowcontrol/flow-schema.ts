@@ -23,6 +23,7 @@ import {
   unique,
   type ObjectValidator,
   evenIfUnset,
+  createStatusValidator,
 } from '../validation/validators.js';
 import {
   getBool,
@@ -41,7 +42,9 @@ import {
   oneOf,
   wildcardAlone,
   subdomain,
+  stringFormat,
 } from '../validation/value-validators.js';
+import { validateDns1123Label } from '../../apimachinery/validation/names.js';
 
 const verbs = [
   'create',
@@ -86,9 +89,15 @@ const resourceRule = objectValidator(
   {
     namespaces: [
       wildcardAlone('namespaces'),
-      eachItem((namespace, ctx) => {
-        if (namespace !== '*') dnsLabel(namespace, ctx);
-      }),
+      eachItem(
+        stringFormat((name) =>
+          name === '*'
+            ? []
+            : validateDns1123Label(name).map(
+                (detail) => `each member of this list must be '*' or a DNS-1123 label; ${detail}`,
+              ),
+        ),
+      ),
     ],
   },
 );
@@ -218,7 +227,7 @@ export const flowSchema: Kind = {
   applyDefaults: defaults({ spec: defaultObject({ matchingPrecedence: whenEmpty(1000) }) }),
   ...withStatus(),
   validate: createValidator(schema),
-  validateStatusUpdate: createValidator({
+  validateStatusUpdate: createStatusValidator({
     status: { conditions: eachItem({ type: [unique, mustBeNonEmpty()] }) },
   }),
 };

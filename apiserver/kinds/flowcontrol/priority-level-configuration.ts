@@ -13,6 +13,7 @@ import {
   mustBeNonEmpty,
   evenIfUnset,
   unique,
+  createStatusValidator,
 } from '../validation/validators.js';
 import { getInt, isSet, getString } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
@@ -136,7 +137,7 @@ export const priorityLevel: Kind = {
   }),
   ...withStatus(),
   validate: createValidator(level),
-  validateStatusUpdate: createValidator({
+  validateStatusUpdate: createStatusValidator({
     status: { conditions: eachItem({ type: [unique, mustBeNonEmpty()] }) },
   }),
 };

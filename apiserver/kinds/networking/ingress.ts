@@ -19,6 +19,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   evenIfUnset,
+  createStatusValidator,
 } from '../validation/validators.js';
 import {
   getObject,
@@ -38,9 +39,10 @@ import {
   portName,
   portNumber,
   subdomain,
+  dns1035Label,
 } from '../validation/value-validators.js';
 import { loadBalancerAddresses } from '../core/service/columns.js';
-import { loadBalancerIngress, notIp } from '../core/service/load-balancer.js';
+import { loadBalancerIngress, notIp, loadBalancerWarnings } from '../core/service/load-balancer.js';
 
 export const typedObjectReference = objectValidator({
   apiGroup: ifSet(subdomain),
@@ -58,7 +60,11 @@ const portNameOrNumber: ObjectValidator = reportLevelsUp(1, (service, ctx) => {
 });
 
 const service = objectValidator(
-  { name: mustBeNonEmpty(dnsLabel) },
+  {
+    name: mustBeNonEmpty((name, ctx) => {
+      (ctx.release.isEnabled('RelaxedServiceNameValidation') ? dnsLabel : dns1035Label)(name, ctx);
+    }),
+  },
   stopAtFirstError(objectValidator(portNameOrNumber), {
     port: { name: ifNonEmpty(portName), number: ifNonEmpty(portNumber) },
   }),
@@ -102,7 +108,7 @@ const wildcardSubdomain = stringFormat(validateWildcardDns1123Subdomain);
 const spec = objectValidator(
   (spec, ctx) => {
     if (isEmpty(spec['rules']) && !isSet(spec, 'defaultBackend'))
-      ctx.invalid('', spec['rules'] ?? [], 'either `defaultBackend` or `rules` must be specified');
+      ctx.invalid('', spec['rules'], 'either `defaultBackend` or `rules` must be specified');
   },
   {
     defaultBackend: ifSet(backend),
@@ -161,9 +167,12 @@ export const ingress: Kind = {
     const detail = 'must match `ingressClassName` when both are specified';
     ctx.invalid(`annotations.${classAnnotation}`, annotation, detail);
   }),
-  validateStatusUpdate: createValidator({ status }),
+  validateStatusUpdate: createStatusValidator({ status }),
+  statusWarnings: loadBalancerWarnings,
   warnings: (ingress, old) =>
-    old !== undefined || !isSet(ingress, 'metadata', 'annotations', classAnnotation)
+    old !== undefined ||
+    isSet(ingress, 'spec', 'ingressClassName') ||
+    !isSet(ingress, 'metadata', 'annotations', classAnnotation)
       ? []
       : [
           `annotation "${classAnnotation}" is deprecated, please use 'spec.ingressClassName' instead`,

@@ -12,23 +12,17 @@ import {
   evenIfUnset,
 } from '../validation/validators.js';
 import { isSet } from '../../apimachinery/field-accessors.js';
-import {
-  canonicalIp,
-  dnsLabel,
-  ip,
-  pathSegment,
-  subdomain,
-} from '../validation/value-validators.js';
+import { canonicalIp, pathSegment, subdomain, strictIp } from '../validation/value-validators.js';
 
 const parent = objectValidator({
   group: ifNonEmpty(subdomain),
   resource: mustBeNonEmpty(pathSegment),
   name: mustBeNonEmpty(pathSegment),
-  namespace: ifNonEmpty(dnsLabel),
+  namespace: pathSegment,
 });
 
 const address = objectValidator({
-  metadata: { name: ip },
+  metadata: { name: ifNonEmpty(strictIp), generateName: ifNonEmpty(strictIp) },
   spec: evenIfUnset({ parentRef: mustBeSet(parent) }),
 });
 

@@ -1,5 +1,5 @@
 // Strategy for NetworkPolicy.
-import { cidrContains, parseCidr } from '../../apimachinery/ip.js';
+import { cidrContains, parseLegacyCidr } from '../../apimachinery/ip.js';
 import { column, selectorCell, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { defaultObject, defaults, itemDefaults, whenEmpty } from '../validation/defaults.js';
@@ -9,6 +9,7 @@ import {
   ifSet,
   eachItem,
   mustBeNonEmpty,
+  stopAtFirstError,
 } from '../validation/validators.js';
 import {
   getObjects,
@@ -25,6 +26,7 @@ import {
   portName,
   portNumber,
 } from '../validation/value-validators.js';
+import { cidrWarnings } from '../validation/address-warnings.js';
 
 const port = objectValidator({ protocol: ifSet(oneOf('TCP', 'UDP', 'SCTP')) }, (port, ctx) => {
   const number = port['port'];
@@ -32,7 +34,7 @@ const port = objectValidator({ protocol: ifSet(oneOf('TCP', 'UDP', 'SCTP')) }, (
   if (typeof number === 'number') {
     ctx.check('port', number, portNumber);
     if (end === undefined) return;
-    if (end < number) ctx.invalid('endPort', end, 'must be greater than or equal to `port`');
+    if (end < number) ctx.invalid('endPort', number, 'must be greater than or equal to `port`');
     ctx.check('endPort', end, portNumber);
     return;
   }
@@ -43,11 +45,12 @@ const port = objectValidator({ protocol: ifSet(oneOf('TCP', 'UDP', 'SCTP')) }, (
 });
 
 const ipBlock = objectValidator({ cidr: mustBeNonEmpty(cidr) }, (block, ctx) => {
-  const outer = parseCidr(getString(block, 'cidr'));
+  const outer = parseLegacyCidr(getString(block, 'cidr'));
+  if (outer === undefined) return;
   ctx.each('except', getStrings(block, 'except'), (except, ctx) => {
     cidr(except, ctx);
-    const inner = parseCidr(except);
-    if (outer === undefined || inner === undefined) return;
+    const inner = parseLegacyCidr(except);
+    if (inner === undefined) return;
     if (!cidrContains(outer, inner.address) || outer.bits >= inner.bits)
       ctx.invalid('', except, 'must be a strict subset of `cidr`');
   });
@@ -67,10 +70,20 @@ const spec = objectValidator({
   podSelector: labelSelector,
   ingress: eachItem({ ports: eachItem(port), from: eachItem(peer) }),
   egress: eachItem({ ports: eachItem(port), to: eachItem(peer) }),
-  policyTypes: listWhere((types) => types.length <= 2, 'may not specify more than two policyTypes'),
+  policyTypes: stopAtFirstError(
+    listWhere((types) => types.length <= 2, 'may not specify more than two policyTypes'),
+    eachItem(oneOf('Ingress', 'Egress')),
+  ),
 });
 
 const ruleDefaults = itemDefaults({ ports: itemDefaults({ protocol: 'TCP' }) });
+
+const rangeWarnings = cidrWarnings(
+  ...['spec.ingress.from', 'spec.egress.to'].flatMap((peers) => [
+    `${peers}.ipBlock.cidr`,
+    `${peers}.ipBlock.except`,
+  ]),
+);
 
 export const networkPolicy: Kind = {
   shortNames: ['netpol'],
@@ -89,4 +102,5 @@ export const networkPolicy: Kind = {
     }),
   }),
   validate: createValidator({ spec }),
+  warnings: (policy, _old, release) => rangeWarnings(policy, release),
 };

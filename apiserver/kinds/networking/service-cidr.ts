@@ -1,6 +1,6 @@
 // Strategy for ServiceCIDR, which provides cluster IPs from one range, or from one range per IP
 // family.
-import { parseCidr } from '../../apimachinery/ip.js';
+import { parseLegacyCidr } from '../../apimachinery/ip.js';
 import type { Json } from '../../apimachinery/kube-object.js';
 import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
@@ -13,22 +13,22 @@ import {
 } from '../validation/validators.js';
 import { getStrings } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
-import { canonicalCidr, cidr, maxItems, listWhere } from '../validation/value-validators.js';
+import { canonicalCidr, maxItems, listWhere, strictCidr } from '../validation/value-validators.js';
 
 /** Blocks the deletion of a ServiceCIDR while any of its addresses is allocated. */
 export const serviceCidrFinalizer = 'networking.k8s.io/service-cidr-finalizer';
 
 /** Returns 4 or 6, or undefined if the value is not a CIDR. */
 export const cidrFamily = (range: Json): number | undefined =>
-  typeof range === 'string' ? parseCidr(range)?.address.family : undefined;
+  typeof range === 'string' ? parseLegacyCidr(range)?.address.family : undefined;
 
 const cidrs = mustBeNonEmpty(
   'at least one CIDR required',
   maxItems(2),
-  eachItem(cidr),
+  eachItem(strictCidr),
   listWhere(
     (cidrs) => cidrs.length !== 2 || new Set(cidrs.map(cidrFamily)).size === 2,
-    'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/96',
+    'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64',
   ),
 );
 
@@ -40,8 +40,10 @@ export const serviceCidr: Kind = {
   ),
 
   ...withStatus(),
-  validate: createValidator({ spec: evenIfUnset({ cidrs }) }),
-  validateCreate: createValidator({ spec: evenIfUnset({ cidrs: eachItem(canonicalCidr) }) }),
+
+  validateCreate: createValidator({
+    spec: evenIfUnset({ cidrs: [cidrs, eachItem(canonicalCidr)] }),
+  }),
   validateUpdate: createUpdateValidator((next, ctx) => {
     const after = getStrings(next, 'spec', 'cidrs');
     const before = getStrings(ctx.old, 'spec', 'cidrs');
@@ -50,6 +52,7 @@ export const serviceCidr: Kind = {
       ctx.invalid('spec.cidrs', [...after], 'field is immutable');
       return;
     }
+    if (after.length > before.length) ctx.check('spec.cidrs', [...after], cidrs);
     for (const [index, cidr] of before.entries())
       if (after[index] !== cidr)
         ctx.invalid(`spec.cidrs[${index}]`, after[index] ?? '', 'field is immutable');

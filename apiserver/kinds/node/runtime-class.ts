@@ -4,19 +4,17 @@ import { column, withNameAndAge } from '../columns/cells.js';
 import type { Kind } from '../kind.js';
 import { resourceLimits } from '../core/pod/resources.js';
 import { toleration } from '../core/pod/scheduling.js';
-import { defaults } from '../validation/defaults.js';
 import {
   createValidator,
-  allOf,
   type FieldValidator,
   objectValidator,
   immutable,
   isRepeated,
   eachItem,
+  reportAs,
 } from '../validation/validators.js';
 import { getStringMap } from '../../apimachinery/field-accessors.js';
 import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
-import { canonicalResourceList } from '../validation/quantities.js';
 import { dnsLabel, labels } from '../validation/value-validators.js';
 
 /** Rejects a toleration that is identical to an earlier one in the list. */
@@ -29,13 +27,18 @@ const runtime = objectValidator({
   overhead: objectValidator((overhead, ctx) => {
     resourceLimits(overhead['podFixed'], ctx);
   }),
-  scheduling: { nodeSelector: labels, tolerations: eachItem(allOf(toleration, uniqueToleration)) },
+  scheduling: {
+    nodeSelector: labels,
+    tolerations: [
+      reportAs('tolerations.tolerations', eachItem(toleration)),
+      eachItem(uniqueToleration),
+    ],
+  },
 });
 
 export const runtimeClass: Kind = {
   columns: withNameAndAge(column('Handler', 'Runtime configuration to use.', 'handler')),
 
-  applyDefaults: defaults({ overhead: defaults({ podFixed: canonicalResourceList }) }),
   validate: createValidator(runtime),
   validateUpdate: immutable('handler'),
   allowCreateOnUpdate: true,

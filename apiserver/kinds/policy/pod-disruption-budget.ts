@@ -67,9 +67,9 @@ export const podDisruptionBudget: Kind = {
   nameFormat: 'path-segment',
   ...withStatus(Object.fromEntries(counters.map((key) => [key, 0]))),
   validate: createValidator({ spec }),
-  validateStatusUpdate: (budget, old) => [
-    ...validateStatusConditions(budget),
-    ...validateCounters(budget, old),
+  validateStatusUpdate: (budget, old, release) => [
+    ...validateStatusConditions(budget, old, release),
+    ...validateCounters(budget, old, release),
   ],
   allowUnconditionalUpdate: false,
 };

@@ -21,7 +21,7 @@ import {
   type ObjectValidator,
   evenIfUnset,
 } from '../validation/validators.js';
-import { getObject, getObjects, semanticDeepEqual } from '../../apimachinery/field-accessors.js';
+import { getObject, getObjects, decodedEqual } from '../../apimachinery/field-accessors.js';
 import { oneOf, pathSegment, subdomain } from '../validation/value-validators.js';
 
 const group = 'rbac.authorization.k8s.io';
@@ -57,7 +57,7 @@ const binding = (isNamespaced: boolean): FieldValidator =>
  * role.
  */
 const checkRoleRefUnchanged: ObjectValidator<KubeObject> = (binding, ctx) => {
-  if (!semanticDeepEqual(binding['roleRef'], ctx.old['roleRef']))
+  if (!decodedEqual(binding['roleRef'], ctx.old['roleRef']))
     ctx.invalid('roleRef', toGoRoleRef(getObject(binding, 'roleRef')), 'cannot change roleRef');
 };
 

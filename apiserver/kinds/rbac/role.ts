@@ -36,7 +36,11 @@ const resourceRule = objectValidator({
 const aggregationRule = objectValidator({
   clusterRoleSelectors: mustBeNonEmpty(
     'at least one clusterRoleSelector required if aggregationRule is non-nil',
-    eachItem(labelSelector),
+    eachItem((selector, ctx) => {
+      const before = ctx.errors.length;
+      labelSelector(selector, ctx);
+      if (ctx.errors.length > before) ctx.invalid('', null, 'invalid label selector.');
+    }),
   ),
 });
 

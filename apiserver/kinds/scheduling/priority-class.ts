@@ -72,10 +72,9 @@ export const priorityClass: Kind = {
   ],
 
   applyDefaults: defaults({ value: 0, preemptionPolicy: 'PreemptLowerPriority' }),
-  validate: createValidator({
+  validateCreate: createValidator(checkPriority, {
     preemptionPolicy: mustBeNonEmpty(oneOf('PreemptLowerPriority', 'Never')),
   }),
-  validateCreate: createValidator(checkPriority),
   validateUpdate: createUpdateValidator(checkValueUnchanged, immutableFields('preemptionPolicy')),
   hasFixedGeneration: true,
   undeletableReason: (name) =>

@@ -19,14 +19,14 @@ import {
   getBool,
   isEmpty,
   isSet,
-  semanticDeepEqual,
   getStrings,
+  decodedEqual,
 } from '../../apimachinery/field-accessors.js';
-import { atLeast, atMost, csiDriverName, oneOf } from '../validation/value-validators.js';
+import { atLeast, atMost, oneOf } from '../validation/value-validators.js';
+import { defaultRelease } from '../../releases/release.js';
 
 const driver = objectValidator(
   {
-    metadata: { name: csiDriverName },
     spec: {
       tokenRequests: eachItem({
         audience: unique,
@@ -115,10 +115,11 @@ export const csiDriver: Kind = {
     const { generation = 0 } = old.metadata;
     if (!equalJson(next['spec'], old['spec'])) next.metadata.generation = generation + 1;
   },
-  warnings: (next, old) => {
+  warnings: (next, old, release = defaultRelease) => {
+    if (!release.hasRule('CSIServiceAccountTokenSecrets')) return [];
     const requests = getObject(next, 'spec')?.['tokenRequests'];
     const before = getObject(old, 'spec')?.['tokenRequests'];
-    const isNew = !isEmpty(requests) && !semanticDeepEqual(requests, before);
+    const isNew = !isEmpty(requests) && !decodedEqual(requests, before);
     return isNew && !isSet(next, 'spec', 'serviceAccountTokenInSecrets')
       ? [tokenLoggingWarning]
       : [];

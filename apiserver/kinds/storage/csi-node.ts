@@ -12,12 +12,14 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
+  allOf,
 } from '../validation/validators.js';
 import {
   getObjects,
-  semanticDeepEqual,
   getString,
   getStrings,
+  decodedEqual,
+  withFieldsFrom,
 } from '../../apimachinery/field-accessors.js';
 import {
   csiDriverName,
@@ -35,7 +37,7 @@ const driver = objectValidator(
     ],
     allocatable: { count: ifSet(notNegative) },
     // Errors are reported on the driver entry, not on the key.
-    topologyKeys: eachItem(reportLevelsUp(2, mustBeNonEmpty(qualifiedName))),
+    topologyKeys: eachItem(reportLevelsUp(2, allOf(mustBeNonEmpty(), qualifiedName))),
   },
   (driver, ctx) => {
     const seen = new Set<string>();
@@ -50,14 +52,15 @@ const driver = objectValidator(
 const checkDriverUpdates: ObjectValidator<KubeObject> = (node, ctx) => {
   const getDrivers = (object: JsonObject) => getObjects(object, 'spec', 'drivers');
   const before = new Map(getDrivers(ctx.old).map((driver) => [getString(driver, 'name'), driver]));
-  ctx.each('spec.drivers', getDrivers(node), (driver) => {
+  const mutable = ctx.release.hasRule('MutableCSINodeAllocatableCount') ? ['allocatable'] : [];
+  for (const driver of getDrivers(node)) {
     const oldDriver = before.get(getString(driver, 'name'));
     if (
       oldDriver !== undefined &&
-      !semanticDeepEqual({ ...driver, allocatable: oldDriver['allocatable'] }, oldDriver)
+      !decodedEqual(withFieldsFrom(driver, oldDriver, ...mutable), oldDriver)
     )
-      ctx.invalid('', driver, 'field is immutable');
-  });
+      ctx.invalid('spec.drivers', driver, 'field is immutable');
+  }
 };
 
 export const csiNode: Kind = {

@@ -1,12 +1,11 @@
 // Strategy for StorageClass. The fields that determine provisioning are immutable.
 import { stringifyJson } from '../../apimachinery/json/json.js';
-import { isJsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
-import { validateQualifiedName } from '../../apimachinery/validation/names.js';
+import { isJsonObject, type KubeObject, stringOrEmpty } from '../../apimachinery/kube-object.js';
 import { ageColumn, column, nameColumn, objectAt, scalarAt, stringCell } from '../columns/cells.js';
 import { defaultStorageClassAnnotations } from '../default-class.js';
 import type { Kind } from '../kind.js';
 import type { Column } from '../resource.js';
-import { defaults, whenEmpty } from '../validation/defaults.js';
+import { defaults } from '../validation/defaults.js';
 import {
   createValidator,
   createUpdateValidator,
@@ -17,17 +16,20 @@ import {
   type ObjectValidator,
   immutableFields,
   unique,
+  ifNonEmpty,
+  ifSet,
 } from '../validation/validators.js';
 import {
   getObjects,
   getBool,
   isEmpty,
-  semanticDeepEqual,
   getString,
   asStringMap,
+  decodedEqual,
 } from '../../apimachinery/field-accessors.js';
 import { nodeLabelDeprecation } from '../validation/deprecation-warnings.js';
-import { stringFormat, qualifiedName } from '../validation/value-validators.js';
+import { qualifiedName, oneOf } from '../validation/value-validators.js';
+import { wasSentEmpty } from '../../schema/empty-collections.js';
 
 const maxParametersBytes = 256 * 1024;
 const maxParameters = 512;
@@ -51,7 +53,7 @@ export const updatesForbidden =
   (...fields: readonly string[]): ObjectValidator<KubeObject> =>
   (object, ctx) => {
     for (const field of fields)
-      if (!semanticDeepEqual(object[field], ctx.old[field]))
+      if (wasSentEmpty(object, field) || !decodedEqual(object[field], ctx.old[field]))
         ctx.forbidden(field, `updates to ${field} are forbidden.`);
   };
 
@@ -75,13 +77,15 @@ const uniqueTerms: FieldValidator = (value, ctx) => {
   });
 };
 
-export const provisionerName = mustBeNonEmpty(
-  stringFormat((name) => validateQualifiedName(name.toLowerCase())),
-);
+export const provisionerName = mustBeNonEmpty((name, ctx) => {
+  qualifiedName(stringOrEmpty(name).toLowerCase(), ctx);
+});
 
 const storageClassFields = objectValidator({
   provisioner: provisionerName,
   parameters: storageParameters,
+  reclaimPolicy: ifNonEmpty(oneOf('Delete', 'Retain')),
+  volumeBindingMode: ifSet(oneOf('Immediate', 'WaitForFirstConsumer')),
   allowedTopologies: [eachItem(topology), uniqueTerms],
 });
 
@@ -128,7 +132,7 @@ export const storageClass: Kind = {
   ],
 
   applyDefaults: defaults({
-    reclaimPolicy: whenEmpty('Delete'),
+    reclaimPolicy: 'Delete',
     volumeBindingMode: 'Immediate',
   }),
   validate: createValidator(storageClassFields),

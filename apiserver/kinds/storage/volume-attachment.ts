@@ -9,13 +9,16 @@ import {
   ifSet,
   immutable,
   stopAtFirstError,
-  ifNonEmpty,
   mustBeNonEmpty,
   evenIfUnset,
+  createStatusValidator,
+  type FieldValidator,
 } from '../validation/validators.js';
 import { getBool, isSet } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { between, csiDriverName, subdomain } from '../validation/value-validators.js';
+import { stringOrEmpty } from '../../apimachinery/kube-object.js';
+import { inlineVolumeSpec } from '../core/persistent-volume.js';
 
 const source = stopAtFirstError(
   objectValidator((source, ctx) => {
@@ -25,19 +28,23 @@ const source = stopAtFirstError(
     if (!isNamed && !isSet(source, 'inlineVolumeSpec')) ctx.required('', detail);
   }),
   {
-    persistentVolumeName: ifSet(
-      mustBeNonEmpty('must specify non empty persistentVolumeName', subdomain),
-    ),
+    persistentVolumeName: ifSet(mustBeNonEmpty('must specify non empty persistentVolumeName')),
+    inlineVolumeSpec,
   },
 );
 
 const spec = objectValidator({
-  attacher: csiDriverName,
+  attacher: mustBeNonEmpty(),
   source: evenIfUnset(source),
-  nodeName: ifNonEmpty(subdomain),
+  nodeName: subdomain,
 });
 
-const error = { errorCode: ifSet(between(0, 2 ** 31 - 1)) };
+// kube-apiserver enforces 1 KiB, but its message has another limit.
+const message: FieldValidator = (text, ctx) => {
+  if (Buffer.byteLength(stringOrEmpty(text)) > 1024) ctx.tooLong('', 256 * 1024);
+};
+
+const error = { message, errorCode: ifSet(between(0, 2 ** 31 - 1)) };
 
 export const volumeAttachment: Kind = {
   returnsDeletedObject: true,
@@ -55,7 +62,15 @@ export const volumeAttachment: Kind = {
   }),
   ...withStatus({ attached: false }),
   validate: createValidator({ spec: evenIfUnset(spec) }),
+  validateCreate: createValidator({
+    spec: evenIfUnset({
+      attacher: csiDriverName,
+      source: { persistentVolumeName: ifSet(subdomain) },
+    }),
+  }),
   validateUpdate: immutable('spec'),
-  validateStatusUpdate: createValidator({ status: { attachError: error, detachError: error } }),
+  validateStatusUpdate: createStatusValidator({
+    status: { attachError: error, detachError: error },
+  }),
   allowUnconditionalUpdate: false,
 };

@@ -1,7 +1,7 @@
 // Formats a human-readable diff of two JSON values as `- path: old` and `+ path: new` lines.
 import { equalJson, ownValue } from '../../apimachinery/json/json.js';
 import { type Json, isJsonObject } from '../../apimachinery/kube-object.js';
-import { comparatorForField, semanticDeepEqual } from '../../apimachinery/field-accessors.js';
+import { comparatorForField, decodedEqual } from '../../apimachinery/field-accessors.js';
 
 /**
  * Describes differences to ignore, as a predicate on both values or as a tree of field names. For a
@@ -31,7 +31,7 @@ function compare(
   lines: string[],
 ): void {
   if (lines.length >= maxLines) return;
-  if (semanticDeepEqual(before, after)) return;
+  if (decodedEqual(before, after)) return;
   if (typeof ignore === 'function' && ignore(before, after)) return;
   const fields = typeof ignore === 'function' ? {} : ignore;
   if (Array.isArray(before) && Array.isArray(after) && before.length === after.length) {
@@ -47,7 +47,9 @@ function compare(
   if (isJsonObject(old) && isJsonObject(next)) {
     const isSame = comparatorForField(path.slice(path.lastIndexOf('.') + 1));
     for (const key of new Set([...Object.keys(old), ...Object.keys(next)])) {
-      if (isSame(ownValue(old, key), ownValue(next, key), key)) continue;
+      const value = ownValue(old, key);
+      // Two spellings of a quantity can be equal.
+      if (typeof value === 'string' && isSame(value, ownValue(next, key), key)) continue;
       const childPath = path === '' ? key : `${path}.${key}`;
       const childIgnore = ownValue(fields, key) ?? {};
       compare(childPath, ownValue(old, key), ownValue(next, key), childIgnore, lines);

@@ -22,4 +22,4 @@ export const atMost100Percent = skipsAbsent((value, ctx) => {
 });
 
 export const isZeroIntOrPercent = (value: Json | undefined): boolean =>
-  (typeof value === 'number' ? value : (parsePercent(value) ?? 0)) === 0;
+  (typeof value === 'number' ? value : (parsePercent(value) ?? (Number(value) || 0))) === 0;

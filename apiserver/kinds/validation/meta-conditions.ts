@@ -1,12 +1,12 @@
 // Validates lists of metav1.Condition, which most newer kinds use for `status.conditions`.
 import { validateConditionReason } from '../../apimachinery/validation/names.js';
 import {
-  createValidator,
   objectValidator,
   eachItem,
   mustBeSet,
   mustBeNonEmpty,
   unique,
+  createStatusValidator,
 } from './validators.js';
 import { atLeast, maxBytes, stringFormat, oneOf, qualifiedName } from './value-validators.js';
 
@@ -22,4 +22,6 @@ const condition = objectValidator({
 export const metaConditions = eachItem(condition);
 
 /** A `validateStatusUpdate` function for kinds that only need their conditions checked. */
-export const validateStatusConditions = createValidator({ status: { conditions: metaConditions } });
+export const validateStatusConditions = createStatusValidator({
+  status: { conditions: metaConditions },
+});

@@ -124,6 +124,17 @@ const byKind: Readonly<Record<string, readonly Ratchet[]>> = {
 };
 
 /**
+ * The ratchet for an error that no other one concerns. An earlier frontdesk stored objects that
+ * kube-apiserver rejects, and controllers must still be able to scale and label them. Errors about
+ * the request, which have no field of their own, and those of --allow-privileged=false always count.
+ */
+export const fallbackRatchet: Ratchet = {
+  field: /^(?!\[\]$|spec$)/,
+  message: /^(?!.*disallowed by cluster policy$)/,
+  toleratedIf: 'sameErrorCount',
+};
+
+/**
  * The ratchet for objects that are being deleted. A client that removes the last finalizer should
  * not have to fix the object first, and may not be able to.
  */

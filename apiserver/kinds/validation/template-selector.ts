@@ -21,6 +21,8 @@ export const selectsTemplate =
     if (isEmpty(selector['matchLabels']) && isEmpty(selector['matchExpressions']))
       ctx.invalid('selector', selector, `empty selector is invalid for ${kind}`);
     else if (ctx.errors.length === before) checkSelectorMatchesTemplate(spec, ctx);
+    else if (kind !== 'daemonset')
+      ctx.invalid('selector', selector, kind === 'statefulset' ? '' : 'invalid label selector');
   };
 
 export const checkSelectorMatchesTemplate: ObjectValidator = (spec, ctx) => {

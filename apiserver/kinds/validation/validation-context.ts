@@ -15,6 +15,7 @@ import {
   maxFieldErrors,
 } from '../../apimachinery/validation/field-error.js';
 import type { Json } from '../../apimachinery/kube-object.js';
+import { Release, defaultRelease } from '../../releases/release.js';
 
 type PathSegment = string | number;
 
@@ -22,6 +23,8 @@ export class ValidationContext<Scope = unknown> {
   readonly errors: FieldError[];
   /** Extra data for validators, such as the old object or the enclosing Pod. Most need none. */
   readonly scope: Scope;
+  /** Decides the rules that not every Kubernetes release has. */
+  release: Release = defaultRelease;
   readonly #root: string;
   readonly #steps: PathSegment[];
   /** Values seen so far in the enclosing list, by field name. Used by `unique`. */
@@ -41,7 +44,14 @@ export class ValidationContext<Scope = unknown> {
 
   /** Returns a context with the same path and error list but a different scope. */
   withScope<Inner>(scope: Inner): ValidationContext<Inner> {
-    return new ValidationContext(scope, this.#root, this.errors, this.#steps);
+    return new ValidationContext(scope, this.#root, this.errors, this.#steps).inRelease(
+      this.release,
+    );
+  }
+
+  inRelease(release: Release = defaultRelease): this {
+    this.release = release;
+    return this;
   }
 
   /** True once the error limit is exceeded. Further errors are dropped. */

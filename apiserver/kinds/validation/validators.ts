@@ -26,8 +26,10 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../apimachinery/kube-object.js';
-import { isZero, semanticDeepEqual, valueAt } from '../../apimachinery/field-accessors.js';
+import { isZero, valueAt, decodedEqual } from '../../apimachinery/field-accessors.js';
 import { ValidationContext } from './validation-context.js';
+import type { GateName } from '../../releases/gates.js';
+import { Release } from '../../releases/release.js';
 
 /** Validates one value and reports errors to `ctx`, which points at that value. */
 export interface FieldValidator<Scope = unknown> {
@@ -225,6 +227,19 @@ export function evenIfUnset<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<S
   };
 }
 
+/** Validates with `spec` from a minor release or a gate on, and with `before` until then. */
+export function fromRelease<Scope>(
+  since: number | GateName,
+  spec: ValidatorSpec<Scope>,
+  before: ValidatorSpec<Scope> = [],
+): FieldValidator<Scope> {
+  const [current, earlier] = [toValidator(spec), toValidator(before)];
+  const validator: FieldValidator<Scope> = (value, ctx) => {
+    (ctx.release.hasRule(since) ? current : earlier)(value, ctx);
+  };
+  return current.skipsAbsent && earlier.skipsAbsent ? skipsAbsent(validator) : validator;
+}
+
 export function eachItem<Scope>(spec: ValidatorSpec<Scope>): FieldValidator<Scope> {
   const item = toValidator(spec);
   return skipsAbsent((value, ctx) => {
@@ -299,10 +314,10 @@ export const reportWithoutIndex = <Value, Scope>(
 /** Builds a strategy's `validate` function from field tables and cross-field checks. */
 export function createValidator(
   ...args: readonly (ValidatorTable | ObjectValidator)[]
-): (object: KubeObject) => FieldError[] {
+): (object: KubeObject, release: Release) => FieldError[] {
   const validate = objectValidator(...args);
-  return (object) => {
-    const ctx = new ValidationContext(undefined);
+  return (object, release) => {
+    const ctx = new ValidationContext(undefined).inRelease(release);
     validate(object, ctx);
     return ctx.errors;
   };
@@ -314,11 +329,15 @@ export function createValidator(
  */
 export const createUpdateValidator =
   (...validators: readonly ObjectValidator<KubeObject>[]) =>
-  (object: KubeObject, old: KubeObject): FieldError[] => {
-    const ctx = new ValidationContext(old);
+  (object: KubeObject, old: KubeObject, release: Release): FieldError[] => {
+    const ctx = new ValidationContext(old).inRelease(release);
     for (const validate of validators) validate(object, ctx);
     return ctx.errors;
   };
+
+/** Builds a `validateStatusUpdate` function that does not need the old object. */
+export const createStatusValidator = (...args: readonly (ValidatorTable | ObjectValidator)[]) =>
+  createUpdateValidator(objectValidator(...args));
 
 /** A field path, optionally paired with the path that kube-apiserver reports for it. */
 type ImmutablePath = string | readonly [path: string, reportedPath: string];
@@ -332,7 +351,7 @@ export function immutableFields(...fields: readonly ImmutablePath[]): ObjectVali
   return (object, ctx) => {
     for (const { keys, reportedPath } of entries) {
       const value = valueAt(object, keys);
-      if (!semanticDeepEqual(value, valueAt(ctx.old, keys)))
+      if (!decodedEqual(value, valueAt(ctx.old, keys)))
         ctx.invalid(reportedPath, value ?? null, 'field is immutable');
     }
   };

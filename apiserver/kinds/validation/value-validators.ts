@@ -6,15 +6,25 @@ import {
   validateCidr,
   validateInterfaceAddress,
   validateIp,
+  validateLegacyIp,
+  validateLegacyCidr,
 } from '../../apimachinery/ip.js';
-import { stringOrEmpty, type Json } from '../../apimachinery/kube-object.js';
+import { stringOrEmpty, type Json, type JsonObject } from '../../apimachinery/kube-object.js';
 import { validateAnnotations, validateLabels } from '../../apimachinery/validation/object-meta.js';
 import * as names from '../../apimachinery/validation/names.js';
 import { formatQuantity } from '../../apimachinery/quantity.js';
 import { validateLabelSelector } from '../../apimachinery/selectors/label-selector.js';
-import { allOf, type FieldValidator, mustBeNonEmpty, skipsAbsent } from './validators.js';
-import { asStringMap } from '../../apimachinery/field-accessors.js';
+import {
+  allOf,
+  type FieldValidator,
+  mustBeNonEmpty,
+  skipsAbsent,
+  fromRelease,
+  ifNonEmpty,
+} from './validators.js';
+import { asStringMap, getString } from '../../apimachinery/field-accessors.js';
 import { isNegative, asQuantity } from './quantities.js';
+import { type FieldError, invalid } from '../../apimachinery/validation/field-error.js';
 
 export function stringFormat(check: names.NameCheck): FieldValidator {
   const validator: FieldValidator = (value, ctx) => {
@@ -29,14 +39,20 @@ export const dnsLabel = stringFormat(names.validateDns1123Label);
 export const dns1035Label = stringFormat(names.validateDns1035Label);
 export const subdomain = stringFormat(names.validateDns1123Subdomain);
 export const qualifiedName = stringFormat(names.validateQualifiedName);
-export const domainPath = stringFormat(names.validateDomainPrefixedPath);
+export const domainPath = mustBeNonEmpty(stringFormat(names.validateDomainPrefixedPath));
 export const pathSegment = stringFormat(names.validatePathSegment);
 export const labelValue = stringFormat(names.validateLabelValue);
 export const portName = stringFormat(names.validatePortName);
 export const envVarName = stringFormat(names.validateEnvVarName);
 export const configMapKey = stringFormat(names.validateConfigMapKey);
-export const ip = stringFormat(validateIp);
-export const cidr = stringFormat(validateCidr);
+export const strictIp = stringFormat(validateIp);
+export const strictCidr = stringFormat(validateCidr);
+export const ip = fromRelease('StrictIPCIDRValidation', strictIp, stringFormat(validateLegacyIp));
+export const cidr = fromRelease(
+  'StrictIPCIDRValidation',
+  strictCidr,
+  stringFormat(validateLegacyCidr),
+);
 export const canonicalIp = stringFormat(validateCanonicalIp);
 export const canonicalCidr = stringFormat(validateCanonicalCidr);
 export const interfaceAddress = stringFormat(validateInterfaceAddress);
@@ -113,6 +129,8 @@ export const oneOf =
       ctx.unsupported('', stringOrEmpty(value), supported);
   };
 
+export const protocol = ifNonEmpty(oneOf('SCTP', 'TCP', 'UDP'));
+
 export const maxBytes = (max: number): FieldValidator =>
   skipsAbsent((value, ctx) => {
     if (Buffer.byteLength(stringOrEmpty(value)) > max) ctx.tooLong('', max);
@@ -155,3 +173,14 @@ export const annotations = skipsAbsent((value, ctx) => {
 export const labelSelector = skipsAbsent((value, ctx) => {
   ctx.errors.push(...validateLabelSelector(value, ctx.path()));
 });
+
+/** Validates `name` and `generateName` of a kind whose name follows from its spec. */
+export const validateFixedName = (
+  object: JsonObject,
+  expected: string,
+  detail: string,
+): FieldError[] =>
+  ['generateName', 'name'].flatMap((field) => {
+    const name = getString(object, 'metadata', field);
+    return name === '' || name === expected ? [] : invalid(`metadata.${field}`, name, detail);
+  });

@@ -1,12 +1,12 @@
 // pods/binding sets spec.nodeName once and adds the PodScheduled condition. The legacy `bindings`
 // resource does the same, with the Pod's name in the body.
 import type { AdmissionRequest } from '../../admission/chain.js';
-import { conflict } from '../../apimachinery/api-error.js';
+import { conflict, badRequest } from '../../apimachinery/api-error.js';
 import {
   invalidObject,
-  notSupported,
   required,
   type FieldError,
+  unsupported,
 } from '../../apimachinery/validation/field-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import { stringOrEmpty, type JsonObject, type KubeObject } from '../../apimachinery/kube-object.js';
@@ -80,6 +80,7 @@ async function bind(
   admissionOverrides: Pick<Partial<AdmissionRequest>, 'resource' | 'subresource'> = {},
 ): Promise<RestReply> {
   const { name = '' } = binding.metadata;
+  if (name === '') throw badRequest('Name parameter required.');
   const target = getObject(binding, 'target') ?? {};
   const nodeName = checkTarget(name, target);
   // Bind the Pod that the scheduler saw, not a recreated Pod of the same name.
@@ -152,7 +153,7 @@ function checkTarget(name: string, target: JsonObject): string {
   const errors: FieldError[] = [];
   const { kind = '', name: nodeName = '' } = target;
   if (kind !== '' && kind !== 'Node') {
-    errors.push(notSupported('target.kind', kind, ['Node', '<empty>']));
+    errors.push(unsupported('target.kind', kind, ['Node', '<empty>']));
   }
   if (nodeName === '') errors.push(required('target.name'));
   if (errors.length > 0) throw invalidObject({ group: '', kind: 'Binding' }, name, errors);

@@ -4,24 +4,28 @@ import { forbiddenField, type FieldError } from '../../apimachinery/validation/f
 import { equalJson } from '../../apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { isMirrorPod } from '../../kinds/core/pod/annotations.js';
-import { validatePodResize, resizedSpec } from '../../kinds/core/pod/resize.js';
+import { validatePodResize, resizedSpec, validateResizable } from '../../kinds/core/pod/resize.js';
 import { formatDiff } from '../../kinds/validation/diff.js';
 import type { UpdateRules } from '../update-pipeline.js';
 import { resetAllExcept, resetMetadata } from './status.js';
+import { identityFields } from '../status-fields.js';
 
 const specOf = (pod: KubeObject): JsonObject => getObject(pod, 'spec') ?? {};
 
 export const ephemeralContainersRules: UpdateRules = {
-  isolate: (next, old) => {
+  isolate: (next, old, release) => {
     const spec = withFieldsFrom(specOf(old), specOf(next), 'ephemeralContainers');
     resetAllExcept(next, old, []);
-    resetMetadata(next, old);
+    resetMetadata(next, old, release.hasRule(33) ? identityFields : ['uid']);
     next['spec'] = spec;
   },
-  validate: ({ resource }, next, old) =>
+  validate: ({ deps, resource }, next, old) =>
     isMirrorPod(old)
       ? [forbiddenField('[]', 'static pods do not support ephemeral containers')]
-      : [...(resource.strategy.validate?.(next) ?? []), ...validateExistingUnchanged(next, old)],
+      : [
+          ...(resource.strategy.validate?.(next, deps.release) ?? []),
+          ...validateExistingUnchanged(next, old),
+        ],
   isMain: false,
   ownership: 'record',
 };
@@ -50,16 +54,20 @@ function validateExistingUnchanged(next: KubeObject, old: KubeObject): FieldErro
 }
 
 export const resizeRules: UpdateRules = {
-  isolate: (next, old) => {
-    const resized = resizedSpec(specOf(next), specOf(old));
+  isolate: (next, old, release) => {
+    const resized = resizedSpec(specOf(next), specOf(old), release);
     resetAllExcept(next, old, []);
-    resetMetadata(next, old);
+    resetMetadata(next, old, identityFields);
     next['spec'] = resized;
   },
-  validate: ({ resource }, next, old) => [
-    ...(resource.strategy.validate?.(next) ?? []),
-    ...validatePodResize(next, old),
-  ],
+  validate: ({ deps: { release }, resource }, next, old) => {
+    const errors = validateResizable(next, old, release);
+    if (errors.length > 0) return errors;
+    return [
+      ...(resource.strategy.validate?.(next, release) ?? []),
+      ...validatePodResize(next, old, release),
+    ];
+  },
   isMain: false,
   ownership: 'record',
 };

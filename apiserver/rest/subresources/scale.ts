@@ -1,6 +1,6 @@
 // /scale exposes a workload's replica count as an autoscaling/v1 Scale. A write changes only the
 // parent's replicas and goes through the parent's validation.
-import { badRequest, methodNotSupported } from '../../apimachinery/api-error.js';
+import { badRequest, methodNotSupported, conflict } from '../../apimachinery/api-error.js';
 import { getObject } from '../../apimachinery/field-accessors.js';
 import { invalid, invalidObject } from '../../apimachinery/validation/field-error.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
@@ -23,8 +23,12 @@ import {
   prepareUpdate,
   type AdmissionView,
   type UpdateRules,
+  uidMismatch,
 } from '../update-pipeline.js';
 import { hasReplicas, scaleOf, scaleForUpdate, setOwners, setReplicas } from './scale-view.js';
+import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js';
+import { throwIfInvalid } from '../validate.js';
+import { errorsIn } from '../../releases/wording.js';
 
 const scaleKind = {
   gvk: { group: 'autoscaling', version: 'v1', kind: 'Scale' },
@@ -90,6 +94,7 @@ async function change(
     const desired = await toDesired(scaleWithSentinel(current.object, resource));
     ensureNamespaceMatches(request, desired);
     checkName(request, desired);
+    checkMetadata(write, desired, current.object);
     const next = cloneJson(current.object);
     const { uid, resourceVersion } = desired.metadata;
     next.metadata.uid = uid ?? '';
@@ -107,6 +112,25 @@ async function change(
     200,
     scaleOf({ ...object, metadata: { ...object.metadata, ...revision } }, resource),
   );
+}
+
+/** The metadata of a built-in kind's Scale is validated, although none of it is stored. */
+function checkMetadata(
+  { deps, resource }: WriteContext,
+  desired: KubeObject,
+  parent: KubeObject,
+): void {
+  if (resource.isCustom === true) return;
+  const { name = '', uid } = desired.metadata;
+  const errors = validateObjectMeta(desired.metadata, {
+    namespaced: true,
+    nameKind: 'dns-subdomain',
+    field: 'metadata',
+  });
+  throwIfInvalid(scaleKind.gvk, desired, errorsIn(deps.release, errors));
+  if (uid === undefined || uid === parent.metadata.uid) return;
+  const scales = { group: resource.group, plural: `${resource.plural}/scale` };
+  throw conflict(scales, name, uidMismatch(uid, parent.metadata.uid ?? ''));
 }
 
 function* patchScale(

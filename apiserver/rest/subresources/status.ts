@@ -4,24 +4,22 @@ import { copyField } from '../../apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Resource } from '../../kinds/resource.js';
 import type { RestDeps } from '../rest-deps.js';
-import { metadataFields, metadataPreservedByStatus } from '../status-fields.js';
+import { metadataWrittenByStatus } from '../status-fields.js';
 import type { UpdateRules } from '../update-pipeline.js';
 
 export function statusRules(deps: RestDeps, resource: Resource): UpdateRules {
-  const preserved = deps.types.isBuiltIn(resource.schema)
-    ? metadataPreservedByStatus(resource.plural)
-    : metadataFields;
-  const writable = metadataFields.filter((field) => !preserved.includes(field));
+  const writable = deps.types.isBuiltIn(resource.schema)
+    ? metadataWrittenByStatus(resource.plural)
+    : [];
   return {
     isolate: (next, old) => {
       resetAllExcept(next, old, ['status']);
-      const { metadata } = next;
-      resetMetadata(next, old);
-      for (const field of writable) copyField(next.metadata, metadata, field);
+      resetMetadata(next, old, writable);
     },
     prepare: ({ context }, next, old) =>
       resource.strategy.prepareForStatusUpdate?.(next, old, context),
-    validate: (_write, next, old) => resource.strategy.validateStatusUpdate?.(next, old) ?? [],
+    validate: (_write, next, old) =>
+      resource.strategy.validateStatusUpdate?.(next, old, deps.release) ?? [],
     isMain: false,
     ownership: 'record',
   };
@@ -35,12 +33,17 @@ export function resetAllExcept(next: KubeObject, old: KubeObject, fields: readon
   for (const name in old) if (old[name] !== undefined && isReset(name)) next[name] = old[name];
 }
 
-/** Resets the metadata to its old value, except for managedFields. */
-export function resetMetadata(next: KubeObject, old: KubeObject): void {
+/** Resets the metadata to its old value, except for managedFields and `writable`. */
+export function resetMetadata(
+  next: KubeObject,
+  old: KubeObject,
+  writable: readonly string[] = [],
+): void {
   const { metadata } = next;
   next.metadata = {};
   for (const name in old.metadata)
     if (name !== 'resourceVersion' && name !== 'managedFields')
       copyField(next.metadata, old.metadata, name);
   copyField(next.metadata, metadata, 'managedFields');
+  for (const field of writable) copyField(next.metadata, metadata, field);
 }

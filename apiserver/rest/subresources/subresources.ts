@@ -84,7 +84,7 @@ const approvalRules: UpdateRules = {
   prepare: ({ now }, next, old) => {
     populateConditionTimestamps(next, old, now);
   },
-  validate: (_write, next, old) => validateApproval(next, old),
+  validate: ({ deps }, next, old) => validateApproval(next, old, deps.release),
   isMain: false,
   ownership: 'record',
 };
@@ -96,7 +96,7 @@ const finalizeRules: UpdateRules = {
   isolate: (next, old) => {
     resetAllExcept(next, old, ['spec']);
   },
-  validate: (_write, next) => validateNamespaceFinalizers(next),
+  validate: ({ deps }, next) => validateNamespaceFinalizers(next, deps.release),
   isMain: false,
   ownership: 'record',
 };

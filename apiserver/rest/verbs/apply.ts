@@ -1,6 +1,6 @@
 // Server-side apply: checks the applied configuration against the URL and merges it into the live
 // object. Ownership is computed in patch/managed-fields/apply.ts.
-import { ApiError, badRequest } from '../../apimachinery/api-error.js';
+import { badRequest, conflict } from '../../apimachinery/api-error.js';
 import { isSet, getString } from '../../apimachinery/field-accessors.js';
 import { cloneJson } from '../../apimachinery/json/json.js';
 import {
@@ -29,6 +29,7 @@ import type { RestReply, RestRequest } from '../rest-request.js';
 import type { WriteContext } from '../write-context.js';
 import { rejectOversizedObject } from '../size-limits.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
+import type { Resource } from '../../kinds/resource.js';
 
 /** The applied configuration. */
 export interface Configuration {
@@ -73,7 +74,7 @@ export function* applyTo(
   const configuration = cloneJson(value) as JsonObject as KubeObject;
   const metadata = isJsonObject(configuration['metadata']) ? configuration.metadata : {};
   configuration.metadata = metadata;
-  metadata.name ??= request.name ?? '';
+  if (live !== undefined && metadata.name === undefined) metadata.name = request.name ?? '';
   if (request.namespace !== undefined) metadata.namespace ??= request.namespace;
   reportDuplicates(write, duplicates, kind);
   const steps = applyConfiguration({
@@ -114,7 +115,7 @@ export async function createByApply(
     const object = await yielder.run(applyTo(write, undefined, configuration, ownKind(resource)));
     ensureNamespaceMatches(request, object);
     checkName(request, object);
-    rejectUid(resource.plural, object);
+    rejectUid(resource, object);
     // An exported manifest has the resourceVersion of the cluster that it came from.
     delete object.metadata.resourceVersion;
     return object;
@@ -127,12 +128,12 @@ export async function createByApply(
   }
 }
 
-function rejectUid(plural: string, { metadata: { name = '', uid = '' } }: KubeObject): void {
+function rejectUid(resource: Resource, { metadata: { name = '', uid = '' } }: KubeObject): void {
   if (uid === '') return;
-  throw new ApiError(
-    409,
-    'Conflict',
-    `Operation cannot be fulfilled on ${plural} ${JSON.stringify(name)}: uid mismatch: the provided object specified uid ${uid}, and no existing object was found`,
+  throw conflict(
+    resource,
+    name,
+    `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`,
   );
 }
 

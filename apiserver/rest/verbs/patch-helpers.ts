@@ -63,5 +63,16 @@ export const applyPatch = (
     const object = requireObjectPatch(patch, patchType);
     return patchType === 'merge'
       ? applyMergePatch(target, object)
-      : applyStrategicMergePatch(target, object, type);
+      : applyStrategicMergePatch(target, withoutKind(object), type);
   });
+
+/** Drops kind and apiVersion, which Go ignores because it merges into a known type. */
+function withoutKind(patch: JsonObject): JsonObject {
+  const hasKind = typeof patch['kind'] === 'string';
+  const hasApiVersion = typeof patch['apiVersion'] === 'string';
+  if (!hasKind && !hasApiVersion) return patch;
+  const copy = { ...patch };
+  if (hasKind) delete copy['kind'];
+  if (hasApiVersion) delete copy['apiVersion'];
+  return copy;
+}

@@ -18,6 +18,7 @@ import { createWriteContext, writeOptions, type WriteContext } from '../write-co
 import { applyTo, checkConfiguration, createByApply } from './apply.js';
 import { patchType, readPatch, type PatchBody } from './patch-body.js';
 import { applyPatch, readPatched } from './patch-helpers.js';
+import { dropNullsInLists } from '../../patch/merge-patch.js';
 
 /** A subresource such as /status passes its own `rules`. */
 export async function patch(
@@ -33,6 +34,9 @@ export async function patch(
   if (yielder.isLarge) await yielder.next();
   const pendingBody = readPatch(request, type);
   const body = pendingBody instanceof Promise ? await pendingBody : pendingBody;
+  // The in-process client's patch belongs to the caller.
+  if (type === 'merge' && resource.isCustom !== true && request.value === undefined)
+    dropNullsInLists(body.value);
   const location = storage.locate(namespace, name);
 
   if (type === 'apply') {
@@ -69,8 +73,8 @@ function* patchObject(
   yield;
   if (type === 'json') yielder.expect(maxPatchedBytes(patch, sizeBytes + request.body.length));
   const isStrategic = type === 'strategic';
-  const applied = isStrategic && isJsonObject(patch) ? withoutKind(patch) : patch;
-  const result = yield* applyPatch(target, type, applied, typeOf(resource.schema, deps.types));
+
+  const result = yield* applyPatch(target, type, patch, typeOf(resource.schema, deps.types));
   yield;
   if (!isJsonObject(result)) throw badRequest('the patched object is no JSON object');
   rejectOversizedObject(result, request.body.length);
@@ -106,15 +110,4 @@ function* decodeResult(
   const object = yield* toTypedObject(deps, request, ownKind(resource), untyped);
   if (keepsManagedFields) object.metadata.managedFields = managedFields;
   return object;
-}
-
-/** Drops kind and apiVersion, which Go ignores because it merges into a known type. */
-function withoutKind(patch: JsonObject): JsonObject {
-  const hasKind = typeof patch['kind'] === 'string';
-  const hasApiVersion = typeof patch['apiVersion'] === 'string';
-  if (!hasKind && !hasApiVersion) return patch;
-  const copy = { ...patch };
-  if (hasKind) delete copy['kind'];
-  if (hasApiVersion) delete copy['apiVersion'];
-  return copy;
 }

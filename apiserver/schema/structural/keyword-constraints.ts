@@ -2,6 +2,7 @@
 import type { SchemaNode } from '../../apimachinery/schema-node.js';
 import { isKeywordSet } from './schema-path.js';
 import { constraintBuilders, type Constraint } from './constraint-table.js';
+import { invalid } from '../../apimachinery/validation/field-error.js';
 
 export type KeywordConstraints = ReadonlyMap<string, readonly Constraint[]>;
 type NodePredicate = (node: SchemaNode) => boolean;
@@ -35,6 +36,14 @@ export const unsupportedKeywordConstraints = toConstraintMap({
   additionalItems: [unsupportedKeyword('additionalItems')],
   dependencies: [unsupportedKeyword('dependencies')],
   $ref: [unsupportedKeyword('$ref')],
+  $schema: [
+    (_node, path) =>
+      invalid(
+        path.replace(/(?<=openAPIV3Schema).*/s, ''),
+        '',
+        "OpenAPIV3Schema 'schema' is not supported",
+      ),
+  ],
   id: [unsupportedUnlessEmpty('id')],
   patternProperties: [unsupportedUnlessEmpty('patternProperties')],
   definitions: [unsupportedUnlessEmpty('definitions')],

@@ -257,7 +257,7 @@ export const clusterCases: StrategyCase[] = [
       ],
       [
         [['endpoints.0.addresses', ['fd00::1']]],
-        ['endpoints[0].addresses[0]: Invalid value: "fd00::1": must be a valid IPv4 address'],
+        ['endpoints[0].addresses: Invalid value: "fd00::1": must be an IPv4 address'],
       ],
       [
         [['endpoints.0.hints', { forNodes: [{ name: 'a' }, { name: 'a' }] }]],

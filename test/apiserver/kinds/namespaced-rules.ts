@@ -27,7 +27,7 @@ export const namespacedCases: StrategyCase[] = [
     refused: [
       [
         [['spec.rules', undefined]],
-        ['spec: Invalid value: []: either `defaultBackend` or `rules` must be specified'],
+        ['spec: Invalid value: null: either `defaultBackend` or `rules` must be specified'],
       ],
       [
         [['spec.rules.0.http.paths.0.pathType', undefined]],
@@ -101,7 +101,7 @@ export const namespacedCases: StrategyCase[] = [
       [
         [['spec.egress.0.ports.0.endPort', 52]],
         [
-          'spec.egress[0].ports[0].endPort: Invalid value: 52: must be greater than or equal to `port`',
+          'spec.egress[0].ports[0].endPort: Invalid value: 53: must be greater than or equal to `port`',
         ],
       ],
     ],

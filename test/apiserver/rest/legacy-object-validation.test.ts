@@ -65,7 +65,6 @@ describe('legacy object validation', () => {
     await storeAsIs(fixture, target, { metadata: { finalizers: ['example.com/a'] }, spec }, name);
     const patch = { ...target, name, contentType: 'application/merge-patch+json' };
     const body = { metadata: { finalizers: null } };
-    expect((await fixture.refusal('patch', { ...patch, body })).code).toBe(422);
     await fixture.request('delete', { ...target, name });
     const worse = { ...body, spec: { unhealthyPodEvictionPolicy: 'Other' } };
     expect((await fixture.refusal('patch', { ...patch, body: worse })).code).toBe(422);

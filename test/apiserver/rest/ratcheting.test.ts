@@ -1,5 +1,5 @@
-// Tests validation ratcheting: an update may keep an already invalid value only where Kubernetes
-// allows it.
+// Tests validation ratcheting: an update may keep an invalid value that the stored
+// object has.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { cases } from '../../differential/validation-cases.js';
@@ -216,7 +216,8 @@ it('validates only the status at /status, and everything except the status other
   const target = { group: 'apps', resource: 'deployments', name: 'both' };
   const spec = { ...byLabel, minReadySeconds: -1 };
   await store(target, { spec, status: { replicas: -1 } }, 'both');
-  const error = await fixture.refusal('patch', { ...target, ...merge, body: label });
+  const body = { spec: { minReadySeconds: -2 } };
+  const error = await fixture.refusal('patch', { ...target, ...merge, body });
   expect(error.message).toContain('spec.minReadySeconds');
   expect(error.message).not.toContain('status');
   const status = { status: { replicas: 1 } };
@@ -243,4 +244,27 @@ it('a StatefulSet that was stored with the strategy Recreate accepts other chang
     expect((await fixture.request('patch', { ...patch, ...request })).code).toBe(200);
   const body = { spec: { updateStrategy: { type: 'Other' } } };
   expect((await fixture.refusal('patch', { ...patch, body })).code).toBe(422);
+});
+
+it('an object that an earlier frontdesk accepted can be labeled, scaled and deleted', async () => {
+  const target = { group: 'apps', resource: 'replicasets', name: 'earlier' };
+  const invalid = {
+    ...template,
+    spec: { ...podSpec, runtimeClassName: '', os: { name: 'Linux' } },
+  };
+  const metadata = { finalizers: ['example.com/keep'] };
+  await store(
+    target,
+    { metadata, spec: { ...byLabel, replicas: 1, template: invalid } },
+    'earlier',
+  );
+  const patch = (body, subresource) =>
+    fixture.request('patch', { ...target, ...merge, body, subresource });
+  await patch(label);
+  await patch({ spec: { replicas: 0 } });
+  await patch({ spec: { replicas: 2 } }, 'scale');
+  await patch({ status: { replicas: 2 } }, 'status');
+  await fixture.request('delete', target);
+  await patch({ metadata: { finalizers: null } });
+  expect((await fixture.refusal('get', target)).code).toBe(404);
 });

@@ -12,38 +12,28 @@ function problems(object: JsonObject, schemaName: string): string[] {
 
 describe('the schemas of built-in types', () => {
   it('report violations in field order, and list items by index', () => {
-    const containers = [
-      { image: 'a' },
-      { name: 'b', env: [{}] },
-      { volumeMounts: [{}], env: [{}] },
-    ];
-    expect(problems({ spec: { restartPolicy: 'X', containers } }, 'core.v1.Pod')).toEqual([
-      'spec.containers[0].name: Required value',
-      'spec.containers[1].env[0].name: Required value',
-      'spec.containers[2].env[0].name: Required value',
-      'spec.containers[2].name: Required value',
-      'spec.containers[2].volumeMounts[0].mountPath: Required value',
-      'spec.containers[2].volumeMounts[0].name: Required value',
-      'spec.restartPolicy: Unsupported value: "X": supported values: "Always", "Never", "OnFailure"',
+    const binding = { subjects: [{}, { name: 'b' }, {}], roleRef: {} };
+    expect(problems(binding, 'rbac.v1.RoleBinding')).toEqual([
+      'roleRef.name: Required value',
+      'subjects[0].name: Required value',
+      'subjects[2].name: Required value',
     ]);
   });
 
   it('treat null as absent and a bigint as an integer', () => {
-    const spec = { containers: [{ name: 'a', image: null }], activeDeadlineSeconds: 2n ** 60n };
-    expect(problems({ spec, metadata: null }, 'core.v1.Pod')).toEqual([]);
-    expect(problems({ spec: { containers: null } }, 'core.v1.Pod')).toEqual([
-      'spec.containers: Required value',
-    ]);
-    expect(problems({ spec: { selector: {}, template: null } }, 'apps.v1.Deployment')).toEqual([
-      'spec.template.spec.containers: Required value',
+    expect(problems({ revision: 2n ** 60n, metadata: null }, 'apps.v1.ControllerRevision')).toEqual(
+      [],
+    );
+    expect(problems({ spec: { selector: null } }, 'apps.v1.ReplicaSet')).toEqual([
+      'spec.selector: Required value',
     ]);
   });
 
   it('skip the unchanged spec in an update of the status', () => {
-    const old = { spec: { containers: [] } };
-    const name = 'io.k8s.api.core.v1.Pod';
+    const old = { spec: { selector: null } };
+    const name = 'io.k8s.api.apps.v1.ReplicaSet';
     expect(validator.validateStatus({ ...old, status: {} }, name, old)).toEqual([]);
-    expect(validator.validateStatus({ spec: { containers: [] } }, name, old)).toHaveLength(1);
+    expect(validator.validateStatus({ spec: { selector: null } }, name, old)).toHaveLength(1);
   });
 
   it('enforce the limits of validation markers', () => {
@@ -59,8 +49,8 @@ describe('the schemas of built-in types', () => {
   });
 
   it('list at most a thousand violations and say so', () => {
-    const containers = Array.from({ length: 100_000 }, () => ({}));
-    const found = problems({ spec: { containers } }, 'core.v1.Pod');
+    const rules = Array.from({ length: 100_000 }, () => ({}));
+    const found = problems({ rules }, 'rbac.v1.Role');
     expect(found).toHaveLength(1001);
     expect(found.at(-1)).toBe(
       '<nil>: Too many: must have at most 1000 violations; the others are not listed',

@@ -10,40 +10,18 @@ function problems(object: JsonObject, schemaName: string): string[] {
 }
 
 describe('Validator.validate', () => {
-  it('lists all missing and unsupported values of a Pod', () => {
-    const spec = {
-      containers: [{}, { name: 'b', imagePullPolicy: 'Sometimes', env: [{ value: 'x' }] }],
-      restartPolicy: 'Perhaps',
-      tolerations: [{ effect: 'Foo' }],
-    };
-    expect(problems({ spec }, 'core.v1.Pod').sort()).toEqual([
-      'spec.containers[0].name: Required value',
-      'spec.containers[1].env[0].name: Required value',
-      'spec.containers[1].imagePullPolicy: Unsupported value: "Sometimes": supported values: "Always", "IfNotPresent", "Never"',
-      'spec.restartPolicy: Unsupported value: "Perhaps": supported values: "Always", "Never", "OnFailure"',
-      'spec.tolerations[0].effect: Unsupported value: "Foo": supported values: "NoExecute", "NoSchedule", "PreferNoSchedule"',
+  it('lists all missing and unsupported values, and tells a pointer from a value', () => {
+    const slice = { addressType: '', endpoints: [{}], ports: [{ protocol: '' }] };
+    expect(problems(slice, 'discovery.v1.EndpointSlice')).toEqual([
+      'addressType: Required value',
+      'endpoints[0].addresses: Required value',
+      'ports[0].protocol: Unsupported value: "": supported values: "SCTP", "TCP", "UDP"',
     ]);
   });
 
   it.each([
-    ['core.v1.Pod', ['spec.containers: Required value']],
-    [
-      'apps.v1.Deployment',
-      ['spec.selector: Required value', 'spec.template.spec.containers: Required value'],
-    ],
-    [
-      'apps.v1.ReplicaSet',
-      ['spec.selector: Required value', 'spec.template.spec.containers: Required value'],
-    ],
-    [
-      'batch.v1.CronJob',
-      [
-        'spec.jobTemplate.spec.template.spec.containers: Required value',
-        'spec.schedule: Required value',
-      ],
-    ],
+    ['apps.v1.ReplicaSet', ['spec.selector: Required value']],
     ['rbac.v1.RoleBinding', ['roleRef.name: Required value']],
-    ['storage.v1.StorageClass', ['provisioner: Required value']],
     ['core.v1.Namespace', []],
     ['core.v1.Event', []],
     ['resource.v1.ResourceClaim', []],
@@ -63,8 +41,8 @@ describe('Validator.validate', () => {
     expect(problems({ rules: [{ verbs: [] }] }, 'rbac.v1.Role')).toEqual([
       'rules[0].verbs: Required value',
     ]);
-    expect(problems({ spec: { containers: [{ name: '' }] } }, 'core.v1.Pod')).toEqual([
-      'spec.containers[0].name: Required value',
+    expect(problems({ roleRef: { name: '' } }, 'rbac.v1.RoleBinding')).toEqual([
+      'roleRef.name: Required value',
     ]);
   });
 

@@ -25,6 +25,7 @@ import {
   oneOf,
   subdomain,
   stringWhere,
+  stringFormat,
 } from '../../validation/value-validators.js';
 import { webhookExpressionErrors } from '../cel-validation.js';
 import { matchConditions } from './match-conditions.js';
@@ -32,17 +33,25 @@ import { matchRule } from './match-rules.js';
 import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
 import { isParsableUrl } from '../../../apimachinery/webhook-url.js';
 import { isSet } from '../../../apimachinery/field-accessors.js';
+import { maxFieldErrors } from '../../../apimachinery/validation/field-error.js';
+import { validateDns1123Subdomain } from '../../../apimachinery/validation/names.js';
 
 // Validates a webhook's `clientConfig`, which has either an HTTPS URL or a Service reference.
+
+const emptyUrl = { protocol: '', host: '', username: '', password: '', hash: '', search: '' };
 
 const url: FieldValidator = (value, ctx) => {
   const rawUrl = stringOrEmpty(value);
   const formatHint = '; desired format: https://host[/path]';
-  if (!isParsableUrl(rawUrl)) {
+  // Go parses a text without a colon as a relative URL.
+  const isRelative = !rawUrl.includes(':');
+  if (!isRelative && !isParsableUrl(rawUrl)) {
     ctx.required('', `url must be a valid URL: ${rawUrl}${formatHint}`);
     return;
   }
-  const { protocol, host, username, password, hash, search } = new URL(rawUrl);
+  const { protocol, host, username, password, hash, search } = isRelative
+    ? emptyUrl
+    : new URL(rawUrl);
   if (protocol !== 'https:')
     ctx.invalid('', protocol.slice(0, -1), `'https' is the only allowed URL scheme${formatHint}`);
   if (host === '') ctx.invalid('', host, `host must be specified${formatHint}`);
@@ -53,14 +62,27 @@ const url: FieldValidator = (value, ctx) => {
     ctx.invalid('', search.slice(1), 'query parameters are not permitted in the URL');
 };
 
-const service = objectValidator({
-  name: mustBeNonEmpty('service name is required'),
-  namespace: mustBeNonEmpty('service namespace is required'),
-  port: ifSet(between(1, 65_535, 'port is not valid: must be between 1 and 65535, inclusive')),
-  path: ifNonEmpty(stringWhere((path) => path.startsWith('/'), "must start with a '/'")),
+const servicePath = stringFormat((path) => {
+  if (path === '' || path === '/') return [];
+  const segments = path.slice(1).replace(/\/$/, '').split('/', maxFieldErrors);
+  return [
+    ...(path.startsWith('/') ? [] : ["must start with a '/'"]),
+    ...segments.flatMap((segment, index) =>
+      segment === ''
+        ? `segment[${index}] may not be empty`
+        : validateDns1123Subdomain(segment).map((detail) => `segment[${index}]: ${detail}`),
+    ),
+  ];
 });
 
-const webhookClientConfig = stopAtFirstError(
+const service = objectValidator({
+  name: mustBeNonEmpty(),
+  namespace: mustBeNonEmpty(),
+  port: ifSet(between(1, 65_535, 'port is not valid: must be between 1 and 65535, inclusive')),
+  path: servicePath,
+});
+
+export const webhookClientConfig = stopAtFirstError(
   objectValidator((client, ctx) => {
     if (isSet(client, 'url') === isSet(client, 'service'))
       ctx.required('', 'exactly one of url or service is required');

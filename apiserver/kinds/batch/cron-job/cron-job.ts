@@ -15,8 +15,8 @@ import { formatAge } from '../../columns/duration.js';
 import { jobSpec } from '../job/job-spec.js';
 import { jobTemplateDefaults } from '../job/job.js';
 import type { Kind } from '../../kind.js';
-import { templateWarnings } from '../../core/pod/warnings.js';
-import { defaultObject, defaults, whenEmpty } from '../../validation/defaults.js';
+import { podTemplateWarnings } from '../../core/pod/warnings.js';
+import { defaultObject, defaults, whenEmpty, type Defaulter } from '../../validation/defaults.js';
 import {
   createValidator,
   objectValidator,
@@ -24,7 +24,7 @@ import {
   ifNonEmpty,
   evenIfUnset,
 } from '../../validation/validators.js';
-import { getObject, getBool, getOptionalBool } from '../../../apimachinery/field-accessors.js';
+import { getBool, getOptionalBool } from '../../../apimachinery/field-accessors.js';
 import { withStatus } from '../../validation/status.js';
 import {
   stringFormat,
@@ -55,7 +55,13 @@ const timeZone = stringFormat((zone) => {
 });
 
 const cronJobSpec = objectValidator({
-  schedule: ifNonEmpty(schedule),
+  schedule: ifNonEmpty(
+    schedule,
+    stringWhere(
+      (text) => !text.includes('TZ'),
+      'cannot use TZ or CRON_TZ in schedule, use timeZone field instead',
+    ),
+  ),
   startingDeadlineSeconds: notNegative,
   successfulJobsHistoryLimit: notNegative,
   failedJobsHistoryLimit: notNegative,
@@ -75,12 +81,6 @@ const cronJobSpec = objectValidator({
 });
 
 const createOnlyChecks = objectValidator({
-  spec: {
-    schedule: stringWhere(
-      (text) => !text.includes('TZ'),
-      'cannot use TZ or CRON_TZ in schedule, use timeZone field instead',
-    ),
-  },
   metadata: {
     name: stringWhere(
       (name) => name.length <= maxNameLength,
@@ -93,6 +93,17 @@ function formatLastSchedule(cronJob: JsonObject, nowMs: number): string {
   const time = scalarAt(cronJob, 'status', 'lastScheduleTime');
   return time === '' ? '<none>' : formatAge(time, nowMs);
 }
+
+export const cronJobDefaults = (jobDefaults: Defaulter): Defaulter =>
+  defaults({
+    spec: defaultObject({
+      concurrencyPolicy: whenEmpty('Allow'),
+      suspend: false,
+      successfulJobsHistoryLimit: 3,
+      failedJobsHistoryLimit: 1,
+      jobTemplate: defaults({ metadata: {}, spec: jobDefaults }),
+    }),
+  });
 
 export const cronJob: Kind = {
   shortNames: ['cj'],
@@ -115,21 +126,9 @@ export const cronJob: Kind = {
     ),
   ),
 
-  applyDefaults: defaults({
-    spec: defaultObject({
-      concurrencyPolicy: whenEmpty('Allow'),
-      suspend: false,
-      successfulJobsHistoryLimit: 3,
-      failedJobsHistoryLimit: 1,
-      jobTemplate: defaults({ metadata: {}, spec: jobTemplateDefaults }),
-    }),
-  }),
+  applyDefaults: cronJobDefaults(jobTemplateDefaults),
   ...withStatus(),
   validate: createValidator({ spec: evenIfUnset(cronJobSpec) }),
   validateCreate: createValidator(createOnlyChecks),
-  warnings: (cron) =>
-    templateWarnings(
-      getObject(cron, 'spec', 'jobTemplate', 'spec', 'template'),
-      'spec.jobTemplate.spec.template',
-    ),
+  warnings: podTemplateWarnings('spec.jobTemplate.spec.template'),
 };

@@ -146,14 +146,20 @@ function parseCronValue(text: string, field?: CronField): number | string {
   return number < 0 ? `negative number (${number}) not allowed: ${text}` : number;
 }
 
+/** ICU also knows Java's abbreviations, such as PST. These are all that the IANA database has. */
+const threeLetterZones = new Set('CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET'.split(' '));
+
 /**
  * Looks up a time zone with Intl, which ignores case. kube-apiserver looks up tzdata files, so each
  * path segment must also start with a capital letter.
  */
 export function isTimeZone(name: string): boolean {
   if (!/^[A-Z][^/]*(?:\/[A-Z][^/]*)*$/.test(name)) return false;
+  if (name.length === 3) return threeLetterZones.has(name);
+  if (name.startsWith('SystemV/')) return false;
   try {
-    return new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions().timeZone !== '';
+    const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions();
+    return timeZone === name || timeZone.toLowerCase() !== name.toLowerCase();
   } catch {
     return false;
   }

@@ -8,6 +8,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
+  stopAtFirstError,
 } from '../../validation/validators.js';
 import {
   getObject,
@@ -38,7 +39,7 @@ const containerName: FieldValidator<JobScope> = (value, ctx) => {
 
 const checkExitCodes: ObjectValidator = (codes, ctx) => {
   const values = Array.isArray(codes['values']) ? codes['values'] : [];
-  if (values.length === 0) ctx.invalid('values', [], 'at least one value is required');
+  if (values.length === 0) ctx.invalid('values', null, 'at least one value is required');
   ctx.check('values', values, maxItems(255));
   ctx.each('values', values, (value) => {
     if (value === 0 && getString(codes, 'operator') === 'In')
@@ -51,13 +52,23 @@ const checkExitCodes: ObjectValidator = (codes, ctx) => {
   if (!isOrdered) ctx.invalid('values', values, 'must be ordered');
 };
 
+const requiredEnum = (...values: readonly string[]): FieldValidator =>
+  mustBeNonEmpty(
+    `valid values: [${values.map((value) => `"${value}"`).join(' ')}]`,
+    oneOf(...values),
+  );
+
 const failureRule = objectValidator<JobScope>(
   (rule, ctx) => {
     if (getString(rule, 'action') === 'FailIndex' && !isSet(ctx.scope.spec, 'backoffLimitPerIndex'))
       ctx.invalid('action', 'FailIndex', 'requires the backoffLimitPerIndex to be set');
   },
   {
-    onExitCodes: objectValidator({ containerName: ifSet(containerName) }, checkExitCodes),
+    action: requiredEnum('Count', 'FailIndex', 'FailJob', 'Ignore'),
+    onExitCodes: objectValidator(
+      { operator: requiredEnum('In', 'NotIn'), containerName: ifSet(containerName) },
+      checkExitCodes,
+    ),
     onPodConditions: [
       maxItems(20),
       eachItem({ type: qualifiedName, status: oneOf('False', 'True', 'Unknown') }),
@@ -96,18 +107,19 @@ const successRule = objectValidator<JobScope>((rule, ctx) => {
     );
   };
   if (count > completions) reject(completions, 'specified completions');
-  else if (Array.isArray(intervals) && count > countIndexes(intervals))
-    reject(countIndexes(intervals), 'indexes in the specified succeededIndexes field');
+  const indexCount = typeof intervals === 'object' ? countIndexes(intervals) : 0;
+  if (intervals !== undefined && count > indexCount)
+    reject(indexCount, 'indexes in the specified succeededIndexes field');
 });
 
-const successPolicy = objectValidator<JobScope>(
-  (policy, ctx) => {
+const successPolicy = stopAtFirstError<JobScope>(
+  objectValidator((policy, ctx) => {
     if (getString(ctx.scope.spec, 'completionMode') !== 'Indexed')
       ctx.invalid('', policy, 'requires indexed completion mode');
-  },
+  }),
   {
     rules: [
-      mustBeNonEmpty('at least one rules must be specified'),
+      mustBeNonEmpty('at least one rules must be specified when the successPolicy is specified'),
       maxItems(maxRules),
       eachItem(successRule),
     ],

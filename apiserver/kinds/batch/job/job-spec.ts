@@ -1,8 +1,13 @@
 // Validates a JobSpec, in a Job or in the template of a CronJob.
 import { podTemplateSpec } from '../../core/pod/template.js';
-import { dependingOn } from '../../validation/union-validators.js';
 import { objectValidator, ifSet, type ObjectValidator } from '../../validation/validators.js';
-import { getInt, isSet, getOptionalInt, getString } from '../../../apimachinery/field-accessors.js';
+import {
+  getInt,
+  isSet,
+  getOptionalInt,
+  getString,
+  getOptionalString,
+} from '../../../apimachinery/field-accessors.js';
 import {
   maxBytes,
   domainPath,
@@ -46,10 +51,25 @@ const checkIndexed: ObjectValidator = (spec, ctx) => {
 
 const onlyIndexed = ifSet(alwaysInvalid('requires indexed completion mode'));
 
+const nonIndexed = objectValidator({
+  backoffLimitPerIndex: onlyIndexed,
+  maxFailedIndexes: onlyIndexed,
+});
+
+const checkCompletionMode: ObjectValidator = (spec, ctx) => {
+  const mode = spec['completionMode'] ?? 'NonIndexed';
+  if (mode === 'Indexed') checkIndexed(spec, ctx);
+  else if (mode === 'NonIndexed') nonIndexed(spec, ctx);
+  else ctx.unsupported('completionMode', mode, ['NonIndexed', 'Indexed']);
+};
+
 const checkReplacement: ObjectValidator = (spec, ctx) => {
-  const policy = getString(spec, 'podReplacementPolicy');
-  if (isSet(spec, 'podFailurePolicy') && policy !== '' && policy !== 'Failed')
-    ctx.unsupported('podReplacementPolicy', policy, ['Failed']);
+  const policy = getOptionalString(spec, 'podReplacementPolicy');
+  const supported = isSet(spec, 'podFailurePolicy')
+    ? ['Failed']
+    : ['Failed', 'TerminatingOrFailed'];
+  if (policy !== undefined && !supported.includes(policy))
+    ctx.unsupported('podReplacementPolicy', policy, supported);
 };
 
 const checkRestartPolicy: ObjectValidator = (spec, ctx) => {
@@ -77,10 +97,7 @@ export const jobSpec = objectValidator(
     if (isSet(spec, 'maxFailedIndexes') && !isSet(spec, 'backoffLimitPerIndex'))
       ctx.required('backoffLimitPerIndex', 'when maxFailedIndexes is specified');
   },
-  dependingOn('completionMode', {
-    Indexed: checkIndexed,
-    otherwise: { backoffLimitPerIndex: onlyIndexed, maxFailedIndexes: onlyIndexed },
-  }),
+  checkCompletionMode,
   { managedBy: ifSet(domainPath, maxBytes(63)) },
   checkJobPolicies,
   checkReplacement,

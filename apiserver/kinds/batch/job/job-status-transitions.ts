@@ -53,7 +53,9 @@ export const checkJobStatusTransition: ObjectValidator<KubeObject> = (job, ctx) 
     hasJobCondition(old, 'Suspended') && hasJobCondition(status, 'Suspended', 'False');
   if (isChanged('startTime') && !getBool(spec, 'suspend') && !isResumed) {
     const detail = 'field is immutable for unsuspended job once set';
-    ctx.invalid('status.startTime', status['startTime'] ?? null, detail);
+    if (ctx.release.hasRule(36))
+      ctx.invalid('status.startTime', status['startTime'] ?? null, detail);
+    else ctx.required('status.startTime', 'startTime cannot be removed for unsuspended job');
   }
   if (wasRemoved('SuccessCriteriaMet'))
     ctx.invalidWithoutValue(

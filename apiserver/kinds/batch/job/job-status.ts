@@ -24,6 +24,7 @@ import {
   getJobStatus,
   type JobConditionType,
 } from './job-status-transitions.js';
+import { Release } from '../../../releases/release.js';
 
 const isFinished = (status: JsonObject): boolean =>
   hasJobCondition(status, 'Complete') || hasJobCondition(status, 'Failed');
@@ -85,6 +86,7 @@ const validIndexes = (field: string): StatusRule => ({
   triggers: [field],
   field,
   check: (status, spec) => {
+    if (field === 'failedIndexes' && !isSet(spec, 'backoffLimitPerIndex')) return undefined;
     const intervals = parseStatusIndexes(status, field, spec);
     return typeof intervals === 'string' && `error parsing ${field}: ${intervals}`;
   },
@@ -181,6 +183,7 @@ const rules: readonly StatusRule[] = [
     triggers: ['ready', 'active'],
     field: 'ready',
     check: (status) =>
+      isSet(status, 'ready') &&
       getInt(status, 'ready') > getInt(status, 'active') &&
       'cannot set more ready pods than active',
   },
@@ -233,13 +236,15 @@ const checkUncounted: ObjectValidator<KubeObject> = (job, ctx) => {
 };
 
 const counters = statusCountersValidator(['active', 'succeeded', 'failed', 'ready', 'terminating']);
-const validateStatusFields = createUpdateValidator(
-  checkUncounted,
-  checkStatusRules,
-  checkJobStatusTransition,
-);
+const validateStatusFields = createUpdateValidator(checkUncounted, (job, ctx) => {
+  // These rules came with Jobs that another controller manages (KEP-4368).
+  if (!ctx.release.hasRule('JobManagedBy')) return;
+  checkStatusRules(job, ctx);
+  checkJobStatusTransition(job, ctx);
+});
 
-export const validateJobStatusUpdate = (job: KubeObject, old: KubeObject): FieldError[] => [
-  ...counters(job, old),
-  ...validateStatusFields(job, old),
-];
+export const validateJobStatusUpdate = (
+  job: KubeObject,
+  old: KubeObject,
+  release: Release,
+): FieldError[] => [...counters(job, old, release), ...validateStatusFields(job, old, release)];

@@ -2,7 +2,10 @@
 // same Pods.
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import { validateDns1123Label } from '../../../apimachinery/validation/names.js';
-import { labelSelectorFrom } from '../../../apimachinery/selectors/label-selector.js';
+import {
+  labelSelectorFrom,
+  validateLabelSelector,
+} from '../../../apimachinery/selectors/label-selector.js';
 import {
   column,
   workloadWideColumns,
@@ -38,10 +41,10 @@ import {
   getInt,
   isSet,
   getOptionalInt,
-  semanticDeepEqual,
   getString,
   getStringMap,
   withFieldsFrom,
+  decodedEqual,
 } from '../../../apimachinery/field-accessors.js';
 import { clearStatus, keepStatus } from '../../validation/status.js';
 import { checkSelectorMatchesTemplate } from '../../validation/template-selector.js';
@@ -50,6 +53,7 @@ import { jobSpec } from './job-spec.js';
 import { hasJobCondition, getJobStatus } from './job-status-transitions.js';
 import { validateJobStatusUpdate } from './job-status.js';
 import { humanDuration } from '../../columns/duration.js';
+import { Release } from '../../../releases/release.js';
 
 const uidLabel = 'batch.kubernetes.io/controller-uid';
 const nameLabel = 'batch.kubernetes.io/job-name';
@@ -94,7 +98,7 @@ function prepareForCreate(job: KubeObject): void {
   const template = getOrCreateObject(getOrCreateObject(spec, 'template'), 'metadata');
   // If the Job's labels were defaulted from the template, copy them again below so that they
   // include the generated labels.
-  if (semanticDeepEqual(job.metadata.labels, template['labels'])) delete job.metadata.labels;
+  if (decodedEqual(job.metadata.labels, template['labels'])) delete job.metadata.labels;
   // A label that the user set is not overwritten. Validation reports it if it is wrong.
   template['labels'] = { ...generatedLabels(job.metadata), ...getStringMap(template, 'labels') };
   const selector = getOrCreateObject(spec, 'selector');
@@ -107,6 +111,9 @@ function generatedLabels(metadata: JsonObject | undefined): Record<string, strin
   const uid = getString(metadata, 'uid');
   return { [nameLabel]: name, [legacyNameLabel]: name, [uidLabel]: uid, [legacyUidLabel]: uid };
 }
+
+const hasValidSelector = ({ selector }: JsonObject): boolean =>
+  validateLabelSelector(selector, '').length === 0;
 
 const checkGeneratedSelector: ObjectValidator = (job, ctx) => {
   const spec = getObject(job, 'spec') ?? {};
@@ -121,7 +128,7 @@ const checkGeneratedSelector: ObjectValidator = (job, ctx) => {
     if (labels[key] === undefined) ctx.required(field, `must be '${value}'`);
     else if (labels[key] !== value) ctx.invalid(field, { ...labels }, `must be '${value}'`);
   }
-  if (!labelSelectorFrom(spec['selector']).matches(expected))
+  if (hasValidSelector(spec) && !labelSelectorFrom(spec['selector']).matches(expected))
     ctx.invalid('spec.selector', spec['selector'], '`selector` not auto-generated');
 };
 
@@ -141,7 +148,7 @@ const checkPodNames: ObjectValidator = (job, ctx) => {
 };
 
 const selectingSpec = objectValidator({ selector: mustBeSet(labelSelector) }, (spec, ctx) => {
-  if (isSet(spec, 'selector')) checkSelectorMatchesTemplate(spec, ctx);
+  if (hasValidSelector(spec)) checkSelectorMatchesTemplate(spec, ctx);
 });
 
 /**
@@ -164,18 +171,14 @@ const checkCompletions: ObjectValidator<KubeObject> = (job, ctx) => {
 const checkTemplateUpdate: ObjectValidator<KubeObject> = (job, ctx) => {
   const template = getObject(job, 'spec', 'template');
   const old = getObject(ctx.old, 'spec', 'template');
-  if (!allowsTemplateUpdate(ctx.old)) {
-    if (!semanticDeepEqual(template, old))
-      ctx.invalid('spec.template', template ?? null, 'field is immutable');
-    return;
-  }
-  const spec = getObject(template, 'spec');
-  const allowedSpec = getObject(
-    withFieldsFrom(old, template, ...mutableSchedulingDirectives),
-    'spec',
-  );
-  if (!semanticDeepEqual(spec, withResourcesFrom(allowedSpec, spec)))
-    ctx.invalid('spec.template.spec', spec ?? null, 'field is immutable');
+  const isMutable = allowsTemplateUpdate(ctx.old, ctx.release);
+  const allowed = isMutable ? withSchedulingFrom(old, template) : old;
+  if (isMutable && ctx.release.hasRule('MutablePodResourcesForSuspendedJobs')) {
+    const spec = getObject(template, 'spec');
+    if (!decodedEqual(spec, withResourcesFrom(getObject(allowed, 'spec'), spec)))
+      ctx.invalid('spec.template.spec', spec ?? null, 'field is immutable');
+  } else if (!decodedEqual(template, allowed))
+    ctx.invalid('spec.template', template ?? null, 'field is immutable');
 };
 
 /**
@@ -183,10 +186,12 @@ const checkTemplateUpdate: ObjectValidator<KubeObject> = (job, ctx) => {
  * change its scheduling directives (KEP-2926) and resources (KEP-5440). A Job that has started also
  * needs the Suspended condition from its controller.
  */
-const allowsTemplateUpdate = (old: KubeObject): boolean =>
+const allowsTemplateUpdate = (old: KubeObject, release: Release): boolean =>
   getBool(old, 'spec', 'suspend') &&
   getInt(old, 'status', 'active') === 0 &&
-  (!isSet(old, 'status', 'startTime') || hasJobCondition(getJobStatus(old), 'Suspended'));
+  (!isSet(old, 'status', 'startTime') ||
+    (release.hasRule('MutableSchedulingDirectivesForSuspendedJobs') &&
+      hasJobCondition(getJobStatus(old), 'Suspended')));
 
 /**
  * Returns a copy of a Pod spec whose containers have the resources of their counterparts in
@@ -215,10 +220,21 @@ const mutableSchedulingDirectives = [
   'metadata.labels',
   'metadata.annotations',
   'spec.nodeSelector',
-  'spec.affinity.nodeAffinity',
   'spec.tolerations',
   'spec.schedulingGates',
 ];
+
+function withSchedulingFrom(
+  old: JsonObject | undefined,
+  template: JsonObject | undefined,
+): JsonObject {
+  // An affinity may be added or removed as a whole if it concerns only nodes.
+  const hasPodAffinity = [old, template].some((version) =>
+    ['podAffinity', 'podAntiAffinity'].some((field) => isSet(version, 'spec', 'affinity', field)),
+  );
+  const affinity = hasPodAffinity ? 'spec.affinity.nodeAffinity' : 'spec.affinity';
+  return withFieldsFrom(old, template, ...mutableSchedulingDirectives, affinity);
+}
 
 export const job: Kind = {
   categories: ['all'],

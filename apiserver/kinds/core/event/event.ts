@@ -104,6 +104,7 @@ const newEvent = objectValidator({
 });
 
 export const event: Kind = {
+  nameFormat: 'path-segment',
   shortNames: ['ev'],
   columns: eventColumns,
   selectableFields: {

@@ -8,25 +8,40 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   evenIfUnset,
+  allOf,
+  eachItem,
+  reportWithoutIndex,
+  ifSet,
+  fromRelease,
 } from '../../validation/validators.js';
 import { getObject, getString } from '../../../apimachinery/field-accessors.js';
 import {
   annotations,
   dnsLabel,
-  forbidden,
   labels,
   labelSelector,
   positiveQuantity,
   subdomain,
+  oneOf,
 } from '../../validation/value-validators.js';
+import { wasSentEmpty } from '../../../schema/empty-collections.js';
 
 export const positiveStorageQuantity = positiveQuantity('must be greater than zero');
 
-export const compatibleAccessModes: FieldValidator = (value, ctx) => {
+const compatibleAccessModes: FieldValidator = (value, ctx) => {
   if (!Array.isArray(value) || !value.includes('ReadWriteOncePod')) return;
   if (value.some((mode) => mode !== 'ReadWriteOncePod'))
     ctx.forbidden('', 'may not use ReadWriteOncePod with other access modes');
 };
+
+export const accessModes = allOf(
+  eachItem(
+    reportWithoutIndex(oneOf('ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOnce', 'ReadWriteOncePod')),
+  ),
+  compatibleAccessModes,
+);
+
+export const volumeMode = ifSet(oneOf('Block', 'Filesystem'));
 
 const dataSource = objectValidator(
   { name: mustBeNonEmpty(), kind: mustBeNonEmpty(), apiGroup: ifNonEmpty(subdomain) },
@@ -63,14 +78,14 @@ export const pvcSpec = objectValidator(
     accessModes: mustBeNonEmpty('at least 1 access mode is required'),
     selector: labelSelector,
   },
-  { accessModes: compatibleAccessModes },
+  { accessModes, volumeMode },
   (spec, ctx) => {
     const requested = getObject(spec, 'resources', 'requests')?.['storage'];
     ctx.check('resources[storage]', requested, requestedStorage);
   },
   {
     storageClassName: ifNonEmpty(subdomain),
-    volumeAttributesClassName: ifNonEmpty(subdomain),
+    volumeAttributesClassName: fromRelease('VolumeAttributesClass', ifNonEmpty(subdomain)),
     dataSource,
     dataSourceRef: objectValidator(dataSource, { namespace: ifNonEmpty(dnsLabel) }),
   },
@@ -78,10 +93,12 @@ export const pvcSpec = objectValidator(
 );
 
 /** The metadata of a PVC template may contain only labels and annotations. */
-const templateMeta = objectValidator({ annotations, labels }, (meta, ctx) => {
+export const templateMeta = objectValidator({ annotations, labels }, (meta, ctx) => {
   for (const [field, value] of Object.entries(meta))
     if (field !== 'labels' && field !== 'annotations' && value !== null && value !== '')
-      ctx.check(field, meta[field], forbidden('cannot be set'));
+      ctx.forbidden(field === 'uid' ? 'uID' : field, 'cannot be set');
+  for (const field of ['finalizers', 'ownerReferences'])
+    if (wasSentEmpty(meta, field)) ctx.forbidden(field, 'cannot be set');
 });
 
 export const pvcTemplate = objectValidator({ metadata: templateMeta, spec: evenIfUnset(pvcSpec) });

@@ -29,7 +29,6 @@ function mirrorDataSource(spec: JsonObject): void {
   if (source !== undefined && reference === undefined) spec['dataSourceRef'] = { ...source };
   if (source !== undefined || reference === undefined || getString(reference, 'namespace') !== '')
     return;
-  if (getString(reference, 'name') === '' || getString(reference, 'kind') === '') return;
   const local = { ...reference };
   delete local['namespace'];
   spec['dataSource'] = local;

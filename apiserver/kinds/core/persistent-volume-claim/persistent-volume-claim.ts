@@ -6,7 +6,7 @@ import {
   type JsonObject,
   type KubeObject,
 } from '../../../apimachinery/kube-object.js';
-import { compareQuantities, formatQuantity, zeroQuantity } from '../../../apimachinery/quantity.js';
+import { compareQuantities, zeroQuantity, quantityValue } from '../../../apimachinery/quantity.js';
 import {
   column,
   scalarAt,
@@ -17,7 +17,7 @@ import {
 } from '../../columns/cells.js';
 import type { Kind } from '../../kind.js';
 import { formatDiff } from '../../validation/diff.js';
-import { pvcSpecDefaults } from '../pod/volume-defaults.js';
+import { pvcDefaults } from '../pod/volume-defaults.js';
 import { defaults } from '../../validation/defaults.js';
 import {
   createValidator,
@@ -26,16 +26,18 @@ import {
   type ObjectValidator,
   evenIfUnset,
   immutableFields,
+  createStatusValidator,
+  stopAtFirstError,
 } from '../../validation/validators.js';
 import {
   getObject,
   getOrCreateObject,
   isSet,
   quantitiesEqual,
-  semanticDeepEqual,
   getString,
   getStrings,
   withFieldsFrom,
+  decodedEqual,
 } from '../../../apimachinery/field-accessors.js';
 import {
   annotationWarnings,
@@ -52,6 +54,8 @@ import {
   getStorageClassName,
   formatVolumePhase,
 } from './columns.js';
+import { isNativeResource } from '../../validation/resource-names.js';
+import { qualifiedName } from '../../validation/value-validators.js';
 
 const annotatedClass = (pvc: JsonObject): Json | undefined =>
   getObject(pvc, 'metadata', 'annotations')?.[storageClassAnnotation];
@@ -95,7 +99,7 @@ const checkUpdate: ObjectValidator<KubeObject> = (pvc, ctx) => {
   const oldSpec = getObject(ctx.old, 'spec');
   checkAnnotatedClass(pvc, ctx);
   const immutablePart = withoutMutable(pvc, ctx.old);
-  if (!semanticDeepEqual(immutablePart, oldSpec))
+  if (!decodedEqual(immutablePart, oldSpec))
     ctx.forbidden(
       'spec',
       `spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims\n${formatDiff(oldSpec, immutablePart)}`,
@@ -126,10 +130,10 @@ const checkSize: ObjectValidator<KubeObject> = (pvc, ctx) => {
   const requested = getObject(pvc, 'spec', 'resources', 'requests')?.['storage'];
   const oldRequested = getObject(ctx.old, 'spec', 'resources', 'requests')?.['storage'];
   if (quantitiesEqual(requested, oldRequested)) return;
-  const [after, before] = [asQuantity(requested), asQuantity(oldRequested)];
+  const [after, before] = [asQuantity(requested) ?? zeroQuantity, asQuantity(oldRequested)];
   const capacity =
     asQuantity(getObject(ctx.old, 'status', 'capacity')?.['storage']) ?? zeroQuantity;
-  if (after === undefined || before === undefined) return;
+  if (before === undefined) return;
   if (compareQuantities(after, before) < 0 && compareQuantities(after, capacity) <= 0)
     ctx.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity');
 };
@@ -144,25 +148,31 @@ const expansionStates = [
   'NodeResizePending',
 ];
 
+const claimResource = stopAtFirstError(qualifiedName, (name, ctx) => {
+  if (name !== 'storage' && isNativeResource(stringOrEmpty(name)))
+    ctx.unsupported('', name, ['storage']);
+});
+
 /** The error shows the resource name even if it is the state that is invalid. */
 const checkExpansion: ObjectValidator = (status, ctx) => {
   const field = 'allocatedResourceStatuses';
   for (const [resource, state] of Object.entries(getObject(status, field) ?? {})) {
     if (ctx.isFull) return;
-    if (resource !== 'storage' && !resource.includes('/'))
-      ctx.unsupported(field, resource, ['storage']);
+    ctx.check(field, resource, claimResource);
     if (!expansionStates.includes(stringOrEmpty(state)))
       ctx.unsupported(field, resource, expansionStates);
   }
-  for (const [resource, quantity] of quantityEntries(getObject(status, 'allocatedResources')))
-    if (resource !== 'storage' && !resource.includes('/'))
-      ctx.unsupported('allocatedResources', resource, ['storage']);
-    else if (isNegative(quantity))
-      ctx.invalid(
-        `allocatedResources[${resource}]`,
-        formatQuantity(quantity),
-        'must be a valid resource quantity',
-      );
+  for (const list of ['capacity', 'allocatedResources'])
+    for (const [resource, quantity] of quantityEntries(getObject(status, list))) {
+      const before = ctx.errors.length;
+      if (list === 'allocatedResources') ctx.check(list, resource, claimResource);
+      if (ctx.errors.length === before && isNegative(quantity))
+        ctx.invalid(
+          `${list}[${resource}]`,
+          quantityValue(quantity),
+          'must be a valid resource quantity',
+        );
+    }
 };
 
 export const persistentVolumeClaim: Kind = {
@@ -186,7 +196,7 @@ export const persistentVolumeClaim: Kind = {
     wideColumn('VolumeMode', 'Filesystem or Block.', stringCell('spec.volumeMode', '<unset>')),
   ),
 
-  applyDefaults: defaults({ spec: pvcSpecDefaults }),
+  applyDefaults: defaults(pvcDefaults),
   prepareForCreate: (pvc) => {
     clearStatus({ phase: 'Pending' })(pvc);
     normalizeDataSources(getOrCreateObject(pvc, 'spec'));
@@ -197,7 +207,7 @@ export const persistentVolumeClaim: Kind = {
   },
   validate: createValidator({ spec: evenIfUnset(pvcSpec) }),
   validateUpdate: createUpdateValidator(checkUpdate),
-  validateStatusUpdate: createValidator({ status: objectValidator(checkExpansion) }),
+  validateStatusUpdate: createStatusValidator({ status: objectValidator(checkExpansion) }),
   warnings: (pvc) => [
     ...annotationWarnings(pvc, deprecatedPvcAnnotations),
     ...fractionalPvcWarnings(getObject(pvc, 'spec'), 'spec'),

@@ -21,8 +21,8 @@ import {
   getObjects,
   getBool,
   getInt,
-  isEmpty,
   getString,
+  getObject,
 } from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import {
@@ -33,6 +33,7 @@ import {
   portName,
   portNumber,
   stringWhere,
+  protocol,
 } from '../../validation/value-validators.js';
 import { envFromSource, envVar } from './env-vars.js';
 import { lifecycle, probes } from './probes-and-hooks.js';
@@ -40,11 +41,15 @@ import { checkMounts } from './mounts.js';
 import { containerResources } from './resources.js';
 import { isSidecar, type PodScope } from './validation-context.js';
 import { containerSecurity } from './security-context.js';
+import { isNonNil } from '../../../schema/empty-collections.js';
+import { pullPolicy } from './image.js';
+import { Release } from '../../../releases/release.js';
 
 const containerPort = objectValidator({
   name: ifNonEmpty(stopAtFirstError(portName, unique)),
   containerPort: mustBeNonEmpty(portNumber),
   hostPort: ifNonEmpty(portNumber),
+  protocol,
 });
 
 export const noSurroundingWhitespace = stringWhere(
@@ -65,7 +70,7 @@ const resizePolicy = objectValidator<PodScope>(
     const resource = getString(policy, 'resourceName');
     const restart = getString(policy, 'restartPolicy');
     if (resource === '' || restart === '') ctx.required();
-    else if (!resizable.includes(resource)) ctx.unsupported('', resource, resizable);
+    if (resource !== '' && !resizable.includes(resource)) ctx.unsupported('', resource, resizable);
     if (restart !== '' && !resizeRestarts.includes(restart))
       ctx.unsupported('', restart, resizeRestarts);
     if (getString(ctx.scope.spec, 'restartPolicy') === 'Never' && restart !== 'NotRequired')
@@ -85,6 +90,8 @@ const container = objectValidator<PodScope>(
   {
     name: mustBeNonEmpty(dnsLabel),
     image: mustBeNonEmpty(podImage),
+    terminationMessagePolicy: ifNonEmpty(oneOf('File', 'FallbackToLogsOnError')),
+    imagePullPolicy: pullPolicy,
     ports: eachItem(containerPort),
     env: eachItem(envVar),
     envFrom: eachItem(envFromSource),
@@ -192,6 +199,17 @@ const forbiddenEphemeralFields = [
   'startupProbe',
   'lifecycle',
 ];
+/** `resources` is the only one of these fields that Go holds by value. */
+function isNonZero(container: JsonObject, field: string, release: Release): boolean {
+  // A gate that is off also drops an empty list.
+  if (field === 'resizePolicy' && !release.isEnabled('InPlacePodVerticalScaling')) return false;
+  if (field === 'restartPolicyRules' && !release.isEnabled('ContainerRestartRules')) return false;
+  if (field !== 'resources') return isNonNil(container, field);
+  const resources = getObject(container, field) ?? {};
+  const claims = release.isEnabled('DynamicResourceAllocation') ? ['claims'] : [];
+  return ['limits', 'requests', ...claims].some((key) => isNonNil(resources, key));
+}
+
 const forbiddenInEphemeral = forbidden('cannot be set for an Ephemeral Container');
 
 interface EphemeralScope extends PodScope {
@@ -208,7 +226,8 @@ const ephemeralContainer = objectValidator<EphemeralScope>(
   },
   (container, ctx) => {
     for (const field of forbiddenEphemeralFields)
-      if (!isEmpty(container[field])) ctx.check(field, container[field], forbiddenInEphemeral);
+      if (isNonZero(container, field, ctx.release))
+        ctx.check(field, container[field], forbiddenInEphemeral);
   },
   {
     volumeMounts: eachItem({

@@ -58,7 +58,6 @@ const containers = largeItemDefaults({
   readinessProbe: probe,
   startupProbe: probe,
   lifecycle: defaults({ postStart: defaults(handler), preStop: defaults(handler) }),
-  securityContext: defaults({ procMount: omitEmpty }),
 });
 
 const podSpecDefaults = defaultObject({
@@ -125,6 +124,11 @@ function mirrorPodIp(status: JsonObject): void {
   else if (ip === '' && first !== undefined) status['podIP'] = getString(first, 'ip');
 }
 
+const containerStatuses = itemDefaults({
+  allocatedResources: canonicalResourceList,
+  resources: defaults(resourceDefaults),
+});
+
 export const podDefaults = defaults({
   spec: defaultObject(
     podSpecDefaults,
@@ -133,5 +137,9 @@ export const podDefaults = defaults({
     { terminationGracePeriodSeconds: fixNegativeGracePeriod },
     { enableServiceLinks: true, containers: hostPortDefaults, initContainers: hostPortDefaults },
   ),
-  status: defaults(mirrorPodIp),
+  status: defaults(mirrorPodIp, {
+    containerStatuses,
+    initContainerStatuses: containerStatuses,
+    ephemeralContainerStatuses: containerStatuses,
+  }),
 });

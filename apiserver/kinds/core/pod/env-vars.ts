@@ -52,7 +52,9 @@ export const envVar = objectValidator<PodScope>(
       ctx.invalid(
         'valueFrom',
         '',
-        'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`',
+        ctx.release.isEnabled('EnvFiles')
+          ? 'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`'
+          : 'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef` or `secretKeyRef`',
       );
     else if (getString(variable, 'value') !== '')
       ctx.invalid('valueFrom', '', 'may not be specified when `value` is not empty');

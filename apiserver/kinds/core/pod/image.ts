@@ -1,18 +1,27 @@
-// Defaults `imagePullPolicy`: Always for the tag `latest` or for an image with neither a tag nor a
-// digest, and IfNotPresent otherwise.
+// The pull policy of an image. Its default depends on the grammar of image references:
+// https://pkg.go.dev/github.com/distribution/reference.
+import { ifNonEmpty } from '../../validation/validators.js';
+import { oneOf } from '../../validation/value-validators.js';
 
+export const pullPolicy = ifNonEmpty(oneOf('Always', 'IfNotPresent', 'Never'));
+
+/** Returns Always for a valid reference with the tag `latest`, or with neither tag nor digest. */
 export function defaultPullPolicy(image: string): 'Always' | 'IfNotPresent' {
   return pullsLatest(image) ? 'Always' : 'IfNotPresent';
 }
 
-/** A name that does not match this pattern is not treated as `latest`. */
-const imageName = /^[\w.:/@[\]-]+$/;
+const latestSuffix = /:latest(?:@sha(?:256:[\da-f]{64}|384:[\da-f]{96}|512:[\da-f]{128}))?$/;
+const registry = /^(?:[a-z\d]+(?:(?:\.|-+)[a-z\d]+)*|\[[\da-f:]+\])(?::\d+)?\//i;
+const repositoryPath = /^[a-z\d]+(?:(?:[./]|__?|-+)[a-z\d]+)*$/;
+const imageId = /^[\da-f]{64}$/;
+const maxPathLength = 255;
+/** No valid reference is longer, and the patterns are not meant for megabytes. */
+const maxReferenceLength = 1024;
 
 function pullsLatest(image: string): boolean {
-  if (!imageName.test(image)) return false;
-  const digestIndex = image.indexOf('@');
-  const nameAndTag = digestIndex < 0 ? image : image.slice(0, digestIndex);
-  const colon = nameAndTag.lastIndexOf(':');
-  const tag = colon > nameAndTag.lastIndexOf('/') ? nameAndTag.slice(colon + 1) : '';
-  return tag === 'latest' || (tag === '' && digestIndex < 0);
+  if (image.length > maxReferenceLength || imageId.test(image)) return false;
+  // Any other tag or digest stays in the name, which is then not a valid path.
+  const name = image.replace(latestSuffix, '');
+  const path = name.includes('/') ? name.replace(registry, '') : `library/${name}`;
+  return path.length <= maxPathLength && repositoryPath.test(path);
 }

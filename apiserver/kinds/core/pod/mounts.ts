@@ -9,11 +9,13 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
+  ifSet,
 } from '../../validation/validators.js';
-import { getObjects, getBool, getString } from '../../../apimachinery/field-accessors.js';
+import { getObjects, getBool, getString, isSet } from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { descendingPath } from './paths.js';
 import type { PodScope } from './validation-context.js';
+import { oneOf } from '../../validation/value-validators.js';
 
 export const checkMounts: ObjectValidator<PodScope> = ifAnySet(
   ['volumeMounts', 'volumeDevices'],
@@ -68,14 +70,16 @@ function checkVolumeMounts(
   });
 }
 
-const subPaths = objectValidator({
+const mountOptions = objectValidator({
   subPath: ifNonEmpty(descendingPath),
   subPathExpr: ifNonEmpty(descendingPath),
+  mountPropagation: ifSet(oneOf('Bidirectional', 'HostToContainer', 'None')),
+  recursiveReadOnly: ifSet(oneOf('Disabled', 'Enabled', 'IfPossible')),
 });
 
 const checkOptions = reportWithoutIndex(
   ({ mount, isPrivileged }: { mount: JsonObject; isPrivileged: boolean }, ctx) => {
-    subPaths(mount, ctx);
+    mountOptions(mount, ctx);
     const propagation = getString(mount, 'mountPropagation');
     if (propagation === 'Bidirectional' && !isPrivileged)
       ctx.forbidden(
@@ -86,7 +90,7 @@ const checkOptions = reportWithoutIndex(
     if (recursive !== 'Enabled' && recursive !== 'IfPossible') return;
     if (!getBool(mount, 'readOnly'))
       ctx.forbidden('recursiveReadOnly', 'may only be specified when readOnly is true');
-    if (propagation !== '' && propagation !== 'None')
+    if (isSet(mount, 'mountPropagation') && propagation !== 'None')
       ctx.forbidden(
         'recursiveReadOnly',
         'may only be specified when mountPropagation is None or not specified',

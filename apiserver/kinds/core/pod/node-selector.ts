@@ -6,6 +6,7 @@ import {
   ifNonEmpty,
   mustBeNonEmpty,
   type ObjectValidator,
+  fromRelease,
 } from '../../validation/validators.js';
 import { getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import {
@@ -67,7 +68,11 @@ const termValidator = (expression: FieldValidator): FieldValidator =>
 export const nodeSelector = objectValidator({
   nodeSelectorTerms: mustBeNonEmpty(
     'must have at least one node selector term',
-    eachItem(termValidator(objectValidator(labelRequirement, { values: eachItem(labelValue) }))),
+    eachItem(
+      termValidator(
+        objectValidator(labelRequirement, { values: fromRelease(33, eachItem(labelValue)) }),
+      ),
+    ),
   ),
 });
 

@@ -7,7 +7,6 @@ import {
   formatQuantity,
   type Quantity,
 } from '../../../apimachinery/quantity.js';
-import { noneOf } from '../../validation/union-validators.js';
 import {
   type FieldValidator,
   ifAnySet,
@@ -25,8 +24,9 @@ import {
 import { quantityEntries, asQuantity } from '../../validation/quantities.js';
 import { resourceName } from '../../validation/resource-list.js';
 import { isHugePages } from '../../validation/resource-names.js';
-import { resourceRequirements } from './resources.js';
+import { resourceRequirements, type ResourceClaimScope, checkClaims } from './resources.js';
 import { isSidecar } from './validation-context.js';
+import { isNonNil } from '../../../schema/empty-collections.js';
 
 export type ResourceTotals = Map<string, Quantity>;
 const kinds = ['requests', 'limits'] as const;
@@ -141,37 +141,44 @@ const podLevelName: FieldValidator = (value, ctx) => {
   if (!isPodLevelResource(name)) ctx.unsupported('', name, ['cpu', 'hugepages-', 'memory']);
 };
 
-const podLevelResources = objectValidator(
-  noneOf(['claims'], 'claims may not be set for Resources at pod-level'),
+const podLevelResources = objectValidator<ResourceClaimScope>(
+  (resources, ctx) => {
+    if (isNonNil(resources, 'claims'))
+      ctx.forbidden('claims', 'claims may not be set for Resources at pod-level');
+  },
   resourceRequirements(stopAtFirstError(resourceName, podLevelName)),
+  checkClaims,
 );
 
-export const checkPodLevelResources: ObjectValidator = ifAnySet(['resources'], (spec, ctx) => {
-  const resources = getObject(spec, 'resources');
-  if (resources === undefined) return;
-  if (getString(spec, 'os', 'name') === 'windows') {
-    ctx.forbidden('resources', 'may not be set for a windows pod');
-    return;
-  }
-  ctx.check('resources', spec['resources'], podLevelResources);
-  for (const [name, sum] of aggregateContainerResources(spec, 'requests')) {
-    const requested = asQuantity(getObject(resources, 'requests')?.[name]);
-    if (requested !== undefined && compareQuantities(sum, requested) > 0)
-      ctx.invalid(
-        `resources.requests[${name}]`,
-        formatQuantity(requested),
-        `must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`,
-      );
-  }
-  const limits = getObject(resources, 'limits');
-  for (const [index, container] of getObjects(spec, 'containers').entries())
-    for (const [name, limit] of containerQuantities(container, 'limits')) {
-      const podLimit = asQuantity(limits?.[name]);
-      if (podLimit === undefined || compareQuantities(limit, podLimit) <= 0) continue;
-      ctx.invalid(
-        `resources.containers[${index}][${name}].limits`,
-        formatQuantity(limit),
-        `must be less than or equal to pod limits of ${formatQuantity(podLimit)}`,
-      );
+export const checkPodLevelResources: ObjectValidator<ResourceClaimScope> = ifAnySet(
+  ['resources'],
+  (spec, ctx) => {
+    const resources = getObject(spec, 'resources');
+    if (resources === undefined) return;
+    if (getString(spec, 'os', 'name') === 'windows') {
+      ctx.forbidden('resources', 'may not be set for a windows pod');
+      return;
     }
-});
+    ctx.check('resources', spec['resources'], podLevelResources);
+    for (const [name, sum] of aggregateContainerResources(spec, 'requests')) {
+      const requested = asQuantity(getObject(resources, 'requests')?.[name]);
+      if (requested !== undefined && compareQuantities(sum, requested) > 0)
+        ctx.invalid(
+          `resources.requests[${name}]`,
+          formatQuantity(requested),
+          `must be greater than or equal to aggregate container requests of ${formatQuantity(sum)}`,
+        );
+    }
+    const limits = getObject(resources, 'limits');
+    for (const [index, container] of getObjects(spec, 'containers').entries())
+      for (const [name, limit] of containerQuantities(container, 'limits')) {
+        const podLimit = asQuantity(limits?.[name]);
+        if (podLimit === undefined || compareQuantities(limit, podLimit) <= 0) continue;
+        ctx.invalid(
+          `resources.containers[${index}][${name}].limits`,
+          formatQuantity(limit),
+          `must be less than or equal to pod limits of ${formatQuantity(podLimit)}`,
+        );
+      }
+  },
+);

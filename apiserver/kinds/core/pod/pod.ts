@@ -31,6 +31,8 @@ import { podSpec } from './spec.js';
 import { checkPodStatus, preparePodStatus } from './status.js';
 import { checkAnnotationsUpdate, checkPodUpdate } from './update.js';
 import { podWarnings } from './warnings.js';
+import { ipWarnings } from '../../validation/address-warnings.js';
+import { defaultRelease, Release } from '../../../releases/release.js';
 
 const noTokenProjections = objectValidator({
   volumes: eachItem({
@@ -69,9 +71,15 @@ const createOnlyChecks = objectValidator((pod, ctx) => {
     ctx.forbidden('spec.nodeName', 'cannot be set until all schedulingGates have been cleared');
 }, annotationsMatchFields);
 
-function prepareForCreate(pod: KubeObject, { now, warn }: StrategyContext): void {
+function prepareForCreate(
+  pod: KubeObject,
+  { now, warn, release = defaultRelease }: StrategyContext,
+): void {
   const spec = getObject(pod, 'spec') ?? {};
-  const status: JsonObject = { phase: 'Pending', qosClass: computeQosClass(spec) };
+  const status: JsonObject = {
+    phase: 'Pending',
+    qosClass: getString(pod, 'status', 'qosClass') || computeQosClass(spec),
+  };
   if (getObjects(spec, 'schedulingGates').length > 0)
     status['conditions'] = [
       {
@@ -84,7 +92,7 @@ function prepareForCreate(pod: KubeObject, { now, warn }: StrategyContext): void
       },
     ];
   pod['status'] = status;
-  mergeLabelKeys(pod);
+  mergeLabelKeys(pod, release);
   applyAppArmorAnnotations(pod, warn);
 }
 
@@ -130,7 +138,12 @@ export const pod: Kind = {
   validateCreate: createValidator(createOnlyChecks),
   validateUpdate: createUpdateValidator(checkAnnotationsUpdate, checkPodUpdate),
   prepareForStatusUpdate: preparePodStatus,
-  validateStatusUpdate: createUpdateValidator(checkAnnotationsUpdate, checkPodStatus),
+  validateStatusUpdate: createUpdateValidator(
+    checkAnnotationsUpdate,
+    podAnnotations('metadata.annotations'),
+    checkPodStatus,
+  ),
+  statusWarnings: ipWarnings('status.podIPs.ip', 'status.hostIPs.ip'),
   warnings: podWarnings,
   graceSeconds: podGraceSeconds,
 };
@@ -143,10 +156,10 @@ const affinityLists = [
   'preferredDuringSchedulingIgnoredDuringExecution',
 ];
 
-function mergeLabelKeys(pod: JsonObject): void {
+function mergeLabelKeys(pod: JsonObject, release: Release): void {
   const spec = getObject(pod, 'spec');
   const affinity = getObject(spec, 'affinity');
-  const constraints = getObjects(spec, 'topologySpreadConstraints');
+  const constraints = release.hasRule(34) ? getObjects(spec, 'topologySpreadConstraints') : [];
   if (affinity === undefined && constraints.length === 0) return;
   const labels = getStringMap(pod, 'metadata', 'labels');
   for (const kind of ['podAffinity', 'podAntiAffinity'])

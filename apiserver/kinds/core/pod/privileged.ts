@@ -33,7 +33,10 @@ export function forbidPrivileged(resourceName: string, kind: Kind): Kind {
   if (path === undefined) return kind;
   return {
     ...kind,
-    validate: (object) => [...(kind.validate?.(object) ?? []), ...findPrivileged(object, path)],
+    validate: (object, release) => [
+      ...(kind.validate?.(object, release) ?? []),
+      ...findPrivileged(object, path),
+    ],
   };
 }
 

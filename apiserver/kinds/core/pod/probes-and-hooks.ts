@@ -8,6 +8,7 @@ import {
   ifSet,
   eachItem,
   mustBeNonEmpty,
+  ifNonEmpty,
 } from '../../validation/validators.js';
 import { getInt, getOptionalInt } from '../../../apimachinery/field-accessors.js';
 import {
@@ -18,6 +19,7 @@ import {
   portNumber,
   portNumberOrName,
   alwaysInvalid,
+  oneOf,
 } from '../../validation/value-validators.js';
 import type { PodScope } from './validation-context.js';
 
@@ -29,6 +31,7 @@ const actions = {
   httpGet: objectValidator({
     path: mustBeNonEmpty(),
     port: portNumberOrName,
+    scheme: ifNonEmpty(oneOf('HTTP', 'HTTPS')),
     httpHeaders: eachItem(
       objectValidator(
         reportWithoutIndex((header: JsonObject, ctx) => {

@@ -13,22 +13,31 @@ import {
   getObjects,
   copyField,
   isSet,
-  semanticDeepEqual,
   getString,
+  decodedEqual,
 } from '../../../apimachinery/field-accessors.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { mirrorAnnotation } from './annotations.js';
 import { computeQosClass } from './pod-resources.js';
 import { isSidecar } from './validation-context.js';
+import { Release, defaultRelease } from '../../../releases/release.js';
 
 const lists = ['containers', 'initContainers'] as const;
 type ContainerList = (typeof lists)[number];
 const requirementKinds = ['requests', 'limits'] as const;
 
 /** Returns the spec to store: the old spec with the requested resources and resize policies. */
-export function resizedSpec(requested: JsonObject, old: JsonObject): JsonObject {
+export function resizedSpec(
+  requested: JsonObject,
+  old: JsonObject,
+  release: Release = defaultRelease,
+): JsonObject {
+  // Validation rejects added and removed containers, which can refer to the rest of the request.
+  if (lists.some((list) => getObjects(requested, list).length !== getObjects(old, list).length))
+    return requested;
   const spec: JsonObject = { ...old };
-  copyField(spec, requested, 'resources');
+  if (release.isEnabled('InPlacePodLevelResourcesVerticalScaling'))
+    copyField(spec, requested, 'resources');
   for (const list of lists) {
     copyField(spec, requested, list);
     const before = getObjects(old, list);
@@ -154,7 +163,7 @@ const checkOnlyResourcesChanged: ResizeValidator = (pod, ctx) => {
   eachWithOld('initContainers', pod, ctx, (next, old) => {
     if (hasOtherChanges(next, old))
       ctx.forbidden('', 'only cpu and memory resources for init or sidecar containers are mutable');
-    if (isSidecar(next) || semanticDeepEqual(next, old)) return;
+    if (isSidecar(next) || decodedEqual(next, old)) return;
     for (const policy of getObjects(next, 'resizePolicy'))
       if (getString(policy, 'restartPolicy') === 'RestartContainer')
         ctx.forbidden(
@@ -164,9 +173,10 @@ const checkOnlyResourcesChanged: ResizeValidator = (pod, ctx) => {
   });
 };
 
+export const validateResizable = createUpdateValidator(checkResizable);
+
 export const validatePodResize = createUpdateValidator(
   shortCircuit<KubeObject>(
-    { rule: checkResizable, stopsOnError: true },
     { rule: checkQosUnchanged },
     { rule: checkNodeSupportsResize },
     { rule: checkPodLevelResize },

@@ -51,11 +51,11 @@ const checkWithinLimits: ObjectValidator = (resources, ctx) => {
 };
 
 /** The names in the Pod's `spec.resourceClaims`. */
-interface ResourceClaimScope {
+export interface ResourceClaimScope {
   readonly claims: ReadonlySet<string>;
 }
 
-const checkClaims: ObjectValidator<ResourceClaimScope> = (resources, ctx) => {
+export const checkClaims: ObjectValidator<ResourceClaimScope> = (resources, ctx) => {
   const { claims: declared } = ctx.scope;
   const seen = new Set<string>();
   /** Claims that have been referenced with a specific request. */

@@ -1,6 +1,5 @@
 // Warns about ineffective, deprecated or duplicate entries in a Pod's affinity, topology spread
 // constraints, host aliases, DNS configuration and image pull secrets.
-import { formatIp, parseIp } from '../../../apimachinery/ip.js';
 import type { JsonObject } from '../../../apimachinery/kube-object.js';
 import {
   getObject,
@@ -14,6 +13,9 @@ import {
   nodeLabelDeprecation,
 } from '../../validation/deprecation-warnings.js';
 import { maxWarnings } from './port-warnings.js';
+import { validateLabelValue } from '../../../apimachinery/validation/names.js';
+import { Release } from '../../../releases/release.js';
+import { ipWarnings } from '../../validation/address-warnings.js';
 
 const requiredField = 'requiredDuringSchedulingIgnoredDuringExecution';
 const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';
@@ -28,7 +30,7 @@ const checkedFields: ReadonlySet<string> = new Set([
 ]);
 
 /** `path` is the field path of the Pod spec. */
-export function schedulingWarnings(spec: JsonObject, path: string): string[] {
+export function schedulingWarnings(spec: JsonObject, path: string, release: Release): string[] {
   if (!Object.keys(spec).some((field) => checkedFields.has(field))) return [];
   const secrets = getObjects(spec, 'imagePullSecrets');
   const affinity = getObject(spec, 'affinity') ?? {};
@@ -45,42 +47,24 @@ export function schedulingWarnings(spec: JsonObject, path: string): string[] {
     ...['podAffinity', 'podAntiAffinity'].flatMap((kind) =>
       podAffinityWarnings(getObject(affinity, kind), `${path}.affinity.${kind}`),
     ),
-    ...nonCanonicalIpWarnings(
-      getStrings(spec, 'dnsConfig', 'nameservers'),
-      (index) => `dnsConfig.nameservers[${index}]`,
-      path,
-    ),
-    ...nonCanonicalIpWarnings(
-      getObjects(spec, 'hostAliases')
-        .slice(0, maxAddresses)
-        .map((alias) => getString(alias, 'ip')),
-      (index) => `hostAliases[${index}].ip`,
-      path,
-    ),
+    ...addressWarnings(spec, release).map((warning) => `${path}.${warning}`),
   ];
 }
 
-/** Only this many addresses of a list are checked. */
-const maxAddresses = 1000;
+const addressWarnings = ipWarnings('dnsConfig.nameservers', 'hostAliases.ip');
 
-const nonCanonicalIpWarnings = (
-  ips: readonly string[],
-  fieldAt: (index: number) => string,
-  path: string,
-): readonly string[] =>
-  ips
-    .slice(0, maxAddresses)
-    .flatMap((ip, index) => nonCanonicalIpWarning(ip, `${path}.${fieldAt(index)}`));
-
-function nonCanonicalIpWarning(ip: string, path: string): string[] {
-  const address = ip.includes(':') ? parseIp(ip) : undefined;
-  const canonical = address === undefined ? ip : formatIp(address);
-  return canonical === ip
-    ? []
-    : [
-        `${path}: IPv6 address ${JSON.stringify(ip)} should be in RFC 5952 canonical format (${JSON.stringify(canonical)})`,
-      ];
-}
+/** Only a preferred term can have values that are not label values. */
+const invalidValueWarnings = (term: JsonObject | undefined, path: string): string[] =>
+  getObjects(term, 'matchExpressions').flatMap((expression, index) =>
+    getStrings(expression, 'values')
+      .slice(0, maxWarnings)
+      .flatMap((value, position) =>
+        validateLabelValue(value).map(
+          (detail) =>
+            `${path}.matchExpressions[${index}].values[${position}]: ${value} is invalid, ${detail}`,
+        ),
+      ),
+  );
 
 function nodeAffinityWarnings(affinity: JsonObject, path: string): string[] {
   const terms = getObjects(affinity, 'nodeAffinity', requiredField, 'nodeSelectorTerms');
@@ -89,12 +73,11 @@ function nodeAffinityWarnings(affinity: JsonObject, path: string): string[] {
     ...terms.flatMap((term, index) =>
       nodeSelectorTermWarnings(term, `${path}.${requiredField}.nodeSelectorTerms[${index}]`),
     ),
-    ...preferences.flatMap((preference, index) =>
-      nodeSelectorTermWarnings(
-        getObject(preference, 'preference'),
-        `${path}.${preferredField}[${index}].preference`,
-      ),
-    ),
+    ...preferences.flatMap((preference, index) => {
+      const term = getObject(preference, 'preference');
+      const termPath = `${path}.${preferredField}[${index}].preference`;
+      return [...nodeSelectorTermWarnings(term, termPath), ...invalidValueWarnings(term, termPath)];
+    }),
   ];
 }
 

@@ -13,6 +13,7 @@ import {
   reportAs,
   evenIfUnset,
   uniqueBy,
+  fromRelease,
 } from '../../validation/validators.js';
 import {
   getObject,
@@ -28,6 +29,7 @@ import {
   dnsLabel,
   labelSelector,
   qualifiedName,
+  oneOf,
 } from '../../validation/value-validators.js';
 import { nodeSelector, preferredTerm } from './node-selector.js';
 
@@ -112,6 +114,8 @@ export const affinity = objectValidator({
   podAntiAffinity: podAffinity,
 });
 
+export const taintEffect = oneOf('NoSchedule', 'PreferNoSchedule', 'NoExecute');
+
 export const toleration = objectValidator((toleration, ctx) => {
   const key = getString(toleration, 'key');
   const operator = getString(toleration, 'operator');
@@ -135,6 +139,7 @@ export const toleration = objectValidator((toleration, ctx) => {
   else if (['Lt', 'Gt'].includes(operator))
     ctx.unsupported('operator', operator, ['Equal', 'Exists', 'Lt', 'Gt']);
   else if (operator !== 'Exists') ctx.unsupported('operator', operator, ['Equal', 'Exists']);
+  if (effect !== '') ctx.check('effect', effect, taintEffect);
 });
 
 const positive = atLeast(1, 'must be greater than zero');
@@ -142,9 +147,28 @@ const positive = atLeast(1, 'must be greater than zero');
 const spreadDomain = objectValidator({
   maxSkew: positive,
   topologyKey: mustBeNonEmpty('can not be empty'),
+  whenUnsatisfiable: oneOf('DoNotSchedule', 'ScheduleAnyway'),
 });
+/** Before 1.34, the keys are not merged into the selector, so even one use is a conflict. */
+const checkKeysUnusedBySelector: ObjectValidator = (constraint, ctx) => {
+  const selector = getObject(constraint, 'labelSelector');
+  const used = new Set([
+    ...Object.keys(getStringMap(selector, 'matchLabels')),
+    ...getObjects(selector, 'matchExpressions').map(({ key }) => key),
+  ]);
+  ctx.each('matchLabelKeys', getStrings(constraint, 'matchLabelKeys'), (key) => {
+    if (used.has(key)) ctx.invalid('', key, 'exists in both matchLabelKeys and labelSelector');
+  });
+};
+
+const inclusionPolicy = ifSet(oneOf('Honor', 'Ignore'));
+
 const spreadOptions = objectValidator(
-  { minDomains: ifSet(positive) },
+  {
+    minDomains: ifSet(positive),
+    nodeAffinityPolicy: inclusionPolicy,
+    nodeTaintsPolicy: inclusionPolicy,
+  },
   (constraint, ctx) => {
     const action = getString(constraint, 'whenUnsatisfiable');
     if (isSet(constraint, 'minDomains') && action !== 'DoNotSchedule')
@@ -155,7 +179,11 @@ const spreadOptions = objectValidator(
       );
   },
   labelKeys('matchLabelKeys'),
-  keysNotInSelector('matchLabelKeys'),
+  fromRelease(
+    34,
+    objectValidator(keysNotInSelector('matchLabelKeys')),
+    objectValidator(checkKeysUnusedBySelector),
+  ),
   { labelSelector },
 );
 

@@ -14,6 +14,7 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
+  reportLevelsUp,
 } from '../../validation/validators.js';
 import {
   getBool,
@@ -32,11 +33,14 @@ import {
 import { descendingPath } from './paths.js';
 import { allContainers, type PodScope } from './validation-context.js';
 import { windowsOptions } from './windows.js';
+import { wasSentEmpty } from '../../../schema/empty-collections.js';
 
 const userOrGroupId = between(0, 2 ** 31 - 1);
 
+const profileType = oneOf('Localhost', 'RuntimeDefault', 'Unconfined');
+
 const seccompProfile = objectValidator(
-  { type: mustBeNonEmpty('type is required when seccompProfile is set') },
+  { type: mustBeNonEmpty('type is required when seccompProfile is set', profileType) },
   (profile, ctx) => {
     if (getString(profile, 'type') === 'Localhost') localSeccomp(profile, ctx);
     else if (isSet(profile, 'localhostProfile'))
@@ -48,12 +52,12 @@ const localSeccomp = objectValidator({
 });
 
 const appArmorProfile = objectValidator(
-  { type: mustBeNonEmpty('type is required when appArmorProfile is set') },
+  { type: mustBeNonEmpty('type is required when appArmorProfile is set', profileType) },
   (profile, ctx) => {
     const type = getString(profile, 'type');
     const local = profile['localhostProfile'];
     if (type === 'Localhost') localAppArmor(profile, ctx);
-    else if (type !== '' && isSet(profile, 'localhostProfile'))
+    else if (['RuntimeDefault', 'Unconfined'].includes(type) && isSet(profile, 'localhostProfile'))
       ctx.invalid('localhostProfile', local, 'can only be set when AppArmor type is Localhost');
   },
 );
@@ -107,6 +111,8 @@ const podContext = objectValidator<PodScope>({
   runAsUser: userOrGroupId,
   runAsGroup: userOrGroupId,
   supplementalGroups: eachItem(userOrGroupId),
+  supplementalGroupsPolicy: ifSet(oneOf('Merge', 'Strict')),
+  fsGroupChangePolicy: ifSet(oneOf('Always', 'OnRootMismatch')),
   // kube-apiserver accepts `MountOption` only with the SELinuxMount feature gate.
   seLinuxChangePolicy: ifSet(oneOf('Recursive')),
   sysctls: eachItem({ name: [mustBeNonEmpty(stopAtFirstError(sysctl, unique)), notHostSysctl] }),
@@ -153,7 +159,12 @@ const procMount: FieldValidator<PodScope> = (value, ctx) => {
 };
 
 export const containerSecurity = objectValidator<PodScope>(
-  { runAsUser: userOrGroupId, runAsGroup: userOrGroupId, procMount, ...profiles },
+  {
+    runAsUser: userOrGroupId,
+    runAsGroup: userOrGroupId,
+    procMount: ifSet(oneOf('Default', 'Unmasked'), procMount),
+    ...profiles,
+  },
   checkEscalation,
 );
 
@@ -179,6 +190,10 @@ const windowsPod = objectValidator(
         ],
         notOnWindows,
       ),
+      (context, ctx) => {
+        if (wasSentEmpty(context, 'supplementalGroups'))
+          ctx.forbidden('supplementalGroups', notOnWindows);
+      },
     ),
     ...allContainers(
       objectValidator({
@@ -216,7 +231,7 @@ const linuxPod = objectValidator({
 
 /** Forbids fields that do not apply to the Pod's `os.name`. */
 export const osSpecificFields = objectValidator(
-  { os: { name: mustBeNonEmpty('cannot be empty') } },
+  { os: { name: mustBeNonEmpty(reportLevelsUp(1, oneOf('linux', 'windows'))) } },
   ifAnySet(['os'], (spec, ctx) => {
     const name = getString(spec, 'os', 'name');
     if (name === 'windows') windowsPod(spec, ctx);

@@ -12,7 +12,7 @@ import {
   unique,
 } from '../../validation/validators.js';
 import { getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
-import { between, dnsLabel, labels, subdomain } from '../../validation/value-validators.js';
+import { between, dnsLabel, labels, subdomain, oneOf } from '../../validation/value-validators.js';
 import { containers } from './containers.js';
 import { checkDns, hostnameFields } from './hostname-dns.js';
 import { checkPodLevelResources } from './pod-resources.js';
@@ -41,7 +41,11 @@ const resourceClaims = eachItem(resourceClaim);
 const remainingFields = objectValidator<PodScope>(
   containers,
   checkPodLevelResources,
-  { nodeSelector: labels },
+  {
+    restartPolicy: ifNonEmpty(oneOf('Always', 'OnFailure', 'Never')),
+    dnsPolicy: ifNonEmpty(oneOf('ClusterFirstWithHostNet', 'ClusterFirst', 'Default', 'None')),
+    nodeSelector: labels,
+  },
   podSecurity,
   { affinity },
   checkDns,
@@ -52,7 +56,8 @@ const remainingFields = objectValidator<PodScope>(
     serviceAccountName: ifNonEmpty(subdomain),
     nodeName: ifNonEmpty(subdomain),
     priorityClassName: ifNonEmpty(subdomain),
-    runtimeClassName: ifNonEmpty(subdomain),
+    runtimeClassName: ifSet(subdomain),
+    preemptionPolicy: ifSet(mustBeNonEmpty(oneOf('PreemptLowerPriority', 'Never'))),
     activeDeadlineSeconds: ifSet(between(1, 2 ** 31 - 1)),
   },
   hostnameFields,

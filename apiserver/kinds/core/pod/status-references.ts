@@ -15,6 +15,8 @@ import {
   mustBeNonEmpty,
   type ObjectValidator,
   unique,
+  reportAs,
+  ifNonEmpty,
 } from '../../validation/validators.js';
 import type { ValidationContext } from '../../validation/validation-context.js';
 import { getObject, getObjects, isSet, getString } from '../../../apimachinery/field-accessors.js';
@@ -24,6 +26,7 @@ import {
   dnsLabel,
   oneOf,
   subdomain,
+  forbidden,
 } from '../../validation/value-validators.js';
 
 /** The validators in this file have the Pod's spec as their scope. */
@@ -57,7 +60,7 @@ const knownClaim: FieldValidator<ItemsByName> = (value, ctx) => {
 
 const claimStatus = objectValidator({
   name: [knownClaim, unique],
-  resourceClaimName: ifSet(subdomain),
+  resourceClaimName: ifSet(reportAs('name', subdomain)),
 });
 
 /** Validates a mapping from a container's extended resource to a request of the ResourceClaim. */
@@ -86,7 +89,16 @@ const requestMapping = objectValidator<ItemsByName>((mapping, ctx) => {
 });
 
 const id = between(0, 2 ** 31 - 1);
-const user = objectValidator({ linux: { uid: id, gid: id, supplementalGroups: eachItem(id) } });
+const linuxUser = objectValidator({ uid: id, gid: id, supplementalGroups: eachItem(id) });
+const users = eachItem<SpecScope>({
+  user: {
+    linux: ifSet((user, ctx: ValidationContext<SpecScope>) => {
+      if (getString(ctx.scope, 'os', 'name') === 'windows')
+        ctx.forbidden('', 'cannot be set for a windows pod');
+      else linuxUser(user, ctx);
+    }),
+  },
+});
 
 const health = eachItem({
   health: oneOf('Healthy', 'Unhealthy', 'Unknown'),
@@ -104,7 +116,6 @@ function isRequested(container: JsonObject, name: string): boolean {
 }
 
 const containerStatus = objectValidator<ItemsByName>(
-  { user },
   ifAnySet(['allocatedResourcesStatus'], (status, ctx) => {
     const container = ctx.scope.get(getString(status, 'name'));
     ctx.each(
@@ -126,21 +137,38 @@ const containerStatus = objectValidator<ItemsByName>(
   }),
 );
 
-const statusReferences = objectValidator<SpecScope>({
-  resourceClaimStatuses: withDerivedScope(indexByName('resourceClaims'), eachItem(claimStatus)),
-  extendedResourceClaimStatus: withDerivedScope(
-    indexByName('initContainers', 'containers'),
-    objectValidator({
-      requestMappings: mustBeNonEmpty(
-        'at least one request mapping is required',
-        eachItem(requestMapping),
-      ),
-      resourceClaimName: mustBeNonEmpty(subdomain),
-    }),
-  ),
-  containerStatuses: withDerivedScope(indexByName('containers'), eachItem(containerStatus)),
-  initContainerStatuses: withDerivedScope(indexByName('initContainers'), eachItem(containerStatus)),
-});
+const statusReferences = objectValidator<SpecScope>(
+  {
+    resourceClaimStatuses: withDerivedScope(indexByName('resourceClaims'), eachItem(claimStatus)),
+    extendedResourceClaimStatus: withDerivedScope(
+      indexByName('initContainers', 'containers'),
+      objectValidator({
+        requestMappings: mustBeNonEmpty(
+          'at least one request mapping is required',
+          eachItem(requestMapping),
+        ),
+        resourceClaimName: mustBeNonEmpty(subdomain),
+      }),
+    ),
+    containerStatuses: withDerivedScope(indexByName('containers'), eachItem(containerStatus)),
+    initContainerStatuses: withDerivedScope(
+      indexByName('initContainers'),
+      eachItem(containerStatus),
+    ),
+  },
+  {
+    containerStatuses: users,
+    initContainerStatuses: users,
+    ephemeralContainerStatuses: [
+      users,
+      eachItem({
+        allocatedResourcesStatus: ifNonEmpty(
+          forbidden('must not be specified in container status'),
+        ),
+      }),
+    ],
+  },
+);
 
 export const checkStatusReferences: ObjectValidator<KubeObject> = (pod, ctx) => {
   ctx.withScope(getObject(pod, 'spec')).check('status', pod['status'], statusReferences);

@@ -1,10 +1,9 @@
 // Prepares and validates updates to a Pod's status.
-import { parseIp } from '../../../apimachinery/ip.js';
+import { parseLegacyIp } from '../../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
 import {
   ifSet,
   objectValidator,
-  isRepeated,
   eachItem,
   type ObjectValidator,
   immutableFields,
@@ -46,11 +45,12 @@ function copyIfSet(key: string, next: JsonObject, old: JsonObject | undefined): 
 }
 
 /** These errors use kube-apiserver's path, `metadata.conditions[i].Type`. */
-const conditionTypes = objectValidator({
+const conditions = objectValidator({
   conditions: eachItem(
     objectValidator((condition, ctx) => {
       if (!systemConditions.has(getString(condition, 'type')))
         ctx.check('Type', condition['type'], qualifiedName);
+      ctx.check('observedGeneration', condition['observedGeneration'], generation);
     }),
   ),
 });
@@ -60,14 +60,13 @@ const addresses = ifSet(
   eachItem(
     objectValidator((item, ctx) => {
       ip(item['ip'], ctx);
-      if (isRepeated(item['ip'], ctx)) ctx.duplicate('', { ip: getString(item, 'ip') });
     }),
   ),
   (value, ctx) => {
     // `getObjects` reads a field, so the list is wrapped in an object.
     const ips = getObjects({ value: value ?? null }, 'value').map((item) => getString(item, 'ip'));
     if (ips.length < 2) return;
-    const families = new Set(ips.map((address) => parseIp(address)?.family));
+    const families = new Set(ips.map((address) => parseLegacyIp(address)?.family));
     if (families.size < ips.length)
       ctx.invalid(
         '',
@@ -83,16 +82,17 @@ const checkQosClassUnchanged = immutableFields('status.qosClass');
 export const checkPodStatus: ObjectValidator<KubeObject> = (pod, ctx) => {
   const status = getObject(pod, 'status') ?? {};
   const before = getObject(ctx.old, 'status') ?? {};
-  ctx.check('metadata', status, conditionTypes);
+  ctx.check('status', status, conditions);
   const nominated = getString(status, 'nominatedNodeName');
   const isNewlyNominated = nominated !== '' && nominated !== getString(before, 'nominatedNodeName');
   if (isNewlyNominated) ctx.check('status.nominatedNodeName', nominated, subdomain);
-  if (isNewlyNominated && getString(ctx.old, 'spec', 'nodeName') !== '')
+  const isBound = getString(ctx.old, 'spec', 'nodeName') !== '';
+  if (isNewlyNominated && isBound && ctx.release.hasRule('ClearingNominatedNodeNameAfterBinding'))
     ctx.forbidden(
       'status.nominatedNodeName',
       'may not be set on pods that are already bound to a node',
     );
-  checkQosClassUnchanged(pod, ctx);
+  if (ctx.release.hasRule(32)) checkQosClassUnchanged(pod, ctx);
   ctx.check('status', status, checkTransitions);
   ctx.check('status.observedGeneration', status['observedGeneration'], generation);
   checkStatusReferences(pod, ctx);

@@ -16,14 +16,14 @@ import { podSpec } from './spec.js';
 const templateIdentity: PodIdentity = { isPod: false, name: '' };
 
 /** kube-apiserver reports errors in labels and annotations without the `metadata` path segment. */
-const templateMeta = objectValidator(
+export const podTemplateMeta = objectValidator(
   { metadata: reportLevelsUp(1, objectValidator({ labels, annotations })) },
   podAnnotations('annotations'),
 );
 
 export const podTemplateSpec = mustBeSet(
   objectValidator(
-    templateMeta,
+    podTemplateMeta,
     (template, ctx) => {
       ctx.withScope(templateIdentity).check('spec', template['spec'], evenIfUnset(podSpec));
     },

@@ -23,9 +23,9 @@ import {
   getInt,
   isSet,
   getOptionalInt,
-  semanticDeepEqual,
   getString,
   getStringMap,
+  decodedEqual,
 } from '../../../apimachinery/field-accessors.js';
 import { between } from '../../validation/value-validators.js';
 import { appArmorPrefix, mirrorAnnotation } from './annotations.js';
@@ -110,9 +110,10 @@ const checkNoGateAdded: SpecValidator = (spec, ctx) => {
   const before = new Set(
     getObjects(ctx.old, 'schedulingGates').map((gate) => getString(gate, 'name')),
   );
-  ctx.each('schedulingGates', getObjects(spec, 'schedulingGates'), (gate) => {
-    const name = getString(gate, 'name');
-    if (!before.has(name))
+  const names = getObjects(spec, 'schedulingGates').map((gate) => getString(gate, 'name'));
+  const lastIndexes = new Map(names.map((name, index) => [name, index]));
+  ctx.each('schedulingGates', names, (name, _ctx, index) => {
+    if (!before.has(name) && lastIndexes.get(name) === index)
       ctx.forbidden('name', `only deletion is allowed, but found new scheduling gate '${name}'`);
   });
 };
@@ -164,11 +165,9 @@ const isNarrower = (term: JsonObject, before: JsonObject): boolean =>
   requirementLists.some((field) => getObjects(before, field).length > 0)
     ? requirementLists.every((field) => {
         const current = getObjects(term, field);
-        return getObjects(before, field).every((item, index) =>
-          semanticDeepEqual(item, current[index]),
-        );
+        return getObjects(before, field).every((item, index) => decodedEqual(item, current[index]));
       })
-    : semanticDeepEqual(term, before);
+    : decodedEqual(term, before);
 
 /** Formats a term as kube-apiserver's errors do: with Go field names and including unset fields. */
 const toGoTerm = (term: JsonObject): JsonObject => ({

@@ -35,6 +35,15 @@ export const pvcSpecDefaults = defaultObject({
   resources: defaults({ requests: canonicalResourceList, limits: canonicalResourceList }),
 });
 
+export const pvcDefaults = {
+  spec: pvcSpecDefaults,
+  status: defaultObject({
+    phase: whenEmpty('Pending'),
+    capacity: canonicalResourceList,
+    allocatedResources: canonicalResourceList,
+  }),
+};
+
 /** The file mode 0644, in decimal. */
 const defaultMode = 420;
 const files = { items: itemDefaults(fieldRefDefaults) };

@@ -18,7 +18,13 @@ import {
   getStringMap,
   getStrings,
 } from '../../../apimachinery/field-accessors.js';
-import { between, dnsLabel, stringFormat, stringWhere } from '../../validation/value-validators.js';
+import {
+  between,
+  dnsLabel,
+  stringFormat,
+  stringWhere,
+  oneOf,
+} from '../../validation/value-validators.js';
 import { pathWithoutBacksteps } from './paths.js';
 
 export const volumeSourceMessages = {
@@ -39,20 +45,23 @@ const initiators: Readonly<Record<string, (value: string) => boolean>> = {
   naa: (value) => /^naa.[0-9A-Za-z]{32}$/.test(value),
 };
 
-const initiator = stringFormat((value) => {
-  const isValid = initiators[value.slice(0, 3)];
-  if (isValid === undefined) return ['must be valid format starting with iqn, eui, or naa'];
-  return isValid(value) ? [] : ['must be valid format'];
-});
+const iscsiName = (prefixMessage: string): FieldValidator =>
+  stringFormat((value) => {
+    const isValid = initiators[value.slice(0, 3)];
+    if (isValid === undefined) return [prefixMessage];
+    return isValid(value) ? [] : ['must be valid format'];
+  });
 
-const iscsi = objectValidator(
-  { targetPortal: mustBeNonEmpty(), iqn: mustBeNonEmpty(initiator), lun },
-  (source, ctx) => {
-    const usesSecret = getBool(source, 'chapAuthDiscovery') || getBool(source, 'chapAuthSession');
-    if (usesSecret && !isSet(source, 'secretRef')) ctx.required('secretRef');
-  },
-  { initiatorName: ifSet(reportAs('initiatorname', initiator)) },
-);
+/** The message for a name with an unknown prefix differs between Pods and PersistentVolumes. */
+export const iscsiSource = (prefixMessage: string): FieldValidator =>
+  objectValidator(
+    { targetPortal: mustBeNonEmpty(), iqn: mustBeNonEmpty(iscsiName(prefixMessage)), lun },
+    (source, ctx) => {
+      const usesSecret = getBool(source, 'chapAuthDiscovery') || getBool(source, 'chapAuthSession');
+      if (usesSecret && !isSet(source, 'secretRef')) ctx.required('secretRef');
+    },
+    { initiatorName: ifSet(reportAs('initiatorname', iscsiName(prefixMessage))) },
+  );
 
 const checkFibreChannel: ObjectValidator = (source, ctx) => {
   const targets = getStrings(source, 'targetWWNs');
@@ -124,19 +133,31 @@ const checkAzureUri: ObjectValidator = (source, ctx) => {
   if (!uri.startsWith(prefix)) ctx.unsupported('diskURI', uri, [uriFormat]);
 };
 
+const hostPathType = oneOf(
+  '',
+  'BlockDevice',
+  'CharDevice',
+  'Directory',
+  'DirectoryOrCreate',
+  'File',
+  'FileOrCreate',
+  'Socket',
+);
+
 const monitors = mustBeNonEmpty();
 const absolutePath = stringWhere((path) => path.startsWith('/'), 'must be an absolute path');
 
 /** Sources whose secret reference, if they have one, has no namespace or is not validated. */
 export const sharedSources = {
-  hostPath: objectValidator({ path: mustBeNonEmpty(pathWithoutBacksteps) }),
+  hostPath: objectValidator({ path: mustBeNonEmpty(pathWithoutBacksteps) }, (source, ctx) => {
+    if (getString(source, 'path') !== '') ctx.check('type', source['type'], hostPathType);
+  }),
   gcePersistentDisk: reportAs(
     'persistentDisk',
     objectValidator({ pdName: mustBeNonEmpty(), partition }),
   ),
   awsElasticBlockStore: objectValidator({ volumeID: mustBeNonEmpty(), partition }),
   nfs: objectValidator({ server: mustBeNonEmpty(), path: [mustBeNonEmpty(), absolutePath] }),
-  iscsi,
   glusterfs: objectValidator({ endpoints: mustBeNonEmpty(), path: mustBeNonEmpty() }),
   flocker: objectValidator(checkDataset),
   rbd: objectValidator({ monitors, image: mustBeNonEmpty() }),
@@ -149,7 +170,12 @@ export const sharedSources = {
   photonPersistentDisk: objectValidator({ pdID: mustBeNonEmpty() }),
   portworxVolume: objectValidator({ volumeID: mustBeNonEmpty() }),
   azureDisk: objectValidator(
-    { diskName: mustBeNonEmpty(), diskURI: mustBeNonEmpty() },
+    {
+      diskName: mustBeNonEmpty(),
+      diskURI: mustBeNonEmpty(),
+      cachingMode: ifSet(oneOf('None', 'ReadOnly', 'ReadWrite')),
+      kind: ifSet(oneOf('Dedicated', 'Managed', 'Shared')),
+    },
     checkAzureUri,
   ),
   scaleIO: objectValidator({

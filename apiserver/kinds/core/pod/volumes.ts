@@ -24,7 +24,9 @@ import {
   volumeSourceMessages,
   sharedSources as shared,
   sourcesWithSecret,
+  iscsiSource,
 } from './volume-sources.js';
+import { pullPolicy } from './image.js';
 
 const files = { defaultMode: fileMode, items: eachItem(keyToPath) };
 const { cinder, storageos } = sourcesWithSecret(objectValidator({ name: mustBeNonEmpty() }));
@@ -42,7 +44,7 @@ const sources = {
   awsElasticBlockStore: shared.awsElasticBlockStore,
   secret: objectValidator({ secretName: mustBeNonEmpty(), ...files }),
   nfs: shared.nfs,
-  iscsi: shared.iscsi,
+  iscsi: iscsiSource('must be valid format starting with iqn, eui, or naa'),
   glusterfs: shared.glusterfs,
   flocker: shared.flocker,
   persistentVolumeClaim: objectValidator({ claimName: mustBeNonEmpty() }),
@@ -73,7 +75,7 @@ const sources = {
     ],
   }),
   ephemeral: objectValidator({ volumeClaimTemplate: mustBeSet(pvcTemplate) }),
-  image: objectValidator(),
+  image: objectValidator({ pullPolicy }),
 };
 
 const maxIscsiTargetLength = 64;

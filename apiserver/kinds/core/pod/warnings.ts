@@ -23,8 +23,14 @@ import { schedulingWarnings } from './scheduling-warnings.js';
 import { portWarnings, maxWarnings } from './port-warnings.js';
 import { profileWarnings } from './seccomp-apparmor.js';
 import { containersWithPaths } from './spec.js';
+import { Release } from '../../../releases/release.js';
+import type { Strategy } from '../../resource.js';
 
-export function podWarnings(pod: KubeObject, old: KubeObject | undefined): string[] {
+export function podWarnings(
+  pod: KubeObject,
+  old: KubeObject | undefined,
+  release: Release,
+): string[] {
   if (old !== undefined) return [];
   const warnings: string[] = [];
   const errors = validateDns1123Label(pod.metadata.name ?? '');
@@ -36,32 +42,52 @@ export function podWarnings(pod: KubeObject, old: KubeObject | undefined): strin
     ...warnings,
     ...annotationWarnings(pod, deprecatedPodAnnotations),
     ...profileWarnings(pod),
-    ...specWarnings(getObject(pod, 'spec') ?? {}, 'spec'),
+    ...specWarnings(getObject(pod, 'spec') ?? {}, 'spec', release),
   ];
 }
 
-/**
- * Warns about `spec.template`. An update that leaves the generation unchanged gets no warnings,
- * because they were already returned.
- */
-export const workloadWarnings = (workload: KubeObject, old: KubeObject | undefined): string[] =>
-  old !== undefined && workload.metadata.generation === old.metadata.generation
-    ? []
-    : templateWarnings(getObject(workload, 'spec', 'template'), 'spec.template');
+/** Warns about the Pod template at a dotted path, unless an update leaves the spec unchanged. */
+export function podTemplateWarnings(path: string): Required<Strategy>['warnings'] {
+  const [key = '', ...keys] = path.split('.');
+  return (workload, old, release) => {
+    if (old === undefined)
+      return [
+        ...nameWarnings(workload),
+        ...templateWarnings(getObject(workload, key, ...keys), path, release),
+      ];
+    return workload.metadata.generation === old.metadata.generation
+      ? []
+      : templateWarnings(getObject(workload, key, ...keys), path, release);
+  };
+}
 
-export function templateWarnings(template: JsonObject | undefined, path: string): string[] {
+export const workloadWarnings = podTemplateWarnings('spec.template');
+
+function nameWarnings({ kind, metadata: { name = '' } }: KubeObject): string[] {
+  const errors = kind === 'DaemonSet' || kind === 'PodTemplate' ? [] : validateDns1123Label(name);
+  if (errors.length === 0) return [];
+  return [
+    `metadata.name: this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended: [${errors.join(' ')}]`,
+  ];
+}
+
+function templateWarnings(
+  template: JsonObject | undefined,
+  path: string,
+  release: Release,
+): string[] {
   return template === undefined
     ? []
     : [
         ...annotationWarnings(template, deprecatedPodAnnotations, `${path}.`),
         ...profileWarnings(template, `${path}.`),
-        ...specWarnings(getObject(template, 'spec') ?? {}, `${path}.spec`),
+        ...specWarnings(getObject(template, 'spec') ?? {}, `${path}.spec`, release),
       ];
 }
 
 const byteResources = ['memory', 'ephemeral-storage'];
 
-function specWarnings(spec: JsonObject, path: string): string[] {
+function specWarnings(spec: JsonObject, path: string, release: Release): string[] {
   const warnings: string[] = [];
   for (const key of Object.keys(getStringMap(spec, 'nodeSelector'))) {
     const deprecation = nodeLabelDeprecation(key);
@@ -85,10 +111,11 @@ function specWarnings(spec: JsonObject, path: string): string[] {
     );
     warnDuplicates(container, containerPath, warnings);
   }
-  return [...warnings, ...schedulingWarnings(spec, path), ...portWarnings(containers)].slice(
-    0,
-    maxWarnings,
-  );
+  return [
+    ...warnings,
+    ...schedulingWarnings(spec, path, release),
+    ...portWarnings(containers),
+  ].slice(0, maxWarnings);
 }
 
 function warnDuplicates(container: JsonObject, path: string, warnings: string[]): void {

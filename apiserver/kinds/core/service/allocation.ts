@@ -2,7 +2,7 @@
 // written and deleted in the Service's own transaction, so it can neither be shared nor leak. The
 // key of a cluster IP holds its IPAddress object, as in Kubernetes.
 import { createHash } from 'node:crypto';
-import { formatIp, parseIp } from '../../../apimachinery/ip.js';
+import { formatIp, parseLegacyIp } from '../../../apimachinery/ip.js';
 import { internalError } from '../../../apimachinery/api-error.js';
 import { type FieldError, invalid } from '../../../apimachinery/validation/field-error.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
@@ -19,6 +19,8 @@ import { ipAllocatorName, listAllocatableRanges, type AllocatableRange } from '.
 import { initIpFamilies, type ClusterIpFamilies } from './ip-families.js';
 import { FreePorts, type AddressRange, type PortRange } from './allocator-ranges.js';
 import * as svc from './type-predicates.js';
+import { ValidationContext } from '../../validation/validation-context.js';
+import { checkClusterIpFields } from './cluster-ip-validation.js';
 
 /** The prefix is relative to the registry root. */
 export const ipAddressKeyPrefix = '/ipaddresses/';
@@ -40,14 +42,25 @@ export async function allocateService(
   const spec = svc.getServiceSpec(service);
   const oldSpec = old === undefined ? undefined : svc.getServiceSpec(old);
   if (!svc.isExternalName(spec)) {
+    const ctx = new ValidationContext(undefined, 'spec').inRelease(context.release);
+    checkClusterIpFields(spec, ctx);
+    if (ctx.errors.length > 0) return ctx.errors;
     const errors = initIpFamilies(spec, oldSpec, ranges);
     if (errors.length > 0) return errors;
-    if (!svc.isHeadless(spec)) {
+    if (!svc.isHeadless(spec) && !changesClusterIp(spec, oldSpec)) {
       const addressErrors = await allocateAddresses(spec, oldSpec, context, ranges);
       if (addressErrors.length > 0) return addressErrors;
     }
   }
   return allocatePorts(spec, oldSpec, context, ranges.ports);
+}
+
+/** Validation rejects such an update, whether or not the new address is free. */
+function changesClusterIp(spec: JsonObject, old: JsonObject | undefined): boolean {
+  const addresses = getStrings(spec, 'clusterIPs');
+  return getStrings(old, 'clusterIPs').some(
+    (address, index) => address !== (addresses[index] ?? address),
+  );
 }
 
 async function allocateAddresses(
@@ -103,7 +116,7 @@ function reserveAddress(
   available: readonly AllocatableRange[],
   taken: ReadonlySet<string>,
 ): string | undefined {
-  const match = available.find(({ range }) => range.includes(address));
+  const match = available.find(({ range }) => range.includes(canonicalizeIp(address)));
   if (match === undefined) return 'the provided network does not match the current range';
   if (taken.has(canonicalizeIp(address))) return ipTakenMessage;
   match.markUsed();
@@ -111,7 +124,7 @@ function reserveAddress(
 }
 
 function canonicalizeIp(address: string): string {
-  const parsed = parseIp(address);
+  const parsed = parseLegacyIp(address);
   return parsed === undefined ? address : formatIp(parsed);
 }
 
@@ -142,7 +155,7 @@ async function allocatePorts(
     return [];
   const taken = new Set(await context.listAllocated(nodePortKeyPrefix));
   const pool = new PortPool(range, taken, context.random);
-  const errors = usesNodePorts ? allocateNodePorts(spec, owned, pool) : [];
+  const errors = usesNodePorts ? allocateNodePorts(spec, old && owned, pool) : [];
   if (errors.length === 0 && needsHealth) allocateHealthPort(spec, oldHealthPort, pool);
   return errors;
 }
@@ -179,7 +192,7 @@ class PortPool {
 
 function allocateNodePorts(
   spec: JsonObject,
-  owned: ReadonlySet<number>,
+  owned: ReadonlySet<number> | undefined,
   pool: PortPool,
 ): FieldError[] {
   const ports = getObjects(spec, 'ports');
@@ -189,8 +202,12 @@ function allocateNodePorts(
   const reserved = new Set<number>();
   for (const [index, port] of ports.entries()) {
     const requested = getInt(port, 'nodePort');
-    if (requested === 0 || reserved.has(requested)) continue;
-    const error = owned.has(requested) ? undefined : pool.reserve(requested);
+    // In a new Service, which owns nothing, only ports with the same number share a node port.
+    const isShared = owned
+      ? reserved.has(requested)
+      : byNumber.get(getInt(port, 'port')) === requested;
+    if (requested === 0 || isShared) continue;
+    const error = owned?.has(requested) ? undefined : pool.reserve(requested);
     if (error !== undefined) return [invalid(`spec.ports[${index}].nodePort`, requested, error)];
     reserved.add(requested);
     byNumber.set(getInt(port, 'port'), requested);
@@ -238,7 +255,7 @@ export function serviceAllocations(service: KubeObject): Allocation[] {
     svc.isExternalName(spec) || svc.isHeadless(spec) ? [] : getStrings(spec, 'clusterIPs');
   return [
     ...addresses
-      .filter((address) => parseIp(address) !== undefined)
+      .filter((address) => parseLegacyIp(address) !== undefined)
       .map((address) => addressAllocation(service, address, [...addresses])),
     ...portAllocations(service, spec),
   ];

@@ -1,20 +1,26 @@
 // Validates that a Service's cluster IPs and IP families are consistent, and restricts how they may
 // be updated. ip-families.ts checks them against the cluster's configured ranges.
-import { parseIp } from '../../../apimachinery/ip.js';
+import { parseLegacyIp } from '../../../apimachinery/ip.js';
 import type { JsonObject, KubeObject } from '../../../apimachinery/kube-object.js';
-import { eachItem, type ObjectValidator, unique } from '../../validation/validators.js';
+import { eachItem, type ObjectValidator, unique, ifSet } from '../../validation/validators.js';
 import { getString, getStrings } from '../../../apimachinery/field-accessors.js';
 import { ValidationContext } from '../../validation/validation-context.js';
-import { ip } from '../../validation/value-validators.js';
+import { ip, oneOf } from '../../validation/value-validators.js';
 import { checkIpFamilyPolicy } from './ip-families.js';
 import * as svc from './type-predicates.js';
 
 const maxClusterIps = 2;
-const listValidators = { address: eachItem(ip), family: eachItem(unique) };
+const validators = {
+  address: eachItem(ip),
+  family: eachItem([oneOf('IPv4', 'IPv6'), unique]),
+  policy: ifSet(oneOf('PreferDualStack', 'RequireDualStack', 'SingleStack')),
+};
 
 export const checkClusterIpFields: ObjectValidator = (spec, ctx) => {
+  if (svc.isExternalName(spec)) return;
   checkPrimaryClusterIp(spec, ctx);
-  ctx.check('ipFamilies', spec['ipFamilies'], listValidators.family);
+  ctx.check('ipFamilies', spec['ipFamilies'], validators.family);
+  ctx.check('ipFamilyPolicy', spec['ipFamilyPolicy'], validators.policy);
   const addresses = [...getStrings(spec, 'clusterIPs')];
   const reject = (detail: string): void => {
     ctx.invalid('clusterIPs', addresses, detail);
@@ -23,15 +29,15 @@ export const checkClusterIpFields: ObjectValidator = (spec, ctx) => {
     if (addresses.length > 1) reject(`'None' must be the first and only value`);
     return;
   }
-  ctx.check('clusterIPs', addresses, listValidators.address);
+  ctx.check('clusterIPs', addresses, validators.address);
   if (addresses.length > maxClusterIps) reject(`may only hold up to ${maxClusterIps} values`);
-  const areAllValid = addresses.every((address) => parseIp(address) !== undefined);
+  const areAllValid = addresses.every((address) => parseLegacyIp(address) !== undefined);
   if (areAllValid && addresses.length > 1 && new Set(addresses.map(svc.getIpFamily)).size === 1)
     reject('may specify no more than one IP for each IP family');
   for (const [index, family] of getStrings(spec, 'ipFamilies').entries()) {
     const address = addresses[index];
-    if (address === undefined || parseIp(address) === undefined) continue;
-    if (svc.getIpFamily(address) !== family)
+    if (address === undefined || parseLegacyIp(address) === undefined) continue;
+    if (['IPv4', 'IPv6'].includes(family) && svc.getIpFamily(address) !== family)
       ctx.invalid(
         `clusterIPs[${index}]`,
         address,
@@ -60,7 +66,7 @@ export const checkClusterIpUpdate: ObjectValidator<KubeObject> = (service, ctx) 
   const spec = svc.getServiceSpec(service);
   const old = svc.getServiceSpec(ctx.old);
   if (svc.isExternalName(spec) || svc.isExternalName(old)) return;
-  const scratch = new ValidationContext(undefined);
+  const scratch = new ValidationContext(undefined).inRelease(ctx.release);
   checkClusterIpFields(spec, scratch);
   checkIpFamilyPolicy(spec, old, scratch);
   if (scratch.errors.length > 0) return;

@@ -1,7 +1,7 @@
 // Validates the load balancer fields of a Service, and the load balancer status of a Service or
 // Ingress.
-import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
-import { parseIp } from '../../../apimachinery/ip.js';
+import { stringOrEmpty, type JsonObject } from '../../../apimachinery/kube-object.js';
+import { parseLegacyIp } from '../../../apimachinery/ip.js';
 import { noneOf } from '../../validation/union-validators.js';
 import {
   type FieldValidator,
@@ -28,6 +28,8 @@ import {
   stringWhere,
 } from '../../validation/value-validators.js';
 import * as svc from './type-predicates.js';
+import { Release } from '../../../releases/release.js';
+import { ipWarnings } from '../../validation/address-warnings.js';
 
 const onlyLoadBalancer = "may only be used when `type` is 'LoadBalancer'";
 
@@ -61,7 +63,7 @@ export const checkLoadBalancer: ObjectValidator = (spec, ctx) => {
 };
 
 export const notIp = stringWhere(
-  (host) => parseIp(host) === undefined,
+  (host) => parseLegacyIp(host) === undefined,
   'must be a DNS name, not an IP address',
 );
 
@@ -85,3 +87,9 @@ export const checkServiceStatus: ObjectValidator = (service, ctx) => {
     ctx.check(field, ingress, serviceIngress);
   else ctx.forbidden(field, "may only be used when `spec.type` is 'LoadBalancer'");
 };
+
+const ingressWarnings = ipWarnings('status.loadBalancer.ingress.ip');
+
+/** kube-apiserver names the list item, and not its field. */
+export const loadBalancerWarnings = (object: JsonObject, release: Release): string[] =>
+  ingressWarnings(object, release).map((warning) => warning.replace('].ip:', ']:'));

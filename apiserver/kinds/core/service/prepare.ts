@@ -11,6 +11,7 @@ import {
   semanticDeepEqual,
   getString,
   getStrings,
+  isSet,
 } from '../../../apimachinery/field-accessors.js';
 import { clearStatus, keepStatus } from '../../validation/status.js';
 import * as svc from './type-predicates.js';
@@ -46,7 +47,7 @@ function normalizeClusterIps(spec: JsonObject, before: JsonObject): void {
 }
 
 function normalizeIpFamilies(spec: JsonObject, before: JsonObject): void {
-  if (isEmpty(spec['ipFamilyPolicy'])) copyField(spec, before, 'ipFamilyPolicy');
+  if (!isSet(spec, 'ipFamilyPolicy')) copyField(spec, before, 'ipFamilyPolicy');
   if (isEmpty(spec['ipFamilies']) && svc.stringListsEqual(spec, before, 'clusterIPs'))
     copyField(spec, before, 'ipFamilies');
   if (getString(spec, 'ipFamilyPolicy') !== 'SingleStack') return;

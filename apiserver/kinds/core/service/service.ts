@@ -1,9 +1,13 @@
 // Creates the Service strategy for the configured cluster IP and node port ranges.
 import type { Kind } from '../../kind.js';
-import { createValidator, createUpdateValidator } from '../../validation/validators.js';
+import {
+  createValidator,
+  createUpdateValidator,
+  createStatusValidator,
+} from '../../validation/validators.js';
 import { allocateService, serviceAllocations, type ServiceRanges } from './allocation.js';
 import { serviceColumns } from './columns.js';
-import { checkServiceStatus } from './load-balancer.js';
+import { checkServiceStatus, loadBalancerWarnings } from './load-balancer.js';
 import { prepareServiceCreate, prepareServiceUpdate } from './prepare.js';
 import { AddressRange, PortRange } from './allocator-ranges.js';
 import { checkServiceUpdate, service } from './validation.js';
@@ -19,6 +23,8 @@ import {
   whenEmpty,
 } from '../../validation/defaults.js';
 import * as svc from './type-predicates.js';
+import { Release, defaultRelease } from '../../../releases/release.js';
+import { ipWarnings, cidrWarnings } from '../../validation/address-warnings.js';
 
 // Defaults for Services. Values that depend on the old object are set in prepare.ts.
 
@@ -42,7 +48,11 @@ const serviceDefaults = defaults({
       nodePort: omitEmpty,
     }),
     externalTrafficPolicy: defaultIf(svc.isExternallyAccessible, whenEmpty('Cluster')),
-    internalTrafficPolicy: defaultIf(svc.needsClusterIp, 'Cluster'),
+    internalTrafficPolicy: (policy, spec) => {
+      if (svc.needsClusterIp(spec)) return policy ?? 'Cluster';
+      // An ExternalName Service has no policy, but validation must still see an invalid one.
+      return policy === 'Cluster' || policy === 'Local' ? undefined : policy;
+    },
     allocateLoadBalancerNodePorts: defaultIf(svc.isLoadBalancer, true),
   }),
   status: defaults({
@@ -59,10 +69,21 @@ const serviceDefaults = defaults({
 
 const legacyHintsAnnotation = 'service.kubernetes.io/topology-aware-hints';
 
-function serviceWarnings(service: KubeObject): string[] {
+const addressWarnings = ipWarnings('spec.clusterIPs', 'spec.externalIPs', 'spec.loadBalancerIP');
+const rangeWarnings = cidrWarnings('spec.loadBalancerSourceRanges');
+
+function serviceWarnings(
+  service: KubeObject,
+  _old: KubeObject | undefined,
+  release: Release = defaultRelease,
+): string[] {
   const spec = getServiceSpec(service);
-  const warnings = ignoredFields(spec);
-  if (getString(spec, 'trafficDistribution') === 'PreferClose')
+  const warnings = [
+    ...addressWarnings(service, release),
+    ...rangeWarnings(service, release),
+    ...ignoredFields(spec, release),
+  ];
+  if (getString(spec, 'trafficDistribution') === 'PreferClose' && release.hasRule(35))
     warnings.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
   if (isSet(service, 'metadata', 'annotations', legacyHintsAnnotation))
     warnings.unshift(
@@ -71,16 +92,16 @@ function serviceWarnings(service: KubeObject): string[] {
   return warnings;
 }
 
-function ignoredFields(spec: JsonObject): string[] {
+function ignoredFields(spec: JsonObject, release: Release): string[] {
   const hasExternalIps = getStrings(spec, 'externalIPs').length > 0;
   if (isExternalName(spec))
     return hasExternalIps ? ['spec.externalIPs is ignored when spec.type is "ExternalName"'] : [];
   const warnings: string[] = [];
-  if (hasExternalIps && !isHeadless(spec))
+  if (hasExternalIps && !isHeadless(spec) && release.hasRule(36))
     warnings.push(
       'spec.externalIPs is deprecated and may no longer be implemented in some clusters',
     );
-  if (isHeadless(spec)) {
+  if (isHeadless(spec) && release.hasRule(34)) {
     if (getString(spec, 'loadBalancerIP') !== '')
       warnings.push('spec.loadBalancerIP is ignored for headless services');
     if (hasExternalIps) warnings.push('spec.externalIPs is ignored for headless services');
@@ -120,8 +141,9 @@ export function createServiceKind(config: ServiceKindOptions): Kind {
     allocations: serviceAllocations,
     validate: createValidator(service),
     validateUpdate: createUpdateValidator(checkServiceUpdate),
-    validateStatusUpdate: createValidator(checkServiceStatus),
+    validateStatusUpdate: createStatusValidator(checkServiceStatus),
     allowCreateOnUpdate: true,
     warnings: serviceWarnings,
+    statusWarnings: loadBalancerWarnings,
   };
 }

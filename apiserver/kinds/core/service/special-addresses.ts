@@ -1,7 +1,7 @@
 // Rejects unspecified, loopback and link-local addresses, which must not receive Service traffic.
 import assert from 'node:assert/strict';
 import { stringOrEmpty } from '../../../apimachinery/kube-object.js';
-import { cidrRange, parseCidr, parseIp } from '../../../apimachinery/ip.js';
+import { cidrRange, parseCidr, parseLegacyIp } from '../../../apimachinery/ip.js';
 import type { FieldValidator } from '../../validation/validators.js';
 
 const specialRanges = [
@@ -24,7 +24,7 @@ function parseRange(text: string): { readonly first: bigint; readonly last: bigi
 /** Validates an address of an Endpoints object or EndpointSlice, or an external IP. */
 export const nonSpecialIp: FieldValidator = (value, ctx) => {
   const address = stringOrEmpty(value);
-  const parsed = parseIp(address);
+  const parsed = parseLegacyIp(address);
   if (parsed === undefined) return;
   if (parsed.value === 0n) ctx.invalid('', address, `may not be unspecified (${address})`);
   // Each entry has its IPv4 range under the key 4, and its IPv6 range under 6.

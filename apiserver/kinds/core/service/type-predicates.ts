@@ -9,6 +9,7 @@ import {
   getString,
   getStrings,
 } from '../../../apimachinery/field-accessors.js';
+import { parseLegacyIp } from '../../../apimachinery/ip.js';
 
 export const getServiceSpec = (service: JsonObject): JsonObject => getObject(service, 'spec') ?? {};
 
@@ -44,7 +45,8 @@ export const getNodePorts = (spec: JsonObject): number[] =>
 
 export type IpFamily = 'IPv4' | 'IPv6';
 
-export const getIpFamily = (address: string): IpFamily => (address.includes(':') ? 'IPv6' : 'IPv4');
+export const getIpFamily = (address: string): IpFamily =>
+  address.includes(':') && parseLegacyIp(address)?.family !== 4 ? 'IPv6' : 'IPv4';
 
 export const stringListsEqual = (a: JsonObject, b: JsonObject, key: string): boolean => {
   const left = getStrings(a, key);

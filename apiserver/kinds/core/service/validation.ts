@@ -31,6 +31,7 @@ import {
   dnsLabel,
   portNumberOrName,
   qualifiedName,
+  protocol,
 } from '../../validation/value-validators.js';
 import { checkClusterIpUpdate, checkClusterIpFields } from './cluster-ip-validation.js';
 import { checkLoadBalancer, checkSourceRanges } from './load-balancer.js';
@@ -39,6 +40,7 @@ import { nonSpecialIp } from './special-addresses.js';
 
 const portFields = objectValidator({
   port: portNumber,
+  protocol,
   targetPort: portNumberOrName,
   appProtocol: ifSet(qualifiedName),
 });
@@ -87,7 +89,8 @@ const checkTopology: ObjectValidator = (service, ctx) => {
 const externalName = objectValidator(
   (spec, ctx) => {
     for (const field of ['clusterIPs', 'ipFamilies', 'ipFamilyPolicy'])
-      if (!isEmpty(spec[field])) ctx.forbidden(field, 'may not be set for ExternalName services');
+      if (!isEmpty(spec[field]) || spec[field] === '')
+        ctx.forbidden(field, 'may not be set for ExternalName services');
   },
   {
     externalName: (value, ctx) => {
@@ -126,6 +129,8 @@ const clientIpAffinityFields = {
 
 const externalIp = stopAtFirstError(ip, nonSpecialIp);
 
+const trafficPolicy = oneOf('Cluster', 'Local');
+
 const checkTraffic: ObjectValidator = (spec, ctx) => {
   const external = getString(spec, 'externalTrafficPolicy');
   if (external !== '' && !svc.isExternallyAccessible(spec))
@@ -134,6 +139,7 @@ const checkTraffic: ObjectValidator = (spec, ctx) => {
       external,
       'may only be set for externally-accessible services',
     );
+  else if (external !== '') ctx.check('externalTrafficPolicy', external, trafficPolicy);
   const port = getInt(spec, 'healthCheckNodePort');
   // An unset port is allocated later, so it is never required here.
   if (port === 0) return;
@@ -149,10 +155,15 @@ const checkTraffic: ObjectValidator = (spec, ctx) => {
 const serviceSpec = objectValidator(
   checkType,
   checkPorts,
-  { selector: labels },
+  {
+    selector: labels,
+    sessionAffinity: ifNonEmpty(oneOf('ClientIP', 'None')),
+    type: ifNonEmpty(oneOf('ClusterIP', 'ExternalName', 'LoadBalancer', 'NodePort')),
+    internalTrafficPolicy: ifSet(trafficPolicy),
+  },
   dependingOn('sessionAffinity', {
     ClientIP: clientIpAffinityFields,
-    otherwise: noneOf(['sessionAffinityConfig'], 'must not be set when session affinity is None'),
+    None: noneOf(['sessionAffinityConfig'], 'must not be set when session affinity is None'),
   }),
   checkClusterIpFields,
   { externalIPs: eachItem(externalIp) },

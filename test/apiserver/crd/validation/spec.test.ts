@@ -80,9 +80,7 @@ describe('CRD validation', () => {
     // Safe because the helper builds an array of objects.
     const [version] = body.spec['versions'] as JsonObject[];
     delete version!['schema'];
-    expect(problems(body)).toEqual([
-      'spec.versions[0].schema.openAPIV3Schema: Required value: schemas are required',
-    ]);
+    expect(problems(body)).toEqual(['spec.versions[0].schema.openAPIV3Schema: Required value']);
   });
 
   it.each([
@@ -267,6 +265,7 @@ describe('CRD validation', () => {
 
   it('requires the api-approved annotation in a protected group', () => {
     const object = defaulted(crd([{}], {}, { group: 'x.k8s.io' }));
+    object.metadata.name = 'widgets.x.k8s.io';
     const found = (): string[] =>
       (customResourceDefinition.validateCreate?.(object) ?? []).map(
         ({ field, message }) => `${field}: ${message}`,

@@ -109,7 +109,7 @@ it("VersionCheck reads each kind of the user's writes, and none of a controller"
     await api.patch(
       '/api/v1/namespaces/default/pods/db?fieldManager=test',
       'apply',
-      'apiVersion: v1\nkind: Pod\nspec: { hostnameOverride: a, containers: [{ name: a, image: a }] }',
+      'apiVersion: v1\nkind: Pod\nmetadata: { name: db }\nspec: { hostnameOverride: a, containers: [{ name: a, image: a }] }',
     ),
     await api.post('/api/v1/namespaces/default/pods', pod('Invalid', { hostUsers: false })),
   ];

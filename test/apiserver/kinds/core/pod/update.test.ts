@@ -108,6 +108,7 @@ describe('an update of a Pod', () => {
     ]);
     expect(lines(pods.validateStatusUpdate?.(mirror, old) ?? [])).toEqual([
       `${prefix} add mirror pod annotation`,
+      expect.stringContaining('must set spec.nodeName'),
     ]);
   });
 

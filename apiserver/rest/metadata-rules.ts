@@ -1,0 +1,78 @@
+// The rules for the metadata of a write. kube-apiserver checks all metadata loosely, and each kind
+// decides whether to check it again with its own name format and the rule for finalizer names.
+import type { KubeObject, OwnerReference } from '../apimachinery/kube-object.js';
+import type { MetaRules } from '../apimachinery/validation/object-meta.js';
+import type { Resource } from '../kinds/resource.js';
+
+/** The kinds whose updates do not check the format of `name` and `generateName`. */
+const namedOnlyOnCreate: ReadonlySet<string> = new Set([
+  'CSIDriver',
+  'CronJob',
+  'CustomResourceDefinition',
+  'DaemonSet',
+  'Deployment',
+  'Event',
+  'HorizontalPodAutoscaler',
+  'Lease',
+  'PodTemplate',
+  'PriorityClass',
+  'ReplicaSet',
+  'ResourceQuota',
+  'ResourceSlice',
+  'Service',
+  'ServiceCIDR',
+  'StatefulSet',
+]);
+
+const groupsWithAnyFinalizer: ReadonlySet<string> = new Set([
+  'admissionregistration.k8s.io',
+  'apiextensions.k8s.io',
+  'apiregistration.k8s.io',
+  'coordination.k8s.io',
+  'node.k8s.io',
+  'policy',
+]);
+
+export type MetadataWrite = 'create' | 'update' | 'status';
+
+function checksNameFormat({ kind, isCustom }: Resource, write: MetadataWrite): boolean {
+  if (write === 'create' || isCustom === true) return true;
+  return write === 'status' ? kind === 'VolumeAttachment' : !namedOnlyOnCreate.has(kind);
+}
+
+const allowsAnyFinalizer = ({ group, kind, isCustom }: Resource, write: MetadataWrite): boolean =>
+  isCustom === true ||
+  groupsWithAnyFinalizer.has(group) ||
+  (kind === 'Event' && group === '') ||
+  (kind === 'CronJob' && write === 'status');
+
+export const metadataRules = (resource: Resource, write: MetadataWrite): MetaRules => ({
+  namespaced: resource.scope === 'Namespaced',
+  nameKind: checksNameFormat(resource, write)
+    ? (resource.strategy.nameFormat ?? 'dns-subdomain')
+    : 'path-segment',
+  field: 'metadata',
+  anyFinalizer: allowsAnyFinalizer(resource, write),
+});
+
+/** Removes the owner references that equal an earlier one, with a warning. */
+export function dedupeOwnerReferences(
+  { metadata }: KubeObject,
+  warn?: (text: string) => void,
+): void {
+  const owners = metadata.ownerReferences;
+  if (owners === undefined || owners.length < 2) return;
+  const distinct = new Map<string, OwnerReference>();
+  const duplicates: string[] = [];
+  for (const owner of owners) {
+    const { apiVersion, kind, name, uid, controller, blockOwnerDeletion } = owner;
+    const key = JSON.stringify([apiVersion, kind, name, uid, controller, blockOwnerDeletion]);
+    if (distinct.has(key)) duplicates.push(uid);
+    else distinct.set(key, owner);
+  }
+  if (duplicates.length === 0) return;
+  metadata.ownerReferences = [...distinct.values()];
+  warn?.(
+    `.metadata.ownerReferences contains duplicate entries; API server dedups owner references in 1.20+, and may reject such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: ${duplicates.join(', ')}`,
+  );
+}
