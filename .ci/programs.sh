@@ -42,10 +42,12 @@ need_browser() {
   command -v google-chrome || command -v chromium
 }
 
-# Provides the Kubernetes binaries with which the simulated controllers are compared.
+# Provides the Kubernetes binaries with which validation and the controllers are compared.
 need_kubernetes() {
   local path="${KUBE_BIN_DIR:+$KUBE_BIN_DIR:}$PATH"
   if (PATH=$path && command -v kube-controller-manager && command -v kube-scheduler) >/dev/null; then
+    KUBE_BIN_DIR=$(dirname "$(PATH=$path && command -v kube-scheduler)")
+    export KUBE_BIN_DIR
     return
   fi
   if ! command -v micromamba >/dev/null; then

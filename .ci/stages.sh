@@ -4,9 +4,11 @@
 
 # The gate takes at most 20 minutes on two cores. It uses fixed seeds, so that only a change can
 # make it fail. It has all tests of data safety, and a sample of each other slow kind of test.
-gate_stages=(lint tests data-safety end-to-end browser-sample release-sample examples-sample)
+gate_stages=(
+  lint tests data-safety end-to-end differential browser-sample release-sample examples-sample
+)
 
-# The full tier has everything that the gate has: `all-tests` includes the gate's three stages of
+# The full tier has everything that the gate has: `all-tests` includes the gate's four stages of
 # Jest tests, and each sample is replaced by the whole.
 full_stages=(
   lint all-tests browser node-versions release installed examples mutants stress soak chaos
@@ -63,9 +65,15 @@ stage_end-to-end() {
   run_tests \
     test/e2e/{real-etcd-apiserver,etcdctl/etcdctl,kubectl-nodes}. \
     test/store/etcd-server/differential. \
-    test/differential/validation. \
     test/checkers/try/{charts,downloads/chart-store}. \
     test/checkers/test-controller/{verdicts,programs/pod-programs}.
+}
+
+# Generated writes, and some chosen ones, against a real kube-apiserver.
+stage_differential() {
+  need_packages etcd
+  need_kubernetes
+  run_tests test/differential/{fields/,validation.}
 }
 
 stage_all-tests() {
@@ -75,6 +83,7 @@ stage_all-tests() {
   need_flux
   export TEST_STALLED_WATCH=1
   export PROPERTY_SEED=${PROPERTY_SEED:-$RANDOM}
+  export FIELD_CASES=${FIELD_CASES:-30000}
   echo "PROPERTY_SEED=$PROPERTY_SEED"
   # These two paths select every project. The short tests fill the time that the long ones leave.
   npm test -- test/ .long. --testPathIgnorePatterns=/$browser_tests

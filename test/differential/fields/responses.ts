@@ -10,7 +10,9 @@ function mask(text, { base, changes }) {
   const masked = text
     .replace(/(?!1{8})[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '<uid>')
     .replace(/20(2[2-9]|[3-9]\d)-\d\d-\d\dT[\d:.]+Z/g, '<now>')
-    .replace(/kube-api-access-\w{5}/g, 'kube-api-access');
+    .replace(/kube-api-access-\w{5}/g, 'kube-api-access')
+    // The rules of a SelfSubjectRulesReview come in any order.
+    .replace(/(?<=^\.status\.\w+Rules)\.\d+/, '');
   if (base.kind !== 'Service') return masked;
   const sent = JSON.stringify([base.toStore, changes.map(({ value }) => value)]);
   return masked.replace(/\b10\.0\.\d+\.\d+\b|(?<=Port=)3[0-2]\d{3}$/g, (value) =>
@@ -25,6 +27,9 @@ function leaves(value, path = '') {
   return entries.flatMap(([key, inner]) => leaves(inner, `${path}.${key}`));
 }
 
+/** The name and certificate of the client, and the managers of the servers' own controllers. */
+const identity = /^\.(spec|status\.userInfo)\.(username=|extra\.authentication)|^api-priority/;
+
 function resultOf(object, { verb }, body) {
   const { managedFields = [], ...metadata } = object.metadata ?? {};
   delete metadata.resourceVersion;
@@ -34,7 +39,7 @@ function resultOf(object, { verb }, body) {
     .flatMap(({ manager, subresource = '', fieldsV1 }) =>
       leaves(fieldsV1, `${manager}/${subresource}`),
     );
-  return [...leaves({ ...object, metadata }), ...ownership];
+  return [...leaves({ ...object, metadata }), ...ownership].filter((leaf) => !identity.test(leaf));
 }
 
 export function summarize(response, testCase, request) {

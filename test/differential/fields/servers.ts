@@ -38,8 +38,9 @@ export async function withOurServer(release, use) {
     ...sharedFlags,
     'kubernetes-version': release,
     'in-memory': true,
-    // kube-apiserver runs this controller itself.
-    controllers: 'flowschema-status-controller',
+    'enable-aggregation': true,
+    // The real server runs without kube-controller-manager, which has these controllers.
+    controllers: '*,-service-cidr-controller,-validatingadmissionpolicy-status-controller',
   };
   const server = await ServerProcess.start(
     Object.entries(flags).map(([name, value]) => `--${name}=${value}`),

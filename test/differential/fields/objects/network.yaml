@@ -11,9 +11,9 @@ spec:
   type: NodePort
   selector:
     app: web
-  clusterIP: 10.96.3.4
+  clusterIP: 10.0.3.4
   clusterIPs:
-    - 10.96.3.4
+    - 10.0.3.4
   ipFamilies:
     - IPv4
   ipFamilyPolicy: SingleStack

@@ -1,0 +1,23 @@
+import { existsSync } from 'node:fs';
+import { expect, it } from '@jest/globals';
+import { compareServers } from './compare.js';
+import { realBinary } from './servers.js';
+
+const seed = Number(process.env.PROPERTY_SEED ?? 1);
+const count = Number(process.env.FIELD_CASES ?? 3000);
+
+(existsSync(realBinary) || process.env.CI === 'true' ? it : it.skip)(
+  'generated writes get the same responses from frontdesk and kube-apiserver',
+  async () => {
+    const report = await compareServers({ seed, count });
+    const exact = ['verdict', 'result', 'warnings'];
+    expect(report.unlisted.filter(({ aspect }) => exact.includes(aspect))).toEqual([]);
+    expect(report.agreement('Pod, Service, ConfigMap', 'causes')).toBeGreaterThanOrEqual(0.999);
+    expect(report.agreement('Pod, Service, ConfigMap', 'text')).toBeGreaterThanOrEqual(0.99);
+    for (const group of ['other kinds', 'two fields', 'patch', 'apply', 'subresource']) {
+      expect(report.agreement(group, 'causes')).toBeGreaterThanOrEqual(0.99);
+      expect(report.agreement(group, 'text')).toBeGreaterThanOrEqual(0.95);
+    }
+  },
+  1_800_000,
+);

@@ -1,0 +1,9 @@
+// Prints each difference that is not listed, and then the agreement. See ../README.md.
+import assert from 'node:assert/strict';
+import { compareServers } from './compare.js';
+
+const [seed, count, only] = process.argv.slice(2);
+assert(/^\d+ \d+$/.test(`${seed} ${count}`), 'usage: main.js SEED COUNT [LABEL_PATTERN]');
+const report = await compareServers({ seed: Number(seed), count: Number(count), only });
+for (const difference of report.unlisted) process.stdout.write(`${JSON.stringify(difference)}\n`);
+process.stdout.write(`${report.format()}\n`);

@@ -1,0 +1,52 @@
+// Counts how often the two servers agree, for each part of the cases and each aspect.
+import { describeCase, isCoreKind } from './cases.js';
+import { findKnownDifference } from './known-differences.js';
+import { aspects, comparableAspects, findDifferences } from './responses.js';
+
+export const groupOf = ({ part, base }) =>
+  part !== 'one field' ? part : isCoreKind(base.kind) ? 'Pod, Service, ConfigMap' : 'other kinds';
+
+/** Rounds down, so that 100% means no difference at all. */
+const percent = (share) => `${Math.floor(share * 10_000) / 100}%`;
+
+export class Report {
+  /** Each has `group`, `name`, `aspect`, `onlyReal`, `onlyOurs` and, if it is listed, `reason`. */
+  differences = [];
+  /** For each group, the number of cases in which each aspect was compared. */
+  #counts = new Map();
+
+  add(testCase, real, ours) {
+    const group = groupOf(testCase);
+    const counts = this.#counts.get(group) ?? {};
+    this.#counts.set(group, counts);
+    for (const aspect of comparableAspects(real, ours)) counts[aspect] = (counts[aspect] ?? 0) + 1;
+    for (const difference of findDifferences(real, ours)) {
+      const name = describeCase(testCase);
+      const reason = findKnownDifference({ ...difference, name, real, ours });
+      const errors = difference.aspect === 'verdict' ? [...real.text, ...ours.text] : undefined;
+      this.differences.push({ group, name, ...difference, errors, reason });
+    }
+  }
+
+  get unlisted() {
+    return this.differences.filter(({ reason }) => reason === undefined);
+  }
+
+  /** Returns the share of a group's cases that have none of the differences in an aspect. */
+  agreement(group, aspect, differences = this.unlisted) {
+    const found = differences.filter((it) => it.group === group && it.aspect === aspect);
+    return 1 - found.length / (this.#counts.get(group)?.[aspect] ?? 1);
+  }
+
+  /** Each figure leaves out the listed differences, and the one in parentheses counts them. */
+  format() {
+    const lines = [...this.#counts].flatMap(([group, { verdict: count }]) => [
+      `${group}: ${count} cases`,
+      ...aspects.map((aspect) => {
+        const withListed = percent(this.agreement(group, aspect, this.differences));
+        return `  ${aspect.padEnd(9)}${percent(this.agreement(group, aspect))} (${withListed})`;
+      }),
+    ]);
+    return lines.join('\n');
+  }
+}
