@@ -13,7 +13,8 @@ import type { ListPage, PreparedWatch } from './cache/watch-cache-types.js';
 import type { CacheWatcherOptions } from './cache/cache-watcher.js';
 import type { Codec } from './codec.js';
 import { encodeKey, type KeyLayout } from './keys.js';
-import { ObjectWrite, type WriteDeps } from './object-write.js';
+import { ObjectWrite } from './object-write.js';
+import type { WriteDeps } from './write-target.js';
 import type { RangeCondition } from './preconditions.js';
 import { StorageVersion } from './storage-version.js';
 import type {

@@ -1,0 +1,33 @@
+// On an external etcd, the first attempt takes the object from the watch cache, as kube-apiserver
+// does, which saves one of two calls. The transaction's comparison confirms that object. An attempt
+// that ends without a transaction, in an error or a no-op, confirms it with a read.
+import { largeObjectBytes } from '../../runtime/scheduler/yield.js';
+import type { KeyValue } from '../../store/index.js';
+import type { StoredEntry } from './cache/entry.js';
+import type { LockHandle } from './key-locks.js';
+import type { WriteTarget } from './write-target.js';
+
+export type CachedValue = Pick<KeyValue, 'value' | 'modRevision'>;
+
+/** Returns the object's cache entry, if an attempt on it is likely to succeed. */
+export function findCachedObject(target: WriteTarget, lock: LockHandle): CachedValue | undefined {
+  const { isDryRun, expectedRevision } = target.options;
+  const { startsFromCache, storageVersion } = target.deps;
+  if (startsFromCache !== true || isDryRun || storageVersion.usesWebhook) return undefined;
+  const entry = cacheEntryOf(target);
+  const value = entry?.decodableBytes;
+  if (entry === undefined || value === undefined || value.length > largeObjectBytes)
+    return undefined;
+  const isStale = entry.isSuperseded || entry.revision !== (expectedRevision ?? entry.revision);
+  if (isStale || lock.isHeldByOthers(target.location.lockKey)) return undefined;
+  return { value, modRevision: entry.revision };
+}
+
+/** Keeps later writes from starting with the cached object, until the cache has this revision. */
+export function supersedeCachedObject(target: WriteTarget, revision: number): void {
+  const entry = target.deps.startsFromCache === true ? cacheEntryOf(target) : undefined;
+  if (entry !== undefined && entry.revision < revision) entry.isSuperseded = true;
+}
+
+const cacheEntryOf = ({ deps: { cache }, location }: WriteTarget): StoredEntry | undefined =>
+  cache.at(location.key.slice(cache.kind.prefix.length));
