@@ -7,11 +7,14 @@ import { expect, it } from '@jest/globals';
 import { blocksOf, handwrittenPages, readPage, root } from './pages.js';
 import { createProject } from './run-page.js';
 
-const excerpts = handwrittenPages.flatMap(blocksOf).filter(({ marker }) => /^from=/.test(marker));
+const excerpts = handwrittenPages
+  .flatMap(blocksOf)
+  .filter(({ marker }) => /^(from|source)=/.test(marker));
 
-it.each(excerpts)('the block marked $marker is an excerpt of that example', ({ marker, code }) => {
+it.each(excerpts)('the block marked $marker is an excerpt of that file', ({ marker, code }) => {
   const oneLine = (text: string): string => text.trim().replace(/\s+/g, ' ');
-  expect(oneLine(readPage(`docs/examples/${marker.slice(5)}`))).toContain(oneLine(code));
+  const path = marker.replace('from=', 'docs/examples/').replace('source=', '');
+  expect(oneLine(readPage(path))).toContain(oneLine(code));
 });
 
 it('the node:test example passes with no other package than frontdesk', async () => {
