@@ -16,6 +16,7 @@ import {
 import { checkObject } from '../../client/diagnostics/check-object.js';
 import type { KindCatalog, KindName } from '../../client/diagnostics/kind-catalog.js';
 import { resemblesManifest } from '../../client/diagnostics/type-fields.js';
+import { isTypoOf } from '../../client/diagnostics/unknown-kind.js';
 import { Subject } from '../../client/diagnostics/wording.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { download } from './download.js';
@@ -70,8 +71,9 @@ export async function loadSchemas(
   return [...new Set(errors)];
 }
 
+/** A CRD is also loaded for a misspelled kind, so that the diagnostic can name the right one. */
 const defines = (crd: KubeObject, { apiVersion, kind }: KindName): boolean =>
-  getString(crd, 'spec', 'names', 'kind') === kind &&
+  isTypoOf(kind, getString(crd, 'spec', 'names', 'kind')) &&
   getString(crd, 'spec', 'group') === parseApiVersion(apiVersion).group;
 
 /** The name becomes part of a path. A catalog must not revive a version that is no longer served. */

@@ -117,11 +117,12 @@ function listDiagnostics(
   const reported = new Set<string>();
   return [...results.values()]
     .flatMap(({ diagnostics }) => diagnostics)
-    .filter(({ code, object }) => {
+    .filter(({ code, object, hint }) => {
       if (code !== 'missing-schema' || object === undefined) return true;
       const isFirst = !reported.has(keyOf(object));
       reported.add(keyOf(object));
-      return isFirst && !ignoreMissingSchemas;
+      // A hint names a known kind that is spelled almost the same.
+      return isFirst && (!ignoreMissingSchemas || hint !== undefined);
     });
 }
 

@@ -13,7 +13,7 @@ import {
   type KubeObject,
 } from '../../apiserver/apimachinery/kube-object.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
-import { checkObject, checkSize } from './check-object.js';
+import { checkNodePorts, checkObject, checkSize } from './check-object.js';
 import type { Diagnostic } from './diagnostic.js';
 import type { KindCatalog, KindName } from './kind-catalog.js';
 import { findPaths, hasPlaceholder, type FieldPath, type Problem } from './problem.js';
@@ -227,6 +227,8 @@ class FileCheck {
       );
     if (resource !== undefined && traits.mayBeOversized && !problems.some(isError))
       problems.push(...checkSize(subject, resource));
+    if (resource?.group === '' && resource.kind === 'Service')
+      problems.push(...checkNodePorts(subject));
     const isValid = !problems.some(isError);
     // Safe because the CRD has just been validated.
     if (isCrd && isValid && this.#completeness !== 'patch')

@@ -1,5 +1,5 @@
 // Checks one object of a known kind with the API server's rules.
-import { getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
+import { getObjects, getOrCreateObject } from '../../apiserver/apimachinery/field-accessors.js';
 import { cloneJson, stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   apiVersionOf,
@@ -14,7 +14,14 @@ import { isOversized, maxObjectBytes } from '../../apiserver/schema/object-size.
 import { prune } from '../../apiserver/schema/prune.js';
 import { Decoding } from './decoding.js';
 import { explainViolation } from './explain-violation.js';
-import { hasPlaceholder, maxProblems, memberAt, type FieldPath, type Problem } from './problem.js';
+import {
+  hasPlaceholder,
+  isWithin,
+  maxProblems,
+  memberAt,
+  type FieldPath,
+  type Problem,
+} from './problem.js';
 import { selectRootCauses, type Completeness } from './root-causes.js';
 import { resolvePath, toViolation } from './violation.js';
 import { shorten, type Subject } from './wording.js';
@@ -25,10 +32,12 @@ export interface ObjectContext {
   readonly completeness: Completeness;
   /** The fields whose values are variables or encrypted. */
   readonly placeholders: readonly FieldPath[];
+  /** Whether the object is sent as it is, so that `${NAME}` is only text. */
+  readonly isLiteral?: boolean;
 }
 
 export function checkObject(subject: Subject, context: ObjectContext): Problem[] {
-  const { server, resource, completeness, placeholders } = context;
+  const { server, resource, completeness, placeholders, isLiteral = false } = context;
   const accepted = submit(subject.object, context, 'strict');
   if (accepted?.errors.length === 0 && accepted.ruleErrors.length === 0)
     return [
@@ -37,11 +46,10 @@ export function checkObject(subject: Subject, context: ObjectContext): Problem[]
     ];
 
   // Only an object with a mistake pays for the explanations.
-  const decoding = new Decoding(
-    subject,
-    typeOf(resource.schema, server.types),
-    completeness === 'patch',
-  );
+  const decoding = new Decoding(subject, typeOf(resource.schema, server.types), {
+    isPatch: completeness === 'patch',
+    isLiteral,
+  });
   const { object } = decoding;
   const verdict =
     decoding.problems.length < maxProblems ? submit(object, context, 'lenient') : undefined;
@@ -51,13 +59,17 @@ export function checkObject(subject: Subject, context: ObjectContext): Problem[]
     ...verdict.ruleErrors.map((error) => toViolation(error, object, true)),
   ];
   const unknownValues = [...decoding.unknownValues, ...placeholders];
-  const causes = selectRootCauses(violations, { object, unknownValues, completeness }).slice(
-    0,
-    maxProblems,
-  );
+  const causes = selectRootCauses(violations, {
+    object,
+    unknownValues,
+    completeness,
+    isLiteral,
+  }).slice(0, maxProblems);
   const problems = [
     ...causes.map((cause) => explainViolation(cause, object, subject)),
-    ...explainWarnings(verdict, object, subject),
+    ...explainWarnings(verdict, object, subject).filter(
+      ({ path }) => !unknownValues.some((unknown) => isWithin(path, unknown)),
+    ),
   ];
   const asWritten = ({ path, related, ...problem }: Problem): Problem => ({
     ...problem,
@@ -103,6 +115,23 @@ export function checkSize({ object, label }: Subject, { isCustom }: Resource): P
     },
   ];
 }
+
+/** A cluster may have another --service-node-port-range, so a port outside the default is no error. */
+export const checkNodePorts = (subject: Subject): Problem[] =>
+  getObjects(subject.object, 'spec', 'ports').flatMap(({ nodePort }, index): Problem[] => {
+    const isValid = typeof nodePort === 'number' && nodePort > 0 && nodePort <= 65535;
+    if (!isValid || (nodePort >= 30000 && nodePort <= 32767)) return [];
+    const path = ['spec', 'ports', index, 'nodePort'];
+    return [
+      {
+        code: 'cluster-dependent',
+        severity: 'warning',
+        path,
+        message: `${subject.field(path)} is outside the default range of 30000 to 32767`,
+        hint: 'most clusters reject it',
+      },
+    ];
+  });
 
 /** Finds the fields that only another release or a feature gate would keep. */
 function findReleaseProblems(subject: Subject, { server, resource }: ObjectContext): Problem[] {

@@ -20,6 +20,18 @@ import { guessField, resembles, type Scope } from './unknown-field.js';
 import { quote, type Subject } from './wording.js';
 import { explainMismatch, fitsType } from './wrong-type.js';
 
+interface DecodingOptions {
+  /** Allows the directives of a strategic merge patch, such as `$patch`. */
+  readonly isPatch: boolean;
+  readonly isLiteral: boolean;
+}
+
+/** Text around a variable can become a number or a quantity, but not a list or a map. */
+const mayBecome = (value: Json, { leaf }: Type): boolean =>
+  typeof value === 'string' &&
+  hasPlaceholder(value) &&
+  (leaf !== undefined || /^\$\{[^}]*\}+$/.test(value));
+
 export class Decoding {
   /** The corrected copy. All paths refer to it, except those of `problems`. */
   readonly object: JsonObject;
@@ -29,12 +41,11 @@ export class Decoding {
   readonly #moves: { readonly from: FieldPath; readonly to: FieldPath }[] = [];
   readonly #scopes: Scope[] = [];
   readonly #subject: Subject;
-  readonly #isPatch: boolean;
+  readonly #options: DecodingOptions;
 
-  /** @param isPatch Allows the directives of a strategic merge patch, such as `$patch`. */
-  constructor(subject: Subject, type: Type, isPatch = false) {
+  constructor(subject: Subject, type: Type, options: DecodingOptions) {
     this.#subject = subject;
-    this.#isPatch = isPatch;
+    this.#options = options;
     this.object = cloneJson(subject.object);
     this.#decode(this.object, type, [], true);
   }
@@ -67,7 +78,7 @@ export class Decoding {
     const scope = { path, type, object: value };
     for (const key of Object.keys(value)) {
       const memberType = map.isStruct ? map.fields.get(key)?.type : map.valueType;
-      if (this.#isPatch && key.startsWith('$')) Reflect.deleteProperty(value, key);
+      if (this.#options.isPatch && key.startsWith('$')) Reflect.deleteProperty(value, key);
       else if (memberType !== undefined) {
         this.#scopes.push(scope);
         const member = this.#decode(value[key] ?? null, memberType, [...path, key], isStrict);
@@ -81,7 +92,8 @@ export class Decoding {
   }
 
   #correctType(value: Json, type: Type, path: FieldPath, isStrict: boolean): Json {
-    if (!hasPlaceholder(value) && this.problems.length < maxProblems) {
+    const isUnknown = !this.#options.isLiteral && mayBecome(value, type);
+    if (!isUnknown && this.problems.length < maxProblems) {
       const {
         code = 'wrong-type',
         predicate,

@@ -17,6 +17,7 @@ export const diagnosticCodes = {
   'forbidden-field': 'The field may not be set here.',
   'cel-rule': 'The object breaks a CEL rule of its CRD.',
   'dropped-field': 'The API server drops the field, because its feature gate is off.',
+  'cluster-dependent': 'A cluster with the default settings rejects the value.',
   'server-warning': 'The API server accepts the object with a warning.',
 } as const;
 

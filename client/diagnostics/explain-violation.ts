@@ -69,10 +69,20 @@ const formats: readonly { pattern: RegExp; name: string; rule: string; isDnsName
   },
 ];
 
+/** Frequent mistakes for which the server's words do not lead to the fix. They match `key: value`. */
+const fieldHints: readonly (readonly [RegExp, string])[] = [
+  [/^minReplicas: 0$/, 'it must be at least 1, unless the feature gate HPAScaleToZero is on'],
+  [/^(?:defaultMode|mode): [5-7][0-7]{2}$/, 'an octal file mode needs a leading 0'],
+  [/^clusterIP: "none"$/, 'did you mean "None"?'],
+  [/^host: "\w+:\/\//, 'write only the host name, without a scheme'],
+  [/^cidr: "\d+(?:\.\d+){3}"$/, 'add a prefix length, such as /32'],
+];
+
 const schemaPhrases: readonly (readonly [RegExp, string])[] = [
   [/^\S* in body /, ''],
   [/,? *regex used for validation is '.*'(?=\))/, ''],
   [/ \(\)/, ''],
+  [/^valid values: /, 'must be one of '],
   [/^should match/, 'must match the pattern'],
   [/^should/, 'must'],
   [/ chars /, ' characters '],
@@ -126,6 +136,7 @@ export function explainViolation(violation: Violation, object: Json, subject: Su
     const code = 'missing-field';
     if (typeof value === 'object' && detail !== '')
       return { code, path, message: state('is incomplete') };
+    if (value === 0) return { ...problem, message: `${field} must be greater than 0` };
     if (value !== undefined && value !== '' && typeof value !== 'object') return problem;
     const hint =
       reason === 'FieldValueRequired' &&
@@ -160,7 +171,7 @@ export function explainViolation(violation: Violation, object: Json, subject: Su
 }
 
 function explainFormat(
-  { path, value, detail, isAtKey }: Violation,
+  { path, value, detail, isAtKey, quoted }: Violation,
   field: string,
   subject: Subject,
 ): Partial<Problem> {
@@ -175,12 +186,10 @@ function explainFormat(
     };
   if (/^must be no more than \d+ (?:characters|bytes)/.test(detail) && text !== '')
     return { hint: `it has ${text.length}` };
-  if (
-    value === 0 &&
-    path.join('.') === 'spec.minReplicas' &&
-    subject.object['kind'] === 'HorizontalPodAutoscaler'
-  )
-    return { hint: '0 requires the feature gate HPAScaleToZero' };
+  const [, hint] =
+    fieldHints.find(([pattern]) => pattern.test(`${String(path.at(-1))}: ${quoted}`)) ?? [];
+  if (hint !== undefined && !detail.includes(' in body '))
+    return { message: `${field} is invalid`, hint };
   if (text.includes('{{'))
     return {
       message: `${field} is invalid`,
@@ -222,7 +231,7 @@ function explainChoices(
     typeof value === 'string' && subject.mayShow(path) ? findMisspelled(value, choices) : undefined;
   return {
     message: `${field} must be ${expected}`,
-    hint: guess && `did you mean ${quote(guess)}?`,
+    hint: guess === undefined || choices.length === 1 ? undefined : `did you mean ${quote(guess)}?`,
   };
 }
 

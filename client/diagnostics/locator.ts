@@ -12,7 +12,7 @@ import {
 import { printable } from '../../runtime/sanitize.js';
 import type { Diagnostic, DiagnosticRange, ExcerptLine } from './diagnostic.js';
 import { isSamePath, maxProblems, parentOf, type FieldPath, type Problem } from './problem.js';
-import { holdsSecret, isPublicField, withoutAttachedValue } from './secrets.js';
+import { holdsSecret, isPublicField, maskMalformedKey } from './secrets.js';
 import { quote } from './wording.js';
 
 /** A longer line, such as that of compact JSON, is cut around its mark. */
@@ -142,7 +142,7 @@ export class Locator {
 
   #fieldName(path: FieldPath): string | undefined {
     const keys = path.map((key) =>
-      typeof key === 'string' && this.holdsSecret ? withoutAttachedValue(key) : key,
+      typeof key === 'string' && this.holdsSecret ? maskMalformedKey(key) : key,
     );
     return path.length === 0 ? undefined : keyPath(keys);
   }

@@ -23,6 +23,8 @@ interface CauseContext {
   readonly object: Json;
   readonly unknownValues: readonly FieldPath[];
   readonly completeness: Completeness;
+  /** Whether `${NAME}` is only text. */
+  readonly isLiteral: boolean;
 }
 
 export function selectRootCauses(
@@ -32,7 +34,7 @@ export function selectRootCauses(
   const { object, unknownValues } = context;
   const causes = violations.filter(
     (violation) =>
-      !hasPlaceholder(violation.quoted + violation.detail) &&
+      (context.isLiteral || !hasPlaceholder(violation.quoted + violation.detail)) &&
       !mayBeCompleted(violation, context) &&
       !unknownValues.some((path) => dependsOnUnknown(violation, path, object)),
   );
@@ -65,14 +67,6 @@ function dependsOnUnknown(violation: Violation, unknown: FieldPath, object: Json
     )
       return true;
   }
-  // Some paths of the server skip a level, as `resources[storage]` does.
-  if (
-    value === undefined &&
-    path.at(-1) === unknown.at(-1) &&
-    isWithin(unknown, parentOf(path)) &&
-    unknown.length === path.length + 1
-  )
-    return true;
   // The server fills in an omitted map, and then misses the fields in it.
   const omitted = unknown.findIndex(
     (_, end) => (memberAt(object, unknown.slice(0, end + 1)) ?? null) === null,
@@ -90,6 +84,7 @@ function dependsOnUnknown(violation: Violation, unknown: FieldPath, object: Json
 
 function followsFrom(violation: Violation, cause: Violation, object: Json): boolean {
   const { path, value, detail, quoted } = violation;
+  if (detail.startsWith('some validation rules were not checked')) return true;
   if (violation.isCelRule)
     return (
       !cause.isCelRule &&
@@ -100,6 +95,7 @@ function followsFrom(violation: Violation, cause: Violation, object: Json): bool
     );
   if (isSamePath(path, cause.path) && violation.isAtKey === cause.isAtKey)
     return !isCollection(value) || detail === cause.detail;
+  if (violation.reason === 'FieldValueDuplicate') return false;
   // The server copies the name of a Namespace or a Job into labels.
   if (
     isSamePath(cause.path, ['metadata', 'name']) &&
@@ -120,10 +116,12 @@ function followsFrom(violation: Violation, cause: Violation, object: Json): bool
       return true;
     if (quoted === '0' && isSamePath(parentOf(path), parentOf(cause.path))) return true;
   }
+  // The default in a CRD's schema cannot fit a type that does not exist.
+  if (path.at(-1) === 'default' && isSamePath(cause.path, [...parentOf(path), 'type'])) return true;
   // An error about a whole map, such as "invalid label selector", repeats the one inside it.
   if (
     isWithin(cause.path, path) &&
-    /^(?:invalid label selector|must validate (?:at least|all))/.test(detail)
+    /^(?:$|invalid label selector|must validate (?:at least|all))/.test(detail)
   )
     return true;
   return readsField(violation, cause.path, object);
@@ -147,6 +145,7 @@ function readsField(violation: Violation, field: FieldPath, object: Json): boole
     const name = [...field.slice(0, volumes.length + 1), 'name'];
     return overlaps(volumes) && (overlaps(name) || memberAt(object, name) === violation.value);
   }
+  if (path.at(-1) === 'diskURI') return isSamePath(field, [...parentOf(path), 'kind']);
   // The type of a Service, a strategy or a metric decides which of its siblings are allowed.
   const key = String(field.at(-1));
   if (field.length > 1 && detail.includes(field.join('.'))) return true;

@@ -27,5 +27,6 @@ export const isPublicField = (path: FieldPath): boolean =>
     path.join('.'),
   );
 
-/** `{password:hunter2}` and `password=hunter2:` have a value in their key. */
-export const withoutAttachedValue = (key: string): string => key.replace(/(?<=[:=\s]).+/s, '...');
+/** A malformed key may be part of a value, as in `{password:hunter2}` or `{password: a,b!}`. */
+export const maskMalformedKey = (key: string): string =>
+  /^[\w./-]*$/.test(key) ? key : `${/^[\w.-]+:/.exec(key)?.[0] ?? ''}...`;

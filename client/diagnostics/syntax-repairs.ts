@@ -54,6 +54,17 @@ const lineMistakes: readonly LineMistake[] = [
     correct: (text) => `${text}"`,
     isDistant: true,
   },
+  {
+    pattern: /^(.*[[,] *)(\*[^\s,\]]*|\$\{[^}]*\})( *[,\]].*)$/,
+    message: 'this item must be in quotes inside [ ]',
+    ...needsQuotes,
+  },
+  {
+    pattern: /^([ -]*image: +)([\w./-]+: +[\w.-]+)( *)$/,
+    message: 'an image has no space before its tag',
+    hint: 'remove the space',
+    correct: (text) => text.replaceAll(' ', ''),
+  },
   unclosed('bracket', ']', /\[.*?[^\s,]/),
   unclosed('brace', '}', /\{.*?[^\s,]/),
   {
@@ -128,7 +139,7 @@ const lineMistakes: readonly LineMistake[] = [
   },
   {
     pattern: atValue(/[*&!%@`,].*?|[|>][^\s].*?/),
-    message: 'a value that starts with this character must be in quotes',
+    message: 'a value that starts with a reserved character must be in quotes',
     ...needsQuotes,
   },
   {

@@ -61,6 +61,8 @@ export function guessField(
     (foldName(name).startsWith(folded) ||
       foldName(name).endsWith(folded) ||
       folded.startsWith(foldName(name)));
+  if (key.startsWith('\xa0'))
+    return { hint: 'it is indented with non-breaking spaces (U+00A0); use ordinary ones' };
   const joined = rename(unset.find((name) => key.startsWith(`${name}:`)));
   if (joined !== undefined) return { ...joined, hint: 'is a space missing after the colon?' };
   const isRequired = (name: string): boolean =>

@@ -36,6 +36,14 @@ const mistake = (
   intended,
 });
 
+/** Allows another case or order of the letters, or one letter more or less. TCPRoute is not TLSRoute. */
+export function isTypoOf(kind: string, known: string): boolean {
+  const lettersOf = (word: string): string[] => Array.from(word.toLowerCase()).sort();
+  const [short = [], long = []] = [kind, known].map(lettersOf).sort((a, b) => a.length - b.length);
+  if (long.length !== short.length + 1) return long.join() === short.join();
+  return long.some((_, index) => long.toSpliced(index, 1).join() === short.join());
+}
+
 export function classifyKind(
   apiVersion: string,
   kind: string,
@@ -86,7 +94,11 @@ export function classifyKind(
     kind,
     (mayBeCustom ? inGroup : candidates).map((it) => it.kind),
   );
-  if (mayBeCustom) return { type: 'custom', similarKind };
+  if (mayBeCustom && similarKind?.toLowerCase() !== kind.toLowerCase())
+    return {
+      type: 'custom',
+      similarKind: isTypoOf(kind, similarKind ?? '') ? similarKind : undefined,
+    };
   const similar = candidates.find(
     (it) => it.kind === similarKind || it.shortNames.includes(kind.toLowerCase()),
   );

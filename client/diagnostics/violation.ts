@@ -53,6 +53,7 @@ export function toViolation(
 
 /** The server validates a converted object, in which these fields have moved. */
 function toManifestField(field: string, object: Json): string {
+  if (field.endsWith('.resources[storage]')) return field.replace('[storage]', '.requests.storage');
   const kind = memberAt(object, ['kind']);
   if (kind === 'CustomResourceDefinition')
     return field
@@ -62,9 +63,10 @@ function toManifestField(field: string, object: Json): string {
         'spec.versions[0].',
       );
   const key = kind === 'Secret' ? /^data\[(.*)\]$/.exec(field)?.[1] : undefined;
-  return key !== undefined && memberAt(object, ['stringData', key]) !== undefined
-    ? `stringData[${key}]`
-    : field;
+  const isPlain =
+    memberAt(object, ['stringData', key ?? '']) !== undefined ||
+    memberAt(object, ['data']) === undefined;
+  return key !== undefined && isPlain ? `stringData[${key}]` : field;
 }
 
 /**
@@ -77,6 +79,14 @@ function findQuotedValue(
   quoted: string,
   detail: string,
 ): Pick<Violation, 'path' | 'isAtKey'> | undefined {
+  // For a strategy of an unknown type, the server quotes the whole strategy.
+  const type = [...named, 'type'];
+  if (
+    quoted.startsWith('{') &&
+    detail.startsWith('supported values') &&
+    memberAt(object, type) !== undefined
+  )
+    return { path: type, isAtKey: false };
   if (!/^(?:"[^"]|-?[1-9])/.test(quoted)) return undefined;
   let ancestor = named;
   while (memberAt(object, ancestor) === undefined) ancestor = parentOf(ancestor);
@@ -85,8 +95,8 @@ function findQuotedValue(
     value !== undefined &&
     typeof value !== 'object' &&
     (formatBadValue(value) === quoted || `"${value}"` === quoted);
-  // The number in an error about a length is not one of the members.
-  if (ancestor === named && detail.includes(' in body ')) return undefined;
+  // The errors of a CRD's schema have exact paths, and may quote a length or a type.
+  if (detail.includes(' in body ')) return undefined;
   const values = findPaths(scope, ancestor, isQuoted);
   const path = values.find((each) => detail.includes(` ${String(each.at(-1))} `)) ?? values[0];
   if (path !== undefined) return { path, isAtKey: false };

@@ -8,7 +8,7 @@ import {
 } from '../../apiserver/apimachinery/kube-object.js';
 import { closestTo } from '../../runtime/suggest.js';
 import type { FieldPath } from './problem.js';
-import { isPublicField, withoutAttachedValue } from './secrets.js';
+import { isPublicField, maskMalformedKey } from './secrets.js';
 
 const maxQuotedLength = 70;
 const maxListed = 12;
@@ -74,7 +74,7 @@ export class Subject {
   }
 
   key(key: string): string {
-    return shorten(this.#document.holdsSecret ? withoutAttachedValue(key) : key);
+    return shorten(this.#document.holdsSecret ? maskMalformedKey(key) : key);
   }
 
   /** Returns the end of a path, which is enough beside a position: `env[1].value`. */

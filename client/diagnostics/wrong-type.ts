@@ -84,7 +84,7 @@ function adviseScalar(
   if (type.leaf === 'string') {
     return {
       predicate: 'must be a string',
-      hint: `put its value in quotes, or YAML reads it as ${describeType(value)}`,
+      hint: `put its value in quotes, or it is read as ${describeType(value)}`,
       // YAML 1.1 has many words for a boolean, so the string that was meant is unknown.
       intended: typeof value === 'boolean' ? undefined : String(value),
     };

@@ -35,6 +35,8 @@ const unknownField = /unknown field "([^"]+)"|(\.\S+): field not declared/g;
 const quotedPatch = / +"" is invalid: patch: Invalid value: "(?:map\[.*\]|\{.*\})":/s;
 /** A server-side apply quotes a value of the wrong type. Of several, this spans the first to the last. */
 const quotedValue = /(?<=, got &(?:value\.valueUnstructured\{Value:|\{)).*(?=\})/s;
+/** The YAML parser quotes an unknown alias, and a scalar that does not fit its tag. */
+const quotedText = /(?<=unknown anchor ')\S*(?=' referenced)|(?<=cannot decode ").*(?=" as )/;
 
 /** Names fields by their whole path, for the one line that has no excerpt. */
 class PathSubject extends Subject {
@@ -77,7 +79,7 @@ export function describeManifestError(error: unknown, manifest: SourceManifest):
     ({ diagnostic }) => diagnostic ?? [],
   );
   return new DiagnosedError(
-    `${source}: ${reason}${printable(summarize(problems, reason))}`,
+    `${source}: ${reason}${printable(summarize(problems, describeFailure(error).line))}`,
     diagnostics,
     {
       cause: error,
@@ -90,7 +92,7 @@ export function describeManifestError(error: unknown, manifest: SourceManifest):
 function summarize(problems: readonly LocatedProblem[], reason: string): string {
   const describe = ({ code, message, hint }: Problem): string => {
     if (hint === undefined) return message;
-    return code === 'wrong-type' && !hint.endsWith('?')
+    return code === 'wrong-type' && /^(?:put|remove|start|write) /.test(hint)
       ? `${message}, so ${hint}`
       : `${message}; ${hint}`;
   };
@@ -127,6 +129,7 @@ function findProblems(error: unknown, subject: Subject, { object }: SourceManife
       object,
       unknownValues: [],
       completeness: 'complete',
+      isLiteral: true,
     }).map((cause) => explainViolation(cause, object, subject));
   }
   // An apply may leave out the fields that the stored object has.
@@ -135,6 +138,7 @@ function findProblems(error: unknown, subject: Subject, { object }: SourceManife
     resource: resource ?? server.schemaless,
     completeness: 'base',
     placeholders: [],
+    isLiteral: true,
   } as const;
   const found = checkObject(subject, context).filter(({ severity }) => severity !== 'warning');
   // Only the server knows the fields of a custom resource, or of another release.
@@ -158,6 +162,9 @@ export function describeReadError(error: ManifestError, file: string, text: stri
     (it) => it.value !== null || it.error !== undefined,
   );
   const index = documents.findIndex((it) => it.error !== undefined);
+  // A syntax error has no excerpt if its document may hold a Secret.
+  const mask = (words: string): string =>
+    first.excerpt === undefined ? words.replace(quotedText, '***') : words;
   const reason = documents[index]?.error?.reason;
   const { line } = first.range;
   const { cause } = error;
@@ -165,10 +172,10 @@ export function describeReadError(error: ManifestError, file: string, text: stri
   const addsNothing =
     first.hint === undefined || (first.excerpt === undefined && line === error.line);
   if (addsNothing)
-    return new DiagnosedError(error.message, diagnostics, { cause, line: error.line });
+    return new DiagnosedError(mask(error.message), diagnostics, { cause, line: error.line });
   const message =
     reason === undefined || first.code !== 'syntax'
       ? `${error.message}; ${describeDiagnostic(first)}`
       : `${describeSource(file, { document: index + 1, line })}: ${reason}; ${describeDiagnostic(first)}`;
-  return new DiagnosedError(message, diagnostics, { cause, line });
+  return new DiagnosedError(mask(message), diagnostics, { cause, line });
 }

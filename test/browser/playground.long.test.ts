@@ -57,6 +57,7 @@ describeWithBrowser('the playground', (executablePath) => {
   });
 
   it('underlines mistakes during typing, until they are corrected', async () => {
+    await ui.open();
     const marks = editor().locator('.cm-lintRange-error');
     await ui.setManifest('apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: My_Map\ndta: {}\n');
     await marks.getByText('dta').hover();

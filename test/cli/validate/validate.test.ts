@@ -183,6 +183,31 @@ describe('custom resources', () => {
     expect(await run(argument)).toEqual([1, ...allMistakes]);
   });
 
+  it.each([
+    ['widget', 1, 'unknown-kind'],
+    ['Widgett', 0, 'missing-schema'],
+  ])(
+    'report the misspelled kind %s even with --ignore-missing-schemas',
+    async (kind, ...expected) => {
+      useFiles({
+        ...files,
+        'a.yaml': `apiVersion: example.com/v1\nkind: ${kind}\nmetadata: {name: a}`,
+      });
+      expect(await run('--crds=crd.json', '--ignore-missing-schemas')).toEqual(expected);
+    },
+  );
+
+  it('have a mistake in their CRD reported in its version', async () => {
+    useFiles({ 'crd.json': JSON.stringify(files['crd.json']).replace('self.max', 'self.most') });
+    const { diagnostics } = await validateManifests({ paths: '.' });
+    expect(diagnostics).toMatchObject([
+      {
+        field:
+          'spec.versions[0].schema.openAPIV3Schema.properties.spec.x-kubernetes-validations[0].rule',
+      },
+    ]);
+  });
+
   it('without a schema give one warning, and have their metadata checked', async () => {
     useFiles({ ...files, 'b.yaml': files['a.yaml'].replace('name: a', 'name: B') });
     expect(await run('b.yaml')).toEqual([1, 'missing-schema', 'invalid-value']);

@@ -23,6 +23,7 @@ describe('one mistake gives one diagnostic', () => {
     ['Deployment', 'deployment', '2:7', 'did you mean "Deployment"?'],
     ['version: v1', 'version: a b', '6:14', 'is not a valid label value'],
     ['version: v1', 'a b: v1', '6:5', 'the key "a b"'],
+    ['replicas: 2', 'strategy: {type: recreate}', '8:20', 'did you mean "Recreate"?'],
     ['replicas', 'replica', '8:3', 'did you mean "replicas"?'],
     ['replicas: 2', 'replicas: "2"', '8:13', 'remove the quotes'],
     ['replicas: 2', 'replicas: 2\n  replicas: 3', '9:3', 'which line 8 already sets'],
@@ -42,10 +43,12 @@ describe('one mistake gives one diagnostic', () => {
     [policy, 'runAsUser: 1', '20:11', 'it belongs in containers[0].securityContext'],
     [policy, 'args: ["a", "b"', '20:17', 'add the closing ]'],
     [policy, 'livenessProbe: {path: /}', '20:27', 'it belongs in livenessProbe.httpGet'],
+    [policy, 'command: echo ${HOME}', '20:20', 'must be a list'],
+    [policy, 'args: [*]', '20:18', 'must be in quotes'],
     ['ports:', 'ports', '21:11', 'the colon after a key is missing'],
     ['prod', '"prod', '25:22', 'the quote that opens here is not closed'],
     ['prod', '*.example.com', '25:22', 'must be in quotes'],
-    ['prod', 'no', '25:22', 'reads it as a boolean'],
+    ['prod', 'no', '25:22', 'read as a boolean'],
     ['- name: PORT', '  name: PORT', '26:15', 'is a "-" missing'],
     ['"8080"', '8080', '27:22', 'put its value in quotes'],
     ['512Mi', '512MB\n            requests: {memory: 1Mi}', '30:23', 'write 512M or 512Mi'],
@@ -178,6 +181,7 @@ describe('excerpts', () => {
     'data:\n  a: hunter2!\n  b: hunter2!',
     'data: {a: hunter2!, b: 1}',
     'data: hunter2',
+    'stringData: {a: b,hunter2!}',
     'dta:\n  a: hunter2',
     'stringData: {a:hunter2}',
     'stringData:\n  a: "hunter2',
@@ -202,6 +206,12 @@ describe('excerpts', () => {
 });
 
 describe('what is not known is no error', () => {
+  it('a node port outside the default range is a warning', () => {
+    expect(
+      check(object('Service', 'spec: {type: NodePort, ports: [{port: 80, nodePort: 80}]}')),
+    ).toMatchObject([{ severity: 'warning', code: 'cluster-dependent' }]);
+  });
+
   it('a variable hides only its own field', () => {
     const text = edited(
       ['name: web', 'name: ${APP}'],
@@ -222,7 +232,7 @@ describe('what is not known is no error', () => {
       'any cluster IP, node port and family',
       object(
         'Service',
-        'spec: {type: NodePort, clusterIP: "fd00::1", ports: [{port: 80, nodePort: 80}]}',
+        'spec: {type: NodePort, clusterIP: "fd00::1", ports: [{port: 80, nodePort: 30080}]}',
       ),
     ],
     [

@@ -134,3 +134,9 @@ it.each(['apply', 'create', 'diff'])('%s shows an excerpt on a terminal', async 
     '  11 |   replicas: -1\n     |             ^^\n',
   );
 });
+
+it('apply hides a password that YAML reads as an alias', async () => {
+  expect(await apply('apiVersion: v1\nkind: Secret\nstringData:\n  a: *hunter2')).toBe(
+    "document 1, line 4: unknown anchor '***' referenced\n",
+  );
+});
