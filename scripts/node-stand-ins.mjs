@@ -40,6 +40,7 @@ const nodeOnlyFiles = [
   'store/auth/token-option',
   'runtime/jose',
   'apiserver/kinds/validation/certificate-data',
+  'apiserver/kinds/validation/key-pair',
   // The etcd API's passwords and tokens.
   'node_modules/bcryptjs/',
   'store/member/member-auth',
