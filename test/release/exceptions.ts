@@ -141,6 +141,12 @@ export const exceptions: Record<string, Exception[]> = {
       message: /the lock file does not have 2\.0\.0/,
       reason: 'its Chart.lock is stale, which helm dependency build refuses, and is now a warning',
     },
+    {
+      file: 'test/checkers/try/gitops/deliveries.long.test.ts',
+      title: /is a warning if its spec, its source or its files change/,
+      message: /Received {2}\+ 0\n[^]*- +"upgrade-not-checked remote-base"/,
+      reason: 'a change to a local object beside a remote base is checked, and no longer a warning',
+    },
   ],
   e6d70b6f: [
     repeatsKeySilently,

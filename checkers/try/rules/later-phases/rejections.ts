@@ -140,7 +140,7 @@ function* checkOtherRejection(write: Moments['rejectedWrite']): Iterable<Problem
   const crd = write.unappliedCrds.find((it) => isKind(it, resource));
   yield {
     object,
-    message: `it was rejected: ${shorten(detail, maxDetailLength)}`,
+    message: `it was rejected: ${shorten(detail.replace(/\s*\n\s*/g, ' '), maxDetailLength)}`,
     advice: crd
       ? `; the cluster still has the old CRD ${crd.object.name}, because Helm does not upgrade crds/`
       : '',

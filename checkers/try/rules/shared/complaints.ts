@@ -6,12 +6,15 @@
  */
 const separator = / && |\n(?! +[a-z])|, (?=[a-z]\w*[.[]\S*: [A-Z])/;
 
-/** Splits an error into one text for each object and field. A heading such as `shop:` is left out. */
+/** Matches a heading such as `shop:` or `'allOf' failed`, and Helm's advice. */
+const filler = /:$|: ('\w+Of'|validation) failed[^:]*$|: Must validate |^Use --debug/;
+
+/** Splits an error into one text for each object and field. */
 export function splitComplaints(error: string): string[] {
   const parts = error
     .split(separator)
     .map((it) => it.trim())
-    .filter((it) => it !== '' && !it.endsWith(':') && !it.startsWith('Use --debug'));
+    .filter((it) => it !== '' && !filler.test(it));
   return parts.length === 0 ? [error] : parts;
 }
 

@@ -387,9 +387,8 @@ describe('a delivery that is not rendered', () => {
     };
     const report = await upgrade(old, change, '--only-new-findings', '--fail-on-warning');
     expect(unchecked(report)).toEqual(
-      ['foreign', 'latest', 'remote-base', 'suspended', 'values'].map(
-        (it) => `upgrade-not-checked ${it}`,
-      ),
+      // The local objects beside the remote base are checked.
+      ['foreign', 'latest', 'suspended', 'values'].map((it) => `upgrade-not-checked ${it}`),
     );
     expect(report.lines).toContainEqual(expect.stringContaining('Helm cannot pull the tag latest'));
     expect(report.code).toBe(1);

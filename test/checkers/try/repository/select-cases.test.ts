@@ -164,7 +164,7 @@ changedSince: main
       'test/cluster/a.yaml': configMap('a'),
       'clusters/prod/a.yaml': configMap('a'),
     });
-    for (const code of blocks.filter((it) => it.includes('projects:'))) {
+    for (const code of blocks.filter((it) => /^projects:/m.test(it))) {
       writeFiles({ '.frontdesk.yaml': code });
       counts.push((await namesOf()).length);
     }
