@@ -8,6 +8,7 @@ import {
 } from '../admission/plugins/service-account.js';
 import { getOrCreateObject, getString } from '../apimachinery/field-accessors.js';
 import { runToCompletion } from '../apimachinery/incremental.js';
+import { cloneJson } from '../apimachinery/json/json.js';
 import { apiVersionOf, type KubeObject } from '../apimachinery/kube-object.js';
 import {
   dedupeFieldErrors,
@@ -27,6 +28,7 @@ import type { Resource, StrategyContext } from '../kinds/resource.js';
 import type { Release } from '../releases/release.js';
 import { typeOf } from '../schema/compile-type.js';
 import { fillDefaults, maxDefaultBytes } from '../schema/defaults.js';
+import { prune } from '../schema/prune.js';
 import { loadBuiltInTypes, type TypeRegistry } from '../schema/type-registry.js';
 import { Validator } from '../schema/validator.js';
 import { initializeObject, kindErrors, NameGenerator } from './new-object.js';
@@ -46,6 +48,9 @@ const fixedContext: StrategyContext = {
   user: 'user',
   requester: { name: 'user', uid: '', groups: [], extra: {} },
 };
+
+const crdSchemaName =
+  'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition';
 
 export class OfflineValidator {
   readonly release: Release;
@@ -78,7 +83,10 @@ export class OfflineValidator {
 
   /** Serves the versions of a valid CRD. They replace those of an earlier CRD. */
   addCrd(crd: KubeObject): void {
-    const parsed = parseCrd(crd);
+    // A manifest may have nulls and empty lists, which a stored CRD does not.
+    const stored = cloneJson(crd);
+    prune(stored, typeOf(crdSchemaName, this.types), { isBuiltIn: true });
+    const parsed = parseCrd(stored);
     const { resources, types } = buildCrdResources(
       { ...parsed, acceptedNames: parsed.names, typeKind: parsed.names.kind },
       {
@@ -102,7 +110,7 @@ export class OfflineValidator {
   validateCreate(resource: Resource, object: KubeObject): OfflineVerdict {
     const { strategy, isCustom = false, deprecationWarning } = resource;
     const warnings = deprecationWarning === undefined ? [] : [deprecationWarning];
-    // A review is a question to a running server, so only its field names and types are checked.
+    // A review or a Binding is never stored, so only its field names and types are checked.
     if (resource.virtual) return { errors: [], ruleErrors: [], warnings };
     const warn = (text: string): void => {
       warnings.push(text);

@@ -36,7 +36,7 @@ export async function download<T>(
   try {
     const temporary = `${file}.${randomUUID()}`;
     await mkdir(dirname(file), { recursive: true });
-    await writeFile(temporary, text);
+    await writeFile(temporary, text, { mode: 0o600 });
     await rename(temporary, file);
   } catch {
     // An unwritable cache only makes the next run slower.
@@ -48,6 +48,9 @@ async function fetchText(
   url: string,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
+  const { username, password } = new URL(url);
+  if (username + password !== '')
+    throw new Error('a user or a password in the URL is not supported');
   const timeout = AbortSignal.timeout(timeoutMs);
   try {
     const response = await fetch(url, {

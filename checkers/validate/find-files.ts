@@ -1,6 +1,6 @@
 // Finds the YAML and JSON files of a path. The calls are synchronous, because for many small files
 // that takes a fraction of the CPU time.
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 import { describeFailure } from '../../client/describe-failure.js';
@@ -11,7 +11,8 @@ export interface FoundFiles {
   readonly files: string[];
   /** A message for each path that could not be read. */
   readonly errors: string[];
-  hasDirectory: boolean;
+  /** The real paths of the directories that were searched. */
+  readonly roots: string[];
 }
 
 /** Patterns, and the path from their own directory to the one that is searched, ending in a slash. */
@@ -27,7 +28,7 @@ const skippedDirectories: ReadonlySet<string> = new Set(['.git', 'node_modules']
  * @param exclude Patterns relative to the working directory, or to a directory that is named.
  */
 export async function findFiles(pattern: string, exclude: readonly string[]): Promise<FoundFiles> {
-  const found: FoundFiles = { files: [], errors: [], hasDirectory: false };
+  const found: FoundFiles = { files: [], errors: [], roots: [] };
   const paths = await expandGlob(pattern);
   if (paths.length === 0) found.errors.push(`${pattern} does not exist`);
   const excluded = compile(
@@ -42,7 +43,7 @@ export async function findFiles(pattern: string, exclude: readonly string[]): Pr
         (name) => name !== '' && excluded.ignores(name.replace(/^(?:\.{0,2}\/)+/, '')),
       );
     };
-    found.hasDirectory ||= isDirectory;
+    if (isDirectory) found.roots.push(realpathSync(path));
     if (isDirectory) search(path, inheritedFilters(path), isExcluded, found);
     else if (!isExcluded(path)) found.files.push(path);
   }
@@ -77,7 +78,15 @@ function isIgnored(name: string, filters: readonly Filter[]): boolean {
   return false;
 }
 
-/** Links to files are read. Links to directories are not followed, because they can form a cycle. */
+/** Returns whether a link leads to a directory that the search does not cover yet, and records it. */
+function enterLink(path: string, { roots }: FoundFiles): boolean {
+  if (!existsSync(path) || !statSync(path).isDirectory()) return false;
+  const target = realpathSync(path);
+  if (roots.some((root) => isInside(root, target) || isInside(target, root))) return false;
+  roots.push(target);
+  return true;
+}
+
 function search(
   directory: string,
   inherited: readonly Filter[],
@@ -92,7 +101,7 @@ function search(
     for (const entry of entries) {
       const { name } = entry;
       const path = join(directory, name);
-      if (entry.isDirectory()) {
+      if (entry.isDirectory() || (entry.isSymbolicLink() && enterLink(path, found))) {
         if (
           skippedDirectories.has(name) ||
           isIgnored(`${name}/`, filters) ||

@@ -70,9 +70,9 @@ export async function collectInputs(
     inputs.all.push(input);
     inputs.groups.set(name, [input]);
   };
-  for (const { path, files, hasDirectory } of searches) {
+  for (const { path, files, roots } of searches) {
     const members = files.map(addFile);
-    if (hasDirectory) inputs.groups.set(path, members);
+    if (roots.length > 0) inputs.groups.set(path, members);
   }
   if (paths.includes('-'))
     addStream('standard input', { name: stdinName, role: 'complete', content: await readStdin() });
@@ -114,8 +114,11 @@ function readFile(input: Input): Content {
     // A pipe has no size. The pages of the buffer that are never written take no memory.
     const bytes = Buffer.allocUnsafe(stats.isFile() ? stats.size : maxFileBytes + 1);
     let size = 0;
-    for (let count = 1; count > 0 && size < bytes.length; size += count)
-      count = readSync(file, bytes, size, bytes.length - size, null);
+    while (size < bytes.length) {
+      const count = readSync(file, bytes, size, bytes.length - size, null);
+      if (count === 0) break;
+      size += count;
+    }
     const content = size > maxFileBytes ? 'too-large' : bytes.subarray(0, size);
     if (!stats.isFile()) input.content = content;
     return content;

@@ -24,9 +24,13 @@ export function toStructuralSchema(root: Json): JsonObject {
       return convertNode(schema, (child) => convert(child, references));
     if (!reference.startsWith('#')) throw new Error(`it refers to another file: ${reference}`);
     // A structural schema cannot recurse, so the inner value is not checked.
-    const target = references.includes(reference)
-      ? undefined
-      : valueAt(root, reference.split('/').slice(1));
+    if (references.includes(reference)) return { [keepsUnknown]: true };
+    const keys = decodeURIComponent(reference).split('/').slice(1);
+    const target = valueAt(
+      root,
+      keys.map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~')),
+    );
+    if (target === undefined) throw new Error(`its reference ${reference} has no target`);
     return convert(target, [...references, reference]);
   };
   const schema: JsonObject = { ...convert(root, []), type: 'object' };
@@ -62,8 +66,10 @@ function convertNode(
     ['exclusiveMinimum', 'minimum'],
     ['exclusiveMaximum', 'maximum'],
   ] as const)
-    if (typeof node[exclusive] === 'number')
-      [node[bound], node[exclusive]] = [node[exclusive], true];
+    if (typeof node[exclusive] === 'number') {
+      node[bound] = node[exclusive];
+      node[exclusive] = true;
+    }
   const alternatives = [...types, ...getObjects(node, 'oneOf').map((branch) => branch['type'])];
   if (
     alternatives.length === 2 &&

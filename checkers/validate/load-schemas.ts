@@ -36,6 +36,10 @@ const maxParallelDownloads = 8;
 
 const isUrl = (location: string): boolean => /^https?:\/\//.test(location);
 
+/** Removes the user and the query from each URL in a message, because reports are often public. */
+const hideCredentials = (message: string): string =>
+  message.replaceAll(/(https?:\/\/)(?:[^\s/]*@)?([^\s?]*)(?:\?\S*[^\s:,])?/g, '$1$2');
+
 /** Loads only what `wanted` needs. Resolves to a message for each source that could not be read. */
 export async function loadSchemas(
   catalog: KindCatalog,
@@ -68,7 +72,7 @@ export async function loadSchemas(
     Array.from({ length: maxParallelDownloads }, work),
   ))
     if (outcome.status === 'rejected') errors.push(errorMessage(outcome.reason));
-  return [...new Set(errors)];
+  return [...new Set(errors.map(hideCredentials))];
 }
 
 /** A CRD is also loaded for a misspelled kind, so that the diagnostic can name the right one. */

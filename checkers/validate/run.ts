@@ -65,7 +65,9 @@ export async function runValidate(
   const customGroups = new Set(catalog.resources.filter((it) => it.isCustom).map((it) => it.group));
   const mayBeKnown = ({ apiVersion }: KindName): boolean =>
     customGroups.has(apiVersion.split('/')[0] ?? '');
-  await check(inputs.all.filter((input) => results.get(input)?.unknownKinds.some(mayBeKnown)));
+  const isOutdated = ({ unknownKinds, hasCustomResources }: FileResult): boolean =>
+    unknownKinds.some(mayBeKnown) || (hasCustomResources && catalog.hasRepeatedCrds);
+  await check([...results].filter(([, result]) => isOutdated(result)).map(([input]) => input));
   await check(await correctRoles(results));
   signal?.throwIfAborted();
 

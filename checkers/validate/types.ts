@@ -54,7 +54,7 @@ export interface ValidateCounts {
   readonly incompleteObjects: number;
   /** Of the checked objects, those of which only the metadata was checked. */
   readonly objectsWithoutSchema: number;
-  /** Objects of the kinds in `skip`, local configuration of kustomize, and those with an unknown value as their kind. */
+  /** Objects of the kinds in `skip`, and documents with a kind that are not meant to be applied. */
   readonly skippedObjects: number;
   /** Values with `${NAME}`, and those that SOPS has encrypted. */
   readonly unknownValues: number;

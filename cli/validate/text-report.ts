@@ -58,6 +58,6 @@ function formatVerdict({
     errors === 0
       ? `No errors in ${objects}`
       : `${pluralize(errors, 'error')} in ${counts.invalidObjects} of ${objects}`;
-  const ofWarnings = warnings === 0 ? '' : `, and ${pluralize(warnings, 'warning')}`;
-  return `${verdict}${ofWarnings}, for Kubernetes ${kubernetesVersion}${failures.length > 0 ? ', but the check is incomplete' : ''}\n`;
+  const warningSuffix = warnings === 0 ? '' : `, and ${pluralize(warnings, 'warning')}`;
+  return `${verdict}${warningSuffix}, for Kubernetes ${kubernetesVersion}${failures.length > 0 ? ', but the check is incomplete' : ''}\n`;
 }

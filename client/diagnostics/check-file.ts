@@ -43,6 +43,7 @@ export interface FileResult {
   skippedObjects: number;
   objectsWithoutSchema: number;
   unknownValues: number;
+  hasCustomResources: boolean;
 }
 
 export const emptyResult = (): FileResult => ({
@@ -53,6 +54,7 @@ export const emptyResult = (): FileResult => ({
   skippedObjects: 0,
   objectsWithoutSchema: 0,
   unknownValues: 0,
+  hasCustomResources: false,
 });
 
 /** Also adds the file's valid CRDs to the catalog. A file of other YAML has an empty result. */
@@ -68,7 +70,7 @@ const isError = ({ severity }: Problem | Diagnostic): boolean => severity !== 'w
 const byPosition = ({ range: a }: Diagnostic, { range: b }: Diagnostic): number =>
   (a?.line ?? 0) - (b?.line ?? 0) || (a?.column ?? 0) - (b?.column ?? 0);
 
-/** What the text of a document tells cheaply, so that most objects need not be searched for it. */
+/** These are read from the text of a document, so that most objects need no extra traversal. */
 interface TextTraits {
   readonly hasPlaceholders: boolean;
   readonly mayBeOversized: boolean;
@@ -78,6 +80,10 @@ const traitsOf = ({ text }: ParsedDocument): TextTraits => ({
   hasPlaceholders: hasPlaceholder(text),
   mayBeOversized: text.length > 256 << 10,
 });
+
+/** Without a resource, the problems say why the rest of the object cannot be checked. */
+type ResolvedKind =
+  'not-a-manifest' | 'skipped' | { resource: Resource | undefined; problems: Problem[] };
 
 class FileCheck {
   readonly #result = emptyResult();
@@ -98,10 +104,16 @@ class FileCheck {
   }
 
   run(): FileResult {
+    this.#catalog.useCrdsNearest(this.#file);
+    const isKustomization = /\bkustomization\.ya?ml$/.test(this.#file);
     const others: ParsedDocument[] = [];
     for (const parsed of parseDocuments(this.#text, maxDocumentLength)) {
       const { value, error, text } = parsed;
-      if (error === undefined ? resemblesManifest(value) : resemblesManifestText(text))
+      if (
+        error === undefined
+          ? resemblesManifest(value)
+          : isKustomization || resemblesManifestText(text)
+      )
         this.#checkDocument(parsed);
       else if (value !== null || error !== undefined) others.push(parsed);
     }
@@ -129,9 +141,10 @@ class FileCheck {
       this.#countProblems(value),
     );
     // A wrong repair could turn a Secret's value into a key, which messages name.
-    if (repaired.error !== undefined || document.holdsSecret) return [...diagnostics];
+    if (!resemblesManifest(repaired.value) || document.holdsSecret) return [...diagnostics];
     // A repair is a guess, so nothing more is reported about the lines that it has changed.
-    const [before, after] = [parsed.text.split('\n'), repaired.text.split('\n')];
+    const before = parsed.text.split('\n');
+    const after = repaired.text.split('\n');
     const isUnchanged = ({ range }: Diagnostic): boolean => {
       const index = (range?.line ?? 0) - parsed.firstLine;
       return before[index] === after[index];
@@ -200,7 +213,8 @@ class FileCheck {
   }
 
   #checkObject(name: KindName, subject: Subject, traits: TextTraits): Problem[] {
-    const [result, server] = [this.#result, this.#catalog];
+    const result = this.#result;
+    const server = this.#catalog;
     const { object } = subject;
     const isSkipped =
       this.#options.skipsKind?.(name) === true ||
@@ -211,8 +225,11 @@ class FileCheck {
     if (isSkipped) result.skippedObjects++;
     // A skipped CRD still defines its kind.
     if (isSkipped && !isCrd) return [];
-    const { resource, problems } = this.#resolveKind(name, object);
-    if (resource === undefined && problems.length === 0) return [];
+    const resolved = this.#resolveKind(name, object);
+    if (resolved === 'skipped') result.skippedObjects++;
+    if (resolved === 'skipped' || resolved === 'not-a-manifest') return [];
+    const { resource, problems } = resolved;
+    if (resource?.isCustom === true) result.hasCustomResources = true;
     const placeholders = traits.hasPlaceholders
       ? findPaths(object, [], (value, path) => path[0] !== 'sops' && hasPlaceholder(value))
       : [];
@@ -232,7 +249,7 @@ class FileCheck {
     const isValid = !problems.some(isError);
     // Safe because the CRD has just been validated.
     if (isCrd && isValid && this.#completeness !== 'patch')
-      server.addCrd({ ...object, metadata: {} } as KubeObject);
+      server.addCrdOfFile(this.#file, { ...object, metadata: {} } as KubeObject);
     if (isSkipped) return [];
     result.objects++;
     result.unknownValues += placeholders.length;
@@ -240,29 +257,29 @@ class FileCheck {
     return problems;
   }
 
-  /** Returns neither a resource nor a problem for a document that is not meant for an API server. */
-  #resolveKind(
-    name: KindName,
-    object: JsonObject,
-  ): { resource?: Resource | undefined; problems: Problem[] } {
+  #resolveKind(name: KindName, object: JsonObject): ResolvedKind {
     const { apiVersion, kind } = name;
     const resource = this.#catalog.find(apiVersion, kind);
     if (resource !== undefined) return { resource, problems: [] };
     const unknown = classifyKind(apiVersion, kind, this.#catalog);
-    // The configuration files of many tools have an apiVersion and a kind, but neither of these.
-    const isBare = !('metadata' in object) && !('spec' in object);
-    const isNearMiss = unknown.type === 'mistake' && unknown.problem.hint !== undefined;
-    if (unknown.type === 'configuration' || (isBare && !isNearMiss)) return { problems: [] };
+    if (unknown.type === 'configuration') return 'not-a-manifest';
     const { unknownKinds } = this.#result;
     const isFirst = !unknownKinds.some(
       (other) => other.kind === kind && other.apiVersion === apiVersion,
     );
     if (isFirst) unknownKinds.push(name);
-    // A patch with a target may have any kind.
-    if (unknown.type === 'mistake')
-      return this.#completeness === 'patch'
-        ? { problems: [] }
-        : { resource: unknown.intended, problems: [unknown.problem] };
+    // The configuration files of many tools have an apiVersion and a kind, but neither of these.
+    const isBare = !Object.keys(object).some((key) => /^(?:metadata|spec)$/i.test(key));
+    if (unknown.type === 'mistake') {
+      // A patch may have any kind if its kustomization gives it a target.
+      const isPatch = this.#completeness === 'patch';
+      if ((isBare || isPatch) && !unknown.isNearMiss) return 'skipped';
+      return {
+        resource: unknown.intended,
+        problems: [isPatch ? { ...unknown.problem, severity: 'warning' } : unknown.problem],
+      };
+    }
+    if (isBare) return 'skipped';
     this.#result.objectsWithoutSchema++;
     const problem: Problem = {
       code: 'missing-schema',

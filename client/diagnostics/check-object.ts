@@ -12,6 +12,7 @@ import { findNewUses, remedy } from '../../apiserver/rest/release-rules.js';
 import { typeOf } from '../../apiserver/schema/compile-type.js';
 import { isOversized, maxObjectBytes } from '../../apiserver/schema/object-size.js';
 import { prune } from '../../apiserver/schema/prune.js';
+import { findRuleText } from './cel-rules.js';
 import { Decoding } from './decoding.js';
 import { explainViolation } from './explain-violation.js';
 import {
@@ -38,11 +39,11 @@ export interface ObjectContext {
 
 export function checkObject(subject: Subject, context: ObjectContext): Problem[] {
   const { server, resource, completeness, placeholders, isLiteral = false } = context;
-  const accepted = submit(subject.object, context, 'strict');
-  if (accepted?.errors.length === 0 && accepted.ruleErrors.length === 0)
+  const asIs = validateCopy(subject.object, context, 'strict');
+  if (asIs?.errors.length === 0 && asIs.ruleErrors.length === 0)
     return [
       ...findReleaseProblems(subject, context),
-      ...explainWarnings(accepted, subject.object, subject),
+      ...explainWarnings(asIs, subject.object, subject),
     ];
 
   // Only an object with a mistake pays for the explanations.
@@ -52,11 +53,13 @@ export function checkObject(subject: Subject, context: ObjectContext): Problem[]
   });
   const { object } = decoding;
   const verdict =
-    decoding.problems.length < maxProblems ? submit(object, context, 'lenient') : undefined;
+    decoding.problems.length < maxProblems ? validateCopy(object, context, 'lenient') : undefined;
   if (verdict === undefined) return decoding.problems;
   const violations = [
     ...verdict.errors.map((error) => toViolation(error, object)),
-    ...verdict.ruleErrors.map((error) => toViolation(error, object, true)),
+    ...verdict.ruleErrors
+      .map((error) => toViolation(error, object, { isCelRule: true }))
+      .map((it) => ({ ...it, ruleText: findRuleText(it, server.types.get(resource.schema)) })),
   ];
   const unknownValues = [...decoding.unknownValues, ...placeholders];
   const causes = selectRootCauses(violations, {
@@ -83,8 +86,8 @@ export function checkObject(subject: Subject, context: ObjectContext): Problem[]
   ];
 }
 
-/** Validates a copy. In strict mode, returns undefined if the server could not decode it. */
-function submit(
+/** In strict mode, returns undefined if the server could not decode it. */
+function validateCopy(
   written: JsonObject,
   { server, resource }: ObjectContext,
   mode: 'strict' | 'lenient',

@@ -100,7 +100,13 @@ export class Decoding {
         hint,
         intended,
       } = explainMismatch(value, type, path, this.#subject);
-      this.#report({ code, path, message: `${this.#subject.field(path)} ${predicate}`, hint });
+      this.#report({
+        code,
+        path,
+        isUndecodable: true,
+        message: `${this.#subject.field(path)} ${predicate}`,
+        hint,
+      });
       if (Array.isArray(intended)) this.#moves.push({ from: path, to: [...path, 0] });
       if (intended !== undefined) return this.#decode(intended, type, path, isStrict);
     }
@@ -120,8 +126,9 @@ export class Decoding {
     const path = [...scope.path, key];
     const value = scope.object[key] ?? null;
     // SOPS removes its own field when it decrypts the file.
-    const isOfSops = path.length === 1 && key === 'sops' && memberAt(value, ['mac']) !== undefined;
-    const isIgnored = isOfSops || this.problems.length >= maxProblems;
+    const isSopsMetadata =
+      path.length === 1 && key === 'sops' && memberAt(value, ['mac']) !== undefined;
+    const isIgnored = isSopsMetadata || this.problems.length >= maxProblems;
     const guess = isIgnored ? undefined : guessField(key, value, scope, this.#scopes, subject);
     Reflect.deleteProperty(scope.object, key);
     if (guess === undefined) return;

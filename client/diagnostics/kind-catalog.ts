@@ -1,5 +1,10 @@
 // The kinds that manifests are checked against: the built-in ones, and those of CRDs and schemas.
-import { parseApiVersion, type JsonObject } from '../../apiserver/apimachinery/kube-object.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import {
+  parseApiVersion,
+  type JsonObject,
+  type KubeObject,
+} from '../../apiserver/apimachinery/kube-object.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import { defaultRelease, type Release } from '../../apiserver/releases/release.js';
 import { OfflineValidator } from '../../apiserver/rest/offline-validator.js';
@@ -12,8 +17,43 @@ export interface KindName {
 const anyKind: KindName = { apiVersion: 'frontdesk.invalid/v1', kind: '*' };
 
 export class KindCatalog extends OfflineValidator {
+  /** The CRDs among the inputs, by group and kind. */
+  readonly #crds = new Map<
+    string,
+    { readonly byFile: Map<string, KubeObject>; served: KubeObject }
+  >();
+  #hasRepeatedCrds = false;
+
   constructor(release: Release = defaultRelease) {
     super(release);
+  }
+
+  /** Whether several files define the same kind, as the folders of two clusters may. */
+  get hasRepeatedCrds(): boolean {
+    return this.#hasRepeatedCrds;
+  }
+
+  addCrdOfFile(file: string, crd: KubeObject): void {
+    const key = `${getString(crd, 'spec', 'group')} ${getString(crd, 'spec', 'names', 'kind')}`;
+    const byFile = this.#crds.get(key)?.byFile ?? new Map<string, KubeObject>();
+    this.#crds.set(key, { byFile: byFile.set(file, crd), served: crd });
+    this.#hasRepeatedCrds ||= byFile.size > 1;
+    this.addCrd(crd);
+  }
+
+  /** Of each repeated CRD, serves the copy whose path shares the most with that of the file. */
+  useCrdsNearest(file: string): void {
+    if (!this.#hasRepeatedCrds) return;
+    const segments = file.split(/[\\/]/);
+    const countShared = (other: string): number =>
+      [...other.split(/[\\/]/), ''].findIndex((segment, index) => segment !== segments[index]);
+    for (const copies of this.#crds.values()) {
+      const [, nearest] = [...copies.byFile].reduce((best, next) =>
+        countShared(next[0]) > countShared(best[0]) ? next : best,
+      );
+      if (nearest !== copies.served) this.addCrd(nearest);
+      copies.served = nearest;
+    }
   }
 
   /** Serves a kind that has only a schema. Its status is ignored, as that of most CRDs is. */

@@ -13,6 +13,8 @@ export interface Problem extends Pick<Diagnostic, 'code' | 'message' | 'hint'> {
   readonly path: FieldPath;
   /** Marks the key, even if the value is a scalar. */
   readonly isAtKey?: boolean;
+  /** Whether the value fails in the server's decoder, before any rule runs. */
+  readonly isUndecodable?: boolean;
   /** Another field that explains the mistake. */
   readonly related?: { readonly path: FieldPath; readonly label: string } | undefined;
 }

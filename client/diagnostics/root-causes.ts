@@ -1,6 +1,7 @@
 // Leaves out the violations that only follow from another mistake, from a value that is not known
 // yet, or from a field that kustomize may still add.
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
+import { mayReadField } from './cel-rules.js';
 import {
   hasPlaceholder,
   isSamePath,
@@ -47,7 +48,7 @@ export function selectRootCauses(
 
 const isCollection = (value: Json | undefined): boolean => typeof value === 'object';
 const isMissing = ({ reason }: Violation): boolean => reason === 'FieldValueRequired';
-/** Such a rule reads other fields than its own. */
+/** Whether the violated rule applies only for some values of another field. */
 const isConditional = ({ reason, detail }: Violation): boolean =>
   reason === 'FieldValueForbidden' ||
   /\b(?:when|unless|if|only be|must match|not match)/.test(detail);
@@ -55,10 +56,11 @@ const isConditional = ({ reason, detail }: Violation): boolean =>
 function dependsOnUnknown(violation: Violation, unknown: FieldPath, object: Json): boolean {
   const { path, value, isAtKey } = violation;
   if (isWithin(path, unknown)) return !isAtKey;
+  if (violation.isCelRule) return mayReadField(violation, unknown);
+  // A rule about a whole map may fail only because the unknown value was left out of it.
   if (isWithin(unknown, path)) {
     const isRemoved = (memberAt(object, unknown) ?? null) === null;
-    if (violation.isCelRule || value === undefined || violation.detail.startsWith('must validate'))
-      return true;
+    if (value === undefined || violation.detail.startsWith('must validate')) return true;
     if (
       isRemoved &&
       (isMissing(violation) ||
@@ -88,7 +90,7 @@ function followsFrom(violation: Violation, cause: Violation, object: Json): bool
   if (violation.isCelRule)
     return (
       !cause.isCelRule &&
-      isWithin(cause.path, path) &&
+      mayReadField(violation, cause.path) &&
       (isMissing(cause) ||
         cause.path.length <= path.length + 1 ||
         cause.reason === 'FieldValueTypeInvalid')

@@ -12,7 +12,7 @@ const typeFields = ['apiVersion', 'kind'] as const;
 const findKey = (object: JsonObject, name: string): string | undefined =>
   Object.hasOwn(object, name) ? name : findMisspelled(name, Object.keys(object).slice(0, 20));
 
-/** One sign is not enough: a Chart.yaml has an apiVersion, and some values files have a kind. */
+/** Two keys must match, because a Chart.yaml has an apiVersion, and some values files have a kind. */
 export function resemblesManifest(value: Json): boolean {
   if (Array.isArray(value))
     return value.some((item) =>
@@ -26,9 +26,10 @@ export function resemblesManifest(value: Json): boolean {
   );
 }
 
-/** The same question for text that does not parse. */
+/** Whether text that does not parse has two of a manifest's top-level keys. */
 export function resemblesManifestText(text: string): boolean {
-  const keyStart = /^\s*[{[]/.test(text) ? '\\b' : '^[ \\t]{0,2}["\']?';
+  const [indent = ''] = /^[ \t]*(?=[^\s#])/m.exec(text) ?? [];
+  const keyStart = /^\s*[{[]/.test(text) ? '\\b' : `^[ \\t]{0,${indent.length + 2}}["']?`;
   return (
     [...typeFields, 'metadata'].filter((key) => new RegExp(`${keyStart}${key}\\b`, 'im').test(text))
       .length >= 2

@@ -13,6 +13,8 @@ export type UnknownKind =
   | {
       readonly type: 'mistake';
       readonly problem: Problem;
+      /** Whether it resembles a kind that Kubernetes has or had. */
+      readonly isNearMiss: boolean;
       readonly intended?: Resource | undefined;
     }
   /** A CRD may define it. */
@@ -32,6 +34,7 @@ const mistake = (
   intended?: Resource,
 ): UnknownKind => ({
   type: 'mistake',
+  isNearMiss: true,
   problem: { code: 'unknown-kind', path: [field], message, hint },
   intended,
 });
@@ -115,7 +118,19 @@ export function classifyKind(
       `apiVersion ${quote(apiVersion)} has no version`,
       'write GROUP/VERSION',
     );
-  const isOfKubernetes =
+  const isBuiltInGroup =
     group === '' ? version === 'v1' : inGroup.length > 0 || group === 'extensions';
-  return isOfKubernetes ? mistake('kind', unserved) : { type: 'configuration' };
+  if (isBuiltInGroup)
+    return {
+      type: 'mistake',
+      isNearMiss: false,
+      problem: { code: 'unknown-kind', path: ['kind'], message: unserved },
+    };
+  // This is only a warning, because the document may configure a tool that is not listed above.
+  const message = `${unserved}, and the group of a custom resource needs a dot`;
+  return {
+    type: 'mistake',
+    isNearMiss: false,
+    problem: { code: 'unknown-kind', severity: 'warning', path: ['apiVersion'], message },
+  };
 }

@@ -19,6 +19,8 @@ export interface Violation {
   readonly quoted: string;
   readonly detail: string;
   readonly isCelRule: boolean;
+  /** The text of the CEL rule, if it is known. */
+  readonly ruleText?: string | undefined;
 }
 
 const messageFormat =
@@ -27,7 +29,7 @@ const messageFormat =
 export function toViolation(
   { reason, field, message }: Readonly<Record<keyof FieldError, string>>,
   object: Json,
-  isCelRule = false,
+  { isCelRule = false } = {},
 ): Violation {
   const [, quoted = '', text = ''] = messageFormat.exec(message) ?? ['', '', message];
   // An error of anyOf, oneOf, allOf or not has its field only in the message.

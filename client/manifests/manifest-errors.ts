@@ -70,7 +70,7 @@ export function describeManifestError(error: unknown, manifest: SourceManifest):
   const reason = describeFailure(error)
     .line.replace(quotedPatch, '')
     .replace(quotedValue, (value) => redactIfSecret(object, () => value));
-  const line = problems[0]?.diagnostic?.range?.line;
+  const line = findNamedProblem(problems, reason)?.diagnostic?.range?.line;
   const source =
     origin === undefined || line === undefined
       ? manifest.source
@@ -85,6 +85,22 @@ export function describeManifestError(error: unknown, manifest: SourceManifest):
       cause: error,
       line: line ?? origin?.line,
     },
+  );
+}
+
+/** Returns the problem that the server's message starts with, whose line precedes that message. */
+function findNamedProblem(
+  problems: readonly LocatedProblem[],
+  reason: string,
+): LocatedProblem | undefined {
+  const offsetOf = ({ path }: Problem): number => reason.indexOf(keyPath(path));
+  const [named] = problems
+    .filter((it) => offsetOf(it) >= 0)
+    .sort((a, b) => offsetOf(a) - offsetOf(b));
+  // The errors of Go's decoder have no whole path.
+  const code = /quantit|base64|parsing time/.test(reason) ? 'invalid-value' : 'wrong-type';
+  return (
+    named ?? problems.find((it) => it.isUndecodable === true && it.code === code) ?? problems[0]
   );
 }
 
@@ -168,7 +184,7 @@ export function describeReadError(error: ManifestError, file: string, text: stri
   const reason = documents[index]?.error?.reason;
   const { line } = first.range;
   const { cause } = error;
-  // Without a hint, or without the text of a Secret, there is nothing to add at the same line.
+  // The parser's message stays if there is no hint, or if it has the right line of a Secret.
   const addsNothing =
     first.hint === undefined || (first.excerpt === undefined && line === error.line);
   if (addsNothing)

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -75,6 +75,37 @@ describe('inputs', () => {
     });
     expect(await validate('a/listed.yaml')).toMatchObject({ code: 0 });
     expect(await validate('a/other.yaml')).toMatchObject({ code: 1 });
+  });
+
+  it.each([
+    [
+      'a.yaml',
+      'apiVersion: cert-manager/v1\nkind: Certificate\nmetadata: {name: a}',
+      'unknown-kind',
+    ],
+    ['a.yaml', deployment.replace('prod', '"prod').replaceAll(/^/gm, '    '), 'syntax'],
+    ['kustomization.yaml', 'resources: [a.yaml', 'syntax'],
+  ])('a faulty %s is not taken for other YAML', async (name, text, code) => {
+    useFiles({ [name]: text });
+    expect((await validateManifests({ paths: name })).diagnostics).toMatchObject([{ code }]);
+  });
+
+  it('a link to a directory is followed once', async () => {
+    useFiles({ 'a/web.yaml': deployment, 'b/web.yaml': deployment });
+    symlinkSync('../b', 'a/link');
+    symlinkSync('../a', 'b/link');
+    expect((await validateManifests({ paths: 'a' })).counts.objects).toBe(2);
+  });
+
+  it('an error shows no credentials of a URL', async () => {
+    useFiles({ 'a.yaml': deployment });
+    const { errors } = await validateManifests({
+      paths: '.',
+      crds: 'http://a:hunter2@127.0.0.1/crds?token=hunter2',
+    });
+    expect(errors).toEqual([
+      'cannot read the CRDs of http://127.0.0.1/crds: a user or a password in the URL is not supported',
+    ]);
   });
 
   it('a file beyond a limit gets an error, and the others are still checked', async () => {
@@ -205,6 +236,28 @@ describe('custom resources', () => {
         field:
           'spec.versions[0].schema.openAPIV3Schema.properties.spec.x-kubernetes-validations[0].rule',
       },
+    ]);
+  });
+
+  it.each([
+    ['{max: 1, color: "${A}"}', [1, 'cel-rule']],
+    ['{max: 1, min: "${A}"}', [0]],
+  ])('skip a CEL rule only if it reads a variable: %s', async (content, expected) => {
+    useFiles({ ...files, 'a.yaml': files['a.yaml'].replace(/\{max.*/, () => content) });
+    expect(await run('crd.json')).toEqual(expected);
+  });
+
+  it('are checked against the nearest copy of their CRD', async () => {
+    const widget = files['a.yaml'].replace('"1"', '3');
+    const british = JSON.stringify(files['crd.json']).replace('color', 'colour');
+    useFiles({
+      'a/a.yaml': widget,
+      'a/crd.json': british,
+      'b/a.yaml': widget,
+      'b/crd.json': files['crd.json'],
+    });
+    expect((await validateManifests({ paths: '.' })).diagnostics).toMatchObject([
+      { file: join('b', 'a.yaml') },
     ]);
   });
 

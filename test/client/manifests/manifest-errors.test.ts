@@ -99,7 +99,7 @@ it('apply names every mistake of an object with its line, on one line', async ()
     .replace("'80'", '80')
     .replace('Port: 80', 'Port: 80800');
   expect(await apply(text)).toMatch(
-    /^document 2, line 11: error from server.*; line 11: .*did you mean "replicas"\?; line 24: .*; line 26: .*\n$/,
+    /^document 2, line 24: error from server.*; line 11: .*did you mean "replicas"\?; line 24: .*; line 26: .*\n$/,
   );
 });
 
