@@ -1,7 +1,7 @@
 // Saves a snapshot to a directory at a fixed interval, named by time and revision. Old files are
 // deleted only after a new one is complete, and a failed attempt is retried within a minute. After
 // a restart, the schedule continues from the newest file in the directory.
-import { readdirSync, rmSync, statfsSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/clock.js';
 import { ensureDirectory } from '../data-dir.js';
@@ -20,6 +20,8 @@ export interface SnapshotScheduleDeps {
   readonly snapshot: () => Promise<NodeSnapshot>;
   /** If this is on the same file system as the snapshots, they leave space for it. */
   readonly dataDir?: string | undefined;
+  /** The store's revision when the schedule starts. */
+  readonly startRevision: number;
   readonly onFailed?: (error: unknown) => void;
 }
 
@@ -46,6 +48,8 @@ export class SnapshotScheduler {
     lastSizeBytes: undefined,
     failures: 0,
   };
+  /** The files that were ahead of the store at the start, and have no keep marker yet. */
+  #unmarked: readonly SnapshotName[];
   #cancel: () => void = () => undefined;
   #running: Promise<void> | undefined;
   #isStopped = false;
@@ -54,6 +58,14 @@ export class SnapshotScheduler {
     this.#schedule = schedule;
     this.#deps = deps;
     const { directory, intervalMs } = schedule;
+    this.#unmarked = listSnapshots(directory).filter(
+      ({ revision }) => revision > deps.startRevision,
+    );
+    try {
+      this.#markToKeep();
+    } catch (error) {
+      deps.onFailed?.(error);
+    }
     const nowMs = deps.clock.now();
     // The age of a file with a date in the future is unknown.
     const newest = listSnapshots(directory).findLast(({ timeMs }) => timeMs <= nowMs);
@@ -95,6 +107,7 @@ export class SnapshotScheduler {
     const { clock } = this.#deps;
     try {
       ensureDirectory(directory);
+      this.#markToKeep();
       const snapshot = await this.#deps.snapshot();
       const name = formatName(clock.now(), snapshot.revision);
       const { sizeBytes } = await this.#save(name, snapshot);
@@ -126,21 +139,29 @@ export class SnapshotScheduler {
     }
   }
 
+  /**
+   * After a restore or the loss of the data directory, these files hold data that the store lacks.
+   * A marker protects them even when the store's revision has caught up.
+   */
+  #markToKeep(): void {
+    for (const { name } of this.#unmarked)
+      writeFileSync(keepMarkerOf(this.#schedule.directory, name), '');
+    this.#unmarked = [];
+  }
+
   /** Deletes the oldest snapshots. Revisions give their order, because a clock can be wrong. */
   #prune(savedName: string, savedRevision: number): void {
     const { directory, retention } = this.#schedule;
-    const byTime = listSnapshots(directory).filter(({ name }) => name !== savedName);
-    const surplus = (files: readonly SnapshotName[]): readonly SnapshotName[] =>
-      files.slice(0, Math.max(0, files.length + 1 - retention));
-    const byRevision = byTime
-      .filter(({ revision }) => revision <= savedRevision)
-      .sort((a, b) => a.revision - b.revision);
-    // A higher revision is from before a restore, so only its time relates it to the newer files.
-    const beforeRestore = surplus(byTime).filter(({ revision }) => revision > savedRevision);
-    for (const { name } of [...surplus(byRevision), ...beforeRestore])
+    const newestFirst = listSnapshots(directory)
+      .filter(({ name, revision }) => name !== savedName && revision <= savedRevision)
+      .filter(({ name }) => !existsSync(keepMarkerOf(directory, name)))
+      .sort((a, b) => b.revision - a.revision || b.timeMs - a.timeMs);
+    for (const { name } of newestFirst.slice(retention - 1))
       rmSync(join(directory, name), { force: true });
   }
 }
+
+const keepMarkerOf = (directory: string, name: string): string => join(directory, `.${name}.keep`);
 
 /** Deletes the partial files that a crash has left. Other files are not touched. */
 export function removePartialSnapshots(directory: string): void {

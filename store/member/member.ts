@@ -233,6 +233,7 @@ export class Member implements MemberApi {
     this.#snapshots = new SnapshotScheduler(snapshots, {
       clock,
       dataDir: options.dataDir,
+      startRevision: this.#deps.machine.revision,
       snapshot: () => this.maintenance.snapshot(),
       ...(onSnapshotFailed && { onFailed: onSnapshotFailed }),
     });

@@ -41,7 +41,12 @@ async function takeSnapshot(): Promise<NodeSnapshot> {
 const schedule = (retention = 2): SnapshotScheduler =>
   new SnapshotScheduler(
     { intervalMs: 10 * minuteMs, directory: snapshots, retention },
-    { clock, snapshot: takeSnapshot, onFailed: (error) => failures.push(error) },
+    {
+      clock,
+      startRevision: revision,
+      snapshot: takeSnapshot,
+      onFailed: (error) => failures.push(error),
+    },
   );
 
 /** Advances the clock and resolves once the snapshot that became due has been attempted. */
@@ -141,6 +146,7 @@ describe('scheduled snapshots', () => {
     for (let i = 0; i < count; i++) await advance(running, 10);
     await running.stop();
     return files()
+      .filter((name) => name.endsWith('.db'))
       .map((name) => Number(/r(\d+)/.exec(name)![1]))
       .sort((a, b) => a - b);
   }
@@ -154,13 +160,14 @@ describe('scheduled snapshots', () => {
     },
   );
 
-  it('replace the files from before a restore one at a time', async () => {
+  it('keep the files of a store that was lost, even after the revision has caught up', async () => {
     revision = 100;
     await takeAt(0, 3);
     revision = 1;
     backend = memoryBackend();
-    expect(await takeAt(100, 1)).toEqual([2, 102, 103]);
-    expect(await takeAt(200, 2)).toEqual([2, 3, 4]);
+    expect(await takeAt(100, 4)).toEqual([3, 4, 5, 101, 102, 103]);
+    revision = 200;
+    expect(await takeAt(200, 3)).toEqual([101, 102, 103, 201, 202, 203]);
   });
 
   it('finish the snapshot in progress when stopped', async () => {
