@@ -77,7 +77,7 @@ function getSigner(ca: KeyPair): Signer {
   return signer;
 }
 
-/** Here and below, `key` is a private key in PEM to certify. Without it, a new key is generated. */
+/** Creates a CA for `key`, a private key in PEM, or for a new key. */
 export function createCa(commonName: string, validity: Validity, key?: string): KeyPair {
   const keys = loadOrGenerateKeys(key);
   const signer = { key: createPrivateKey(keys.pem), identifier: keyIdentifier(keys.publicKey) };

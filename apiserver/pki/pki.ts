@@ -238,8 +238,11 @@ export async function savePair(
   pair: KeyPair,
 ): Promise<void> {
   ensureDirectory(dirname(certificatePath));
-  if ((await readFileIfExists(keyPath)) !== pair.key)
+  if ((await readFileIfExists(keyPath)) !== pair.key) {
+    // After an interruption, the certificate of a replaced key must not look current.
+    await rm(certificatePath, { force: true });
     await writePrivate(keyPath, pair.key, { flush: true });
+  }
   await writePrivate(certificatePath, pair.certificate, { flush: true });
 }
 

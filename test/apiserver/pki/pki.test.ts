@@ -48,6 +48,14 @@ describe('the certificates of a data dir', () => {
     expect(replaced.admin.key).not.toBe(first.admin.key);
   });
 
+  it('lose the certificate of a replaced key even if the replacement is interrupted', async () => {
+    await openPki({ directory, persists: true, hosts, nowMs });
+    const ca = createCa('new', validity(nowMs, 100));
+    const unwritable = join(directory, 'missing', 'ca.key');
+    await expect(savePair(join(directory, 'ca.crt'), unwritable, ca)).rejects.toThrow('ENOENT');
+    expect(await readdir(directory)).not.toContain('ca.crt');
+  });
+
   it('are readable by their owner only', async () => {
     await openPki({ directory, persists: true, hosts, nowMs });
     for (const name of await readdir(directory)) {
