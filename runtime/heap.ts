@@ -16,6 +16,12 @@ export const heap: HeapState = { isFull: false, usedBytes: 0, limitBytes: 0 };
 export const heapMetrics = (): readonly MetricFamily[] => [
   metric(
     'gauge',
+    'frontdesk_heap_full',
+    'Whether writes are rejected because of the heap (1) or not (0).',
+    Number(heap.isFull),
+  ),
+  metric(
+    'gauge',
     'frontdesk_heap_used_bytes',
     "Size of the JavaScript heap's old generation, including garbage.",
     heap.usedBytes,

@@ -114,7 +114,7 @@ export class StoreError extends Error {
   }
 }
 
-/** The error of a full store, for a heap. `owner` names the process, such as `member a`. */
+/** Returns the NOSPACE error for a full heap. `owner` names the process, such as `member a`. */
 export const heapFullError = (owner: string): StoreError =>
   new StoreError('no-space', {
     detail: `the JavaScript heap of ${owner} is nearly full; delete objects, or restart it with a larger --max-old-space-size in NODE_OPTIONS`,

@@ -39,7 +39,7 @@ import { serveApi, type ServedApi } from './serving/serve-api.js';
 import { prepareForTests, readTestRules } from './serving/test-controls.js';
 import { ShutdownStack } from './shutdown-stack.js';
 import { hintAtSimulation } from './simulation-hint.js';
-import { deferWhileFull } from './storage-backend/defer-while-full.js';
+import { deferWhileAlarmed } from './storage-backend/defer-while-alarmed.js';
 import { openEncryption } from './storage-backend/encryption.js';
 import { openStore } from './storage-backend/open-store.js';
 import {
@@ -207,7 +207,7 @@ async function prepareCluster(
   const seeds = enabled.flatMap((controller) => controller.seeds?.({ rootCa: caBundle }) ?? []);
   const createDefaults = () => bootstrap(deps, [...seeds, ...(context.simulation?.seeds() ?? [])]);
   const deferDeps = { clock, log, signal: lifetime.signal };
-  await withRetry(() => deferWhileFull('create the default objects', createDefaults, deferDeps));
+  await withRetry(() => deferWhileAlarmed('create the default objects', createDefaults, deferDeps));
   await withRetry(() => serveCrds(deps, lifetime.signal));
   return caBundle;
 }

@@ -51,7 +51,7 @@ groups:
           runbook_url: docs/guides/run-a-cluster.md#recover-from-members-with-different-data
 
       - alert: FrontdeskStoreFull
-        expr: frontdesk_store_alarm{alarm="NOSPACE"} == 1
+        expr: frontdesk_store_alarm{alarm="NOSPACE"} == 1 or ignoring (alarm) frontdesk_heap_full == 1
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} rejects writes, because the quota or a heap is exhausted.'

@@ -2,7 +2,7 @@
 // it would not be enough to reject the writes of this member's own clients.
 //
 // Only a member knows when its heap has space again, so the others must not disarm this alarm as
-// they do that of the quota. Its member ID is therefore inverted, which needs no new alarm type in
+// they disarm the quota alarm. Its member ID is therefore inverted, which needs no new alarm type in
 // the log, in snapshots or in the etcd API.
 import { sleep } from '../../runtime/clock.js';
 import type { Replica } from '../consensus/replica.js';
@@ -28,6 +28,13 @@ export function findMemberWithFullHeap(
   return replica.machine.members.list().find(({ id }) => hasHeapAlarm(replica, id) && isUp(id));
 }
 
+/** Returns the IDs of the active heap alarms, including those of removed members. */
+export function listHeapAlarms(replica: Replica): readonly bigint[] {
+  const { members } = replica.machine;
+  const ids = [...members.list().map(({ id }) => id), ...members.removed];
+  return ids.filter((id) => hasHeapAlarm(replica, id)).map(alarmIdOf);
+}
+
 /** Keeps the alarm equal to the state of the heap, until the signal aborts. */
 export async function syncHeapAlarm(
   { options, replica, proposer, clock }: BaseMemberDeps,
@@ -40,7 +47,7 @@ export async function syncHeapAlarm(
     if (isFull !== hasHeapAlarm(replica, memberId))
       await proposer
         .setNoSpaceAlarm(isFull ? 'activate' : 'deactivate', alarmIdOf(memberId))
-        .catch(reportTaskFailure(options, 'update the alarm of the heap'));
+        .catch(reportTaskFailure(options, 'update the heap alarm'));
     await sleep(clock, pollIntervalMs, signal);
   }
 }

@@ -5,7 +5,7 @@ import { heapFullError, StoreError } from '../errors.js';
 import type { Command, CommandResult } from '../state/command.js';
 import { quotaCost } from '../state/quota.js';
 import type { MemberCounters } from './counters.js';
-import { findMemberWithFullHeap } from './heap-alarm.js';
+import { findMemberWithFullHeap, listHeapAlarms } from './heap-alarm.js';
 import type { MemberSettings } from './options.js';
 
 /** The NOSPACE alarm is disarmed below this fraction of the quota, so that it does not flap. */
@@ -87,7 +87,11 @@ export class Proposer {
     const fullMember = findMemberWithFullHeap(this.#replica, this.#transport);
     if (fullMember) throw heapFullError(`member ${fullMember.name}`);
     const hasSpace = autoDisarmNoSpace && usedBytes + cost < limitBytes * disarmThreshold;
-    return hasSpace ? this.#clearAlarms() : undefined;
+    // Any heap alarm that is left belongs to a member that is down or was removed.
+    const obsolete = hasSpace
+      ? machine.memberAlarms.filter(({ alarm }) => alarm === 'nospace').map(({ member }) => member)
+      : listHeapAlarms(this.#replica);
+    return obsolete.length > 0 ? this.#clearAlarms(obsolete) : undefined;
   }
 
   async #raiseAlarm(): Promise<never> {
@@ -95,9 +99,8 @@ export class Proposer {
     throw new StoreError('no-space');
   }
 
-  async #clearAlarms(): Promise<void> {
-    for (const { member, alarm } of this.#replica.machine.memberAlarms)
-      if (alarm === 'nospace') await this.setNoSpaceAlarm('deactivate', member);
+  async #clearAlarms(members: readonly bigint[]): Promise<void> {
+    for (const member of members) await this.setNoSpaceAlarm('deactivate', member);
   }
 
   async setNoSpaceAlarm(action: 'activate' | 'deactivate', member: bigint): Promise<void> {

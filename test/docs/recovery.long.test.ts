@@ -112,7 +112,10 @@ describeWithEtcd('procedures with etcdctl', () => {
 
 describe('a full heap', () => {
   // With the default young generation, every collection of so small a heap would be a major one.
-  const smallHeap = "NODE_OPTIONS='--max-old-space-size=64 --max-semi-space-size=2'";
+  const heapOf = (mib: number) =>
+    `NODE_OPTIONS='--max-old-space-size=${mib} --max-semi-space-size=2'`;
+  // The embedded store's caches of a fixed size would keep a smaller heap full.
+  const smallHeap = heapOf(64);
   const fillHeap = 'fails_with --max-old-space-size create_runaway_objects 500000 1';
   // The page says to repeat a deletion that times out.
   const deleteUntilDone = `delete_objects() { ${deleteObjects} }; eventually delete_objects`;
@@ -162,7 +165,7 @@ describe('a full heap', () => {
     `
     export KUBECONFIG=api/kubeconfig
     frontdesk etcd
-    ${smallHeap} frontdesk apiserver --etcd-servers=http://127.0.0.1:2379 --data-dir=api
+    ${heapOf(48)} frontdesk apiserver --etcd-servers=http://127.0.0.1:2379 --data-dir=api
     start_client $KUBECONFIG
     ${fillHeap}
     ${deleteUntilDone}

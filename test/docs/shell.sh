@@ -20,7 +20,7 @@ launch() {
 wait_for_servers() {
   local server
   for server in "$STATE"/server.*; do
-    until grep -qf "$server/ready" "$server/log"; do
+    until grep -qsf "$server/ready" "$server/log"; do
       kill -0 "$(< "$server/pid")" || { cat "$server/log" >&2; return 1; }
       sleep 0.05
     done

@@ -10,7 +10,7 @@ import { encodeKey } from '../../../apiserver/storage/keys.js';
 import { sleep, type Clock } from '../../../runtime/clock.js';
 import { prefixEnd, type KeyValueStore } from '../../../store/index.js';
 import type { Log } from '../logger.js';
-import { deferWhileFull } from '../storage-backend/defer-while-full.js';
+import { deferWhileAlarmed } from '../storage-backend/defer-while-alarmed.js';
 import { publishPem } from './ca-publisher.js';
 import { recordRotation, withdrawReplaced, type PublishedKeyRecord } from './published-keys.js';
 
@@ -63,7 +63,7 @@ export async function publishAndWatch(options: SharedPemOptions): Promise<readon
   const { signal } = options;
   const ownPem = options.getOwnPem();
   await updateRecord(options, ownPem, withdrawReplaced);
-  await deferWhileFull(taskOf(options), () => publish(options, ownPem), options);
+  await deferWhileAlarmed(taskOf(options), () => publish(options, ownPem), options);
   const initial = await readEntries(options);
   void watchEntries(options, initial.revision);
   signal.throwIfAborted();
@@ -115,7 +115,7 @@ async function readEntries(
   const ownPem = options.getOwnPem();
   // Publish again if another server that had the same key withdrew it while this one still uses it.
   if (!pems.includes(ownPem) && pems.length < maxSharedEntries)
-    await deferWhileFull(taskOf(options), () => publish(options, ownPem), options);
+    await deferWhileAlarmed(taskOf(options), () => publish(options, ownPem), options);
   const others = pems.filter((pem) => pem !== ownPem && pemType.isValid(pem, clock.now()));
   return { all: [ownPem, ...others], revision };
 }

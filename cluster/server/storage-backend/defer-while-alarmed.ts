@@ -7,8 +7,8 @@ import type { Log } from '../logger.js';
 
 const retryMs = 5_000;
 
-/** Runs an idempotent write. If the store is full, it resolves and retries in the background. */
-export async function deferWhileFull(
+/** Runs an idempotent write. If an alarm rejects it, this resolves and retries in the background. */
+export async function deferWhileAlarmed(
   task: string,
   write: () => Promise<void>,
   {
