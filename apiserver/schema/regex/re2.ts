@@ -11,18 +11,14 @@ import { patternSize, maxPatternSize } from './pattern-size.js';
 // of a's rescans to the end for each match, so 100,000 characters would take minutes.
 class ReadLimitError extends Error {}
 
-class ReadLimitedString extends String {
-  #remainingReads: number;
-
-  constructor(text: string, maxReads: number) {
-    super(text);
-    this.#remainingReads = maxReads;
-  }
-
-  override charCodeAt(index: number): number {
-    if (--this.#remainingReads < 0) throw new ReadLimitError();
-    return super.charCodeAt(index);
-  }
+/** A subclass of String would make V8 slow down the string methods of the whole process. */
+function limitReads(text: string, maxReads: number): object {
+  let remainingReads = maxReads;
+  const charCodeAt = (index: number): number => {
+    if (--remainingReads < 0) throw new ReadLimitError();
+    return text.charCodeAt(index);
+  };
+  return Object.assign(new String(text), { charCodeAt });
 }
 
 export class PatternError extends Error {}
@@ -146,7 +142,7 @@ export class GoPattern {
     const input = isWorstCaseAffordable
       ? text
       : // Safe because re2js also accepts String objects.
-        (new ReadLimitedString(text, readLimit) as unknown as string);
+        (limitReads(text, readLimit) as unknown as string);
     const matcher = (this.#searcher ??= RE2JS.compile(this.#text)).matcher(input);
     const matches: string[] = [];
     try {
