@@ -58,6 +58,7 @@ export const metadataRules = (resource: Resource, write: MetadataWrite): MetaRul
 /** Removes the owner references that equal an earlier one, with a warning. */
 export function dedupeOwnerReferences(
   { metadata }: KubeObject,
+  stage: 'decoded' | 'admitted',
   warn?: (text: string) => void,
 ): void {
   const owners = metadata.ownerReferences;
@@ -72,7 +73,8 @@ export function dedupeOwnerReferences(
   }
   if (duplicates.length === 0) return;
   metadata.ownerReferences = [...distinct.values()];
+  const when = stage === 'admitted' ? ' after mutating admission happens' : '';
   warn?.(
-    `.metadata.ownerReferences contains duplicate entries; API server dedups owner references in 1.20+, and may reject such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: ${duplicates.join(', ')}`,
+    `.metadata.ownerReferences contains duplicate entries${when}; API server dedups owner references in 1.20+, and may reject such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: ${duplicates.join(', ')}`,
   );
 }

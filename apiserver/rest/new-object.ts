@@ -49,7 +49,7 @@ export function initializeObject(
   const { name = '', generateName = '' } = metadata;
   if (name === '' && generateName !== '') metadata.name = names.generate(generateName);
   // Mutating admission can add duplicates after decoding.
-  dedupeOwnerReferences(object, context.warn);
+  dedupeOwnerReferences(object, 'admitted', context.warn);
   dropDisabledFields(deps, resource.schema, object);
   resource.strategy.prepareForCreate?.(object, context);
   restoreStatusZeros(create, object);

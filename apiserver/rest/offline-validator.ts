@@ -33,6 +33,7 @@ import { loadBuiltInTypes, type TypeRegistry } from '../schema/type-registry.js'
 import { Validator } from '../schema/validator.js';
 import { initializeObject, kindErrors, NameGenerator } from './new-object.js';
 import { isBlocking, structuralErrors } from './validate.js';
+import { dedupeOwnerReferences } from './metadata-rules.js';
 
 export interface OfflineVerdict {
   readonly errors: readonly FieldError[];
@@ -122,6 +123,7 @@ export class OfflineValidator {
     };
     if (isCustom) fillDefaults(object, typeOf(resource.schema, this.types), maxDefaultBytes);
     strategy.applyDefaults?.(object);
+    dedupeOwnerReferences(object, 'decoded', warn);
     if (resource.scope === 'Cluster') delete object.metadata.namespace;
     else if (!object.metadata.namespace) object.metadata.namespace = assumeNamespace(object);
     const denials = !isCustom && resource.kind === 'Pod' ? admitPod(object) : [];

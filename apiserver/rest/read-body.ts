@@ -68,6 +68,7 @@ export async function readBody(
 
   if (yielder.isLarge) await yielder.next();
   request.auditRequestObject?.(object);
+  if (isSet(object, 'metadata')) dedupeOwnerReferences(object, 'decoded', request.warn);
   return object;
 }
 
@@ -130,7 +131,6 @@ export function* toTypedObject(
   });
   yield;
   if (storedSpec !== undefined) object['spec'] = storedSpec;
-  if (isSet(object, 'metadata')) dedupeOwnerReferences(object, warn);
   if (schemaName === resource.schema) resource.strategy.applyDefaults?.(object);
   return object;
 }

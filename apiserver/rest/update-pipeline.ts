@@ -180,7 +180,7 @@ function setServerFields({ write, object, old, rules, view }: UpdateAttempt): vo
   // Reset again, because webhooks that mutate the spec are also called for /status.
   resetProtectedFields(write, object, old, rules);
   copyField(object.metadata, old.metadata, 'creationTimestamp');
-  dedupeOwnerReferences(object, write.context.warn);
+  dedupeOwnerReferences(object, 'admitted', write.context.warn);
   if (!keepsDisabledFields(write))
     dropDisabledFields(write.deps, write.resource.schema, object, old);
   rules.prepare?.(write, object, old);

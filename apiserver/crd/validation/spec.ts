@@ -221,15 +221,13 @@ export function schemaWarnings(object: KubeObject): string[] {
   return [...unknownFormats].map((format) => `unrecognized format ${JSON.stringify(format)}`);
 }
 
-const numberFormats = new Set(['int32', 'int64', 'float', 'double']);
-
 function collectFormats(node: SchemaNode, unknownFormats: Set<string>): void {
   const { additionalProperties, format, items, properties } = node;
   if (
+    node.type === 'string' &&
     typeof format === 'string' &&
     format !== '' &&
-    formatCheck(format) === undefined &&
-    !numberFormats.has(format)
+    formatCheck(format) === undefined
   )
     unknownFormats.add(format);
   for (const child of Object.values(properties ?? {})) collectFormats(child, unknownFormats);

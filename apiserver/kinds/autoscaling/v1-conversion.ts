@@ -54,8 +54,8 @@ const flatFieldMappings = (
   ['metricName', 'metric', 'name'],
   [field === 'external' ? 'metricSelector' : 'selector', 'metric', 'selector'],
   [`${side}Value`, side, 'value'],
-  [field === 'object' ? 'averageValue' : `${side}AverageValue`, side, 'averageValue'],
   [`${side}AverageUtilization`, side, 'averageUtilization'],
+  [field === 'object' ? 'averageValue' : `${side}AverageValue`, side, 'averageValue'],
 ];
 
 const asObjects = (value: Json | undefined): JsonObject[] =>

@@ -177,7 +177,6 @@ export const inlineVolumeSpec = objectValidator(
   (spec, ctx) => {
     checkSource({ ...spec, nodeAffinity: null }, ctx);
   },
-  attributesClass,
 );
 
 const pickVolumeSource = (spec: JsonObject | undefined): JsonObject =>

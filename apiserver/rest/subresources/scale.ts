@@ -29,6 +29,7 @@ import { hasReplicas, scaleOf, scaleForUpdate, setOwners, setReplicas } from './
 import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js';
 import { throwIfInvalid } from '../validate.js';
 import { errorsIn } from '../../releases/wording.js';
+import { dedupeOwnerReferences } from '../metadata-rules.js';
 
 const scaleKind = {
   gvk: { group: 'autoscaling', version: 'v1', kind: 'Scale' },
@@ -94,6 +95,7 @@ async function change(
     const desired = await toDesired(scaleWithSentinel(current.object, resource));
     ensureNamespaceMatches(request, desired);
     checkName(request, desired);
+    dedupeOwnerReferences(desired, 'admitted', request.warn);
     checkMetadata(write, desired, current.object);
     const next = cloneJson(current.object);
     const { uid, resourceVersion } = desired.metadata;

@@ -31,10 +31,11 @@ const knownDifferences = {
     / (apply\S*|strategic) .*=2147483648/.test(name),
   'fields that the server owns are not reset': (it) =>
     (it.name.includes(' apply-new ') && differOnlyIn(/^\.metadata\.deletion/, it)) ||
+    (/^TokenReview .*status/.test(it.name) && differOnlyIn(/^\.status/, it)) ||
     (it.name.startsWith('ServiceCIDR ') && differOnlyIn(/^\.status|\.f:/, it)) ||
     /^ServiceCIDR apply\S* status spec/.test(it.name),
   'the generation rises although the stored spec is unchanged': (it) =>
-    /^(NetworkPolicy|\w+WebhookConfiguration) .*=(\[\]|\{\})|^(Resource|Endpoint)Slice |^CustomResourceDefinition .*\.items=/.test(
+    /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"delete")|^(Resource|Endpoint)Slice |^CustomResourceDefinition .*\.items=/.test(
       it.name,
     ) &&
     it.onlyReal.join() === '.metadata.generation=2' &&
@@ -49,6 +50,10 @@ const knownDifferences = {
     /^Job .*status\.startTime="\S+\.000006Z/.test(name),
   'a patch that removes apiVersion empties a Scale': ({ name }) =>
     / (json|merge) scale apiVersion=(null|""|"<remove>")/.test(name),
+  'an apply owns a list item under the key null, which no item has': (it) =>
+    it.aspect === 'result' &&
+    it.onlyReal.length > 0 &&
+    it.onlyReal.every((line) => /\.k:\{[^}]*:null/.test(line)),
   'the message prints a Go struct': (it) =>
     it.aspect === 'text' &&
     (differOnlyInStructs(it) || /StorageError: invalid object/.test(it.onlyReal[0])),

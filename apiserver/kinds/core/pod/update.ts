@@ -26,6 +26,7 @@ import {
   getString,
   getStringMap,
   decodedEqual,
+  valueAt,
 } from '../../../apimachinery/field-accessors.js';
 import { between } from '../../validation/value-validators.js';
 import { appArmorPrefix, mirrorAnnotation } from './annotations.js';
@@ -50,7 +51,10 @@ const mutableFields: DiffIgnore = {
 const mutableWhileGated: DiffIgnore = {
   ...mutableFields,
   nodeSelector: ignore,
-  affinity: { nodeAffinity: ignore },
+  // An affinity may be added or removed only together with a node affinity.
+  affinity: (before, after) =>
+    !decodedEqual(valueAt(before, ['nodeAffinity']), valueAt(after, ['nodeAffinity'])) &&
+    formatDiff(before, after, { nodeAffinity: ignore }) === '',
 };
 
 const immutableSpecMessage =
