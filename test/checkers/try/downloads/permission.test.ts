@@ -27,6 +27,15 @@ describe('findPermission', () => {
     expect(decide(prefix, repository)).toBe(expected);
   });
 
+  it('keeps the plain HTTP of a prefix if --download is given too', () => {
+    const chart = { repository: 'oci://example.com', name: 'web', version: parseVersion('') };
+    const settings = resolveOptions(
+      { path: '.', download: true, downloadFrom: 'http://example.com' },
+      String,
+    );
+    expect(findPermission(chart, settings)).toEqual({ type: 'allowed', usesPlainHttp: true });
+  });
+
   it('does not let a source choose plain HTTP, or a name leave the prefix', () => {
     const url = 'oci://example.com/charts';
     expect(decide(url, url, { isInsecure: true })).toBe('denied');
