@@ -21,7 +21,7 @@ export interface ClientHost {
   readonly onProblem?: ((severity: 'error' | 'warning', problem: unknown) => void) | undefined;
   /** The terminal, file or pipe behind stdout. */
   readonly screen: Screen;
-  /** What is behind stderr. A terminal gets an excerpt for each mistake in a manifest. */
+  /** Describes stderr. A terminal gets an excerpt for each mistake in a manifest. */
   readonly errorScreen?: Screen;
   /** The shell for the instructions that are written to stderr. */
   readonly shell: Shell;
