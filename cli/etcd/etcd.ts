@@ -135,6 +135,9 @@ async function openEtcdMember(
       log.write(level, msg, fields);
     },
     onFatal: (error) => exitFatally(log, 'the store failed', error),
+    onNotice: (message, fields) => {
+      log.write('warn', message, fields);
+    },
     onTaskFailed: (task, error) => {
       if (isNew(task))
         log.write('error', 'background task failed', { task, error: formatError(error) });

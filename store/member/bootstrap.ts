@@ -21,6 +21,12 @@ export class BootstrapError extends Error {
   }
 }
 
+const alreadyBootstrapped = ({ id }: MemberInfo): BootstrapError =>
+  new BootstrapError(
+    `member ${id.toString(16)} has already been bootstrapped: remove it and add it again. ` +
+      'If most members have lost their data, follow "Recover from the loss of quorum" in the manual',
+  );
+
 export type BootstrapPlan = Required<
   Pick<MemberSettings, 'name' | 'peerUrls' | 'initialCluster' | 'clusterToken'>
 >;
@@ -52,10 +58,7 @@ export async function bootstrapNewCluster(
   for (const response of known) {
     if (response.status === 'rejected') continue; // That peer has not started yet.
     const own = response.value.members.find(({ id }) => id === self.id);
-    if (own && hasStarted(own))
-      throw new BootstrapError(
-        `member ${self.id.toString(16)} has already been bootstrapped: remove it and add it again`,
-      );
+    if (own && hasStarted(own)) throw alreadyBootstrapped(self);
   }
   const writes = members.map(memberWrite);
   if (transport.checksHistory) writes.push(historyIdWrite(partialHistoryId(1)));
@@ -78,10 +81,7 @@ export async function joinCluster(
   checkPlan(plan);
   const { clusterId, members } = await fetchMembersFromPeers(plan, transport);
   const self = matchMembers(plan, members);
-  if (self.name !== '')
-    throw new BootstrapError(
-      `member ${self.id.toString(16)} has already been bootstrapped: remove it and add it again`,
-    );
+  if (self.name !== '') throw alreadyBootstrapped(self);
   return { start: { type: 'join', identity: { memberId: self.id, clusterId } }, members };
 }
 

@@ -34,6 +34,7 @@ import { memberMetrics, peerMetrics } from './metrics.js';
 import type { MemberDeps, BaseMemberDeps } from './member-deps.js';
 import { publishAttributes, reconcilePeerUrls } from './publish-attributes.js';
 import { reportTaskFailure } from './task-failure.js';
+import { reportMissingTransport, reportNoSpaceAlarm } from './notices.js';
 
 const promotionPollMs = 100;
 
@@ -96,10 +97,12 @@ export class Member implements MemberApi {
     if (this.#closed) throw new StoreError('stopped');
     this.#leader.start();
     this.#monitor?.start();
+    reportMissingTransport(this.#deps);
     // A member that was removed while it was down never becomes ready, so `removed` also ends the
     // wait.
     await Promise.race([this.#becomeReady(), this.removed]);
     this.#scheduleSnapshots();
+    void reportNoSpaceAlarm(this.#deps, this.#stopping.signal);
     void syncHeapAlarm(this.#deps, this.#stopping.signal);
   }
 

@@ -155,13 +155,15 @@ const selectStorage = ({
   dataDir === undefined ? storage : dataDirStorage(dataDir, waitsForDisk);
 
 async function determineStart(
-  { initialClusterState }: MemberSettings,
+  { initialClusterState, forceNewCluster, dataDir = '', onNotice }: MemberSettings,
   storage: MemberStorage | undefined,
   plan: BootstrapPlan,
   transport: Transport,
 ): Promise<{ readonly start: ReplicaStart; readonly members: readonly MemberInfo[] }> {
   if (storage?.listWalFiles().some((name) => name.endsWith('.wal')) === true)
     return { start: resumeFromWal(plan), members: [] };
+  if (forceNewCluster)
+    onNotice?.('--force-new-cluster found no data, so the store starts empty', { dataDir });
   return initialClusterState === 'existing'
     ? joinCluster(plan, transport)
     : { start: await bootstrapNewCluster(plan, transport), members: [] };

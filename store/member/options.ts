@@ -9,6 +9,12 @@ import type { Tracer } from '../trace.js';
 import type { ClusterEvent, ClusterIdentity } from './cluster-events.js';
 import type { MemberStorage } from './member-storage.js';
 
+type MemberNotice =
+  | 'NOSPACE alarm is active'
+  | 'NOSPACE alarm has ended'
+  | 'this cluster member cannot become ready without its peer flags'
+  | '--force-new-cluster found no data, so the store starts empty';
+
 export interface MemberOptions {
   /** Without this or `storage`, all data is kept in memory and is lost when the process exits. */
   readonly dataDir?: string;
@@ -91,6 +97,8 @@ export interface MemberOptions {
   readonly onSnapshotFailed?: (error: unknown) => void;
   /** Called each time that another background task fails. The task is retried. */
   readonly onTaskFailed?: (task: string, error: unknown) => void;
+  /** Receives warnings for the operator's log. */
+  readonly onNotice?: (message: MemberNotice, fields: Readonly<Record<string, string>>) => void;
   /** etcd's --auth-token: `simple`, or `jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m`. */
   readonly authToken?: string;
   /** etcd's --auth-token-ttl, in milliseconds: how long an unused simple token stays valid. */

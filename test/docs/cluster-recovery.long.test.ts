@@ -31,7 +31,7 @@ const continueFromA = `stop_servers
   unset FRONTDESK_INITIAL_CLUSTER
   ${saveSurvivor}
   stop_servers
-  ${restoreCluster}
+  ${restoreCluster.replace('backup.db', 'survivor.db')}
   ${setCluster}
   ${serveAll}
   wait_for_servers`;

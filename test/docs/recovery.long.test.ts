@@ -36,10 +36,12 @@ describe('a full store', () => {
     kill_server serve
     rm frontdesk-data/pki/service-account.key
     start_server
+    has_logged 'NOSPACE alarm is active'
     has_logged '"background task failed","task":"create the default objects"'
     fails_with 'database space exceeded' kubectl create configmap early
     ${deleteObjects}
     check_client
+    eventually has_logged 'NOSPACE alarm has ended'
     eventually kubectl get clusterrole view
     has_published_key() { frontdesk inspect /registry/.service-account-keys/ --keys-only | grep 'keys/[^ ]'; }
     eventually has_published_key
@@ -112,10 +114,8 @@ describeWithEtcd('procedures with etcdctl', () => {
 
 describe('a full heap', () => {
   // With the default young generation, every collection of so small a heap would be a major one.
-  const heapOf = (mib: number) =>
-    `NODE_OPTIONS='--max-old-space-size=${mib} --max-semi-space-size=2'`;
-  // The embedded store's caches of a fixed size would keep a smaller heap full.
-  const smallHeap = heapOf(64);
+  // The store's caches of a fixed size would keep a smaller heap full.
+  const smallHeap = "NODE_OPTIONS='--max-old-space-size=64 --max-semi-space-size=2'";
   const fillHeap = 'fails_with --max-old-space-size create_runaway_objects 500000 1';
   // The page says to repeat a deletion that times out.
   const deleteUntilDone = `delete_objects() { ${deleteObjects} }; eventually delete_objects`;
@@ -161,14 +161,24 @@ describe('a full heap', () => {
   );
 
   itRuns(
-    'of an API server on etcd rejects writes until objects are deleted',
+    'of an API server on etcd rejects writes but not deletions, until there is space',
     `
     export KUBECONFIG=api/kubeconfig
     frontdesk etcd
-    ${heapOf(48)} frontdesk apiserver --etcd-servers=http://127.0.0.1:2379 --data-dir=api
+    # Filling the heap through etcd takes minutes, so an array fills it while the file "full" exists.
+    echo "const ballast = [];
+      setInterval(() => {
+        if (!require('fs').existsSync('full')) ballast.length = 0;
+        else while (ballast.length < 190) ballast.push(new Array(2 ** 17).fill(0.5));
+      }, 100).unref();" > ballast.cjs
+    NODE_OPTIONS='--max-old-space-size=256 --require=./ballast.cjs' \\
+      frontdesk apiserver --etcd-servers=http://127.0.0.1:2379 --data-dir=api
     start_client $KUBECONFIG
+    create_runaway_objects 10 1
+    touch full
     ${fillHeap}
-    ${deleteUntilDone}
+    ${deleteObjects}
+    rm full
     check_client`,
   );
 });
@@ -267,6 +277,19 @@ describeWithEtcd(
 
 describe('a server that does not start', () => {
   const serve = 'timeout 60 node "$PROGRAM" serve';
+
+  itRuns(
+    'says so if a member lacks its peer flags, or --force-new-cluster its data',
+    `
+    ${setCluster}
+    ${startMembers}
+    wait_for_servers
+    stop_servers
+    unset FRONTDESK_INITIAL_CLUSTER
+    launch 'restartWith":"--name=a --listen-peer-urls=http://127.0.0.1:2381' node "$PROGRAM" serve --data-dir=a
+    frontdesk etcd --force-new-cluster --data-dir=missing
+    has_logged 'found no data'`,
+  );
 
   itRuns(
     'starts with another port and data directory',

@@ -41,6 +41,7 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
     onFatal: (error) => {
       fail(error);
     },
+    onNotice: log,
     onTaskFailed: (task, error) => {
       log('background task failed', { task }, error);
     },

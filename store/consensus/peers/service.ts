@@ -87,7 +87,8 @@ export function parseTermHeader(metadata: Metadata): number | undefined {
 
 const emptyLog = 'empty';
 const clusterMismatchMessage =
-  'cluster ID mismatch: it was created with a different --initial-cluster or --initial-cluster-token';
+  'cluster ID mismatch: it was created with a different --initial-cluster or --initial-cluster-token. ' +
+  'If a new member was started without --initial-cluster-state=existing, move its member/ directory aside and add that flag';
 const removedMessage = 'the member has been removed from the cluster';
 
 /** Returns the headers that identify the caller and the intended recipient. */
