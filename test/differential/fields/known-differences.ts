@@ -14,51 +14,74 @@ function differOnlyInStructs({ onlyReal, onlyOurs }) {
   );
 }
 
-const differOnlyIn = (pattern, { onlyReal, onlyOurs }) =>
-  [...onlyReal, ...onlyOurs].every((line) => pattern.test(line));
-
-const isAboutResizable = (text) => text.endsWith('only cpu and memory resources are mutable');
-
+/**
+ * An entry applies if each of its patterns matches: `name` the case, `codes` the two status codes
+ * with the real one first, `lines` every line that differs, and `ourError` one of our errors.
+ */
 const knownDifferences = {
-  'kube-apiserver responds with 500': ({ aspect, real, name }) =>
-    real.code[0] === '500' &&
-    (aspect !== 'verdict' || / apply-new metadata.resourceVersion=/.test(name)),
-  'a dry run skips the allocators, the storage layer and the Pod of a Binding': (it) =>
-    /provided port is|provided network does not/.test(it.ours.text[0]) ||
-    (it.name.startsWith('Binding ') && it.real.code[0] === '201') ||
-    differOnlyIn(/^\.metadata\.selfLink=|^\.status\.conditions=(\[\]|null)$/, it),
-  'an int32 overflows in an apply or a strategic merge patch': ({ name }) =>
-    / (apply\S*|strategic) .*=2147483648/.test(name),
-  'fields that the server owns are not reset': (it) =>
-    (it.name.includes(' apply-new ') && differOnlyIn(/^\.metadata\.deletion/, it)) ||
-    (/^TokenReview .*status/.test(it.name) && differOnlyIn(/^\.status/, it)) ||
-    (it.name.startsWith('ServiceCIDR ') && differOnlyIn(/^\.status|\.f:/, it)) ||
-    /^ServiceCIDR apply\S* status spec/.test(it.name),
-  'the generation rises although the stored spec is unchanged': (it) =>
-    /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"delete")|^(Resource|Endpoint)Slice |^CustomResourceDefinition .*\.items=/.test(
-      it.name,
-    ) &&
-    it.onlyReal.join() === '.metadata.generation=2' &&
-    differOnlyIn(/^\.metadata\.generation=/, it),
-  "the errors of a webhook's service name and namespace are swapped": (it) =>
-    differOnlyIn(/lientConfig\.service\.name(space)?\b.*Required/, it),
-  'a resize adds any resource to a container that has none': (it) =>
-    it.name.includes(' resize ') &&
-    !it.real.text.some(isAboutResizable) &&
-    it.ours.text.some(isAboutResizable),
-  "a fraction of a second, which is not stored, changes a Job's start time": ({ name }) =>
-    /^Job .*status\.startTime="\S+\.000006Z/.test(name),
-  'a patch that removes apiVersion empties a Scale': ({ name }) =>
-    / (json|merge) scale apiVersion=(null|""|"<remove>")/.test(name),
-  'an apply owns a list item under the key null, which no item has': (it) =>
-    it.aspect === 'result' &&
-    it.onlyReal.length > 0 &&
-    it.onlyReal.every((line) => /\.k:\{[^}]*:null/.test(line)),
-  'the message prints a Go struct': (it) =>
-    it.aspect === 'text' &&
-    (differOnlyInStructs(it) || /StorageError: invalid object/.test(it.onlyReal[0])),
+  'kube-apiserver responds with 500': [
+    { codes: /^500 4/ },
+    { name: / apply-new metadata\.resourceVersion=/, codes: /^500 201/ },
+  ],
+  'a dry run skips the allocators, the storage layer and the Pod of a Binding': [
+    { name: /^Service.*[nN]odePort=-?\d/, ourError: /provided port is not in the valid range/ },
+    { name: /^Service.*clusterIP/, codes: /^422 422/, lines: /failed to allocate IP/ },
+    {
+      name: /^Binding create metadata\.(uid|resourceVersion|name|labels|annotations)/,
+      codes: /^201 4/,
+    },
+    { name: /selfLink=/, lines: /^\.metadata\.selfLink=/ },
+    { name: /^CustomResourceDefinition /, lines: /^\.status\.conditions=(\[\]|null)$/ },
+  ],
+  'an int32 overflows in an apply or a strategic merge patch': [
+    { name: / (apply\S*|strategic) /, ourError: /number 2147483648 .* of type int32/ },
+  ],
+  'fields that the server owns are not reset': [
+    { name: / apply-new metadata\.deletion/, lines: /^\.metadata\.deletion/ },
+    {
+      name: /^(TokenReview|ServiceCIDR) \S+ (?!status ).*\bstatus[.=]/,
+      lines: /^\.status|\.f:status/,
+    },
+    { name: /^ServiceCIDR apply\S* status /, lines: /\.f:(spec|metadata)/ },
+    { name: /^ServiceCIDR apply\S* status spec/, codes: /^409 200/ },
+  ],
+  'the generation is incremented for a value that is not stored': [
+    /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"delete")/,
+    /^ResourceSlice .*(sharedCounters|perDeviceNodeSelection)/,
+    /^EndpointSlice .*deprecatedTopology/,
+    /^CustomResourceDefinition .*\.items=(true|"|\[\])/,
+  ].map((name) => ({ name, lines: /^\.metadata\.generation=/ })),
+  "the errors of a webhook's service name and namespace are swapped": [
+    { lines: /lientConfig\.service\.name(space)?\b.*Required/ },
+  ],
+  'a resize adds any resource to a container that has none': [
+    {
+      name: /^Pod(\/gated)? \S+ resize .*(limits|requests)=\{"(?!cpu"|memory")/,
+      ourError: /only cpu and memory resources are mutable/,
+    },
+  ],
+  "a fraction of a second, which is not stored, changes a Job's start time": [
+    { name: /^Job .*status\.startTime="\S+\.000006Z/, codes: /^422 200/ },
+  ],
+  'a patch that removes apiVersion clears the other fields of a Scale': [
+    { name: / (json|merge) scale apiVersion=(null|""|"<remove>")/, codes: /^400 200/ },
+  ],
+  'an apply owns a list item under the key null, which no item has': [
+    { name: / apply.*\.0\.(name|type|protocol|ip|uid)=null/, lines: /^\w+\/\w*\.f:.*\.k:\{/ },
+  ],
+  'the message prints a Go struct': [
+    { name: /metadata\.uid=/, codes: /^409 409/, lines: /Precondition failed: UID/ },
+  ],
 };
 
 /** Takes a result of findDifferences with the case's name and both summaries. */
-export const findKnownDifference = (difference) =>
-  Object.keys(knownDifferences).find((reason) => knownDifferences[reason](difference));
+export function findKnownDifference(difference) {
+  const { aspect, real, ours, onlyReal, onlyOurs } = difference;
+  if (aspect === 'text' && differOnlyInStructs(difference)) return 'the message prints a Go struct';
+  const applies = ({ name = /^/, codes = /^/, lines = /^/, ourError }) =>
+    name.test(difference.name) &&
+    codes.test(`${real.code[0]} ${ours.code[0]}`) &&
+    [...onlyReal, ...onlyOurs].every((line) => lines.test(line)) &&
+    (!ourError || ours.text.some((text) => ourError.test(text)));
+  return Object.keys(knownDifferences).find((reason) => knownDifferences[reason].some(applies));
+}

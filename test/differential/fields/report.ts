@@ -35,7 +35,7 @@ export class Report {
   /** Returns the share of a group's cases that have none of the differences in an aspect. */
   agreement(group, aspect, differences = this.unlisted) {
     const found = differences.filter((it) => it.group === group && it.aspect === aspect);
-    return 1 - found.length / (this.#counts.get(group)?.[aspect] ?? 1);
+    return 1 - found.length / (this.#counts.get(group)[aspect] ?? 1);
   }
 
   /** Each figure leaves out the listed differences, and the one in parentheses counts them. */
