@@ -142,11 +142,6 @@ export const validateLegacyIp = (text: string): string[] => validateIp(normalize
 export const validateLegacyCidr = (text: string): string[] =>
   parseLegacyCidr(text) === undefined ? validateCidr(text) : [];
 
-export const validateIpv4 = (text: string): string[] =>
-  parseIp(text)?.family === 4 ? [] : ['must be a valid IPv4 address'];
-export const validateIpv6 = (text: string): string[] =>
-  parseIp(text)?.family === 6 ? [] : ['must be a valid IPv6 address'];
-
 /** Validates that a CIDR is well-formed and unambiguous. */
 export function validateCidr(text: string): string[] {
   const cidr = parseCidr(text);

@@ -15,7 +15,7 @@ import type { StoredEntry } from '../storage/cache/entry.js';
 import type { WritePrecondition } from '../storage/preconditions.js';
 import type { SchemaName } from '../schema/type-registry.js';
 import type { NameKind } from '../apimachinery/validation/names.js';
-import { Release } from '../releases/release.js';
+import type { Release } from '../releases/release.js';
 
 export const allVerbs = [
   'create',

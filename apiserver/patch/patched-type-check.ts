@@ -81,6 +81,7 @@ const scalars: Readonly<
 function leafMismatch(value: Json, leaf: LeafKind, fieldType: string): string | undefined {
   const [name, kinds] = scalars[leaf] ?? ['', ''];
   if (kinds === '' || kinds.split(' ').includes(goKind(value))) return undefined;
-  if (typeof value === 'string') return `unrecognized type: ${fieldType}`;
+  if (typeof value === 'string' || typeof value === 'boolean')
+    return `unrecognized type: ${fieldType}`;
   return `cannot convert ${goType(value)} to ${leaf === 'string' ? fieldType : name}`;
 }

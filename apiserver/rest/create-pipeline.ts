@@ -20,6 +20,7 @@ import {
   type WriteAttempt,
 } from './write-stages.js';
 import type { Stage } from './write-yielder.js';
+import { tolerateInheritedErrors } from './legacy-object-validation.js';
 
 /** `record`: the pipeline updates managedFields. `applied`: server-side apply has already done so. */
 export type CreateOwnership = 'record' | 'applied';
@@ -40,6 +41,7 @@ const stages: readonly Stage<CreateAttempt>[] = [
   validateStructure,
   validateKind,
   validateRules,
+  tolerateInheritedErrors,
   allocate,
   rejectIfInvalid,
   emitWarnings,

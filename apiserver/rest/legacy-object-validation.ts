@@ -1,13 +1,15 @@
 // Objects stored by an earlier version may have empty strings or lack defaults. Decoding normalizes
 // them when a client sends them back, and validation must not treat that as a change.
-import { ApiError } from '../apimachinery/api-error.js';
+import { ApiError, qualifiedName } from '../apimachinery/api-error.js';
 import type { FieldError } from '../apimachinery/validation/field-error.js';
 import { cloneJson } from '../apimachinery/json/json.js';
-import type { KubeObject } from '../apimachinery/kube-object.js';
+import { type KubeObject, parseApiVersion } from '../apimachinery/kube-object.js';
 import { readObjectInSteps } from '../schema/read-object.js';
 import { ownKind } from './read-body.js';
 import type { WriteContext } from './write-context.js';
 import type { Incremental } from '../apimachinery/incremental.js';
+import { podSpecPaths } from '../kinds/core/pod/privileged.js';
+import type { WriteAttempt } from './write-stages.js';
 
 /** Validates an update against `old` and, only if that fails, against its normalized form. */
 export function* validateAgainstNormalizedOld(
@@ -43,4 +45,55 @@ function* normalize(
     if (error instanceof ApiError) return undefined;
     throw error;
   }
+}
+
+/** The fields of a Pod or Job template in which frontdesk 0.4.0 accepted invalid values. */
+const formerlyUnchecked: ReadonlySet<string> = new Set([
+  'cachingMode',
+  'completionMode',
+  'fsGroupChangePolicy',
+  'kind',
+  'mountPropagation',
+  'nodeAffinityPolicy',
+  'nodeTaintsPolicy',
+  'os',
+  'podReplacementPolicy',
+  'preemptionPolicy',
+  'recursiveReadOnly',
+  'runtimeClassName',
+  'supplementalGroupsPolicy',
+]);
+
+const fieldName = ({ field }: FieldError): string => field.slice(field.lastIndexOf('.') + 1);
+const errorKey = (error: FieldError): string => `${fieldName(error)} ${error.message}`;
+
+/**
+ * Clears the errors of a new object if it has inherited all of them from its controller's stored
+ * template. Otherwise a workload that an earlier version accepted could not replace its Pods.
+ */
+export function tolerateInheritedErrors(attempt: WriteAttempt): Promise<void> | undefined {
+  const { write, object, errors } = attempt;
+  if (errors.length === 0 || !errors.every((error) => formerlyUnchecked.has(fieldName(error))))
+    return undefined;
+  return findControllerErrors(write, object).then((found) => {
+    const inherited = new Set(found.map(errorKey));
+    if (errors.every((error) => inherited.has(errorKey(error)))) attempt.errors = [];
+  });
+}
+
+async function findControllerErrors(
+  { deps }: WriteContext,
+  { metadata }: KubeObject,
+): Promise<FieldError[]> {
+  const reference = metadata.ownerReferences?.find(({ controller }) => controller === true);
+  if (reference === undefined) return [];
+  const { group, version } = parseApiVersion(reference.apiVersion);
+  const resource = deps.resources.findKind(group, version, reference.kind);
+  if (resource === undefined || !podSpecPaths.has(qualifiedName(resource))) return [];
+  const entry = await deps.storage
+    .for(resource)
+    .get(metadata.namespace, reference.name, { type: 'fresh' });
+  const owner = entry?.read();
+  if (owner?.metadata.uid !== reference.uid) return [];
+  return resource.strategy.validate?.(owner, deps.release) ?? [];
 }

@@ -2,7 +2,7 @@
 // object there does not take ownership of its spec.
 import { ownValue } from '../apimachinery/json/json.js';
 
-export const metadataFields = ['labels', 'annotations', 'finalizers', 'ownerReferences'] as const;
+const metadataFields = ['labels', 'annotations', 'finalizers', 'ownerReferences'] as const;
 type MetadataField = (typeof metadataFields)[number];
 
 /** The metadata fields that a status update cannot change, by resource. */

@@ -31,7 +31,7 @@ import {
   type WriteAttempt,
 } from './write-stages.js';
 import type { Stage } from './write-yielder.js';
-import { Release } from '../releases/release.js';
+import type { Release } from '../releases/release.js';
 import { dedupeOwnerReferences } from './metadata-rules.js';
 
 /**

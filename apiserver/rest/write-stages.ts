@@ -7,7 +7,7 @@ import { andThen, type MaybePromise } from '../../runtime/maybe-promise.js';
 import { crdPreconditions } from './crd-precondition.js';
 import type { WriteContext } from './write-context.js';
 import { throwIfInvalid } from './validate.js';
-import { wordingIn, errorsIn } from '../releases/wording.js';
+import { rewordMessage, rewordErrors } from '../releases/wording.js';
 
 /** One attempt to write an object. The stages modify `object` and append to `errors`. */
 export interface WriteAttempt {
@@ -32,14 +32,14 @@ export function addPreconditions({ write, old, admission }: WriteAttempt): Maybe
 
 export function rejectIfInvalid({ write, object, errors }: WriteAttempt): void {
   if (errors.length > 0)
-    throwIfInvalid(write.resource, object, errorsIn(write.deps.release, errors));
+    throwIfInvalid(write.resource, object, rewordErrors(write.deps.release, errors));
 }
 
 /** Emits the kind's warnings, even if the request is later rejected. */
 export function emitWarnings({ write, object, old }: WriteAttempt): void {
   const { release } = write.deps;
   for (const text of write.resource.strategy.warnings?.(object, old, release) ?? [])
-    write.request.warn(wordingIn(release, text));
+    write.request.warn(rewordMessage(release, text));
 }
 
 /** Allocates cluster IPs and node ports. As in kube-apiserver, its errors precede all others. */

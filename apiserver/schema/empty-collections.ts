@@ -10,7 +10,7 @@ export function dropEmptyCollection(struct: JsonObject, field: string): void {
   droppedFields.set(struct, [...(droppedFields.get(struct) ?? []), field]);
 }
 
-/** Whether the request had `[]` or `{}` in this field. A copy of the struct does not know. */
+/** Whether the request had `[]` or `{}` in this field. Copying the struct loses the record. */
 export const wasSentEmpty = (struct: JsonObject, field: string): boolean =>
   droppedFields.get(struct)?.includes(field) === true;
 

@@ -79,13 +79,13 @@ function buildRevision(workload: Workload, hashLabel: string, revision: number):
   };
 }
 
-/** Deletes the unused revisions that exceed `revisionHistoryLimit`. */
+/** Deletes the unused revisions that exceed `revisionHistoryLimit`, unless it is negative. */
 export const pruneHistory = (
-  { spec }: Workload,
+  { spec: { revisionHistoryLimit: limit = 10 } }: Workload,
   { older }: History,
   isInUse: (revision: Revision) => boolean,
 ): Write[] =>
   older
     .filter((revision) => !isInUse(revision) && !isTerminating(revision))
-    .slice(Math.max(0, spec.revisionHistoryLimit ?? 10))
+    .slice(limit < 0 ? Infinity : limit)
     .map((revision) => remove(revision));

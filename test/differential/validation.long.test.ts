@@ -1,4 +1,4 @@
-// Checks the results of validation-cases.ts, and two sequences of writes, against frontdesk and
+// Checks the results of validation-cases.ts, and some sequences of writes, against frontdesk and
 // against a real kube-apiserver.
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -11,6 +11,7 @@ import { onTestFinished } from '../support/cleanup.js';
 import { EnvtestCertificates } from '../support/envtest-certificates.js';
 import { EtcdProcess } from '../support/etcd-process.js';
 import { withRealApiServer } from '../support/real-apiserver.js';
+import { deployment } from '../support/workloads.js';
 import { cases } from './validation-cases.js';
 
 const binary = join(process.env.KUBE_BIN_DIR ?? '/nonexistent', 'kube-apiserver');
@@ -34,6 +35,30 @@ async function applyExportedObject(api) {
   return (await api.patch(path, 'apply', { apiVersion: 'v1', kind: 'ConfigMap', metadata })).code;
 }
 
+/** Returns the status codes of writes to the replicas of one Deployment. */
+async function writeReplicas(api) {
+  const path = '/apis/apps/v1/namespaces/default/deployments/scaled';
+  const apply = () =>
+    api.patch(`${path}?fieldManager=test`, 'apply', deployment('scaled', { replicas: 2 }));
+  const scale = (replicas) => api.patch(`${path}/scale`, 'merge', { spec: { replicas } });
+  const float = '{"spec":{"replicas":3.0}}';
+  const responses = [
+    await apply(),
+    await scale(0),
+    await scale(3),
+    await apply(),
+    await api.patch(path, 'merge', float),
+    await api.patch(path, 'json', '[{"op":"replace","path":"/spec/replicas","value":3.0}]'),
+    await api.patch(path, 'strategic', float),
+  ];
+  return responses.map(({ code }) => code);
+}
+
+async function createWithEmptyOverhead(api) {
+  const spec = { overhead: {}, containers: [{ name: 'a', image: 'a' }] };
+  return (await api.post(inDefault('pods'), { metadata: { name: 'overhead' }, spec })).code;
+}
+
 async function deleteUnscheduledPod(api) {
   const pod = { metadata: { name: 'web' }, spec: { containers: [{ name: 'a', image: 'a' }] } };
   const { resourceVersion } = (await api.post(inDefault('pods'), pod)).json.metadata;
@@ -54,12 +79,16 @@ async function expectResults(api) {
   expect({
     ...(await runCases(api)),
     apply: await applyExportedObject(api),
+    replicas: await writeReplicas(api),
+    overhead: await createWithEmptyOverhead(api),
     deletion: await deleteUnscheduledPod(api),
   }).toEqual({
     ...Object.fromEntries(
       Object.entries(cases).map(([title, { rejects }]) => [title, rejects ?? 'accepted']),
     ),
     apply: 201,
+    replicas: [201, 200, 200, 200, 422, 422, 200],
+    overhead: 403,
     deletion: [
       ['MODIFIED', true, 0],
       ['DELETED', true, 0],

@@ -8,7 +8,7 @@ import {
   parseCidr,
 } from '../../apimachinery/ip.js';
 import { type JsonObject, type Json, isJsonObject } from '../../apimachinery/kube-object.js';
-import { Release, defaultRelease } from '../../releases/release.js';
+import { type Release, defaultRelease } from '../../releases/release.js';
 
 /** A request can hold far more addresses than a response can hold warnings. */
 const maxAddresses = 1000;

@@ -15,7 +15,7 @@ import {
   maxFieldErrors,
 } from '../../apimachinery/validation/field-error.js';
 import type { Json } from '../../apimachinery/kube-object.js';
-import { Release, defaultRelease } from '../../releases/release.js';
+import { type Release, defaultRelease } from '../../releases/release.js';
 
 type PathSegment = string | number;
 

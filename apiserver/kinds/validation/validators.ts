@@ -29,7 +29,7 @@ import {
 import { isZero, valueAt, decodedEqual } from '../../apimachinery/field-accessors.js';
 import { ValidationContext } from './validation-context.js';
 import type { GateName } from '../../releases/gates.js';
-import { Release } from '../../releases/release.js';
+import type { Release } from '../../releases/release.js';
 
 /** Validates one value and reports errors to `ctx`, which points at that value. */
 export interface FieldValidator<Scope = unknown> {

@@ -28,7 +28,7 @@ import {
 import { hasReplicas, scaleOf, scaleForUpdate, setOwners, setReplicas } from './scale-view.js';
 import { validateObjectMeta } from '../../apimachinery/validation/object-meta.js';
 import { throwIfInvalid } from '../validate.js';
-import { errorsIn } from '../../releases/wording.js';
+import { rewordErrors } from '../../releases/wording.js';
 import { dedupeOwnerReferences } from '../metadata-rules.js';
 
 const scaleKind = {
@@ -85,7 +85,10 @@ async function change(
         setReplicas(next, resource, replicas);
         // A Scale omits zero replicas, so an update to zero leaves the field unowned.
         const wasZero = hasReplicas(old, resource) && replicasOf(before, resource) === 0;
-        if (ownership === 'record' && replicas === 0 && !wasZero) setOwners(next, resource, []);
+        // Like any object without managedFields, a Scale without an owner is not tracked.
+        const isUntracked = before.metadata.managedFields === undefined;
+        if (ownership === 'record' && (isUntracked || (replicas === 0 && !wasZero)))
+          setOwners(next, resource, []);
       },
     };
   };
@@ -129,7 +132,7 @@ function checkMetadata(
     nameKind: 'dns-subdomain',
     field: 'metadata',
   });
-  throwIfInvalid(scaleKind.gvk, desired, errorsIn(deps.release, errors));
+  throwIfInvalid(scaleKind.gvk, desired, rewordErrors(deps.release, errors));
   if (uid === undefined || uid === parent.metadata.uid) return;
   const scales = { group: resource.group, plural: `${resource.plural}/scale` };
   throw conflict(scales, name, uidMismatch(uid, parent.metadata.uid ?? ''));
@@ -139,7 +142,7 @@ function* patchScale(
   { deps, request, yielder, parameters: { fieldValidation } }: WriteContext,
   scaled: KubeObject,
   type: Exclude<PatchType, 'apply'>,
-  { value, duplicates }: PatchBody,
+  { value, duplicates, wholeFloats }: PatchBody,
 ): Incremental<KubeObject> {
   if (type === 'json') yielder.expect(maxPatchedBytes(value, request.body.length));
   const result = yield* applyPatch(scaled, type, value, typeOf(scaleKind.schemaName, deps.types));
@@ -147,7 +150,12 @@ function* patchScale(
   const patched = { target: scaled, isStrategic: type === 'strategic', patch: value, result: copy };
   return yield* readPatched(
     patched,
-    toTypedObject(deps, request, scaleKind, { value: copy, duplicates, fieldValidation }),
+    toTypedObject(deps, request, scaleKind, {
+      value: copy,
+      duplicates,
+      wholeFloats,
+      fieldValidation,
+    }),
   );
 }
 

@@ -93,7 +93,8 @@ export function* applyTo(
   yield;
   const copy = cloneJson(merged);
   yield;
-  const { fieldValidation } = parameters;
+  // The merge has rejected the unknown fields of a built-in kind, except in a struct without fields.
+  const fieldValidation = write.resource.isCustom === true ? parameters.fieldValidation : 'Ignore';
   const untyped = {
     value: copy,
     duplicates: [],

@@ -4,11 +4,13 @@ import { andThen, type MaybePromise } from '../../../runtime/maybe-promise.js';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { ApiError, badRequest, unsupportedMediaType } from '../../apimachinery/api-error.js';
 import { JsonSyntaxError, parseJson } from '../../apimachinery/json/json.js';
-import type { Json } from '../../apimachinery/kube-object.js';
+import { type Json, isJsonObject } from '../../apimachinery/kube-object.js';
 import { decodeValue } from '../../schema/decode.js';
 import type { RestRequest } from '../rest-request.js';
 import { rejectOversizedBody } from '../size-limits.js';
 import { parseLargeYaml } from '../yaml-worker-client.js';
+import { getString } from '../../apimachinery/field-accessors.js';
+import type { WholeFloat } from '../../apimachinery/json/parser.js';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 
@@ -27,6 +29,8 @@ export interface PatchBody {
   readonly value: Json;
   /** A message for each field that the body repeats. */
   readonly duplicates: readonly string[];
+  /** The numbers such as `3.0`, by their path in the patched object. */
+  readonly wholeFloats?: readonly WholeFloat[];
 }
 
 export const readPatch = (request: RestRequest, type: PatchType): MaybePromise<PatchBody> =>
@@ -40,12 +44,18 @@ function decodePatch(request: RestRequest, type: PatchType): MaybePromise<PatchB
   if (type === 'apply') return readConfiguration(request);
   rejectOversizedBody(request.body, request.contentType);
   const seen = new Set<string>();
+  const floats: WholeFloat[] = [];
   try {
     const value = parseJson(decodeUtf8(request.body), {
+      wholeFloats: floats,
       onDuplicate: (path) => seen.add(path),
     });
     const duplicates = Array.from(seen, (path) => `duplicate field ${JSON.stringify(path)}`);
-    return { type, value, duplicates };
+    // A strategic merge patch converts such a number to an integer.
+    if (floats.length === 0 || type === 'strategic') return { type, value, duplicates };
+    const wholeFloats =
+      type === 'json' ? floats.flatMap((float) => locateInTarget(value, float)) : floats;
+    return { type, value, duplicates, wholeFloats };
   } catch (error) {
     if (error instanceof JsonSyntaxError)
       throw badRequest(
@@ -53,6 +63,19 @@ function decodePatch(request: RestRequest, type: PatchType): MaybePromise<PatchB
       );
     throw error;
   }
+}
+
+/** Translates a number's path in a JSON patch to its path in the patched object. */
+function locateInTarget(patch: Json, float: WholeFloat): WholeFloat[] {
+  const [index, member, ...rest] = float.path;
+  const operation = Array.isArray(patch) ? patch[Number(index)] : undefined;
+  if (!isJsonObject(operation) || member !== 'value' || operation['op'] === 'test') return [];
+  // Only the type at the path matters, so any list index will do.
+  const steps = getString(operation, 'path')
+    .split('/')
+    .slice(1)
+    .map((step) => (/^(\d+|-)$/.test(step) ? 0 : step));
+  return [{ ...float, path: [...steps, ...rest] }];
 }
 
 async function readConfiguration(request: RestRequest): Promise<PatchBody> {

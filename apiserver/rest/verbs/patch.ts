@@ -78,7 +78,7 @@ function* patchObject(
   yield;
   if (!isJsonObject(result)) throw badRequest('the patched object is no JSON object');
   rejectOversizedObject(result, request.body.length);
-  const decoding = decodeResult(write, target, result, body.duplicates);
+  const decoding = decodeResult(write, target, result, body);
   return yield* readPatched({ target, isStrategic, patch, result }, decoding);
 }
 
@@ -90,7 +90,7 @@ function* decodeResult(
   { deps, request, resource, yielder, parameters: { fieldValidation } }: WriteContext,
   stored: KubeObject,
   result: JsonObject,
-  duplicates: readonly string[],
+  { duplicates, wholeFloats }: PatchBody,
 ): Incremental<KubeObject> {
   const { managedFields } = stored.metadata;
   const { metadata, spec } = result;
@@ -106,7 +106,7 @@ function* decodeResult(
   const value = cloneJson<JsonObject>(changed);
   yield;
   const storedSpec = keepsSpec ? spec : undefined;
-  const untyped = { value, duplicates, fieldValidation, stored, storedSpec, yielder };
+  const untyped = { value, duplicates, fieldValidation, wholeFloats, stored, storedSpec, yielder };
   const object = yield* toTypedObject(deps, request, ownKind(resource), untyped);
   if (keepsManagedFields) object.metadata.managedFields = managedFields;
   return object;

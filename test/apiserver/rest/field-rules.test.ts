@@ -136,7 +136,13 @@ it.each([
 
 it.each([
   ['spec', pod(), { spec: { affinity: {} } }],
+  ['spec', pod({ schedulingGates: [{ name: 'a' }] }), { spec: { affinity: {} } }],
   ['spec.template', job(), containerPatch({ securityContext: {} })],
+  [
+    'spec.healthCheckNodePort',
+    service({ type: 'LoadBalancer', externalTrafficPolicy: 'Local' }),
+    { spec: { healthCheckNodePort: 80 } },
+  ],
   ['spec.schedule', cronJob(), { spec: { schedule: 'CRON_TZ=UTC 0 3 * * *' } }],
   ['parameters', storageClass({ parameters: {} }), { parameters: {} }],
 ])('an update is rejected for %s', async (field, request, patch) => {

@@ -246,7 +246,7 @@ it('a StatefulSet that was stored with the strategy Recreate accepts other chang
   expect((await fixture.refusal('patch', { ...patch, body })).code).toBe(422);
 });
 
-it('an object that an earlier frontdesk accepted can be labeled, scaled and deleted', async () => {
+it('a ReplicaSet that is now invalid can get Pods, and be labeled, scaled and deleted', async () => {
   const target = { group: 'apps', resource: 'replicasets', name: 'earlier' };
   const invalid = {
     ...template,
@@ -260,7 +260,27 @@ it('an object that an earlier frontdesk accepted can be labeled, scaled and dele
   );
   const patch = (body, subresource) =>
     fixture.request('patch', { ...target, ...merge, body, subresource });
-  await patch(label);
+  const { uid } = (await patch(label)).object.metadata;
+  const podOf = (ownerUid) => ({
+    resource: 'pods',
+    body: {
+      spec: invalid.spec,
+      metadata: {
+        generateName: 'earlier-',
+        ownerReferences: [
+          {
+            apiVersion: 'apps/v1',
+            kind: 'ReplicaSet',
+            name: 'earlier',
+            uid: ownerUid,
+            controller: true,
+          },
+        ],
+      },
+    },
+  });
+  expect((await fixture.request('create', podOf(uid))).object.spec.runtimeClassName).toBe('');
+  expect((await fixture.refusal('create', podOf('other'))).code).toBe(422);
   await patch({ spec: { replicas: 0 } });
   await patch({ spec: { replicas: 2 } }, 'scale');
   await patch({ status: { replicas: 2 } }, 'status');

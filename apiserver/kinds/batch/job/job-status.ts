@@ -24,7 +24,7 @@ import {
   getJobStatus,
   type JobConditionType,
 } from './job-status-transitions.js';
-import { Release } from '../../../releases/release.js';
+import type { Release } from '../../../releases/release.js';
 
 const isFinished = (status: JsonObject): boolean =>
   hasJobCondition(status, 'Complete') || hasJobCondition(status, 'Failed');

@@ -53,7 +53,7 @@ import { jobSpec } from './job-spec.js';
 import { hasJobCondition, getJobStatus } from './job-status-transitions.js';
 import { validateJobStatusUpdate } from './job-status.js';
 import { humanDuration } from '../../columns/duration.js';
-import { Release } from '../../../releases/release.js';
+import type { Release } from '../../../releases/release.js';
 
 const uidLabel = 'batch.kubernetes.io/controller-uid';
 const nameLabel = 'batch.kubernetes.io/job-name';
@@ -188,10 +188,10 @@ const checkTemplateUpdate: ObjectValidator<KubeObject> = (job, ctx) => {
  */
 const allowsTemplateUpdate = (old: KubeObject, release: Release): boolean =>
   getBool(old, 'spec', 'suspend') &&
-  getInt(old, 'status', 'active') === 0 &&
-  (!isSet(old, 'status', 'startTime') ||
-    (release.hasRule('MutableSchedulingDirectivesForSuspendedJobs') &&
-      hasJobCondition(getJobStatus(old), 'Suspended')));
+  (release.hasRule('MutableSchedulingDirectivesForSuspendedJobs')
+    ? getInt(old, 'status', 'active') === 0 &&
+      (!isSet(old, 'status', 'startTime') || hasJobCondition(getJobStatus(old), 'Suspended'))
+    : !isSet(old, 'status', 'startTime'));
 
 /**
  * Returns a copy of a Pod spec whose containers have the resources of their counterparts in

@@ -43,7 +43,7 @@ import { isSidecar, type PodScope } from './validation-context.js';
 import { containerSecurity } from './security-context.js';
 import { isNonNil } from '../../../schema/empty-collections.js';
 import { pullPolicy } from './image.js';
-import { Release } from '../../../releases/release.js';
+import type { Release } from '../../../releases/release.js';
 
 const containerPort = objectValidator({
   name: ifNonEmpty(stopAtFirstError(portName, unique)),

@@ -32,7 +32,7 @@ import { checkPodStatus, preparePodStatus } from './status.js';
 import { checkAnnotationsUpdate, checkPodUpdate } from './update.js';
 import { podWarnings } from './warnings.js';
 import { ipWarnings } from '../../validation/address-warnings.js';
-import { defaultRelease, Release } from '../../../releases/release.js';
+import { defaultRelease, type Release } from '../../../releases/release.js';
 
 const noTokenProjections = objectValidator({
   volumes: eachItem({

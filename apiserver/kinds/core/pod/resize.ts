@@ -20,7 +20,7 @@ import type { ValidationContext } from '../../validation/validation-context.js';
 import { mirrorAnnotation } from './annotations.js';
 import { computeQosClass } from './pod-resources.js';
 import { isSidecar } from './validation-context.js';
-import { Release, defaultRelease } from '../../../releases/release.js';
+import { type Release, defaultRelease } from '../../../releases/release.js';
 
 const lists = ['containers', 'initContainers'] as const;
 type ContainerList = (typeof lists)[number];

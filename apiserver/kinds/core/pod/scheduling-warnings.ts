@@ -14,7 +14,7 @@ import {
 } from '../../validation/deprecation-warnings.js';
 import { maxWarnings } from './port-warnings.js';
 import { validateLabelValue } from '../../../apimachinery/validation/names.js';
-import { Release } from '../../../releases/release.js';
+import type { Release } from '../../../releases/release.js';
 import { ipWarnings } from '../../validation/address-warnings.js';
 
 const requiredField = 'requiredDuringSchedulingIgnoredDuringExecution';

@@ -26,7 +26,6 @@ import {
   getString,
   getStringMap,
   decodedEqual,
-  valueAt,
 } from '../../../apimachinery/field-accessors.js';
 import { between } from '../../validation/value-validators.js';
 import { appArmorPrefix, mirrorAnnotation } from './annotations.js';
@@ -51,10 +50,6 @@ const mutableFields: DiffIgnore = {
 const mutableWhileGated: DiffIgnore = {
   ...mutableFields,
   nodeSelector: ignore,
-  // An affinity may be added or removed only together with a node affinity.
-  affinity: (before, after) =>
-    !decodedEqual(valueAt(before, ['nodeAffinity']), valueAt(after, ['nodeAffinity'])) &&
-    formatDiff(before, after, { nodeAffinity: ignore }) === '',
 };
 
 const immutableSpecMessage =
@@ -188,8 +183,19 @@ const toGoRequirements = (value: Json | undefined): Json =>
         Values: item['values'] ?? null,
       }));
 
+function mutableFieldsFor(spec: JsonObject, old: JsonObject): DiffIgnore {
+  if (!isGated(old)) return mutableFields;
+  // An affinity may be added or removed only together with a node affinity.
+  const [before, after] = [old, spec].map((version) =>
+    getObject(version, 'affinity', 'nodeAffinity'),
+  );
+  return decodedEqual(before, after)
+    ? mutableWhileGated
+    : { ...mutableWhileGated, affinity: { nodeAffinity: ignore } };
+}
+
 const checkNoOtherChanges: SpecValidator = (spec, ctx) => {
-  const diff = formatDiff(ctx.old, spec, isGated(ctx.old) ? mutableWhileGated : mutableFields);
+  const diff = formatDiff(ctx.old, spec, mutableFieldsFor(spec, ctx.old));
   if (diff !== '') ctx.forbidden('', `${immutableSpecMessage}\n${diff}`);
 };
 

@@ -23,7 +23,7 @@ import { schedulingWarnings } from './scheduling-warnings.js';
 import { portWarnings, maxWarnings } from './port-warnings.js';
 import { profileWarnings } from './seccomp-apparmor.js';
 import { containersWithPaths } from './spec.js';
-import { Release } from '../../../releases/release.js';
+import type { Release } from '../../../releases/release.js';
 import type { Strategy } from '../../resource.js';
 
 export function podWarnings(

@@ -235,7 +235,8 @@ function allocateNodePorts(
 function allocateHealthPort(spec: JsonObject, oldPort: number, pool: PortPool): void {
   const requested = getInt(spec, 'healthCheckNodePort');
   if (requested !== 0) {
-    if (requested === oldPort) return;
+    // Validation rejects a change of the port, and a number that is no port.
+    if (oldPort !== 0 || requested < 0 || requested > 65_535) return;
     const error = pool.reserve(requested);
     if (error !== undefined)
       throw internalError(

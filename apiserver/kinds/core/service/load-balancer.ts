@@ -28,7 +28,7 @@ import {
   stringWhere,
 } from '../../validation/value-validators.js';
 import * as svc from './type-predicates.js';
-import { Release } from '../../../releases/release.js';
+import type { Release } from '../../../releases/release.js';
 import { ipWarnings } from '../../validation/address-warnings.js';
 
 const onlyLoadBalancer = "may only be used when `type` is 'LoadBalancer'";

@@ -23,7 +23,7 @@ import {
   whenEmpty,
 } from '../../validation/defaults.js';
 import * as svc from './type-predicates.js';
-import { Release, defaultRelease } from '../../../releases/release.js';
+import { type Release, defaultRelease } from '../../../releases/release.js';
 import { ipWarnings, cidrWarnings } from '../../validation/address-warnings.js';
 
 // Defaults for Services. Values that depend on the old object are set in prepare.ts.
