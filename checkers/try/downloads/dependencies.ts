@@ -164,7 +164,7 @@ function describeRefusal(dependency: ChartDependency): string | undefined {
 }
 
 /** Helm follows links, so the copy has their targets. */
-const copyChart = (from: string, to: string): Promise<void> =>
+export const copyChart = (from: string, to: string): Promise<void> =>
   cp(from, to, {
     recursive: true,
     dereference: true,

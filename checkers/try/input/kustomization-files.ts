@@ -1,5 +1,5 @@
 // Reads a kustomization and its local bases and components.
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { getStrings } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
@@ -43,6 +43,40 @@ export function listStrings(
   return Object.entries(value).flatMap(([name, member]) => listStrings(member, fields, name));
 }
 
+/** The fields of a kustomization, at any depth, that name a file by its path or its URL. */
+const fileFields = [
+  'path',
+  'paths',
+  'files',
+  'envs',
+  'env',
+  'crds',
+  'configurations',
+  'patchesstrategicmerge',
+];
+export const pluginFields = ['generators', 'transformers', 'validators'];
+
+export const listNames = (kustomization: JsonObject) => ({
+  bases: listStrings(kustomization, baseFields),
+  // A generator's file may be given as KEY=PATH.
+  files: listStrings(kustomization, fileFields).flatMap((it) => [it, it.replace(/^[^=]+=/, '')]),
+});
+
+/** Returns the absolute paths that a kustomization names, itself or in the configuration of a plugin. */
+export function listNamedFiles(directory: string, kustomization: JsonObject): string[] {
+  // A plugin's entry is either a path or the configuration itself.
+  const configurations = listStrings(kustomization, pluginFields).flatMap((entry) => [
+    ...readObjects(resolve(directory, entry)),
+    ...fallBackOnError([], () => readDocuments(Buffer.from(entry)))
+      .map(({ value }) => value)
+      .filter(isJsonObject),
+  ]);
+  return [kustomization, ...configurations]
+    .map(listNames)
+    .flatMap(({ bases, files }) => [...bases, ...files])
+    .map((name) => resolve(directory, name));
+}
+
 /**
  * Kustomize accepts some files that are not valid YAML, such as one with a broken second document.
  * The paths in such a file cannot be checked, so it must not reach kustomize.
@@ -79,6 +113,6 @@ export function readKustomizationFiles(path: string): KustomizationFile[] {
 
 /** A directory or a URL has no objects. */
 const readObjects = (file: string): JsonObject[] =>
-  fallBackOnError([], () => readDocuments(readFileSync(file)))
+  fallBackOnError([], () => (statSync(file).isFile() ? readDocuments(readFileSync(file)) : []))
     .map(({ value }) => value)
     .filter(isJsonObject);

@@ -5,11 +5,17 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
+import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../command.js';
 import { findKustomization, findKustomizationFile } from '../../kustomize.js';
 import { dependenciesOf, readYamlOrEmpty } from './chart-dependencies.js';
-import { baseFields, listStrings, readKustomization } from './kustomization-files.js';
-import { isInside } from './repository-root.js';
+import {
+  baseFields,
+  listNamedFiles,
+  listStrings,
+  readKustomization,
+} from './kustomization-files.js';
+import { isInside, isInWorkTree, portablePath } from './repository-root.js';
 import { chartPathOf, formatOf } from './sources.js';
 
 /** Whether the paths are the same, or one contains the other. */
@@ -109,14 +115,21 @@ export async function listInputs(
   return [...inputs, root];
 }
 
-/** @throws ManifestError for a kustomization whose bases `listInputs` cannot know. */
+/** @throws ManifestError for a kustomization whose bases `listInputs` cannot know, or that reads `.git`. */
 export async function requireValidKustomizations(project: string): Promise<void> {
   // The loop also visits the bases that it adds.
   const directories = new Set([await realpath(locationOf(project))]);
   for (const directory of directories) {
     const file = findKustomizationFile(directory);
     if (file === undefined) continue;
-    for (const base of listStrings(readKustomization(file), baseFields)) {
+    const kustomization = readKustomization(file);
+    // Kustomize itself refuses a file outside the directory.
+    const gitFile = listNamedFiles(directory, kustomization).find(
+      (it) => isInside(directory, it) && !isInWorkTree(directory, it),
+    );
+    if (gitFile !== undefined)
+      throw new ManifestError(`${portablePath('.', gitFile)} leads out of the repository`);
+    for (const base of listStrings(kustomization, baseFields)) {
       const path = resolve(directory, base);
       if (existsSync(path)) directories.add(await realpath(path));
     }

@@ -1,11 +1,14 @@
 // Builds the steps that install, upgrade and uninstall a Helm chart. Without an old version to
 // upgrade from, the chart is upgraded to a temporary copy of itself with higher versions, such as
 // 1.2.4 for 1.2.3. Nothing is written to the chart's own directory.
+import { existsSync } from 'node:fs';
 import { mkdtemp, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { UsageError } from '../../../runtime/flag-parser.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import {
   addDependencies,
+  copyChart,
   MissingDependency,
   type CompleteChart,
 } from '../downloads/dependencies.js';
@@ -20,6 +23,7 @@ import {
 } from '../input/chart-files.js';
 import type { TrySettings } from '../input/options.js';
 import { isInside } from '../input/repository-root.js';
+import { describeFileReference, findFileReference } from '../input/schema-references.js';
 import { chartPathOf, isArchive } from '../input/sources.js';
 import { listOf, valuesFilesOf } from '../input/values-files.js';
 import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.js';
@@ -46,7 +50,7 @@ export async function loadChart(
   const releaseName = settings.releaseName ?? (validReleaseName.test(name) ? name : 'release');
   const complete = await completeChart(source, directory, workspace);
   if (complete instanceof MissingDependency) return incompleteChart(source, releaseName, complete);
-  const chart = complete.path;
+  const chart = settings.isConfined ? await confineChart(complete.path, workspace) : complete.path;
   // These are the APIs that the templates test for with `.Capabilities.APIVersions.Has`.
   const askedApis = await findAskedApis(chart, workspace.directory);
   const releaseWith = (helmName: string): HelmRelease =>
@@ -110,6 +114,16 @@ function completeChart(
     if (error instanceof MissingDependency) return error;
     throw error;
   });
+}
+
+/** Resolves to the directory to give to Helm, which would otherwise let a template read `.git`. */
+async function confineChart(chart: string, { directory }: Workspace): Promise<string> {
+  const reference = await findFileReference(chart, directory);
+  if (reference !== undefined) throw new UsageError(describeFileReference(reference));
+  if (!existsSync(join(chart, '.git'))) return chart;
+  const copy = await mkdtemp(join(directory, 'chart-'));
+  await copyChart(chart, copy);
+  return copy;
 }
 
 /** Adds to the result of an upgrade what it has not applied from the chart's crds/ directory. */

@@ -30,13 +30,20 @@ class Outputs<T> {
   }
 }
 
+/** The resources of a kustomization that were left out. */
+interface RemoteBases {
+  readonly urls: readonly string[];
+  /** Changes with any file of the build. */
+  readonly inputsDigest: string;
+  /** Changes with the patches and images that may be meant for the remote objects. */
+  readonly editsDigest: string;
+}
+
 /** The result of turning a source, such as a kustomization or a chart, into manifests. */
 export interface Rendering {
   readonly manifests: readonly SourceManifest[];
   readonly errors: readonly StepError[];
-  /** The resources of a kustomization that were left out, and a digest of the files that may patch them. */
-  readonly remoteBases?:
-    { readonly urls: readonly string[]; readonly inputsDigest: string } | undefined;
+  readonly remoteBases?: RemoteBases | undefined;
 }
 
 /** The part of a release that does not depend on its name and values. */

@@ -53,18 +53,23 @@ export async function objectRunContext(
   for (const cronJob of snapshot.list('CronJob')) {
     const pod = podOf(cronJob);
     if (pod === undefined || cronJob.isGone || !cronJob.isUserCreated) continue;
-    const { name, namespace, uid, labels, annotations } = pod.metadata;
-    const metadata = { generateName: `${name}-`, namespace, labels, annotations };
-    try {
-      // Safe because the response is the Pod, with the requests that default from its limits.
-      cronJobPods.set(
-        uid,
-        (await trial.client.create({ ...pod, metadata }, { dryRun: true })) as Pod,
-      );
-    } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      cronJobPods.set(uid, error);
-    }
+    cronJobPods.set(pod.metadata.uid, await admitPod(trial, pod));
   }
   return { ...trial.runContext(sinceMs), cronJobPods };
+}
+
+/** Creates the Pod of a template in a dry run, and resolves to the result or the rejection. */
+export async function admitPod(
+  { client }: Pick<Trial, 'client'>,
+  pod: Pod,
+): Promise<Pod | ApiError> {
+  const { name, namespace, labels, annotations } = pod.metadata;
+  const metadata = { generateName: `${name}-`, namespace, labels, annotations };
+  try {
+    // Safe because the response is the Pod, with the requests that default from its limits.
+    return (await client.create({ ...pod, metadata }, { dryRun: true })) as Pod;
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    return error;
+  }
 }

@@ -9,7 +9,6 @@ import { generatedSuffix, isFluxSource } from '../installers/gitops/render/flux-
 import { hasStandInCrd } from '../prerequisites/stand-ins.js';
 import { isUnservedApi } from '../prerequisites/unserved-apis.js';
 import type { RuleProblem, Target } from '../rules/rule.js';
-import { withoutValues } from '../rules/shared/complaints.js';
 import { listObjects, nameOf } from '../snapshot/snapshot.js';
 import { Trial } from '../trial/trial.js';
 import { distinct, identityOf, separateExcused } from '../trial/verdict.js';
@@ -20,16 +19,16 @@ const stableNameOf = (object: Target | undefined) =>
   object && [object.kind, object.namespace, object.name.replace(generatedSuffix, '')];
 
 /** A problem stays the same if only a value in its field, or the API version of its object, differs. */
-const keyOf = ({ rule, severity, object, target, message }: RuleProblem): string =>
+const keyOf = ({ rule, severity, object, target, message, field = message }: RuleProblem): string =>
   JSON.stringify([
     rule.name,
     severity,
     stableNameOf(object),
     stableNameOf(target),
-    rule.isOnePerObject === true ? '' : withoutValues(message),
+    rule.isOnePerObject === true ? '' : field,
   ]);
 
-/** Returns the `identityOf` each problem that is a note in the trial's present state. */
+/** Returns the identity of each problem that is a note in the trial's present state. */
 export function findExcused(
   { settings, gitOps }: Trial,
   problems: readonly RuleProblem[],
@@ -52,7 +51,7 @@ export function compareWithBase(
   ]);
   const oldByIdentity = new Map(old.map((it) => [identityOf(it), it]));
   const identities = new Set(problems.map(identityOf));
-  // Each of these accounts for only one problem, so that a second wrong port is new.
+  // Each of these accounts for only one problem.
   const vanishedByKey = new Map<string, RuleProblem[]>();
   for (const [identity, problem] of oldByIdentity)
     if (!identities.has(identity)) append(vanishedByKey, keyOf(problem), problem);

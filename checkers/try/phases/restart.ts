@@ -4,19 +4,22 @@ import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import {
   getBool,
   getInt,
+  getObject,
   getOptionalInt,
   getString,
 } from '../../../apiserver/apimachinery/field-accessors.js';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import { pluralize } from '../../report.js';
 import { applyRules } from '../rules/apply-rules.js';
 import { rolloutStuckRule } from '../rules/later-phases/rollout-stuck.js';
 import type { Rollout } from '../rules/moments.js';
 import { problemOf, type RuleProblem } from '../rules/rule.js';
-import { rolloutKinds } from '../snapshot/pods.js';
+import { podOf, rolloutKinds } from '../snapshot/pods.js';
 import { findUnready, readinessOf } from '../snapshot/readiness.js';
-import { labelOf, nameOf, type Entry } from '../snapshot/snapshot.js';
+import { labelOf, nameOf, Snapshot, type Entry } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';
 import type { Readiness } from '../types.js';
+import { admitPod } from './check-installed.js';
 import type { PhaseContext, PhaseResult } from './phase.js';
 
 export async function restart({ trial, before, earlier }: PhaseContext): Promise<PhaseResult> {
@@ -25,12 +28,11 @@ export async function restart({ trial, before, earlier }: PhaseContext): Promise
   const rejections: RuleProblem[] = [];
   const notChecked: string[] = [];
   const base = trial.settings.assumesBaseWorks === true ? earlier.beforeUpgrade : undefined;
-  const isAsInBase = ({ object: { metadata } }: Entry): boolean =>
-    base?.get(metadata.uid)?.object.metadata.generation === metadata.generation;
-  const workloads = before.snapshot.installed.filter(
-    (it) => rolloutKinds.includes(it.type) && !isAsInBase(it),
-  );
-  for (const workload of workloads) {
+  for (const workload of before.snapshot.installed.filter(({ type }) =>
+    rolloutKinds.includes(type),
+  )) {
+    if (base !== undefined && !(await isConcerned(workload, base, before.snapshot, trial)))
+      continue;
     const obstacle = findRestartObstacle(workload, readinessOf(workload, before));
     if (obstacle !== undefined) {
       notChecked.push(`a rollout of ${labelOf(workload.object)}, because ${obstacle}`);
@@ -54,6 +56,31 @@ export async function restart({ trial, before, earlier }: PhaseContext): Promise
     checked: [`a rollout of ${pluralize(rolledOut.length, 'workload')}`],
     notChecked,
   };
+}
+
+/** The kinds that decide whether a Pod is admitted. A Namespace does with its Pod Security labels. */
+const admissionKind = /^(LimitRange|Namespace|ResourceQuota|\w+AdmissionPolicy(Binding)?)$/;
+
+/** Whether the change has touched the workload, or a rule of admission that now rejects its Pod. */
+async function isConcerned(
+  workload: Entry,
+  base: Snapshot,
+  current: Snapshot,
+  trial: Trial,
+): Promise<boolean> {
+  const { uid, generation, namespace } = workload.object.metadata;
+  if (base.get(uid)?.object.metadata.generation !== generation) return true;
+  const rulesIn = ({ entries }: Snapshot) =>
+    entries
+      .filter(({ isGone, type }) => !isGone && admissionKind.test(type))
+      .filter(
+        ({ type, object: { metadata } }) =>
+          namespace === (type === 'Namespace' ? metadata.name : (metadata.namespace ?? namespace)),
+      )
+      .map(({ object }) => ({ spec: getObject(object, 'spec'), labels: object.metadata.labels }));
+  const pod = podOf(workload);
+  if (pod === undefined || equalJson(rulesIn(base), rulesIn(current))) return false;
+  return (await admitPod(trial, pod)) instanceof ApiError;
 }
 
 /** Returns why a restart would replace no Pod of the workload, or would show nothing new. */

@@ -1,11 +1,13 @@
 // Accounts for every changed file: a manifest, a kustomization or a part of a chart that no case has
 // read gets the warning `upgrade-not-checked`. This covers generators and tools that `try` does not know.
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../command.js';
 import { isKustomizationFile } from '../../kustomize.js';
+import { readYamlOrEmpty } from '../input/chart-dependencies.js';
+import { listNamedFiles } from '../input/kustomization-files.js';
 import { isInside, isInWorkTree, portablePath } from '../input/repository-root.js';
 import { isFile } from '../installers/gitops/render/build-inputs.js';
 import { emptyReport } from '../report/build-report.js';
@@ -20,6 +22,12 @@ import { isBuiltDependency, pathsReadBy } from './changes.js';
 import { GitRepository } from './git.js';
 import type { Selection } from './select-cases.js';
 import type { TryCase } from './types.js';
+
+interface ChangedFile {
+  readonly path: string;
+  /** Whether only its name suggests a values file. It counts if an ApplicationSet may read it. */
+  readonly isOnlyValues?: boolean;
+}
 
 const hasObjectFields = (value: Json | undefined): boolean =>
   isJsonObject(value) &&
@@ -36,7 +44,7 @@ function isManifest(content: Buffer): boolean {
 }
 
 /** Resolves to the changed files that are deployable in the commit or in the work tree. */
-async function listDeployableChanges(git: GitRepository, commit: string): Promise<string[]> {
+async function listDeployableChanges(git: GitRepository, commit: string): Promise<ChangedFile[]> {
   const changes = (await git.listChanges(commit)).filter(
     ({ path, isUntracked }) => !(isUntracked && isBuiltDependency(path)),
   );
@@ -62,23 +70,42 @@ async function listDeployableChanges(git: GitRepository, commit: string): Promis
     const chartFile = join(dirname(path), 'Chart.yaml');
     return oldEntries.has(chartFile) || existsSync(chartFile) || isInChart(dirname(path));
   };
-  return [...paths]
+  // A file that only the old kustomization names is covered by the change to that kustomization.
+  const names = [...paths].map((path) => basename(path));
+  const namedFiles = new Set(
+    [...oldEntries.keys()]
+      .filter((file) => isKustomizationFile(file) && isFile(file))
+      .filter((file) => {
+        const text = readFileSync(file, 'utf8');
+        return names.some((name) => text.includes(name));
+      })
+      .flatMap((file) => listNamedFiles(dirname(file), readYamlOrEmpty(file))),
+  );
+  const deployable = [...paths]
     .sort()
     .filter(
       (path) =>
         isKustomizationFile(path) ||
+        namedFiles.has(path) ||
         (isInChart(path) && !path.endsWith('.md')) ||
         oldManifests.has(path) ||
         isNewManifest(path),
     );
+  const values = [...paths].filter(
+    (path) => !deployable.includes(path) && /values.*\.ya?ml$/.test(portablePath(git.root, path)),
+  );
+  return [
+    ...deployable.map((path) => ({ path })),
+    ...values.map((path) => ({ path, isOnlyValues: true })),
+  ];
 }
 
 export class ChangedFiles {
   readonly #root: string;
   readonly #selection: Selection;
-  #unread: readonly string[];
+  #unread: readonly ChangedFile[];
 
-  private constructor(root: string, paths: readonly string[], selection: Selection) {
+  private constructor(root: string, paths: readonly ChangedFile[], selection: Selection) {
     this.#root = root;
     this.#unread = paths;
     this.#selection = selection;
@@ -90,7 +117,7 @@ export class ChangedFiles {
     selection: Selection,
   ): Promise<ChangedFiles> {
     const files = new ChangedFiles(git.root, await listDeployableChanges(git, commit), selection);
-    // The files of -f describe the cluster, and have no old version to be read in.
+    // The files of -f and --values count as read, because each case loads them.
     for (const planned of selection.cases)
       for (const path of await pathsReadBy(planned)) if (path !== '') files.markRead(resolve(path));
     return files;
@@ -98,7 +125,7 @@ export class ChangedFiles {
 
   /** A directory stands for all files below it. */
   readonly markRead = (path: string): void => {
-    this.#unread = this.#unread.filter((it) => !isInside(path, it));
+    this.#unread = this.#unread.filter((it) => !isInside(path, it.path));
   };
 
   /** Adds the warnings as a case of their own. */
@@ -121,13 +148,23 @@ export class ChangedFiles {
     // The files of a build that has failed are unread too, and its error says more.
     const hasErrors = all.some(({ errors }) => errors.length > 0);
     if ((base === undefined && !mayHideFiles) || hasErrors) return report;
+    const hasApplicationSet = all.some(({ notRendered = [] }) =>
+      notRendered.some(({ object }) => object.kind === 'ApplicationSet'),
+    );
+    const unread = this.#unread.filter(
+      ({ isOnlyValues = false }) => hasApplicationSet || !isOnlyValues,
+    );
     const { ok, findings } = judge(
-      this.#unread.map((path) => this.#describe(path)),
+      unread.map(({ path }) => this.#describe(path)),
       {
         ...cases[0]?.options,
         switches: { reportsPhases: true, appliesAllRules: true },
         patterns: cases
           .flatMap(({ options }) => options.ignore ?? [])
+          // A pattern without a path is about one project's own findings, unless all have it.
+          .filter(
+            (it) => it.includes(':') || cases.every(({ options }) => options.ignore?.includes(it)),
+          )
           .map((it) => parseIgnorePattern(it, ignorableNames)),
         aliasesOf: () => [],
       },
@@ -146,7 +183,11 @@ export class ChangedFiles {
     const changedFile = portablePath(this.#root, path);
     const message = `${changedFile} ${existsSync(path) ? 'has changed' : 'was deleted'}, but nothing that was rendered reads it`;
     return {
-      ...problemOf(upgradeNotCheckedRule, { message, source: toSource({ file: path }) }),
+      ...problemOf(upgradeNotCheckedRule, {
+        message,
+        advice: '; list it in a kustomization or a project, or ignore its path',
+        source: toSource({ file: path }),
+      }),
       phase: 'upgrade',
       changedFile,
     };

@@ -68,6 +68,8 @@ export type Problem<Facts = object> = Facts & {
    * error. The engine may search it, whereas the message is only for people.
    */
   readonly evidence?: string;
+  /** The field and the complaint without the value, by which --base compares. The default is the message. */
+  readonly field?: string;
   /**
    * For a rule with `isOnePerObject`, what has led to the problem, in words that are the same in each
    * run. With a cause that the old version did not have, the problem is new.

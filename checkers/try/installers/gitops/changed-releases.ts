@@ -181,7 +181,7 @@ function findProviders(apis: readonly string[], deliveries: readonly Delivery[])
   return deliveries.filter(({ release }) => groups.some((group) => release?.mayDefineGroup(group)));
 }
 
-/** Returns the APIs for which the charts ask that cannot be rendered without further ones. */
+/** Returns the APIs required by the charts that fail to render. */
 async function listRequiredApis(
   { deliveries, context }: Survey,
   keys: ReadonlySet<string>,
@@ -207,9 +207,12 @@ export async function findUnchangedReleases(old: Survey, current: Survey): Promi
   const changedObjects = compare(listManifests(old), listManifests(current)).filter(
     (it) => !(hasBase && isOnlyForFlux(it)),
   );
-  // With --base, an unchanged release is neither applied again nor restarted, so only a deletion can break it.
+  // With --base, an unchanged release is checked for what it has lost, and for the admission of its Pods.
   const affectsAll = ({ namespace, object, isRemoved = false }: Declaration): boolean =>
-    namespace === undefined && (!hasBase || (isRemoved && sharedKind.test(object.kind)));
+    namespace === undefined &&
+    (!hasBase ||
+      object.kind.includes('AdmissionPolicy') ||
+      (isRemoved && sharedKind.test(object.kind)));
   if (changedObjects.some(affectsAll)) return new Set();
   const chartObjects = [old, current].map((it) => listChartObjects(it, changedKeys));
   const [before = new Map<string, Declaration>(), after = before] = await Promise.all(chartObjects);

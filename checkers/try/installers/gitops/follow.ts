@@ -7,7 +7,8 @@ import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.
 import { describeObject } from '../../../report.js';
 import { portablePath } from '../../input/repository-root.js';
 import { deliveryFailedRule } from '../../rules/installation/deliveries.js';
-import { problemOf } from '../../rules/rule.js';
+import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
+import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import { splitComplaints, withoutValues } from '../../rules/shared/complaints.js';
 import type { Trial } from '../../trial/trial.js';
 import { deleteObjects, resultOf } from '../manifests.js';
@@ -24,6 +25,7 @@ import type { Delivery, GitOpsContext, ProjectContext } from './model/delivery.j
 import { findFluxInstallation } from './model/flux-installation.js';
 import type { Outcome } from './reconcile/apply-objects.js';
 import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
+import { targetOfObject } from './reconcile/delivery-graph.js';
 import type { Attempted } from './reconcile/delivery-state.js';
 import { Inventories } from './reconcile/inventories.js';
 import { Reconciliation, type Reconciled } from './reconcile/reconciliation.js';
@@ -327,6 +329,10 @@ function judgeUpgrade(current: Version, old: Version): Outcome {
     ...listUncheckedChanges(current, old, onlyNewFindings && others.length === 0),
     ...listUnsubstituted([...current.byKey.values()], [...old.byKey.values()]),
   ];
+  if (entrypoint.trial.settings.base !== undefined)
+    problems.push(
+      ...errors.filter(isKnown).flatMap((it) => describeUnappliedChange(it, current, old)),
+    );
   if (!onlyNewFindings) return { errors, problems };
   for (const { message, source, delivery: object } of errors.filter(isKnown))
     problems.push({
@@ -334,6 +340,20 @@ function judgeUpgrade(current: Version, old: Version): Outcome {
       isInOldVersion: true,
     });
   return { errors: others, problems };
+}
+
+/** The change to an object that both versions reject has not been checked. */
+function describeUnappliedChange(error: StepError, current: Version, old: Version): RuleProblem[] {
+  if (error.type !== 'object') return [];
+  const [before, after] = [old, current].map(({ entrypoint, byKey }) =>
+    [entrypoint, ...byKey.values()]
+      .flatMap(({ objects }) => objects)
+      .findLast((it) => equalJson({ ...targetOfObject(it) }, { ...error.object })),
+  );
+  if (after === undefined || equalJson(before, after)) return [];
+  const object = current.entrypoint.trial.nameOfManifest(after);
+  const message = `it has changed, but is rejected as in the base: ${error.message}`;
+  return [problemOf(upgradeNotCheckedRule, { object, message })];
 }
 
 /** Removes the delivered Helm releases, then the project, and then the other delivered objects. */

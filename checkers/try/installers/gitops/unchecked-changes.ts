@@ -107,6 +107,8 @@ function explainRemoteChange(
   const url = [...after, ...before].find((it) => before.includes(it) !== after.includes(it));
   if (url !== undefined) return `its resource ${hideUrlSecrets(url)} has changed, and is remote`;
   if (delivery === undefined || earlier === undefined) return undefined;
+  if (delivery.remoteBases?.editsDigest !== earlier.remoteBases?.editsDigest)
+    return 'a changed patch or image may apply to its remote resources, which were not rendered';
   const hasNewInputs = delivery.remoteBases?.inputsDigest !== earlier.remoteBases?.inputsDigest;
   if (hasNewInputs && equalJson([...delivery.objects], [...earlier.objects]))
     return 'its change affects no local object, and its remote resources were not rendered';

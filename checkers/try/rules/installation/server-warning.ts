@@ -5,6 +5,7 @@ import { append } from '../../../append.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { RunContext } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';
+import { withoutValues } from '../shared/complaints.js';
 
 interface Facts {
   readonly isDeprecation: boolean;
@@ -49,6 +50,7 @@ function* checkServerWarnings(
     yield {
       message: `the server warned: ${text}${fields === '' ? '' : `; also for ${fields}`}`,
       evidence: text,
+      field: withoutValues(text) + fields,
       isDeprecation: deprecationText.test(text),
     };
   }

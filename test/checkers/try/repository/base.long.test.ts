@@ -265,6 +265,49 @@ describe('try --base', () => {
     expect(await judge(entry())).toEqual(only(/^data-lost/));
   });
 
+  it('does not pass a quota that rejects the Pods of an unchanged workload', async () => {
+    enterCluster();
+    const quota = withSpec('v1', 'ResourceQuota')('cpu', { hard: { 'limits.cpu': '10' } });
+    expect((await judge({ 'apps/quota.yaml': quota })).join()).toContain('must specify limits.cpu');
+  });
+
+  it('does not pass the files of an unread kustomization, or an unlisted one beside a plugin', async () => {
+    const labels = { apiVersion: 'builtin', kind: 'LabelTransformer', metadata: { name: 'a' } };
+    enterCluster({
+      'apps/kustomization.yaml': { resources: ['web.yaml'], transformers: ['labels.yaml'] },
+      'apps/labels.yaml': labels,
+      'team/kustomization.yaml': { configMapGenerator: [{ name: 'a', envs: ['a.env'] }] },
+      'team/a.env': 'a=1',
+    });
+    expect(await judge({ 'apps/new.yaml': configMap('new'), 'team/a.env': 'a=2' })).toEqual([
+      ...only(/apps.new.yaml has changed/),
+      ...only(/team.a.env has changed/),
+    ]);
+  });
+
+  it('does not pass a patch for a remote base beside a local change', async () => {
+    const withPatch = (value: number) => ({
+      'apps/kustomization.yaml': {
+        resources: ['web.yaml', 'https://127.0.0.1:1/a.yaml'],
+        patches: [
+          {
+            target: { name: 'remote' },
+            patch: JSON.stringify([{ op: 'add', path: '/spec/replicas', value }]),
+          },
+        ],
+      },
+    });
+    enterCluster(withPatch(1));
+    expect(await judge({ ...bump, ...withPatch(-2) })).toEqual(only(/a changed patch or image/));
+  });
+
+  it('does not pass a change to an object that both versions reject', async () => {
+    enterCluster({ 'apps/a.yaml': configMap('Invalid') });
+    expect(await judge({ 'apps/a.yaml': configMap('Invalid', { a: 'b' }) })).toEqual(
+      only(/^upgrade-not-checked.*rejected as in the base/),
+    );
+  });
+
   it.each([
     [['--base=main', '--changed-since=HEAD'], '--base cannot be combined with --changed-since'],
     [['--base=main', '--phases=install'], '--base needs the phase upgrade'],

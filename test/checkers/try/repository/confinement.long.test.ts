@@ -66,6 +66,33 @@ describe('try --confine-to-repository', () => {
     await expectRefusal('cluster', 'base/kustomization.yaml');
   });
 
+  it("does not pass .git to a chart at the repository's root", async () => {
+    enterRepository({
+      ...chart('.', { name: 'web' }),
+      'templates/x.yaml': '{{ fail (print "<" (.Files.Get ".git/token") ">") }}',
+      '.git/token': 'canary',
+    });
+    await expectRefusal('.', '<>');
+  });
+
+  it("does not pass .git to a kustomization at the repository's root", async () => {
+    enterRepository({
+      'kustomization.yaml': { configMapGenerator: [{ name: 'a', envs: ['.git/token'] }] },
+      '.git/token': 'canary x=1',
+    });
+    await expectRefusal('.', '.git/token leads out of the repository');
+  });
+
+  it("does not pass a subchart's schema that refers to a file", async () => {
+    enterRepository({
+      ...chart('web'),
+      ...chart('web/charts/db'),
+      '../a.json': { const: 'canary' },
+    });
+    writeFiles({ 'web/charts/db/values.schema.json': { $ref: `file://${resolve('../a.json')}` } });
+    await expectRefusal('web', 'values.schema.json leads out of the repository');
+  });
+
   it('follows a link and a dependency inside the repository', async () => {
     enterRepository({
       ...chart('web', dependingOn('../other')),

@@ -359,6 +359,7 @@ async function load(application: KubeObject, context: GitOpsContext): Promise<De
       remoteBases: {
         urls: remote.flatMap(({ urls }) => urls),
         inputsDigest: remote.map((it) => it.inputsDigest).join(),
+        editsDigest: remote.map((it) => it.editsDigest).join(),
       },
     }),
   };

@@ -48,11 +48,11 @@ const readFluxObjects = (directory: string, repository: SourceResolver): KubeObj
 
 /**
  * Resolves to undefined if the project is to be read as an ordinary kustomization or as manifests.
- * @param isCluster Whether Flux Kustomizations for other directories suffice as evidence.
+ * @param hasBase With --base, Flux Kustomizations for other directories suffice as evidence.
  */
 export async function readEntryDirectory(
   project: string,
-  isCluster: boolean,
+  hasBase: boolean,
   context: RenderContext,
 ): Promise<ManifestSet | undefined> {
   const { repository } = context;
@@ -66,7 +66,7 @@ export async function readEntryDirectory(
     paths.some(isOwn) || existsSync(join(directory, 'flux-system', 'gotk-sync.yaml'));
   const syncsOthers =
     paths.length > 0 && !paths.some((it) => isInside(directory, join(repository.root, it)));
-  if (!syncsItself && !(syncsOthers && (isCluster || formatOf(project) === 'kustomization')))
+  if (!syncsItself && !(syncsOthers && (hasBase || formatOf(project) === 'kustomization')))
     return undefined;
   try {
     const source = objects.find(

@@ -1,13 +1,25 @@
 // Finds the files that kustomize reads for a kustomization, and checks that all are in the repository.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, resolve } from 'node:path';
-import { getStrings } from '../../../../../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import {
+  getObject,
+  getObjects,
+  getString,
+  getStrings,
+} from '../../../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { fallBackOnError } from '../../../../command.js';
 import { findKustomizationFile } from '../../../../kustomize.js';
 import { hideUrlSecrets } from '../../../downloads/remote-chart.js';
 import { readYamlOrEmpty } from '../../../input/chart-dependencies.js';
-import { baseFields, listStrings, readKustomization } from '../../../input/kustomization-files.js';
+import {
+  listNamedFiles,
+  listNames,
+  listStrings,
+  pluginFields,
+  readKustomization,
+} from '../../../input/kustomization-files.js';
 import { isInside } from '../../../input/repository-root.js';
 import { digestOf } from '../../render-cache.js';
 import { NotRendered } from '../model/not-rendered.js';
@@ -28,17 +40,6 @@ export function listEntries(path: string, isLeaf: (directory: string) => boolean
     .sort();
 }
 
-/** The fields of a kustomization, at any depth, that name a file by its path or its URL. */
-const fileFields = [
-  'path',
-  'files',
-  'envs',
-  'env',
-  'crds',
-  'configurations',
-  'patchesstrategicmerge',
-];
-const pluginFields = ['generators', 'transformers', 'validators'];
 /** https://github.com/kubernetes-sigs/kustomize/blob/master/examples/remoteBuild.md */
 const remoteBase = /^(git::|[\w+.-]+:\/\/|[\w.-]+@|github\.com[/:])/i;
 
@@ -51,6 +52,9 @@ export interface BuildInputs {
   readonly links: ReadonlyMap<string, string>;
   /** Whether a kustomization has `transformers` or the like. `files` then has its whole directory. */
   readonly hasPlugins: boolean;
+  /** The files that a kustomization or the configuration of a plugin names. */
+  readonly namedFiles: ReadonlySet<string>;
+  readonly kustomizations: ReadonlyMap<string, JsonObject>;
   readonly remoteBases: readonly string[];
   /** The kustomizations that list remote bases, without those, by their directory. */
   readonly localParts: ReadonlyMap<string, JsonObject>;
@@ -70,6 +74,7 @@ export function listBuildInputs(
 ): BuildInputs {
   const files = new Set<string>();
   const links = new Map<string, string>();
+  const namedFiles = new Set<string>();
   let hasPlugins = false;
   const remoteBases: string[] = [];
   const localParts = new Map<string, JsonObject>();
@@ -77,6 +82,7 @@ export function listBuildInputs(
     repository.confine(file);
     onNeededFile?.(file);
     files.add(file);
+    namedFiles.add(file);
   };
   // The loop also visits the bases that it adds.
   const contentByDirectory = new Map([[directory, kustomization]]);
@@ -99,10 +105,19 @@ export function listBuildInputs(
     }
     if (listStrings(content, pluginFields).length === 0) continue;
     hasPlugins = true;
+    for (const file of listNamedFiles(current, content)) namedFiles.add(file);
     for (const file of listEntries(current, () => false).filter(isFile))
       files.add(repository.confine(file));
   }
-  return { files, links, hasPlugins, remoteBases, localParts };
+  return {
+    files,
+    links,
+    namedFiles,
+    kustomizations: contentByDirectory,
+    hasPlugins,
+    remoteBases,
+    localParts,
+  };
 }
 
 /** A remote component or patch stays, because it would change the local objects too. */
@@ -143,8 +158,8 @@ export function listLocalFiles(path: string, repository: SourceResolver): string
     if (isFile(realPath)) files.add(realPath);
     if (kustomizationFile === undefined) continue;
     entries.add(kustomizationFile);
-    const { bases, files: named } = listNames(readYamlOrEmpty(kustomizationFile));
-    for (const name of [...bases, ...named]) entries.add(resolve(realPath, name));
+    for (const named of listNamedFiles(realPath, readYamlOrEmpty(kustomizationFile)))
+      entries.add(named);
   }
   return [...files];
 }
@@ -155,12 +170,6 @@ export function digestOfFiles(path: string, repository: SourceResolver): string 
   repository.markRead(files);
   return digestOf(...files.flatMap((it) => [repository.describe(it), readFileSync(it)]));
 }
-
-const listNames = (kustomization: JsonObject) => ({
-  bases: listStrings(kustomization, baseFields),
-  // A generator's file may be given as KEY=PATH.
-  files: listStrings(kustomization, fileFields).flatMap((it) => [it, it.replace(/^[^=]+=/, '')]),
-});
 
 /** Returns the absolute paths of a kustomization's bases and files. @throws NotRendered */
 function listNamedPaths(directory: string, content: JsonObject, repository: SourceResolver) {
@@ -175,4 +184,33 @@ function listNamedPaths(directory: string, content: JsonObject, repository: Sour
   if (outside !== undefined)
     throw new NotRendered(`${repository.describe(outside)} leads out of the repository`);
   return paths;
+}
+
+/** Returns a digest of the patches and images that name no local object, and so may be meant for a remote one. */
+export function digestOfRemoteEdits(
+  { kustomizations }: BuildInputs,
+  objects: readonly KubeObject[],
+): string {
+  const localText = stringifyJson([...objects]);
+  const isForLocalObject = (target: JsonObject | undefined): boolean =>
+    // A patch without a target fails the build unless it matches.
+    target === undefined ||
+    objects.some(
+      ({ kind, metadata }) => metadata.name === target['name'] && kind === (target['kind'] ?? kind),
+    );
+  const edits = [...kustomizations].flatMap(([directory, content]) => {
+    const patches = [
+      ...getObjects(content, 'patches'),
+      ...getObjects(content, 'patchesJson6902'),
+    ].filter((it) => !isForLocalObject(getObject(it, 'target')));
+    const images = getObjects(content, 'images').filter(
+      (it) => !localText.includes(`"image":"${getString(it, 'newName') || getString(it, 'name')}`),
+    );
+    const files = patches.map((it) => resolve(directory, getString(it, 'path'))).filter(isFile);
+    return [
+      ...[...patches, ...images].map((it) => stringifyJson(it)),
+      ...files.map((it) => readFileSync(it)),
+    ];
+  });
+  return digestOf(...edits);
 }

@@ -15,6 +15,7 @@ import { getText, readYamlOrEmpty } from '../../../input/chart-dependencies.js';
 import { unpackChart } from '../../../input/chart-files.js';
 import { listInputs } from '../../../input/project-inputs.js';
 import { isInside, portablePath } from '../../../input/repository-root.js';
+import { describeFileReference, findFileReference } from '../../../input/schema-references.js';
 import { isArchive } from '../../../input/sources.js';
 import { HelmRelease } from '../../helm.js';
 import { digestOf, type PreparedChart } from '../../render-cache.js';
@@ -131,6 +132,8 @@ async function prepareChart(request: ChartRequest, context: GitOpsContext): Prom
   const unpacked =
     pulled?.directory ??
     (isArchive(complete.path) ? await unpackChart(complete.path, directory) : complete.path);
+  const reference = await findFileReference(unpacked, directory);
+  if (reference !== undefined) throw new NotRendered(describeFileReference(reference));
   const { contents, isEdited } = readChartFiles(unpacked, request);
   const groups = new Set([...contents.values()].flatMap(listCrdGroups));
   const hasArchives = [...contents.keys()].some(isArchive);
@@ -184,7 +187,10 @@ function readChartFiles(
   const metadata = readYamlOrEmpty(join(directory, 'Chart.yaml'));
   const [release = ''] = getText(metadata, 'version').split('+');
   if (buildMetadata.length === 0 || release === '')
-    return { contents, isEdited: contents.size < allFiles.length };
+    return {
+      contents,
+      isEdited: contents.size < allFiles.length || existsSync(join(directory, '.git')),
+    };
   const parts = { revision: digestOf(...contents.values()).slice(0, 12), generation: '1' };
   const version = `${release}+${buildMetadata.map((it) => parts[it]).join('.')}`;
   contents.set('Chart.yaml', Buffer.from(stringifyYaml({ ...metadata, version })));

@@ -40,7 +40,12 @@ import type { StepError } from '../../step.js';
 import type { GitOpsContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
-import { describeRemoteBase, listBuildInputs, type BuildInputs } from './build-inputs.js';
+import {
+  describeRemoteBase,
+  digestOfRemoteEdits,
+  listBuildInputs,
+  type BuildInputs,
+} from './build-inputs.js';
 
 /** Rendering needs no cluster, so this omits the `trial`, which holds it. */
 export type RenderContext = Pick<GitOpsContext, 'repository' | 'directory' | 'cache'> & {
@@ -209,7 +214,7 @@ async function build(overlay: Overlay, context: RenderContext): Promise<Renderin
       const mayNeedBase = error instanceof UsageError && !unloadableResource.test(error.message);
       throw url !== undefined && mayNeedBase ? new NotRendered(describeRemoteBase(url)) : error;
     });
-  repository.markRead(contents.keys());
+  repository.markRead([ownFile, ...inputs.namedFiles]);
   const name = portablePath('.', directory) || '.';
   const positionOf = createOriginReader(directory);
   const manifests = objects.map((object) => ({
@@ -221,7 +226,10 @@ async function build(overlay: Overlay, context: RenderContext): Promise<Renderin
   return {
     manifests,
     errors: [],
-    remoteBases: urls.length === 0 ? undefined : { urls, inputsDigest: key },
+    remoteBases:
+      urls.length === 0
+        ? undefined
+        : { urls, inputsDigest: key, editsDigest: digestOfRemoteEdits(inputs, objects) },
   };
 }
 
