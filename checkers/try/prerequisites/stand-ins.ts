@@ -197,6 +197,9 @@ async function provideNamespaces(trial: Trial, objects: readonly KubeObject[]): 
   const namespaced = objects.filter((object) => !isClusterScoped(object, objects, trial));
   for (const name of new Set(namespaced.map(({ metadata }) => metadata.namespace))) {
     if (typeof name !== 'string' || name === '' || known.includes(name)) continue;
+    // The user's cluster would not have a Namespace that Flux or Argo CD has just pruned.
+    const hasExisted = trial.cluster.recorder.named(groupKindOf(kind), undefined, name).length > 0;
+    if (hasExisted && trial.gitOps.hasDeliveries) continue;
     const created = await trial.client
       .create({ ...kind, metadata: { name } })
       .catch(() => undefined);

@@ -115,7 +115,12 @@ function explainRemoteChange(
   const [oldRevision, revision] = [earlier, delivery].map((it) => it.locations[0]?.revision);
   if (oldRevision === undefined || revision === undefined || oldRevision === revision)
     return undefined;
-  return 'the URL or the ref of its source has changed, but --source gives one directory for both';
+  // One warning for the topmost delivery of a source is enough.
+  const parentRevisions = [earlier, delivery].map(
+    ({ parent }) => parent?.locations[0]?.revision ?? '',
+  );
+  if (equalJson(parentRevisions, [oldRevision, revision])) return undefined;
+  return 'the URL or the ref of its source has changed, but only local files were read';
 }
 
 function isTouched(delivery: Delivery, earlier: Delivery): boolean {

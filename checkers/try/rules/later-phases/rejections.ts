@@ -140,9 +140,24 @@ function* checkOtherRejection(write: Moments['rejectedWrite']): Iterable<Problem
   const crd = write.unappliedCrds.find((it) => isKind(it, resource));
   yield {
     object,
-    message: `it was rejected: ${shorten(detail.replace(/\s*\n\s*/g, ' '), maxDetailLength)}`,
+    message: `it was rejected: ${summarize(detail)}`,
     advice: crd
       ? `; the cluster still has the old CRD ${crd.object.name}, because Helm does not upgrade crds/`
-      : '',
+      : adviseOnStoredDefault(write),
   };
+}
+
+/** The server may quote a whole patch or expression before it gives the reason. */
+const longValue = /(?<=Invalid value: )"(?:[^"\\]|\\.){120,}"/g;
+
+const summarize = (error: string): string =>
+  shorten(error.replace(longValue, '"…"').replace(/\s*\n\s*/g, ' '), maxDetailLength);
+
+/** A server-side apply cannot remove a field that the server has filled in. */
+function adviseOnStoredDefault({ error, stored }: RejectedWrite): string {
+  const isStrategy = fieldErrorsOf(error).some(
+    ({ field }) => field === 'spec.strategy.rollingUpdate',
+  );
+  if (!isStrategy || stored === undefined) return '';
+  return '; the stored Deployment has rollingUpdate as a default, so keep RollingUpdate, with maxSurge: 0 and maxUnavailable: 1';
 }

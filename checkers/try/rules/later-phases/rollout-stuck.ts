@@ -134,7 +134,11 @@ function* checkRollouts({
     const workloadReadiness = readiness.get(workload.object.metadata.uid);
     if (claim !== undefined) {
       const message = `a rollout hangs if the new Pod lands on another Node, because the old Pod keeps the ReadWriteOnce claim ${claim}`;
-      yield { object, message, advice: '; use the strategy Recreate' };
+      yield {
+        object,
+        message,
+        advice: '; use the strategy Recreate, or for one replica maxSurge: 0 and maxUnavailable: 1',
+      };
     } else if (stuck.includes(workload) && workloadReadiness !== undefined) {
       const message = `the rollout cannot finish: ${describeReadiness(workloadReadiness)}`;
       yield { object, message, advice: adviseOnPlacement(workload, snapshot) };

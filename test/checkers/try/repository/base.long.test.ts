@@ -308,6 +308,50 @@ describe('try --base', () => {
     );
   });
 
+  it('does not pass the removal of a Namespace that a release still uses', async () => {
+    enterCluster({
+      ...chart('charts/api'),
+      'apps/ns.yaml': { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'api' } },
+      'apps/web.yaml': configMap('a', {}, { metadata: { name: 'a', namespace: 'default' } }),
+      'cluster/apps.yaml': delivery('apps', { targetNamespace: undefined }),
+      'cluster/api.yaml': delivery('api', { targetNamespace: 'api' }),
+      'api/release.yaml': release('api', {
+        chart: {
+          spec: {
+            chart: 'charts/api',
+            sourceRef: { kind: 'GitRepository', name: 'fleet', namespace: 'default' },
+          },
+        },
+      }),
+    });
+    rmSync('apps/ns.yaml');
+    expect((await judge({})).join()).toContain('namespaces "api" not found');
+  });
+
+  it('does not pass another branch of the source', async () => {
+    const tracking = (branch: string) => ({
+      'cluster/source.yaml': gitRepository('fleet', { url, ref: { branch } }),
+    });
+    enterCluster(tracking('main'));
+    expect(await judge(tracking('mian'))).toEqual(only(/the ref of its source has changed/));
+  });
+
+  it("does not pass an invalid quantity in a release's values, and gives the reason", async () => {
+    const withMemory = (memory: string) => ({
+      'apps/web.yaml': release('web', { values: { memory } }),
+    });
+    enterCluster({
+      ...chart('charts/web'),
+      ...withMemory('128Mi'),
+      'charts/web/templates/all.yaml': web({
+        resources: { limits: { memory: '{{ .Values.memory }}' } },
+      }),
+    });
+    expect(await judge(withMemory('128MB'))).toEqual(
+      only(/^object-rejected.*quantities must match/),
+    );
+  });
+
   it.each([
     [['--base=main', '--changed-since=HEAD'], '--base cannot be combined with --changed-since'],
     [['--base=main', '--phases=install'], '--base needs the phase upgrade'],

@@ -43,12 +43,12 @@ export interface Location {
   readonly assumedUrl: string | undefined;
   /** Set if `path` is the archive of a remote chart, which is outside the repository. */
   readonly pulled?: PulledChart;
-  /** For a directory of --source, the URL and the ref of the source that it stands for. */
+  /** With --base or --source, the URL and the ref of the source that it stands for. */
   readonly revision?: string | undefined;
 }
 
 /** Returns a text such as `acme/infra`, which is the same over HTTPS and SSH. */
-const ownerAndName = (url: string): string =>
+export const ownerAndName = (url: string): string =>
   url
     .toLowerCase()
     .replace(/(\.git)?\/*$/, '')

@@ -14,6 +14,7 @@ import {
 } from '../../../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
+import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.js';
 import { groupKindOf } from '../../../../recorder.js';
 import { hideUrlSecrets } from '../../../downloads/remote-chart.js';
 import {
@@ -27,9 +28,10 @@ import type { GitOpsContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import {
   isSameUrl,
-  type SourceResolver,
+  ownerAndName,
   type GitSource,
   type Location,
+  type SourceResolver,
 } from '../model/source-resolver.js';
 import { digestOfFiles } from './build-inputs.js';
 
@@ -84,16 +86,22 @@ export function listUnusedSources({ settings, origins }: Trial): string[] {
   );
 }
 
+/** Returns a text that changes with what a source fetches, but not with its protocol. */
+function revisionOf(source: KubeObject | undefined): string | undefined {
+  if (source === undefined) return undefined;
+  const ref = { ...getObject(source, 'spec', 'ref'), name: '', branch: branchOf(source) };
+  return stringifyYaml([ownerAndName(getString(source, 'spec', 'url')), ref]);
+}
+
 function toLocalArtifact(
   directory: string,
   source: KubeObject | undefined,
   { repository }: GitOpsContext,
 ): Artifact {
-  const { url, ref } = getObject(source, 'spec') ?? {};
   return {
     repository: repository.openLocalSource(directory),
     git: { url: '', isMapped: true, isPinned: false, branch: '', isOtherBranch: false },
-    revision: stringifyJson({ url, ref }),
+    revision: revisionOf(source),
     prefix: '',
     ignore: getString(source, 'spec', 'ignore'),
   };
@@ -136,6 +144,7 @@ function findArtifact(
   });
   return {
     repository: context.repository,
+    revision: context.trial.settings.base === undefined ? undefined : revisionOf(source),
     git: {
       url,
       isBootstrap,
