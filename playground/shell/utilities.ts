@@ -23,6 +23,7 @@ class ArgumentError extends Error {}
 const maxSequenceLength = 999_999;
 
 const table: Readonly<Record<string, Utility>> = {
+  base64: { usage: '[-d] [FILE]', run: base64 },
   cat: {
     usage: '[FILE...]',
     options: '',
@@ -38,7 +39,8 @@ const table: Readonly<Record<string, Utility>> = {
       print(stdout, operands[0] === '-n' ? operands.slice(1).join(' ') : `${operands.join(' ')}\n`),
   },
   false: { usage: '', run: () => 1 },
-  grep: { usage: '[-cEiqv] PATTERN [FILE]', options: 'cEiqv', run: grep },
+  // Every file is read as text, which is what -a asks for.
+  grep: { usage: '[-acEioqv] PATTERN [FILE]', options: 'acEioqv', run: grep },
   head: { usage: '[-n COUNT] [FILE]', run: head },
   ls: {
     usage: '',
@@ -167,16 +169,39 @@ function toRegExp(pattern: string, isExtended: boolean, flags: string): RegExp {
   return new RegExp(isExtended ? pattern : pattern.replace(/\\.|[+?|(){}]/g, swapEscape), flags);
 }
 
+async function base64({ operands }: Call, context: ProgramContext): Promise<number> {
+  const paths = operands.filter((word) => word !== '-d' && word !== '--decode');
+  const [path, extra] = paths;
+  if (extra !== undefined || path?.startsWith('-') === true) throw new ArgumentError();
+  const input =
+    path === undefined
+      ? Buffer.from(await readAll(requireStdin(context)))
+      : context.files.read(path);
+  const isEncoding = paths.length === operands.length;
+  if (isEncoding)
+    return print(context.stdout, input.toString('base64').replace(/.{1,76}/g, '$&\n'));
+  const text = input.toString().replaceAll('\n', '');
+  if (!/^[A-Za-z\d+/]*={0,2}$/.test(text) || text.length % 4 !== 0)
+    throw new ShellError('invalid input');
+  const decoded = Buffer.from(text, 'base64');
+  if (!decoded.equals(Buffer.from(decoded.toString())))
+    throw new ShellError('the result is binary, and this shell passes only text');
+  return print(context.stdout, decoded.toString());
+}
+
 async function grep({ has, operands }: Call, context: ProgramContext): Promise<number> {
   const [text, ...paths] = operands;
   if (text === undefined) throw new ArgumentError();
-  const pattern = toRegExp(text, has('E'), has('i') ? 'i' : '');
+  const pattern = toRegExp(text, has('E'), has('i') ? 'gi' : 'g');
   let count = 0;
   for await (const line of linesIn(paths, context)) {
-    if (pattern.test(line) === has('v')) continue;
+    const matches = line.match(pattern);
+    if ((matches !== null) === has('v')) continue;
     if (has('q')) return 0;
     count++;
-    if (!has('c')) context.stdout(`${line}\n`);
+    if (has('c')) continue;
+    const parts = has('o') ? (matches ?? []).filter((match) => match !== '') : [line];
+    for (const part of parts) context.stdout(`${part}\n`);
   }
   if (has('c')) context.stdout(`${count}\n`);
   return count > 0 ? 0 : 1;

@@ -96,7 +96,12 @@ async function dispatch(
     {
       ...context,
       client: new EtcdClient(host, { endpoints, timeoutMs, signal: context.signal }),
-      output: { format, isHex: flags.hex === true, printsOnlyValues: false },
+      output: {
+        format,
+        isHex: flags.hex === true,
+        printsOnlyValues: false,
+        maxTableWidth: context.screen.isTerminal ? context.screen.columns : Infinity,
+      },
     },
   );
 }

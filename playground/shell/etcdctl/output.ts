@@ -9,6 +9,12 @@ export interface OutputOptions {
   readonly format: (typeof formats)[number];
   readonly isHex: boolean;
   readonly printsOnlyValues: boolean;
+  readonly maxTableWidth: number;
+}
+
+interface Table {
+  readonly headings: readonly string[];
+  readonly rows: readonly (readonly string[])[];
 }
 
 /** The lines of a response in each format. Only a list of members or endpoints has a table. */
@@ -16,12 +22,31 @@ export interface Output {
   readonly simple: readonly string[];
   readonly fields: readonly string[];
   readonly json: unknown;
-  readonly table?: readonly string[];
+  readonly table?: Table;
 }
 
-export function formatOutput(output: Output, { format }: OutputOptions): string {
-  const lines = format === 'json' ? [toGoJson(output.json)] : (output[format] ?? []);
+export function formatOutput(output: Output, { format, maxTableWidth }: OutputOptions): string {
+  if (format === 'table') return output.table ? fitTable(output.table, maxTableWidth) : '';
+  const lines = format === 'json' ? [toGoJson(output.json)] : output[format];
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** Continues the columns that do not fit in another table below, so that no row wraps. */
+function fitTable({ headings, rows }: Table, maxWidth: number): string {
+  const formatColumns = (from: number, to: number): string =>
+    formatTable(
+      headings.slice(from, to),
+      rows.map((cells) => cells.slice(from, to)),
+    );
+  let text = '';
+  let from = 0;
+  while (from < headings.length) {
+    let to = headings.length;
+    while (to > from + 1 && formatColumns(from, to).indexOf('\n') > maxWidth) to--;
+    text += `${formatColumns(from, to)}\n`;
+    from = to;
+  }
+  return text;
 }
 
 /** Go leaves out the zero values of protobuf messages, whose field names are not capitalized. */
@@ -157,7 +182,7 @@ export function watchOutput(response: EtcdResponse<'watch'>, options: OutputOpti
 
 const rowFormats = (headings: readonly string[], rows: readonly (readonly string[])[]) => ({
   simple: rows.map((cells) => cells.join(', ')),
-  table: [formatTable(headings, rows)],
+  table: { headings, rows },
 });
 
 export function membersOutput(response: EtcdResponse<'members'>): Output {
