@@ -98,6 +98,16 @@ export const Cell = ({ x, y, size, index, state }: CellProps) => (
   </g>
 );
 
+/** Stands between two cells for the log entries that are not drawn. */
+export const HiddenEntries = ({ x, y, width }: Point & { readonly width: number }) => (
+  <g class="hidden-entries" transform={`translate(${x} ${y})`}>
+    <title>Entries for Leases and Events are hidden. Settings can show them.</title>
+    {[-0.28, 0, 0.28].map((offset) => (
+      <circle key={offset} class="fill-ink" cx={offset * width} r={width / 10} />
+    ))}
+  </g>
+);
+
 /** Returns the style that places an HTML element over a diagram. */
 export const inPixels = (lengths: Readonly<Record<string, number>>): Record<string, string> =>
   Object.fromEntries(Object.entries(lengths).map(([name, length]) => [name, `${length}px`]));

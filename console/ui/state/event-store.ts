@@ -207,6 +207,7 @@ export class EventStore {
   #onLogEntry({ index, term, ids, at, member }: EventOfType<'entry'>): void {
     this.hasLog = true;
     this.member(member).received.record(index, at);
+    this.member(member).lastTerm.record(term, at);
     const known = this.column(this.#columnByIndex.get(index));
     // A lagging member may report entries from before the first event. The initial key list already
     // covers those.
@@ -214,6 +215,7 @@ export class EventStore {
     const column = known ?? this.#addColumn({ index, term, at });
     if (column.term !== undefined && term > column.term) {
       // A new leader overwrote the entry at this index (Raft §5.3).
+      column.replaced = { term: column.term, at: column.at };
       Object.assign(column, { term, at, request: undefined, revision: undefined });
     }
     const [first] = ids;

@@ -36,6 +36,8 @@ export interface Column {
    */
   revision?: number;
   firstRevision?: number;
+  /** The entry that had this index before a new leader overwrote it. */
+  replaced?: { readonly term: number; readonly at: Time };
   /** The ID of the request in this entry, if known. */
   request?: string;
   /** The times at which any member first appended and first applied the entry. */
@@ -81,13 +83,15 @@ export interface RevisionRecord extends Omit<EventOfType<'changed'>, 'type'> {
 
 export type MemberStatus = EventOfType<'status'>;
 
-/** A member's history. The series hold Raft log indexes. */
+/** A member's history. All series but `lastTerm` hold Raft log indexes. */
 export interface MemberRecord {
   readonly name: string;
   readonly received: MonotonicSeries;
   readonly saved: MonotonicSeries;
   readonly committed: MonotonicSeries;
   readonly applied: MonotonicSeries;
+  /** The term of the last entry that the member appended. */
+  readonly lastTerm: MonotonicSeries;
   readonly raftStatuses: MemberStatus[];
   readonly states: { readonly at: Time; readonly state: MemberState }[];
 }
@@ -98,9 +102,22 @@ export const newMember = (name: string): MemberRecord => ({
   saved: new MonotonicSeries(),
   committed: new MonotonicSeries(),
   applied: new MonotonicSeries(),
+  lastTerm: new MonotonicSeries(),
   raftStatuses: [],
   states: [],
 });
+
+/** Whether the member still has an entry of an earlier term at the column's index (Raft §5.3). */
+export function hasConflictingEntry(member: MemberRecord, column: Column, at: Time): boolean {
+  const { index = Infinity, term = 0 } = column;
+  const hasReached = (series: MonotonicSeries): boolean => (series.valueAt(at) ?? 0) >= index;
+  const isUncommitted = hasReached(member.received) && !hasReached(member.committed);
+  return isUncommitted && (member.lastTerm.valueAt(at) ?? term) < term;
+}
+
+/** Whether entries without a column, such as Lease renewals, lie between the two. */
+export const followsHiddenEntries = (column: Column, previous: Column | undefined): boolean =>
+  column.index !== undefined && previous?.index !== undefined && column.index > previous.index + 1;
 
 export const memberStateAt = (member: MemberRecord | undefined, at: Time): MemberState =>
   member?.states.findLast((each) => each.at <= at)?.state ?? 'running';

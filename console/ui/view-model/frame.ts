@@ -10,14 +10,17 @@ import type { EventStore } from '../state/event-store.js';
 import { isCommittedAt, membersAt, statusesAt, type MemberView } from './members.js';
 import { densityAt, positionAt } from '../playback/animation.js';
 import { currentOf, type CaptionCue, type Schedule } from '../playback/schedule.js';
-import type { Column } from '../state/records.js';
+import { hasConflictingEntry, type Column } from '../state/records.js';
 import { throughputAt, type Throughput } from './throughput.js';
 import { requestPositionAt } from './request-position.js';
 import { watchersAt, type WatcherView } from './watchers.js';
 import type { FrameContext, Playhead, ViewCapacity } from './frame-context.js';
 
-/** An entry in one member's log is received, on disk or committed. These are also CSS classes. */
-export type EntryState = 'sent' | 'disk' | 'committed';
+/**
+ * An entry in one member's log is received, on disk, committed, or in conflict with a newer
+ * leader's. These are also CSS classes.
+ */
+export type EntryState = 'sent' | 'disk' | 'committed' | 'conflicting';
 
 export interface ColumnView {
   readonly column: Column;
@@ -123,7 +126,9 @@ function columnsAt(eventStore: EventStore, context: FrameContext): ColumnView[] 
     // request.
     if (isAtOrAfterNow && !isInThePast && columnNumber !== narratedColumn) continue;
     const isCommitted = isCommittedAt(eventStore, index ?? Infinity, realTime);
-    const entryStates = members.map(({ received, saved }): EntryState | undefined => {
+    const entryStates = members.map((member): EntryState | undefined => {
+      const { received, saved } = member;
+      if (hasConflictingEntry(member, column, realTime)) return 'conflicting';
       // The column predates the first event, so it is in every log but its index is unknown.
       if (index === undefined) return saved.last === undefined ? undefined : 'committed';
       if ((saved.valueAt(realTime) ?? 0) >= index) return isCommitted ? 'committed' : 'disk';

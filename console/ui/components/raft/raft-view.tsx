@@ -3,15 +3,18 @@
 import type { WriteLatency } from '../../../lessons/write-latency.js';
 import { formatDuration } from '../../captions/format.js';
 import type { AppState } from '../../state/app-state.js';
-import type { Column } from '../../state/records.js';
+import type { EventStore } from '../../state/event-store.js';
+import { followsHiddenEntries, hasConflictingEntry, type Column } from '../../state/records.js';
 import { recentMessages } from '../../view-model/raft-messages.js';
 import { MemberRing } from './member-ring.js';
 import { MessageHistory } from './message-history.js';
-import { Cell, Diagram, Region, type Box } from '../shapes.js';
+import { Cell, Diagram, HiddenEntries, Region, type Box } from '../shapes.js';
 import type { EntryState } from '../../view-model/frame.js';
 
 const captionHeight = 176;
 const cellSize = 30;
+const cellGap = 4;
+const ellipsisWidth = 14;
 const nameWidth = 104;
 const timingWidth = 140;
 
@@ -47,22 +50,39 @@ export function RaftView({ app, latencies }: RaftViewProps) {
   );
 }
 
+type Entry = Column & { readonly index: number };
+
+/** Returns the last entries that fit in the width, as they were at that time. */
+function lastEntries(eventStore: EventStore, realTime: number, width: number): Entry[] {
+  const entries: Entry[] = [];
+  for (let n = eventStore.nextColumnNumber - 1; ; n--) {
+    const column = eventStore.column(n);
+    if (column?.index === undefined) return entries;
+    const entry = { ...column, ...(column.at > realTime && column.replaced), index: column.index };
+    if (entry.at > realTime) continue;
+    if (widthOf([entry, ...entries]) > width) return entries;
+    entries.unshift(entry);
+  }
+}
+
+const countEllipses = (entries: readonly Entry[]): number =>
+  entries.filter((entry, n) => followsHiddenEntries(entry, entries[n - 1])).length;
+
+const widthOf = (entries: readonly Entry[]): number =>
+  entries.length * (cellSize + cellGap) - cellGap + countEllipses(entries) * ellipsisWidth;
+
 /** Each row shows what that member knows. A follower learns of a commit after the leader. */
 function Logs({ app, box }: { readonly app: AppState; readonly box: Box }) {
   const { eventStore } = app.scheduler;
   const { realTime, revision } = app.frame.value;
-  const capacity = (box.right - box.left - nameWidth - timingWidth - 12) / (cellSize + 4);
-  const entries: (Column & { readonly index: number })[] = [];
-  for (let n = eventStore.nextColumnNumber - 1; entries.length + 1 <= capacity; n--) {
-    const column = eventStore.column(n);
-    if (column?.index === undefined) break;
-    if (column.at <= realTime) entries.unshift({ ...column, index: column.index });
-  }
+  const entries = lastEntries(eventStore, realTime, box.right - box.left - nameWidth - timingWidth);
   const last = entries.at(-1);
-  const xOf = (position: number): number => box.left + nameWidth + position * (cellSize + 4);
+  const xOf = (position: number): number =>
+    box.left + nameWidth + widthOf(entries.slice(0, position + 1)) - cellSize;
   return (
     <g font-size={14}>
       <text class="muted" x={box.right - 12} y={box.top + 19} text-anchor="end">
+        {countEllipses(entries) > 0 && '··· hidden Lease and Event entries\u2003'}
         {`store revision ${revision}`}
       </text>
       {entries.map(
@@ -73,10 +93,13 @@ function Logs({ app, box }: { readonly app: AppState; readonly box: Box }) {
             </text>
           ),
       )}
-      {[...eventStore.members.values()].map(({ name, received, saved, committed }, row) => {
+      {[...eventStore.members.values()].map((member, row) => {
+        const { name, received, saved, committed } = member;
         const y = box.top + 57 + row * (cellSize + 8);
-        const stateOf = (index: number): EntryState | 'free' => {
-          const has = (series: typeof saved): boolean => (series.valueAt(realTime) ?? 0) >= index;
+        const stateOf = (entry: Entry): EntryState | 'free' => {
+          if (hasConflictingEntry(member, entry, realTime)) return 'conflicting';
+          const has = (series: typeof saved): boolean =>
+            (series.valueAt(realTime) ?? 0) >= entry.index;
           if (has(saved)) return has(committed) ? 'committed' : 'disk';
           return has(received) ? 'sent' : 'free';
         };
@@ -86,17 +109,25 @@ function Logs({ app, box }: { readonly app: AppState; readonly box: Box }) {
             <text class="strong" x={box.left + 12} y={y}>
               {name}
             </text>
-            {entries.map(({ index }, n) => (
-              <Cell
-                key={index}
-                x={xOf(n) + cellSize / 2}
-                y={y}
-                index={index}
-                size={cellSize}
-                state={stateOf(index)}
-              />
+            {entries.map((entry, n) => (
+              <g key={entry.index}>
+                {followsHiddenEntries(entry, entries[n - 1]) && (
+                  <HiddenEntries
+                    x={xOf(n) - (ellipsisWidth + cellGap) / 2}
+                    y={y}
+                    width={ellipsisWidth}
+                  />
+                )}
+                <Cell
+                  x={xOf(n) + cellSize / 2}
+                  y={y}
+                  index={entry.index}
+                  size={cellSize}
+                  state={stateOf(entry)}
+                />
+              </g>
             ))}
-            {last && savedAt <= realTime && (
+            {last && savedAt <= realTime && stateOf(last) !== 'conflicting' && (
               <text class="muted" x={box.right - 12} y={y} text-anchor="end" font-size={12}>
                 {`on disk after ${formatDuration(Math.max(0, savedAt - last.at))}`}
               </text>

@@ -5,7 +5,8 @@ import { easedProgress } from '../../playback/animation.js';
 import { countSaved, memberStatusLabel } from '../timeline/raft-log.js';
 import type { ColumnView } from '../../view-model/frame.js';
 import { cellStateOf, type FlowContext } from '../context.js';
-import { Cell } from '../shapes.js';
+import { followsHiddenEntries } from '../../state/records.js';
+import { Cell, HiddenEntries } from '../shapes.js';
 
 type LogProps = FlowContext & { narratedColumn: ColumnView | undefined };
 type MemberLogProps = LogProps & { member: MemberView; memberIndex: number };
@@ -127,7 +128,7 @@ function MemberLog(context: MemberLogProps) {
 
 /** Renders one log's entries, which scroll left with the timeline position. */
 const cellsOf = ({ flow, frame, memberIndex }: MemberLogProps, y: number) =>
-  frame.columns.map((view) => {
+  frame.columns.map((view, n) => {
     const { columnNumber, index } = view.column;
     const state = view.entryStates[memberIndex];
     const x = flow.nextEntryX - (frame.position - columnNumber) * flow.entrySpacing;
@@ -135,6 +136,9 @@ const cellsOf = ({ flow, frame, memberIndex }: MemberLogProps, y: number) =>
     const size = flow.entrySize;
     return (
       <g key={columnNumber} opacity={easedProgress(x, flow.logFrom, flow.logFrom + size)}>
+        {followsHiddenEntries(view.column, frame.columns[n - 1]?.column) && (
+          <HiddenEntries x={x - flow.entrySpacing / 2} y={y} width={flow.entrySpacing - size} />
+        )}
         <Cell x={x} y={y} size={size} index={index} state={cellStateOf(frame, view, state)} />
       </g>
     );

@@ -4,6 +4,9 @@ import { nameInKey } from '../../captions/format.js';
 import type { TimelineContext } from '../context.js';
 import { truncateToWidth } from '../labels.js';
 
+/** The diagram of a restore is shown for this long, or until a client writes. */
+const restoreShownMs = 60_000;
+
 export function BackupMarks(context: TimelineContext) {
   const { app, layout, frame, x } = context;
   const { eventStore, schedule } = app.scheduler;
@@ -13,7 +16,13 @@ export function BackupMarks(context: TimelineContext) {
   );
   if (cue === undefined || cue.at < app.chartSince.value || app.keyFilter.value !== undefined)
     return null;
-  if (cue.restore) return <Restore {...context} restore={cue.restore} />;
+  if (cue.restore) {
+    const hasLaterWrite = frame.columns.some(
+      ({ column }) => column.request !== undefined && column.at > cue.at,
+    );
+    const isOutdated = hasLaterWrite || frame.realTime > cue.at + restoreShownMs;
+    return isOutdated ? null : <Restore {...context} restore={cue.restore} />;
+  }
   const column = frame.columns.findLast(
     ({ column: { revision = Infinity } }) => revision <= (cue.revision ?? 0),
   )?.column.columnNumber;
