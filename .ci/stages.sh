@@ -92,6 +92,7 @@ stage_all-tests() {
 
 stage_browser() {
   need_browser
+  command -v firefox >/dev/null || need_packages firefox-esr
   need_packages etcdctl
   npm run --silent playground
   run_tests $browser_tests

@@ -17,6 +17,9 @@ MEMBER is leader, follower or a name such as member-1.
   start-controllers     Start the scheduler, the simulated kubelet and the workload controllers.
   stop-controllers      Stop them again.
   lag-watches           Delay watch events, so that the caches of clients are stale.
+  read KEY              Read a key from each member's own copy (a serializable read).
+  challenge NUMBER      Set up or reset a challenge. It can write files named challenge-NUMBER*.
+  check                 Check whether that challenge is solved.
   link                  Print a new link to the console.`;
 
 const createDetails = `KIND is one of these, each with its own flags:

@@ -7,6 +7,9 @@ import type { RequestRecord } from '../apiserver/apimachinery/test-control-types
 import type { Clock } from '../runtime/clock.js';
 import { mastersGroup, type UserInfo } from '../apiserver/apimachinery/user-info.js';
 import type { RouteDeps } from './routes.js';
+import { ChallengeAttempt, confirmSolved } from './challenge-attempt.js';
+import type { ChallengeResult } from './lessons/challenges/challenge.js';
+import { challenges } from './lessons/challenges/challenges.js';
 import { EventBuffer } from './event-buffer.js';
 import { EventBatcher } from './event-batcher.js';
 import type { MemberLink, MemberProcesses } from './member-link.js';
@@ -77,6 +80,7 @@ export class ConsoleBackend {
   readonly #commands: ControlCommands;
   readonly #startedAt: number;
   #recording: AbortController | undefined;
+  #attempt: ChallengeAttempt | undefined;
 
   /** @param newLink Returns a login link, for the `link` command. */
   constructor(options: ConsoleBackendOptions, newLink: () => string) {
@@ -100,6 +104,7 @@ export class ConsoleBackend {
       permissions: new ViewerPermissions(users, () => clock.monotonic()),
       hello: (user) => this.#hello(user),
       execute: options.mayControl ? (command) => this.execute(command) : undefined,
+      checkChallenge: (number) => this.#checkChallenge(number),
       requests: options.requests,
       report: options.report,
       now: () => clock.now(),
@@ -119,8 +124,15 @@ export class ConsoleBackend {
    * supervisor.
    */
   publish(event: ConsoleEvent): void {
-    this.#commands.handleEvent(event);
-    this.#eventBuffer.publish([event]);
+    this.#onEvents([event]);
+  }
+
+  #onEvents(events: readonly ConsoleEvent[]): void {
+    for (const event of events) {
+      this.#commands.handleEvent(event);
+      this.#attempt?.handleEvent(event);
+    }
+    this.#eventBuffer.publish(events);
   }
 
   async #hello(user: UserInfo | undefined): Promise<Hello> {
@@ -150,12 +162,30 @@ export class ConsoleBackend {
     if (command.type === 'link') return this.#newLink();
     if (command.type === 'compact') return this.#compact(command.revision);
     if (command.type === 'restore') return this.#restore(command.file);
+    if (command.type === 'read') return this.#commands.readCopies(command.key);
+    if (command.type === 'challenge') return this.#beginChallenge(command.number, command.revision);
+    if (command.type === 'check') return confirmSolved(await this.#checkChallenge());
     const { hasSimulation, processes } = this.#options;
     if (command.type === 'controllers' && hasSimulation !== true)
       throw new ConsoleRequestError('the cluster has no simulated nodes: set --simulated-nodes');
     if (command.type === 'lag' && processes === undefined)
       throw new ConsoleRequestError('only frontdesk learn can delay watches from the console');
     return this.#commands.execute(command);
+  }
+
+  #beginChallenge(number: number, revision: number): string {
+    const challenge = challenges[number - 1];
+    if (challenge === undefined) throw new ConsoleRequestError(`challenge ${number} not found`);
+    const start = { at: this.#options.clock.now(), revision };
+    this.#attempt = new ChallengeAttempt(challenge, start, this.#options);
+    return `Challenge ${number} is set up: ${challenge.title}.`;
+  }
+
+  /** Without a number, it checks the challenge that was set up last. */
+  async #checkChallenge(number?: number): Promise<ChallengeResult> {
+    const attempt = this.#attempt;
+    const isAnother = number !== undefined && attempt?.challenge !== challenges[number - 1];
+    return attempt === undefined || isAnother ? { type: 'not-set-up' } : attempt.check();
   }
 
   async #compact(requested: number): Promise<string> {
@@ -204,8 +234,7 @@ export class ConsoleBackend {
     this.#eventBuffer.publish(this.#commands.unhealthyStates);
     const stops = this.#options.links.map((link) =>
       link.subscribe((events) => {
-        for (const event of events) this.#commands.handleEvent(event);
-        this.#eventBuffer.publish(events);
+        this.#onEvents(events);
       }),
     );
     recording.signal.addEventListener('abort', () => {

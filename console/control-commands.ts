@@ -2,6 +2,10 @@
 // paused, request deadlines are suspended on all members. To pause a write before it is
 // acknowledged, the leader first parks its followers' replies. Breakpoints are shared: the latest
 // command wins, and all viewers see the same state.
+import { printable } from '../runtime/sanitize.js';
+import { encodeUtf8 } from '../runtime/utf8.js';
+import { parseStoredObject } from './stored-value.js';
+import { summarizeObject } from './value-summary.js';
 import type { MemberLink, MemberProcesses } from './member-link.js';
 import {
   breakpointNames,
@@ -14,7 +18,10 @@ import {
 
 export class ConsoleRequestError extends Error {}
 
-type MemberCommand = Exclude<ControlCommand, { type: 'compact' | 'restore' | 'link' }>;
+type MemberCommand = Exclude<
+  ControlCommand,
+  { type: 'compact' | 'restore' | 'link' | 'read' | 'challenge' | 'check' }
+>;
 
 const slowDiskMs = 400;
 const watchLagMs = 4000;
@@ -77,6 +84,23 @@ export class ControlCommands {
     return [...this.#states]
       .filter(([, state]) => state !== 'running')
       .map(([member, state]) => ({ type: 'state', at, member, state }));
+  }
+
+  /** Describes the key in each member's own copy of the data, with one line for each member. */
+  async readCopies(key: string): Promise<string> {
+    const query = { key: encodeUtf8(key), linearizable: false };
+    const describeCopy = async (member: string): Promise<string> => {
+      const state = this.#states.get(member) ?? 'running';
+      if (this.#isStopped(member)) return `${member}  ${state}`;
+      const [kv] = (await this.processes.range(member, query)).kvs;
+      const copy = kv
+        ? `mod_revision ${kv.modRevision}  ${summarizeObject(parseStoredObject(kv.value))}`
+        : 'no such key';
+      return `${member}  ${state}  ${printable(copy)}`;
+    };
+    const lines = await Promise.all([...this.#links.keys()].map(describeCopy));
+    this.#onEvent({ type: 'copies-read', at: this.#now(), member: '' });
+    return lines.join('\n');
   }
 
   /** Clears all breakpoints. Called when no viewer is left to release a paused write. */

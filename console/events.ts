@@ -239,6 +239,8 @@ export type ConsoleEvent = EventBase &
         /** The compaction revision. Absent if the store has never been compacted. */
         readonly compacted?: number;
       }
+    /** A `read` command has read a key from each member's own copy. */
+    | { readonly type: 'copies-read' }
     /** A snapshot is being taken at this revision. */
     | { readonly type: 'snapshot'; readonly revision: number }
     /** The members were restarted from a snapshot, and continue at `revision`. */
@@ -286,6 +288,12 @@ export type ControlCommand =
   | { readonly type: 'lag' }
   /** Restarts all members from this snapshot file on the server's machine. */
   | { readonly type: 'restore'; readonly file: string }
+  /** Makes a serializable read of the key on each member. */
+  | { readonly type: 'read'; readonly key: string }
+  /** Starts an attempt at a challenge, whose setup last wrote at `revision`. */
+  | { readonly type: 'challenge'; readonly number: number; readonly revision: number }
+  /** Fails unless the challenge that was set up last is solved. */
+  | { readonly type: 'check' }
   /** Creates a single-use login link for another browser. */
   | { readonly type: 'link' };
 
@@ -298,6 +306,7 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
   const fields = value as Record<string, unknown>; // Safe because it is a non-null object.
   // `gate` and `mend` are aliases of `breakpoint` and `heal`.
   const { gate, breakpoint = gate, client, id, member, fault, revision, file, isRunning } = fields;
+  const { key, number } = fields;
   const type = fields['type'] === 'mend' ? 'heal' : fields['type'];
   const isShortString = (text: unknown): text is string =>
     typeof text === 'string' && text.length <= 1024;
@@ -320,6 +329,13 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
       return typeof isRunning === 'boolean' ? { type, isRunning } : undefined;
     case 'restore':
       return isShortString(file) ? { type, file } : undefined;
+    case 'read':
+      return isShortString(key) && key !== '' ? { type, key } : undefined;
+    case 'challenge':
+      return typeof number === 'number' && Number.isSafeInteger(revision)
+        ? { type, number, revision: Number(revision) }
+        : undefined;
+    case 'check':
     case 'lag':
     case 'link':
       return { type };

@@ -1,6 +1,6 @@
 // The console server's connection to one member. This file implements it for a member in the same
 // process, and cli/learn for other processes.
-import type { FaultInjector } from '../store/index.js';
+import type { FaultInjector, RangeQuery, RangeResult } from '../store/index.js';
 import { Recorder, type RecorderSource } from './recorder.js';
 import type { Breakpoint, ConsoleEvent, Time } from './events.js';
 
@@ -105,6 +105,8 @@ export interface MemberProcesses {
   pause(member: string): void;
   /** Restarts a killed member or resumes a paused one. */
   start(member: string): void;
+  /** Sends a read to this member, whichever member leads. */
+  range(member: string, query: RangeQuery): Promise<RangeResult>;
   /** Stops all members and restarts them from the snapshot file. Resolves when they are serving. */
   restore(file: string): Promise<RestoreResult>;
 }

@@ -14,6 +14,7 @@ import { ConsoleRequestError } from './control-commands.js';
 import { pageOfRequests } from './request-table.js';
 import { packReport } from './report/packed-report.js';
 import type { Report } from './report/report-types.js';
+import type { ChallengeResult } from './lessons/challenges/challenge.js';
 import { PerfettoFile } from './perfetto.js';
 import { isCompacted, type KeyBrowser, type KeyPage } from './key-browser.js';
 import type { ViewerPermissions } from './viewer-permissions.js';
@@ -34,6 +35,7 @@ export interface RouteDeps {
    * @throws ConsoleRequestError if the command is rejected.
    */
   readonly execute: ((command: ControlCommand) => Promise<string>) | undefined;
+  readonly checkChallenge: (number: number) => Promise<ChallengeResult>;
   /** Returns the request log, oldest first. It is undefined if there is none. */
   readonly requests: (() => readonly RequestRecord[]) | undefined;
   /** Returns the failure page. `isLive` asks for the requests after the failure too. */
@@ -162,6 +164,12 @@ export const routes: Readonly<Record<string, (deps: RouteDeps) => RouteHandler>>
       response.json(
         await keyBrowser.table({ prefix, revision, nowMs }, permissions.keyFilter(user)),
       );
+    }),
+  '/challenge': ({ checkChallenge }) =>
+    limited(async ({ query }, response, { user }) => {
+      if (user !== undefined)
+        throw new ConsoleRequestError('challenges require the console link printed at startup');
+      response.json(await checkChallenge(parseNonNegativeInt(query['number'])));
     }),
   '/report': (deps) =>
     limited(async ({ query }, response, viewer) => {

@@ -74,6 +74,10 @@ function formatLesson(lesson) {
   ].join('\n\n');
 }
 
+const { challenges } = /** @type {typeof import('../console/lessons/challenges/challenges.js')} */ (
+  await importString(bundleToString('console/lessons/challenges/challenges.ts'))
+);
+
 const overview = [
   '# Lessons',
   'Learn how a Kubernetes cluster is stored by running commands against one. You need no knowledge of etcd.',
@@ -82,6 +86,10 @@ const overview = [
   'In a clone of this repository, run `npm run learn` instead. Paste the other lines that it prints into a second terminal, and run the commands of the lessons there. In any other terminal, kubectl acts on your own cluster. If you have no kubectl, type `frontdesk` in its place.',
   lessons.map((lesson, i) => `${i + 1}. ${linkTo(lesson)}, ${lesson.minutes} minutes`).join('\n'),
   'The console has the same lessons under *Lessons*, where it detects each step that you complete. The [glossary](glossary.md) defines the terms that the lessons introduce.',
+  '## Challenges',
+  'A challenge sets up a situation and states a goal, and you choose the commands. Open one under *Lessons*, or append `#challenge=NUMBER` to the address of the console or the playground. The page has hints and a solution.',
+  challenges.map(({ title }, i) => `${i + 1}. ${title}`).join('\n'),
+  '`frontdesk learn challenge NUMBER` sets one up or resets it. It heals all members, replaces the objects that the challenge names, and can compact the history. *Check*, or `frontdesk learn check`, looks at the cluster and its requests, so any correct solution counts.',
 ].join('\n\n');
 
 const glossaryPage = [

@@ -36,8 +36,10 @@ export const glossary = {
     Compaction: 'Discarding old revisions. A watch from a compacted revision fails with 410 Gone.',
     etcd: 'The replicated key-value store in which most Kubernetes clusters keep their objects.',
     'Key-value store': 'A database that finds each value by a name, its key.',
+    'Linearizable read': 'A read that first confirms with a quorum that its data is current.',
     Member: 'One server of the store, with a full copy of the data.',
     Revision: 'A counter for the whole store that increases with each change.',
+    'Serializable read': 'A read from one member’s own copy, which can be stale.',
     Snapshot: 'A file with the whole store at one revision.',
     Transaction:
       'Comparisons and writes that the store performs as one step, as in compare-and-swap.',

@@ -1,4 +1,4 @@
-// Lets the console kill, pause, restart and restore the member processes.
+// Lets the console kill, pause, restart, read from and restore the member processes.
 import type { MemberProcesses } from '../../console/member-link.js';
 import { ConsoleRequestError } from '../../console/control-commands.js';
 import type { KeyValueStore } from '../../store/index.js';
@@ -8,6 +8,7 @@ import { restoreAll } from './restore.js';
 export function createProcessControl(
   members: readonly MemberProcess[],
   store: KeyValueStore,
+  storesByMember: ReadonlyMap<string, KeyValueStore>,
 ): MemberProcesses {
   let isRestoring = false;
   const restoringError = (): ConsoleRequestError =>
@@ -26,6 +27,11 @@ export function createProcessControl(
         .catch((error: unknown) => {
           process.stderr.write(`frontdesk: ${error instanceof Error ? error.message : name}\n`);
         });
+    },
+    range(name, query) {
+      const memberStore = storesByMember.get(name);
+      if (memberStore === undefined) throw new ConsoleRequestError(`member ${name} not found`);
+      return memberStore.range(query);
     },
     async restore(file) {
       if (isRestoring) throw restoringError();

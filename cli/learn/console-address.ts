@@ -3,10 +3,12 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { ControlCommand } from '../../console/events.js';
+import { snapshot } from '../commands/snapshot.js';
 
 interface ConsoleAddress {
   readonly url: string;
   readonly cookie: string;
+  readonly etcdEndpoint: string;
 }
 
 const addressFile = (dir: string): string => join(dir, 'page.json');
@@ -40,4 +42,10 @@ export async function sendToConsole(command: ControlCommand): Promise<string> {
   const { message } = (await response.json()) as { message: string };
   if (!response.ok) throw new Error(message);
   return message;
+}
+
+/** Saves a snapshot of this cluster, even if $ETCDCTL_ENDPOINTS names another. */
+export async function saveSnapshot(file: string): Promise<void> {
+  const { etcdEndpoint } = await readConsoleAddress();
+  await snapshot(['save', file, `--endpoints=${etcdEndpoint}`]);
 }

@@ -2,9 +2,8 @@
 import { UsageError } from '../../runtime/flag-parser.js';
 import { breakpoints, type Fault, type ControlCommand } from '../../console/events.js';
 import { connect, type ClientHost } from '../client/host.js';
-
-/** Resolves to the console's confirmation. */
-export type SendCommand = (command: ControlCommand) => Promise<string>;
+import { challenges } from '../../console/lessons/challenges/challenges.js';
+import { ChallengeSetup, type LearnDeps } from './challenge-setup.js';
 
 const faultCommand =
   (kind: Fault) =>
@@ -18,7 +17,7 @@ function holdCommand(word: string): ControlCommand {
 
 interface Subcommand {
   /** The kind of arguments. The command is sent once per argument, or once if it takes none. */
-  readonly argumentType: 'members' | 'file' | 'breakpoint' | 'nothing';
+  readonly argumentType: 'members' | 'file' | 'key' | 'breakpoint' | 'nothing';
   readonly command: (word: string) => ControlCommand;
 }
 
@@ -42,20 +41,24 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
   },
   'lag-watches': { argumentType: 'nothing', command: () => ({ type: 'lag' }) },
   restore: { argumentType: 'file', command: (file) => ({ type: 'restore', file }) },
+  read: { argumentType: 'key', command: (key) => ({ type: 'read', key }) },
+  check: { argumentType: 'nothing', command: () => ({ type: 'check' }) },
 };
 
-const usage = `expected one of ${Object.keys(subcommands).join(', ')}`;
+const usage = `expected one of ${Object.keys(subcommands).join(', ')}, challenge`;
 const argumentErrors = {
   members: 'specify a member: leader, follower, member-1, …',
   file: 'specify one snapshot file',
+  key: 'specify one key, such as /registry/namespaces/default',
   breakpoint: `specify where to hold the next write: ${breakpoints.join(', ')}`,
 } as const;
 
 export async function runControlCommand(
   [first = '', ...words]: readonly string[],
   host: ClientHost,
-  send: SendCommand,
+  deps: LearnDeps,
 ): Promise<number> {
+  if (first === 'challenge') return runChallenge(words, host, deps);
   // `mend` is an alias of `heal`.
   const name = first === 'mend' ? 'heal' : first;
   const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
@@ -70,9 +73,36 @@ export async function runControlCommand(
   )
     throw new UsageError(argumentErrors[argumentType]);
   const commands = (argumentType === 'nothing' ? [''] : args).map(command);
-  for (const each of commands) host.stdout(`${await send(each)}\n`);
+  for (const each of commands) host.stdout(`${await deps.send(each)}\n`);
   if (name === 'heal' && args.includes('all')) await waitForLeader(host);
   return 0;
+}
+
+async function runChallenge(
+  words: readonly string[],
+  host: ClientHost,
+  deps: LearnDeps,
+): Promise<number> {
+  const number = Number(words.join(' '));
+  const challenge = challenges[number - 1];
+  if (challenge === undefined)
+    throw new UsageError(`specify a challenge from 1 to ${challenges.length}`);
+  // This fails unless $KUBECONFIG belongs to `frontdesk learn`, so no other cluster is changed.
+  await deps.send({ type: 'heal', member: 'all' });
+  await waitForLeader(host);
+  const client = await connect(host, {});
+  try {
+    const setup = new ChallengeSetup(client, deps);
+    for (const action of challenge.setup) await setup.run(action);
+    host.stdout(`${await deps.send({ type: 'challenge', number, revision: setup.revision })}\n`);
+    const { counter } = challenge;
+    if (counter === undefined) return 0;
+    for await (const count of setup.increment(counter))
+      host.stdout(`${counter.manager} wrote ${counter.entry}: ${count}\n`);
+    return 0;
+  } finally {
+    client.close();
+  }
 }
 
 const maxLeaderWaitMs = 30_000;

@@ -18,7 +18,7 @@ import { startTcpProxy } from './tcp-proxy.js';
 import { isStandalone } from '../process/own-command.js';
 import { MemberProcess, type MemberAddresses } from './member-process.js';
 import { createLocalHost } from '../client/local-host.js';
-import { sendToConsole, writeConsoleAddress } from './console-address.js';
+import { saveSnapshot, sendToConsole, writeConsoleAddress } from './console-address.js';
 import { runControlCommand } from './control-commands.js';
 import type { MemberState } from '../../console/events.js';
 
@@ -30,7 +30,11 @@ const removal = { recursive: true, force: true, maxRetries: 5 };
 export async function learn(argv: readonly string[]): Promise<number> {
   const { flags, positionals } = parseArguments(learnFlags, argv, process.env);
   if (positionals.length > 0)
-    return runControlCommand(positionals, createLocalHost(), sendToConsole);
+    return runControlCommand(positionals, createLocalHost(), {
+      send: sendToConsole,
+      writeFile,
+      saveSnapshot,
+    });
   const shutdownRequested = waitForShutdownOrHangup();
   process.stderr.write('Starting the cluster...\n');
   const dataDirFlag = flags['data-dir'];
@@ -93,7 +97,7 @@ async function startLearnCluster(
     links: members,
     clock: systemClock,
     mayControl: true,
-    processes: createProcessControl(members, store),
+    processes: createProcessControl(members, store, await connectToEach(members, cleanups)),
     hasLog: true,
     hasSimulation: flags['simulated-nodes'] !== 0,
     alwaysRecord: true,
@@ -105,8 +109,22 @@ async function startLearnCluster(
   const cookie = consoleServer.newCookie();
   cleanups.push(consoleServer.close.bind(consoleServer));
   cleanups.push(limitHistorySize(store, requireFlag(flags, 'history-bytes')));
-  await writeConsoleAddress(dir, { url: new URL('/', link).href, cookie });
+  await writeConsoleAddress(dir, { url: new URL('/', link).href, cookie, etcdEndpoint });
   return formatInstructions(link, kubeconfig, etcdEndpoint, count);
+}
+
+/** Connects at startup, because a new client waits for a leader, which a cut-off member lacks. */
+async function connectToEach(
+  members: readonly MemberProcess[],
+  cleanups: (() => Promise<void> | void)[],
+): Promise<ReadonlyMap<string, KeyValueStore>> {
+  const stores = new Map<string, KeyValueStore>();
+  for (const { name, addresses } of members) {
+    const store = await connectEtcd({ endpoints: [addresses.clientUrl], connectTimeoutMs });
+    cleanups.push(() => store.close());
+    stores.set(name, store);
+  }
+  return stores;
 }
 
 /** Heartbeats are off, so that the store changes only when the user causes it. */

@@ -24,9 +24,9 @@ export const whatIsStored: Lesson = {
     },
     {
       instruction: 'Read the key from the store.',
-      command: 'frontdesk inspect /registry/configmaps/default/notes',
+      command: 'frontdesk inspect /registry/configmaps/default/notes -o pretty',
       completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
-      explanation: `The value is the object as JSON. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, and the API server also writes keys of its own. Your first revision is therefore not 1, and your next one may skip some numbers.`,
+      explanation: `The value is the whole object, with your \`day: monday\`. It is stored as JSON, and shown here as YAML. The store numbers its changes, and each number is a [revision](${links.revision}). \`create_revision\` is the revision that created this key, \`mod_revision\` is the revision that last modified it, and \`version\` counts the writes to it. One counter serves all keys, including the API server’s own, so your revisions may skip numbers.`,
       etcdctl: {
         purpose: 'The client of etcd, etcdctl, reads the same key:',
         command: 'etcdctl get /registry/configmaps/default/notes',

@@ -15,7 +15,7 @@ export const onePodOneKey: Lesson = {
       explanation: `Click the Pod’s row to see the stored value, and then close it. Its colors show which step added each field. No container starts, because nothing assigns the Pod to a [node](${links.node}), a machine that runs Pods. Lesson 9 starts the scheduler, which does that.`,
     },
     {
-      instruction: `Add a [label](${links.label}), a key-value pair that is used to select objects.`,
+      instruction: `Add a [label](${links.label}), a key-value pair that is used to select objects. Then show what the update changed.`,
       prediction: {
         question: 'What will the store write?',
         choices: [
@@ -25,10 +25,10 @@ export const onePodOneKey: Lesson = {
         ],
         answer: 2,
       },
-      command: 'kubectl label pod demo color=blue',
+      command: 'kubectl label pod demo color=blue && frontdesk log pod/demo --limit 1',
       completesOn: { type: 'put', plural: 'pods', version: { atLeast: 2 } },
       explanation:
-        'The store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history: the Pod’s row now has two dots. Click the second to see what changed.',
+        'The terminal shows that only the label is new. But the store knows nothing about fields, so the API server wrote the whole Pod again. Its previous value stays in the history: the Pod’s row now has two dots.',
     },
     {
       instruction: 'List the Pods.',

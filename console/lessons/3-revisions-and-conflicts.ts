@@ -60,7 +60,8 @@ export const revisionsAndConflicts: Lesson = {
       instruction: 'Find out which change set each line.',
       command: 'frontdesk blame configmap/price',
       completesOn: { type: 'response', path: '/inspect/v1/changes', code: 200 },
-      explanation: 'The price comes from the last revision, and the name from the first.',
+      explanation:
+        'The price comes from the last revision, and the name from the first. Each line also names its field manager, the client that set it.',
     },
     {
       instruction:

@@ -35,10 +35,10 @@ export const watchAndCompaction: Lesson = {
     {
       instruction:
         'A watch can also start in the past. This one starts after the revision in `rv`, and ends after two seconds.',
-      command: watchFrom('$rv'),
+      command: `${watchFrom('$rv')} | grep -oE 'MODIFIED|"labels":[^}]*.'`,
       completesOn: { type: 'response', verb: 'watch', plural: 'configmaps', code: 200 },
       explanation:
-        'It received both changes, in order, as one line of JSON each. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
+        'It received both changes, in order, each with the whole object. `grep` kept only the event’s type and the labels. A controller that reconnects resumes in this way from the last resourceVersion that it saw.',
     },
     {
       instruction: `History takes up space. [Compaction](${links.compaction}) discards old revisions. Compact the store now. This command also clears the watch cache, in which the API server keeps recent changes.`,

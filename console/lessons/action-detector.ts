@@ -34,6 +34,7 @@ export type LessonAction = { readonly at: Time } & (
   | { readonly type: 'armed' }
   | { readonly type: 'held' }
   | { readonly type: 'compacted' }
+  | { readonly type: 'copies-read' }
   | { readonly type: 'snapshot' }
   | { readonly type: 'restored' }
 );
@@ -78,6 +79,7 @@ export class ActionDetector {
         return event.breakpoints.length > 0 ? [{ type: 'armed', at }] : [];
       case 'late':
       case 'held':
+      case 'copies-read':
       case 'snapshot':
       case 'restored':
         return [{ type: event.type, at }];

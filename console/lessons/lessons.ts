@@ -9,6 +9,8 @@ import { backupAndRestore } from './7-backup-and-restore.js';
 import { writeLatency } from './8-write-latency.js';
 import { deploymentToPods } from './9-deployment-to-pods.js';
 import { staleCaches } from './10-stale-caches.js';
+import { partitionedLeader } from './11-partitioned-leader.js';
+import { secretsAtRest } from './12-secrets-at-rest.js';
 import type { Lesson } from './lesson.js';
 
 export const lessons: readonly Lesson[] = [
@@ -22,4 +24,6 @@ export const lessons: readonly Lesson[] = [
   writeLatency,
   deploymentToPods,
   staleCaches,
+  partitionedLeader,
+  secretsAtRest,
 ];

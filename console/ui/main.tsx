@@ -3,7 +3,7 @@ import { effect } from '@preact/signals';
 import { render } from 'preact';
 import { LessonDrawer } from './components/lesson-drawer.js';
 import { Page, startConsole } from './start-console.js';
-import { createUrlUpdater } from './state/url-sync.js';
+import { createUrlUpdater, openLinkedChallenge } from './state/url-sync.js';
 
 const { app, lessons } = startConsole({
   readLink: () => location.hash.slice(1),
@@ -11,7 +11,11 @@ const { app, lessons } = startConsole({
     updateUrl(at);
   },
 });
-const updateUrl = createUrlUpdater(app);
+const updateUrl = createUrlUpdater(app, lessons);
+openLinkedChallenge(lessons);
+addEventListener('hashchange', () => {
+  openLinkedChallenge(lessons);
+});
 render(
   <>
     <Page app={app} lessons={lessons} />

@@ -131,7 +131,7 @@ export function startConsole({ readLink, onFrame }: StartOptions): ConsoleState 
   installPointerHandlers(app);
   effect(() => {
     const lesson = lessons.current.value?.progress.lesson;
-    app.focus.value = lesson?.focus;
+    app.focus.value = (lesson ?? lessons.challenge.value)?.focus;
     app.hidesLog.value = lesson !== undefined && lesson.needs === undefined;
     app.chartSince.value = lessons.current.value?.beganAt ?? 0;
     app.controls.introduced.value = lessons.introduced.value;

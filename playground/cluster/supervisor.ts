@@ -107,6 +107,7 @@ export class Supervisor {
       pause: (name) => find(name)?.pause(),
       // A member may be killed again before it is ready. Its state shows the result.
       start: (name) => void find(name)?.start().catch(console.info),
+      range: (name, query) => this.members.connect([name]).call('range', query),
       restore: async (file): Promise<RestoreResult> => {
         if (this.#restoring === undefined) throw new ConsoleRequestError(`${file} does not exist`);
         return restoreMembers(this.members, openBytes(file, this.#restoring));

@@ -1,9 +1,13 @@
-// The URL fragment, which opens a lesson or fills the editor. A link never runs anything.
+// The URL fragment, which opens a lesson or a challenge, or fills the editor.
+// A link never runs anything.
+import type { Challenge } from '../../console/lessons/challenges/challenge.js';
+import { challenges } from '../../console/lessons/challenges/challenges.js';
 import { lessons } from '../../console/lessons/lessons.js';
 
 export type Link =
   | { readonly type: 'none' }
   | { readonly type: 'lesson'; readonly lesson: number }
+  | { readonly type: 'challenge'; readonly challenge: Challenge }
   | { readonly type: 'manifest'; readonly text: string }
   | { readonly type: 'invalid'; readonly reason: string };
 
@@ -14,6 +18,11 @@ export function parseLink(fragment: string): Link {
   const query = new URLSearchParams(fragment.replace(/^#/, ''));
   const [text, number] = [query.get('manifest'), query.get('lesson')];
   if (text !== null) return { type: 'manifest', text };
+  if (query.has('challenge')) {
+    const challenge = challenges[Number(query.get('challenge')) - 1];
+    const reason = `The link names no challenge: there are 1 to ${challenges.length}.`;
+    return challenge ? { type: 'challenge', challenge } : { type: 'invalid', reason };
+  }
   if (number === null) return { type: 'none' };
   const lesson = Number(number);
   return lessons[lesson - 1] === undefined
@@ -22,6 +31,9 @@ export function parseLink(fragment: string): Link {
 }
 
 export const lessonFragment = (lesson: number): string => `#lesson=${lesson}`;
+
+export const challengeFragment = (challenge: Challenge): string =>
+  `#challenge=${challenges.indexOf(challenge) + 1}`;
 
 export const manifestFragment = (text: string): string =>
   `#${new URLSearchParams({ manifest: text }).toString()}`;

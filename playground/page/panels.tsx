@@ -41,12 +41,7 @@ export function WorkPanel({ state }: StateProps) {
             <button type="button" class="last" onClick={edit.cancel}>
               Cancel
             </button>
-            <button
-              type="button"
-              class="primary"
-              title="Save the object (Ctrl+Enter)"
-              onClick={edit.save}
-            >
+            <button type="button" class="primary" title="Save (Ctrl+Enter)" onClick={edit.save}>
               Save
             </button>
           </>

@@ -10,15 +10,22 @@ import { Shell } from '../shell/shell.js';
 import type { ApplyResult } from '../shell/types.js';
 import { ClusterConnection } from './cluster-connection.js';
 import { consoleConnection } from './console-connection.js';
+import { downloadFile } from './download-file.js';
 import { Editor } from './editor.js';
 import { exampleManifest } from './example-manifest.js';
-import { lessonFragment, manifestFragment, maxLinkLength, parseLink } from './link.js';
+import {
+  challengeFragment,
+  lessonFragment,
+  manifestFragment,
+  maxLinkLength,
+  parseLink,
+} from './link.js';
 import { Terminals } from './terminals.js';
 
 export type ClusterStatus =
   { readonly type: 'starting' | 'ready' } | { readonly type: 'failed'; readonly reason: string };
 
-/** An object that `kubectl edit` shows in the editor, in place of the manifest. */
+/** An object or a file that a command shows in the editor, in place of the manifest. */
 export interface Edit {
   readonly title: string;
   readonly save: () => void;
@@ -57,8 +64,8 @@ export class PlaygroundState {
         if (terminal === 'second') tab.session.interrupt();
         void tab.session.run(command);
       },
-      interruptSecondTerminal: () => {
-        this.terminals.value.second.session.interrupt();
+      interrupt: (terminal) => {
+        this.terminals.value[terminal].session.interrupt();
       },
     };
     // The URL belongs to the playground, so the console has no permalinks here.
@@ -117,6 +124,10 @@ export class PlaygroundState {
       requestedLesson.value = link.lesson;
       lessons.isOpen.value = true;
     }
+    if (link.type === 'challenge') {
+      lessons.select(link.challenge.title);
+      lessons.isOpen.value = true;
+    }
     if (link.type === 'manifest') {
       this.edit.value?.cancel();
       this.editor.text = link.text;
@@ -125,19 +136,14 @@ export class PlaygroundState {
     }
   }
 
-  /** Puts a link to the open lesson, or else to the editor's text, in the address bar too. */
+  /** Puts a link to what the left panel shows in the clipboard, and in the address bar too. */
   async copyLink(): Promise<void> {
-    const { isOpen, current } = this.console.lessons;
-    const lesson = isOpen.value ? current.value?.progress.lesson : undefined;
-    const fragment = lesson
-      ? lessonFragment(allLessons.indexOf(lesson) + 1)
-      : manifestFragment(this.editor.text);
+    const { subject, fragment } = this.#currentLink();
     if (fragment.length > maxLinkLength) {
       this.notice.value = `The manifest is too long for a link, which holds ${maxLinkLength / 1024} KiB.`;
       return;
     }
     history.replaceState(undefined, '', fragment);
-    const subject = lesson ? 'this lesson' : 'this manifest';
     try {
       await navigator.clipboard.writeText(location.href);
       this.notice.value = `Copied a link to ${subject}.`;
@@ -146,8 +152,18 @@ export class PlaygroundState {
     }
   }
 
+  #currentLink(): { readonly subject: string; readonly fragment: string } {
+    const { isOpen, current, challenge } = this.console.lessons;
+    const lesson = current.value?.progress.lesson;
+    if (isOpen.value && lesson)
+      return { subject: 'this lesson', fragment: lessonFragment(allLessons.indexOf(lesson) + 1) };
+    if (isOpen.value && challenge.value)
+      return { subject: 'this challenge', fragment: challengeFragment(challenge.value) };
+    return { subject: 'this manifest', fragment: manifestFragment(this.editor.text) };
+  }
+
   #createTerminals(cluster: ClusterConnection): Terminals {
-    return new Terminals(new Shell(cluster, (...args) => this.#editText(...args)));
+    return new Terminals(new Shell(cluster, (...args) => this.#editText(...args), downloadFile));
   }
 
   async #editText(text: string, title: string, abort: AbortSignal): Promise<string> {

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { Page } from '../../console/ui/start-console.js';
 import { server } from '../../console/ui/state/server-connection.js';
+import { downloadFile } from './download-file.js';
 import { TerminalPanel, WorkPanel, type StateProps } from './panels.js';
 import { Splitter } from './splitter.js';
 
@@ -14,7 +15,8 @@ function hideFromConsole(event: KeyboardEvent): void {
 }
 
 export function Playground({ state }: StateProps) {
-  const leftPercent = useSignal(36);
+  // On a screen that is 1366 pixels wide, this gives the terminals 80 columns.
+  const leftPercent = useSignal(44.3);
   const topPercent = useSignal(54);
   return (
     <div id="playground">
@@ -51,7 +53,7 @@ function Header({ state }: StateProps) {
       </button>
       <button
         type="button"
-        title="Copy a link to the open lesson or to the manifest"
+        title="Copy a link to the open lesson or challenge, or to the manifest"
         onClick={() => void state.copyLink()}
       >
         Copy link
@@ -135,8 +137,6 @@ function downloadFromWorker(event: MouseEvent): void {
   if (link === null) return;
   event.preventDefault();
   void server.fetch(link.getAttribute('href') ?? '').then(async (response) => {
-    const href = URL.createObjectURL(await response.blob());
-    Object.assign(document.createElement('a'), { href, download: 'frontdesk-trace.json' }).click();
-    URL.revokeObjectURL(href);
+    downloadFile('frontdesk-trace.json', await response.blob());
   });
 }

@@ -56,6 +56,10 @@ export class TerminalTab {
       if (emulator.element === undefined) emulator.open(this.element);
       emulator.textarea?.setAttribute('aria-label', `Terminal ${number}`);
       fit.fit();
+      // A terminal that became lower can otherwise leave its prompt out of view.
+      requestAnimationFrame(() => {
+        emulator.scrollToBottom();
+      });
     });
     this.#resizes.observe(this.element);
     this.number = number;

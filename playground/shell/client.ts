@@ -78,16 +78,26 @@ export class ClientProgram {
     if (ownArgs.includes('--help') || ownArgs.includes('-h')) return showHelp(name, host);
     if (name === 'version') return showVersion(host);
     if (name === 'learn')
-      return runControlCommand(args, host, (command) => this.#control(command, context));
+      return runControlCommand(args, host, {
+        send: (command) => this.#control(command, context),
+        writeFile: (file, text) => {
+          context.files.write(file, text);
+        },
+        saveSnapshot: (file) => this.#saveSnapshot(file, context),
+      });
     if (name !== 'snapshot') return (await findCommand(name).load())(args, host);
     const [subcommand, file, extra] = args;
     if (subcommand !== 'save' || file === undefined || extra !== undefined)
       throw new UsageError(`the playground has only ${snapshotUsage}`);
+    await this.#saveSnapshot(file, context);
+    return 0;
+  }
+
+  async #saveSnapshot(file: string, context: ProgramContext): Promise<void> {
     const call = { endpoints: [defaultEndpoint], method: 'snapshot', request: undefined } as const;
     for await (const snapshot of this.#cluster.callEtcd(call, context.signal))
       context.files.write(file, snapshot);
-    host.stdout(`Snapshot saved at ${file}\n`);
-    return 0;
+    context.stdout(`Snapshot saved at ${file}\n`);
   }
 
   #control(command: ControlCommand, { files }: ProgramContext): Promise<string> {
@@ -111,6 +121,8 @@ export class ClientProgram {
       stderr,
       onProblem,
       screen: context.screen,
+      // After Apply, the editor marks the mistakes, so the terminal needs no excerpts.
+      ...(onProblem === undefined && { errorScreen: context.screen }),
       shell: shells.posix,
       signal,
       manifests: {

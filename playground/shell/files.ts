@@ -26,12 +26,17 @@ export class Files {
     throw new ShellError(`${path} does not exist`);
   }
 
+  /** @throws ShellError if no file can have this name. */
+  checkName(path: string): void {
+    if (/^\.{0,2}$|\//.test(nameOf(path)))
+      throw new ShellError(`cannot write ${JSON.stringify(path)}: this shell has no directories`);
+  }
+
   /** Creates or empties a file, unless `appends` is set. Returns a function that adds to it. */
   open(path: string, { appends = false } = {}): (content: string | Uint8Array) => void {
     if (path === '/dev/null') return () => undefined;
     const name = nameOf(path);
-    if (/^\.{0,2}$|\//.test(name))
-      throw new ShellError(`cannot write ${JSON.stringify(path)}: this shell has no directories`);
+    this.checkName(path);
     if (!appends) this.remove(name);
     const chunks = this.#chunks.get(name) ?? [];
     this.#chunks.set(name, chunks);

@@ -8,6 +8,7 @@ import { wrap } from '../../cluster/flags/parser/help.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { ClientProgram } from './client.js';
 import { etcdctl } from './etcdctl/etcdctl.js';
+import { downloadProgram, editorNames, editorProgram } from './file-programs.js';
 import { Files } from './files.js';
 import { builtinNames, Interpreter } from './interpreter.js';
 import type { Program } from './program.js';
@@ -15,6 +16,7 @@ import { applyLine, manifestFile, TerminalSession, type TerminalContext } from '
 import {
   maxManifestBytes,
   type ApplyResult,
+  type DownloadFile,
   type EditText,
   type Problem,
   type Session,
@@ -27,6 +29,7 @@ const utilityNames = [...utilities.keys(), ...builtinNames].sort();
 const helpLines = [
   'kubectl, k or frontdesk: apply, get, describe and more',
   'etcdctl: get, put, watch and more',
+  'vi FILE or nano FILE edits a file, and download FILE saves it on your computer',
   `Utilities: ${utilityNames.join(', ')}`,
   'Syntax: for "…" | > >> < && || ; & $X $(…) {a,b} {1..5}',
   'For their commands, type: kubectl help, or etcdctl help',
@@ -40,9 +43,13 @@ export class Shell {
   readonly #files = new Files();
   readonly #host: ShellHost;
   readonly #client: ClientProgram;
+  readonly #editor: Program;
+  readonly #download: Program;
   readonly #interpreter = new Interpreter((name) => this.#findProgram(name));
 
-  constructor(host: ShellHost, editText: EditText) {
+  constructor(host: ShellHost, editText: EditText, downloadFile: DownloadFile) {
+    this.#editor = editorProgram(editText);
+    this.#download = downloadProgram(downloadFile);
     this.#host = host;
     this.#client = new ClientProgram(host, editText);
   }
@@ -101,6 +108,8 @@ export class Shell {
       return (args, context) => this.#client.run(name, args, context);
     if (name === 'k') return this.#findProgram('kubectl');
     if (name === 'etcdctl') return (args, context) => etcdctl(this.#host, args, context);
+    if (editorNames.includes(name)) return this.#editor;
+    if (name === 'download') return this.#download;
     if (name === 'help')
       return (_args, { stdout, screen }) => {
         stdout(wrapLines(helpLines, screen));

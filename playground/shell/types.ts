@@ -27,6 +27,9 @@ export interface ShellHost {
  */
 export type EditText = (text: string, title: string, signal: AbortSignal) => Promise<string>;
 
+/** Saves a file on the user's computer. */
+export type DownloadFile = (name: string, content: Blob) => void;
+
 /** A terminal emulator, such as xterm.js. */
 export interface Terminal {
   /** The text has escape sequences, and its lines end with CRLF. */

@@ -307,6 +307,7 @@ export const mayImport = {
   'console/lessons': ['console/events'],
   console: [
     ...apiBase,
+    'console/lessons',
     'apiserver/storage',
     'apiserver/kinds',
     'apiserver/crd',

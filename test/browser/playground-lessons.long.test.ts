@@ -3,15 +3,17 @@ import { expect } from '@jest/globals';
 import { lessons } from '../../console/lessons/lessons.js';
 import { describeWithBrowser } from '../support/describe-with-browser.js';
 import { expectVoteForLeader, it } from './console-page.js';
-import { usePlayground } from './playground-page.js';
+import { laptopSize, usePlayground } from './playground-page.js';
 
 /** The first terminal's output after a step, by lesson and step. It confirms the step's text. */
 const outputs = {
-  '1.3': /create_revision \d+/,
+  '1.3': /create_revision \d+.*day: monday/,
+  '2.2': /labels\.color.*blue/,
   '2.3': /demo +0\/1 +Pending/,
   '3.4': /Conflict/,
   '3.8': /read-only.*apple: "1"/,
   '3.9': /apple: "3"/,
+  '4.4': /MODIFIED.*"a":"1".*MODIFIED.*"b":"2"/,
   '4.6': /"code":410/,
   '5.7': /no leader|timed out/,
   '5.10': /three-disks[^]*two-disks/,
@@ -21,6 +23,12 @@ const outputs = {
   '8.9': /configmap\/big created/,
   '9.1': /No resources found/,
   '10.3': /AlreadyExists/,
+  '11.4': /cut off +mod_revision \d+ +color: yellow/,
+  '11.5': /Healing(.*color: green){3}/,
+  '11.6': /NotFound/,
+  '12.2': /password: c3dvcmRmaXNo/,
+  '12.3': /-d\s*swordfish/,
+  '12.5': /"password":"c3dvcmRmaXNo"/,
 };
 
 const etcdctlOutputs = {
@@ -34,6 +42,7 @@ const etcdctlOutputs = {
 describeWithBrowser('the lessons in the playground', (executablePath) => {
   const ui = usePlayground(executablePath);
   const drawer = () => ui.page.locator('#lessons');
+  const clipped: string[] = [];
 
   async function run(terminal: number): Promise<void> {
     await drawer().getByRole('button', { name: 'Run', exact: true }).click();
@@ -50,21 +59,29 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
     await summary.click();
   }
 
-  /** Saves the page after each step, if CONSOLE_SCREENSHOTS names a directory. */
-  async function screenshot(name: string): Promise<void> {
-    const directory = process.env['CONSOLE_SCREENSHOTS'];
-    if (directory === undefined) return;
-    await ui.page.waitForTimeout(1000);
-    await ui.page.screenshot({ path: `${directory}/playground-${name}.png` });
+  /** Records the last result, the instruction and the choices, if they are not fully in view. */
+  async function findClipped(id: string): Promise<void> {
+    const content = drawer().locator('.content');
+    // The drawer scrolls in an effect, after the next frame.
+    for (let frame = 0; frame < 2; frame++)
+      await ui.page.evaluate('new Promise(requestAnimationFrame)');
+    const view = await content.boundingBox();
+    const parts = content.locator('.last > p, [aria-live] > :not(.step-actions)');
+    for (const part of await parts.all()) {
+      const { y, height } = await part.boundingBox();
+      if (y < view.y - 1 || y + height > view.y + view.height + 1)
+        clipped.push(`${id}: ${await part.textContent()}`);
+    }
   }
 
   it('lists the lessons after the example was applied', async () => {
+    await ui.page.setViewportSize(laptopSize);
     await ui.open();
     await ui.console.setSpeed('Real time');
     await ui.page.getByRole('button', { name: /^Apply/ }).click();
     await ui.page.getByText(/configmap\/\S+ created/).waitFor();
     await ui.page.getByRole('tab', { name: 'Lessons' }).click();
-    await screenshot('list');
+    await ui.screenshot('list');
     await drawer().getByRole('button', { name: /^1\. / }).click();
   });
 
@@ -73,16 +90,21 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
       expect(await drawer().locator('h2').textContent()).toBe(title);
       for (const [n, { prediction, keepsRunning, etcdctl }] of steps.entries()) {
         const id = `${index + 1}.${n + 1}`;
+        if (n === 0) await ui.screenshot(`${index + 1}.0`);
+        await findClipped(id);
         if (prediction) await ui.button(prediction.choices[prediction.answer]).click();
         await run(keepsRunning ? 2 : 1);
         await drawer().locator('.done').nth(n).waitFor();
-        await screenshot(id);
+        await ui.screenshot(id);
         expect(await drawer().locator('.done').count()).toBe(n + 1);
         if (id in outputs) await ui.expectOutput(outputs[id]);
         if (etcdctl) await runEtcdctl(etcdctlOutputs[id]);
         // The controllers also act on the example's objects, which the chart leaves out.
         if (id === '9.2')
           expect(await ui.page.locator('#diagram').textContent()).not.toContain('web');
+        const conflict = ui.page.locator('.cell.conflicting').first();
+        if (id === '11.2' || id === '11.4') await conflict.waitFor();
+        if (id === '11.5') await conflict.waitFor({ state: 'detached' });
         if (id === '5.4') await ui.page.getByLabel(/^♥ from .*: lost$/).waitFor();
         if (id === '5.9' || id === '6.2') await expectVoteForLeader(ui.page);
       }
@@ -97,6 +119,10 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
         .click();
     });
   }
+
+  it('showed each step without scrolling', async () => {
+    expect(clipped).toEqual([]);
+  });
 
   it('marks every lesson as done', async () => {
     expect(await drawer().getByText('✓ done').count()).toBe(lessons.length);

@@ -9,6 +9,8 @@ import { useBrowser, type ConsolePage } from './console-page.js';
 const root = new URL('../../../', import.meta.url);
 export const playgroundUrl = new URL('dist/site/index.html', root).href;
 
+export const laptopSize = { width: 1366, height: 768 };
+
 let building: Promise<unknown> | undefined;
 
 export const buildPlayground = (): Promise<unknown> =>
@@ -73,6 +75,14 @@ export class PlaygroundPage {
   async untilIdle(number = 1): Promise<void> {
     const tab = this.page.getByRole('tab', { name: `Terminal ${number}` });
     await tab.and(this.page.locator('[data-busy="false"]')).waitFor();
+  }
+
+  /** Saves the page, if CONSOLE_SCREENSHOTS names a directory. */
+  async screenshot(name: string): Promise<void> {
+    const directory = process.env['CONSOLE_SCREENSHOTS'];
+    if (directory === undefined) return;
+    await this.page.waitForTimeout(500);
+    await this.page.screenshot({ path: `${directory}/playground-${name}.png` });
   }
 
   async setManifest(text: string): Promise<void> {

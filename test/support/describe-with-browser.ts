@@ -4,10 +4,10 @@ import { describe } from '@jest/globals';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-const names = ['chromium', 'chromium-browser', 'google-chrome'];
+const chromiumNames = ['chromium', 'chromium-browser', 'google-chrome'];
 
 /** Returns the path of a browser in the PATH, or undefined if there is none. */
-export function findBrowser(): string | undefined {
+export function findBrowser(names = chromiumNames): string | undefined {
   const dirs = (process.env['PATH'] ?? '').split(delimiter).filter((dir) => dir !== '');
   return dirs
     .flatMap((dir) => names.map((name) => join(dir, name)))

@@ -6,9 +6,18 @@ interface LessonCommandProps {
   readonly text: string;
   /** Without a terminal, the command can only be copied. */
   readonly terminal?: 'first' | 'second';
+  /** The labels of the button before and after its first use. */
+  readonly runLabels?: readonly [string, string];
+  /** Called before the command runs. */
+  readonly onRun?: () => void;
 }
 
-export function LessonCommand({ text, terminal }: LessonCommandProps) {
+export function LessonCommand({
+  text,
+  terminal,
+  runLabels = ['Run', 'Run again'],
+  onRun,
+}: LessonCommandProps) {
   const [isUsed, setUsed] = useState(false);
   const line = useRef<HTMLPreElement>(null);
   const copy = (): void => {
@@ -27,10 +36,11 @@ export function LessonCommand({ text, terminal }: LessonCommandProps) {
     page &&
     terminal &&
     ((): void => {
+      onRun?.();
       page.runCommand(text, terminal);
       setUsed(true);
     });
-  const [label, usedLabel] = run ? ['Run', 'Run again'] : ['Copy', 'Copied'];
+  const [label, usedLabel] = run ? runLabels : ['Copy', 'Copied'];
   return (
     <div class="command">
       <pre ref={line}>

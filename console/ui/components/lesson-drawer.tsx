@@ -3,6 +3,9 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { ComponentChildren } from 'preact';
 import { lessons as allLessons } from '../../lessons/lessons.js';
+import { describeLessons } from '../../lessons/challenges/challenge.js';
+import { challenges } from '../../lessons/challenges/challenges.js';
+import { ChallengeView } from './challenge-view.js';
 import type { AppState } from '../state/app-state.js';
 import type { LessonsState } from '../state/lessons.js';
 import { CurrentStep, FinishedStep, markdown } from './lesson-step.js';
@@ -35,16 +38,20 @@ function LessonButton({ lessons, title, children }: LessonButtonProps) {
 export function LessonDrawer({ app, lessons }: DrawerProps) {
   const content = useRef<HTMLDivElement>(null);
   const openLesson = lessons.current.value;
+  const title = (openLesson?.progress.lesson ?? lessons.challenge.value)?.title;
   const isOpen = lessons.isOpen.value;
   const isEmbedded = embedder.value !== undefined;
   useEffect(() => {
     // Start at the result of the last step, which the next instruction follows.
     const results = content.current?.querySelectorAll<HTMLElement>('.done') ?? [];
     content.current?.scrollTo({ top: ([...results].at(-1)?.offsetTop ?? 0) - 8 });
+    // In a low window, the question and its choices take priority over the start of that result.
+    if (results.length > 0)
+      content.current?.querySelector('.prediction')?.scrollIntoView({ block: 'nearest' });
     // The button that had the focus is gone, so the keyboard continues at the new step.
     const isFocusLost = document.activeElement === document.body;
     if (isEmbedded && isFocusLost) content.current?.focus({ preventScroll: true });
-  }, [isOpen, openLesson?.progress, openLesson?.step]);
+  }, [isOpen, title, openLesson?.progress, openLesson?.step]);
   useEffect(() => {
     // The command appears below the choices, which may be the last thing that fits.
     if (openLesson?.choice === undefined) return;
@@ -65,25 +72,42 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
       onKeyDown={onKeyDown}
     >
       {/* An embedding page has its own tab for the list. */}
-      {(openLesson !== undefined || !isEmbedded) && (
+      {(title !== undefined || !isEmbedded) && (
         <header>
           <DrawerNav lessons={lessons} />
-          <h2>{openLesson?.progress.lesson.title ?? 'Lessons'}</h2>
+          <h2>{title ?? 'Lessons'}</h2>
         </header>
       )}
       <div class="content" ref={content} tabIndex={-1}>
-        {openLesson ? <LessonView app={app} lessons={lessons} /> : <LessonList lessons={lessons} />}
+        <DrawerContent app={app} lessons={lessons} />
       </div>
     </aside>
   );
 }
 
+function DrawerContent({ app, lessons }: DrawerProps) {
+  const challenge = lessons.challenge.value;
+  if (lessons.current.value) return <LessonView app={app} lessons={lessons} />;
+  if (challenge === undefined) return <LessonList lessons={lessons} />;
+  if (app.hello.value === undefined) return null;
+  const { canKill, members } = app.hello.value;
+  if (!canKill || members.length !== 3)
+    return (
+      <p class="error">
+        The challenges need a three-member cluster started by <code>frontdesk learn</code>.
+      </p>
+    );
+  return <ChallengeView key={challenge.title} lessons={lessons} challenge={challenge} />;
+}
+
 function DrawerNav({ lessons }: { readonly lessons: LessonsState }) {
   const { progress, step = 0 } = lessons.current.value ?? {};
+  const challenge = lessons.challenge.value;
   const count = progress?.lesson.steps.length ?? 0;
   return (
     <nav>
-      {progress && <LessonButton lessons={lessons}>All lessons</LessonButton>}
+      {(progress ?? challenge) && <LessonButton lessons={lessons}>All lessons</LessonButton>}
+      {challenge && <span>after {describeLessons(challenge)}</span>}
       {progress && <span>{step < count ? `step ${step + 1} of ${count}` : 'finished'}</span>}
       {embedder.value === undefined && (
         <button type="button" onClick={lessons.toggle}>
@@ -127,6 +151,17 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
         </li>
       ))}
     </ol>
+    <h3>Challenges: choose the commands yourself</h3>
+    <ol>
+      {challenges.map(({ title }) => (
+        <li key={title}>
+          <LessonButton lessons={lessons} title={title}>
+            <b>{title}</b>
+            {lessons.done.value.has(title) && <span>✓ solved</span>}
+          </LessonButton>
+        </li>
+      ))}
+    </ol>
   </>
 );
 
@@ -166,7 +201,7 @@ function LessonView({ app, lessons }: DrawerProps) {
 }
 
 function LessonEnd({ lessons, lesson }: { lessons: LessonsState; lesson: Lesson }) {
-  const next = allLessons[allLessons.indexOf(lesson) + 1];
+  const next = allLessons[allLessons.indexOf(lesson) + 1] ?? challenges[0];
   return (
     <section>
       <p>

@@ -4,8 +4,8 @@ import { signal } from '@preact/signals';
 export interface Embedder {
   /** Shows a terminal and runs the command there. The second one is for commands that keep running. */
   runCommand(command: string, terminal: 'first' | 'second'): void;
-  /** Presses Ctrl-C in the second terminal, if it is open. */
-  interruptSecondTerminal(): void;
+  /** Presses Ctrl-C in a terminal. */
+  interrupt(terminal: 'first' | 'second'): void;
 }
 
 /** While this is set, each lesson step has a Run button. */

@@ -1,6 +1,8 @@
 // The UI's lesson state: the open lesson, its progress and the completed lessons. A step completes
 // as soon as its events arrive, but its result is shown only when playback has reached them.
 import { signal } from '@preact/signals';
+import type { Challenge } from '../../lessons/challenges/challenge.js';
+import { challenges } from '../../lessons/challenges/challenges.js';
 import { lessons } from '../../lessons/lessons.js';
 import { LessonProgress, type LessonPosition } from '../../lessons/progress.js';
 import { WriteLatencyTracker, type WriteLatency } from '../../lessons/write-latency.js';
@@ -16,7 +18,7 @@ interface OpenLesson extends LessonPosition {
 }
 
 interface SavedLessons {
-  /** The titles of the completed lessons. */
+  /** The titles of the completed lessons and challenges. */
   readonly done: readonly string[];
   /** The types of the control commands that a step has offered. */
   readonly introduced: readonly string[];
@@ -47,6 +49,8 @@ export class LessonsState {
   readonly current = signal<(OpenLesson & { readonly progress: LessonProgress }) | undefined>(
     undefined,
   );
+  /** The open challenge. A lesson and a challenge are never open together. */
+  readonly challenge = signal<Challenge | undefined>(undefined);
   readonly unrevealed = signal<readonly UnrevealedStep[]>([]);
   readonly done = signal<ReadonlySet<string>>(new Set());
   readonly introduced = signal<ReadonlySet<string>>(new Set());
@@ -143,9 +147,10 @@ export class LessonsState {
     this.#update(reached.position);
   }
 
-  /** Opens a lesson, or returns to the list if `title` is undefined. */
+  /** Opens a lesson or a challenge, or returns to the list if `title` is undefined. */
   select(title: string | undefined): void {
     const lesson = lessons.find((each) => each.title === title);
+    this.challenge.value = challenges.find((each) => each.title === title);
     const progress = lesson && LessonProgress.begin(lesson, this.#latestEventAt);
     this.#latency = new WriteLatencyTracker();
     this.measured.value = [];
@@ -157,7 +162,12 @@ export class LessonsState {
     };
     this.#update({});
     // A watch of the previous lesson or of the playground's first screen would appear in this one.
-    if (lesson) embedder.peek()?.interruptSecondTerminal();
+    if (title !== undefined) embedder.peek()?.interrupt('second');
+  }
+
+  markSolved({ title }: Challenge): void {
+    this.done.value = new Set([...this.done.value, title]);
+    this.#save();
   }
 
   setLacksKubectl(lacksKubectl: boolean): void {

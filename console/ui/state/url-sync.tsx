@@ -1,12 +1,14 @@
-// Keeps the URL fragment in sync with the view: the point in time, the key filter, the selected key
-// and the request flow view.
+// Keeps the URL fragment in sync with the view: the point in time, the key filter, the selected key,
+// the request flow view and the open challenge.
+import { challenges } from '../../lessons/challenges/challenges.js';
+import type { LessonsState } from './lessons.js';
 import type { AppState } from './app-state.js';
 import { buildPermalink, resolvePermalink } from './permalink.js';
 
 const updateIntervalMs = 300;
 
 /** Builds the URL fragment. It includes the point in time only while playback is paused. */
-function buildFragment(app: AppState): string {
+function buildFragment(app: AppState, { challenge }: LessonsState): string {
   const { selection, keyFilter, isFlowView, isPlaying, scheduler, frame } = app;
   const query = new URLSearchParams(
     isPlaying.value ? '' : buildPermalink(scheduler.eventStore, frame.value),
@@ -14,6 +16,7 @@ function buildFragment(app: AppState): string {
   if (keyFilter.value !== undefined) query.set('open', keyFilter.value);
   if (selection.value?.type === 'key') query.set('key', selection.value.key);
   if (isFlowView.value && !app.isFlowTemporary) query.set('follow', '1');
+  if (challenge.value) query.set('challenge', String(challenges.indexOf(challenge.value) + 1));
   return `#${query.toString()}`;
 }
 
@@ -31,14 +34,22 @@ export function restoreFromUrl(app: AppState, link: string): void {
   app.isFlowView.value = query.get('follow') === '1';
 }
 
+export function openLinkedChallenge(lessons: LessonsState): void {
+  const number = Number(new URLSearchParams(location.hash.slice(1)).get('challenge'));
+  const challenge = challenges[number - 1];
+  if (challenge === undefined) return;
+  lessons.select(challenge.title);
+  lessons.isOpen.value = true;
+}
+
 /** Returns a function that updates the URL. It is meant to be called on every animation frame. */
-export function createUrlUpdater(app: AppState): (at: number) => void {
+export function createUrlUpdater(app: AppState, lessons: LessonsState): (at: number) => void {
   let lastFragment = location.hash;
   let nextUpdateAt = 0;
   return (at) => {
     if (at < nextUpdateAt || !app.isConnected.value) return;
     nextUpdateAt = at + updateIntervalMs;
-    const fragment = buildFragment(app);
+    const fragment = buildFragment(app, lessons);
     if (fragment === lastFragment) return;
     lastFragment = fragment;
     history.replaceState(undefined, '', fragment);

@@ -67,6 +67,8 @@ describe('the language', () => {
     `echo 'version: "12"' | tr -dc 0-9; echo; eval "export a='b c'; echo \\$a"`,
     'for i in 1 2; do sleep 0.0$i && echo $i > f$i & done; wait; cat f1 f2',
     `printf 'a\\n\\nb\\n'`,
+    'echo héllo | base64 | tee f | base64 -d; base64 --decode < f',
+    `echo 'a1 b22' | grep -aoE '[0-9]+'`,
     'cat none 2> /dev/null || cat none 2>&1 | wc -l',
   ])('runs %s as bash does', async (line) => {
     const cwd = mkdtempSync(join(tmpdir(), 'frontdesk-shell-'));
@@ -86,8 +88,10 @@ describe('the language', () => {
     ['kubectl apply -f - <<EOF', 'paste a manifest into the editor'],
     ['echo {1..99999}', 'at most 10000 words'],
     ['echo a > dir/file', 'no directories'],
+    ['echo a! | base64 -d', 'invalid input'],
+    ['vi dir/file', 'no directories'],
     ['cat', 'cannot read from this terminal'],
-    ['grep -A 3 a f', 'supports only: grep [-cEiqv] PATTERN [FILE]'],
+    ['grep -A 3 a f', 'supports only: grep [-acEioqv] PATTERN [FILE]'],
     [`a='eval $a'; eval $a`, 'nested too deeply'],
   ])('rejects %s in one line', async (line, message) => {
     const { code, output } = await openTerminal().run(line);

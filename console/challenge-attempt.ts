@@ -1,0 +1,157 @@
+// One attempt at a challenge. It checks the requirements against the store, and against the events
+// since the challenge was set up.
+import { isJsonObject, type Json } from '../apiserver/apimachinery/kube-object.js';
+import { encodeUtf8 } from '../runtime/utf8.js';
+import { StoreError } from '../store/index.js';
+import { ConsoleRequestError } from './control-commands.js';
+import type { ConsoleEvent, EventOfType, Time } from './events.js';
+import type {
+  Challenge,
+  ChallengeResult,
+  Counter,
+  ObjectRef,
+  Requirement,
+} from './lessons/challenges/challenge.js';
+import { parseObject, readHistory, type ConsoleStore } from './stored-value.js';
+
+export interface ChallengeAttemptDeps {
+  readonly store: ConsoleStore;
+  readonly keyRoot: string;
+}
+
+/** The oldest watches are forgotten first. */
+const maxWatches = 1000;
+
+export class ChallengeAttempt {
+  readonly challenge: Challenge;
+  readonly #deps: ChallengeAttemptDeps;
+  readonly #start: { readonly at: Time; readonly revision: number };
+  /** The watches by request ID, with their last status. A watch can fail after its 200. */
+  readonly #watches = new Map<string, EventOfType<'request'> & { code?: number }>();
+  readonly #restartedMembers = new Set<string>();
+
+  /** @param start The end of the setup, and the revision of its last `create` or `patch`. */
+  constructor(
+    challenge: Challenge,
+    start: { at: Time; revision: number },
+    deps: ChallengeAttemptDeps,
+  ) {
+    this.challenge = challenge;
+    this.#start = start;
+    this.#deps = deps;
+  }
+
+  handleEvent(event: ConsoleEvent): void {
+    if (event.at < this.#start.at) return;
+    if (event.type === 'state' && event.state === 'starting') {
+      this.#restartedMembers.add(event.member);
+    } else if (event.type === 'request' && event.verb === 'watch') {
+      this.#watches.set(event.id, { ...event });
+      const [oldest = ''] = this.#watches.keys();
+      if (this.#watches.size > maxWatches) this.#watches.delete(oldest);
+    } else if (event.type === 'response') {
+      const watch = this.#watches.get(event.id);
+      if (watch) watch.code = event.code;
+    }
+  }
+
+  async check(): Promise<ChallengeResult> {
+    const requirements = await Promise.all(
+      this.challenge.requirements.map(async (requirement) => {
+        const { text } = requirement;
+        try {
+          return { text, isMet: await this.#isMet(requirement) };
+        } catch (error) {
+          if (!(error instanceof StoreError)) throw error;
+          return { text: `${text} The store cannot be read now.`, isMet: false };
+        }
+      }),
+    );
+    return { type: requirements.every(({ isMet }) => isMet) ? 'solved' : 'unsolved', requirements };
+  }
+
+  async #isMet(requirement: Requirement): Promise<boolean> {
+    switch (requirement.type) {
+      case 'object': {
+        const { kvs } = await this.#deps.store.range({ key: this.#keyOf(requirement.object) });
+        const object = kvs[0] && parseObject(kvs[0].value);
+        if (object === undefined) return false;
+        return Object.entries(requirement.fields).every(([path, expected]) =>
+          matchesValue(fieldAt(object, path), expected),
+        );
+      }
+      case 'counter-kept':
+        return this.#isCounterKept(requirement.counter);
+      case 'watched':
+        return this.#wasWatched(requirement.plural, requirement.namespace);
+      case 'not-restarted':
+        return !this.#restartedMembers.has(requirement.member);
+    }
+  }
+
+  /** Reads the history, because the current value grows again after a lost update. */
+  async #isCounterKept({ object, entry }: Counter): Promise<boolean> {
+    const { store } = this.#deps;
+    const { revision, compactRevision } = await store.status();
+    if (compactRevision > this.#start.revision)
+      throw new ConsoleRequestError(
+        'the check needs history that was compacted: reset the challenge',
+      );
+    const keys = { key: this.#keyOf(object) };
+    let previous = 0;
+    for await (const events of readHistory(store, keys, this.#start.revision, revision)) {
+      for (const { kv } of events) {
+        const count = Number(fieldAt(parseObject(kv.value), `data.${entry}`));
+        if (Number.isNaN(count) || count < previous) return false;
+        previous = count;
+      }
+    }
+    return true;
+  }
+
+  async #wasWatched(plural: string, namespace: string): Promise<boolean> {
+    const { revision } = await this.#deps.store.status();
+    return [...this.#watches.values()].some((watch) => {
+      const coversCollection =
+        watch.plural === plural && [namespace, ''].includes(watch.namespace) && watch.name === '';
+      // A watch from a future revision is accepted, but skips the changes before it.
+      const from = Number(new URLSearchParams(watch.path.split('?')[1]).get('resourceVersion'));
+      return coversCollection && watch.code === 200 && from <= revision;
+    });
+  }
+
+  #keyOf({ plural, namespace, name }: ObjectRef): Uint8Array {
+    const segments = [this.#deps.keyRoot, plural, namespace, name];
+    return encodeUtf8(segments.filter((segment) => segment !== undefined).join('/'));
+  }
+}
+
+function fieldAt(object: Json | undefined, path: string): Json | undefined {
+  let value = object;
+  for (const segment of path.split('.')) {
+    if (Array.isArray(value)) value = value[Number(segment)];
+    else value = isJsonObject(value) ? value[segment] : undefined;
+  }
+  return value;
+}
+
+function matchesValue(
+  value: Json | undefined,
+  expected: string | number | readonly string[],
+): boolean {
+  if (typeof expected !== 'object') return value === expected;
+  const words = new Set(typeof value === 'string' ? value.match(/[^\s,]+/g) : []);
+  return words.size === expected.length && expected.every((word) => words.has(word));
+}
+
+/**
+ * Formats a result for a terminal.
+ * @throws ConsoleRequestError unless the challenge is solved, so that the command fails.
+ */
+export function confirmSolved(result: ChallengeResult): string {
+  if (result.type === 'not-set-up')
+    throw new ConsoleRequestError('no challenge is set up: run frontdesk learn challenge NUMBER');
+  if (result.type === 'solved') return 'Solved.';
+  const unmet = result.requirements.filter(({ isMet }) => !isMet).map(({ text }) => text);
+  throw new ConsoleRequestError(`not solved yet. Still required: ${unmet.join(' ')}`);
+}

@@ -1,0 +1,69 @@
+import type { Lesson } from './lesson.js';
+import { links } from './links.js';
+
+const readEachCopy = 'frontdesk learn read /registry/configmaps/default/light';
+
+export const partitionedLeader: Lesson = {
+  title: 'A leader that is cut off',
+  minutes: 5,
+  focus: 'raft',
+  goal: 'See what happens to the writes and reads of a leader that loses its followers.',
+  introduction: `A [partition](${links.failures}) is harder than a crash: the leader keeps running, and clients can still reach it. For a moment, it does not know that its messages are lost.`,
+  needs: 'members',
+  steps: [
+    {
+      instruction: 'Store a color while the network works.',
+      command: 'kubectl create configmap light --from-literal=color=yellow',
+      completesOn: { type: 'put', plural: 'configmaps' },
+      explanation: 'All three logs end with the same entry.',
+    },
+    {
+      instruction:
+        'Cut the leader off from its followers, and send it a write at once. The response takes several seconds.',
+      command: 'frontdesk learn cut-off leader && kubectl create configmap lost',
+      completesOn: [
+        { type: 'member', state: 'cut off' },
+        { type: 'response', verb: 'create', code: { atLeast: 500 } },
+      ],
+      explanation:
+        'The leader added the entry to its own log, but no follower acknowledged it, so it was never committed. The other two members elected a new leader, which put another entry at the same index. The console marks the conflicting entry in red.',
+    },
+    {
+      instruction: 'Your commands now go to the new leader. Change the color.',
+      command: `kubectl patch configmap light -p '{"data":{"color":"green"}}'`,
+      completesOn: { type: 'put', plural: 'configmaps', version: { atLeast: 2 } },
+      explanation: 'The two connected members are a quorum, so they committed the write.',
+    },
+    {
+      instruction: `Ask each member for its own copy, without a check with the others. etcd calls this a [serializable read](${links.guarantees}).`,
+      prediction: {
+        question: 'What will the old leader return?',
+        choices: ['Green.', 'Yellow.', 'An error.'],
+        answer: 1,
+      },
+      command: readEachCopy,
+      completesOn: { type: 'copies-read' },
+      explanation:
+        'A serializable read needs no quorum, so it can be stale. The default, a linearizable read, first confirms with a quorum that the copy is current. On the old leader, it would fail.',
+    },
+    {
+      instruction: 'Repair the network, and read each copy again. Keep an eye on the red entry.',
+      command: `frontdesk learn heal && sleep 2 && ${readEachCopy}`,
+      completesOn: [{ type: 'member', state: 'running', unhealthy: 0 }, { type: 'copies-read' }],
+      explanation:
+        'The old leader learned of the newer term. As a follower, it replaced its conflicting entry with the new leader’s, and received the entries that it had missed.',
+    },
+    {
+      instruction: 'Look for the ConfigMap that you sent to the old leader.',
+      command: 'kubectl get configmap lost',
+      completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 404 },
+      explanation:
+        'It does not exist. No promise was broken, because `kubectl` was never told that the write had succeeded.',
+    },
+  ],
+  recap:
+    'An entry in a leader’s log is not final until a quorum has it. A member that is cut off can commit nothing, and its own copy becomes stale.',
+  realCluster:
+    'etcd behaves in the same way. `etcdctl get --consistency=s` makes a serializable read from the member in `--endpoints`. A Kubernetes read with `resourceVersion=0` can also be stale.',
+  cleanup: 'kubectl delete configmap light',
+};

@@ -1,0 +1,56 @@
+import type { Lesson } from './lesson.js';
+import { links } from './links.js';
+
+const inspectSecret = 'frontdesk inspect /registry/secrets/default/login -o pretty';
+
+export const secretsAtRest: Lesson = {
+  title: 'Secrets in the store and in backups',
+  minutes: 3,
+  focus: 'store',
+  goal: 'Find a password in the store and in a backup.',
+  introduction: `A [Secret](${links.secret}) is an object for passwords and keys. The API server shows it only to authorized users. The store and its backups are not covered by that check.`,
+  needs: 'members',
+  steps: [
+    {
+      instruction: 'Create a Secret.',
+      command: 'kubectl create secret generic login --from-literal=password=swordfish',
+      completesOn: { type: 'put', plural: 'secrets', version: 1 },
+      explanation: 'Like any other object, it is one key in the store.',
+    },
+    {
+      instruction: 'Read that key.',
+      command: inspectSecret,
+      completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
+      explanation:
+        'The password is stored as `c3dvcmRmaXNo`. That is base64, a way to write any bytes as text.',
+    },
+    {
+      instruction: 'Take the password from the stored value, and decode it.',
+      command: `${inspectSecret} | grep password | sed 's/.* //' | base64 -d`,
+      completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
+      explanation: 'You needed no key to get `swordfish` back. base64 is not encryption.',
+    },
+    {
+      instruction: 'Delete the Secret.',
+      command: 'kubectl delete secret login',
+      completesOn: { type: 'delete', plural: 'secrets' },
+      explanation: '`kubectl get` no longer finds it.',
+    },
+    {
+      instruction: 'Save a backup now, and search the file.',
+      prediction: {
+        question: 'Does the backup contain the password?',
+        choices: ['No, it was deleted.', 'Yes, but encrypted.', 'Yes, as it was stored.'],
+        answer: 2,
+      },
+      command: `frontdesk snapshot save backup.db && grep -ao '"password":"[^"]*"' backup.db`,
+      completesOn: { type: 'snapshot' },
+      explanation:
+        'A snapshot includes the history since the last compaction. Reading the file takes no credentials and no running cluster.',
+    },
+  ],
+  recap:
+    'By default, access to the store, its disks or a backup is access to every Secret. Protect backups as you protect passwords.',
+  realCluster: `The default is the same. With [encryption at rest](${links.encryption}), the API server encrypts each Secret before it reaches the store. Both kube-apiserver and \`frontdesk serve\` enable it with \`--encryption-provider-config\`. Earlier backups stay readable.`,
+  cleanup: 'rm -f backup.db',
+};

@@ -1,0 +1,38 @@
+import { configMap, type Challenge } from './challenge.js';
+
+const object = configMap('back-online');
+
+export const lostQuorum: Challenge = {
+  title: 'Make writes work again',
+  focus: 'raft',
+  lessons: [5, 11],
+  introduction:
+    'One member’s machine has crashed, and its replacement arrives next week. The cluster should tolerate that, yet every write fails. `frontdesk learn heal MEMBER` repairs a single member. Before you leave this challenge, repair all with `frontdesk learn heal`.',
+  goal: 'Find out why writes fail, and create the ConfigMap `back-online` without restarting the crashed member.',
+  setup: [
+    { type: 'delete', object },
+    { type: 'control', command: { type: 'fault', member: 'member-3', fault: 'kill' } },
+    { type: 'control', command: { type: 'fault', member: 'member-1', fault: 'cut off' } },
+  ],
+  requirements: [
+    {
+      text: 'A quorum has stored the ConfigMap `back-online`.',
+      type: 'object',
+      object,
+      fields: {},
+    },
+    {
+      text: 'The crashed member was not restarted. If it was, reset the challenge.',
+      type: 'not-restarted',
+      member: 'member-3',
+    },
+  ],
+  hints: [
+    'A quorum is two members that can reach each other. In the console’s Raft view, see whose messages are lost.',
+    'One member is running, but cut off. Heal only that one, and allow a few seconds for the election.',
+  ],
+  solution: ['frontdesk learn heal member-1 && sleep 4', 'kubectl create configmap back-online'],
+  recap:
+    'Two running members are a quorum only if they can reach each other. Until the third is back, the cluster tolerates no further failure.',
+  cleanup: 'frontdesk learn heal && kubectl delete configmap back-online',
+};

@@ -1,0 +1,82 @@
+// The challenge format. A challenge is data: a situation to set up, and the requirements of a
+// solution. They describe the cluster and its requests, so any commands that meet them count.
+import type { ControlCommand } from '../../events.js';
+import type { Lesson } from '../lesson.js';
+
+export interface Challenge extends Pick<
+  Lesson,
+  'title' | 'focus' | 'goal' | 'introduction' | 'recap'
+> {
+  /** The numbers of the lessons that teach what the challenge needs. */
+  readonly lessons: readonly number[];
+  /** `frontdesk learn challenge` runs these in order. Running them again resets the challenge. */
+  readonly setup: readonly SetupAction[];
+  /** After the setup, its command keeps running, and increments this entry of a ConfigMap. */
+  readonly counter?: Counter;
+  readonly requirements: readonly Requirement[];
+  /** Each hint gives away more than the one before it. */
+  readonly hints: readonly string[];
+  /** The shell commands of one solution. */
+  readonly solution: readonly string[];
+  readonly cleanup: string;
+}
+
+/** Names an object of the core API group. */
+export interface ObjectRef {
+  readonly plural: 'configmaps' | 'namespaces' | 'pods';
+  readonly namespace?: string;
+  readonly name: string;
+}
+
+export interface Counter {
+  readonly object: ObjectRef;
+  readonly entry: string;
+  readonly manager: string;
+}
+
+export type SetupAction =
+  /** `create` first deletes an object of that name. `manager` is the write's field manager. */
+  | {
+      readonly type: 'create' | 'patch';
+      readonly object: ObjectRef;
+      /** In a value, `$revision` stands for the revision of the previous `create` or `patch`. */
+      readonly data?: Readonly<Record<string, string>>;
+      readonly manager?: string;
+    }
+  | { readonly type: 'delete'; readonly object: ObjectRef }
+  /** The text can also use `$revision`. */
+  | { readonly type: 'file'; readonly name: string; readonly text: string }
+  | { readonly type: 'snapshot'; readonly name: string }
+  | { readonly type: 'control'; readonly command: ControlCommand };
+
+/** `text` is shown to the learner as met or not met, so it must not give away the answer. */
+export type Requirement = { readonly text: string } & (
+  | {
+      /** The object exists with these fields, which are named by paths such as `data.color`. */
+      readonly type: 'object';
+      readonly object: ObjectRef;
+      /** A list matches a string with exactly those words, in any order. */
+      readonly fields: Readonly<Record<string, string | number | readonly string[]>>;
+    }
+  /** No write since the setup has lowered or removed the counter. */
+  | { readonly type: 'counter-kept'; readonly counter: Counter }
+  /** A client has watched this collection since the setup, and the watch did not fail. */
+  | { readonly type: 'watched'; readonly plural: string; readonly namespace: string }
+  | { readonly type: 'not-restarted'; readonly member: string }
+);
+
+export type ChallengeResult =
+  | { readonly type: 'not-set-up' }
+  | {
+      readonly type: 'solved' | 'unsolved';
+      readonly requirements: readonly { readonly text: string; readonly isMet: boolean }[];
+    };
+
+export const configMap = (name: string, namespace = 'default'): ObjectRef => ({
+  plural: 'configmaps',
+  namespace,
+  name,
+});
+
+export const describeLessons = ({ lessons }: Challenge): string =>
+  `${lessons.length === 1 ? 'lesson' : 'lessons'} ${lessons.join(' and ')}`;

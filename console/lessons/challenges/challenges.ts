@@ -1,0 +1,17 @@
+// The challenges. A challenge's number is its position in this list.
+import { brokenManifest } from './1-broken-manifest.js';
+import { changedValue } from './2-changed-value.js';
+import { concurrentUpdate } from './3-concurrent-update.js';
+import { compactedWatch } from './4-compacted-watch.js';
+import { lostQuorum } from './5-lost-quorum.js';
+import { deletedNamespace } from './6-deleted-namespace.js';
+import type { Challenge } from './challenge.js';
+
+export const challenges: readonly Challenge[] = [
+  brokenManifest,
+  changedValue,
+  concurrentUpdate,
+  compactedWatch,
+  lostQuorum,
+  deletedNamespace,
+];

@@ -1,0 +1,43 @@
+// Attempts at the challenges by number, besides their own solutions. Each starts after a reset.
+
+const patch = (name: string, data: object): string =>
+  `kubectl patch configmap ${name} -p '${JSON.stringify({ data })}'`;
+const blame = (manager: string): string => `kubectl label configmap checkout changed-by=${manager}`;
+const watchMenu = (revision: number): string =>
+  `kubectl get --raw "/api/v1/namespaces/menu/configmaps?watch=1&resourceVersion=${revision}&timeoutSeconds=1"`;
+const correctDishes = patch('watcher', { dishes: 'dish-rice,dish-pie' });
+const replacePrice = `kubectl get configmap tickets -o yaml | sed 's/price: "20"/price: "25"/' | kubectl replace -f -`;
+
+/** Plausible mistakes, each with a part of the one requirement that it does not meet. */
+export const wrongAttempts: Record<number, [command: string, unmet: string][]> = {
+  1: [['kubectl run kiosk --image=nginx', 'the port']],
+  2: [
+    [`${patch('checkout', { timeout: '45' })}; ${blame('dashboard')}`, 'field manager'],
+    [`${patch('checkout', { timeout: '30' })}; ${blame('nightly-sync')}`, 'just before'],
+  ],
+  3: [
+    ['grep -v resourceVersion challenge-3.yaml | kubectl replace -f -', 'lowered'],
+    [
+      'kubectl delete configmap tickets; kubectl create configmap tickets --from-literal=price=25 --from-literal=sold=999',
+      'lowered',
+    ],
+  ],
+  4: [
+    [
+      `kubectl get --raw "$(kubectl get configmap watcher -o jsonpath='{.data.url}')"; ${correctDishes}`,
+      'did not fail',
+    ],
+    [`${watchMenu(999_999)}; ${correctDishes}`, 'did not fail'],
+    [`${watchMenu(0)}; ${patch('watcher', { dishes: 'dish-rice dish-soup dish-pie' })}`, 'exactly'],
+  ],
+  5: [['frontdesk learn heal; kubectl create configmap back-online', 'not restarted']],
+  6: [
+    ['kubectl create namespace billing; kubectl create configmap invoices -n billing', 'latest'],
+    ['frontdesk learn restore challenge-6-tue.db', 'no copy'],
+  ],
+};
+
+export const otherSolutions: Record<number, string> = {
+  3: `${replacePrice} || ${replacePrice} || ${replacePrice}`,
+  4: `${watchMenu(0)}; ${correctDishes}`,
+};
