@@ -25,11 +25,10 @@ import {
 } from './types.js';
 import { utilities } from './utilities.js';
 
-const utilityNames = [...utilities.keys(), ...builtinNames].sort();
+const utilityNames = [...utilities.keys(), ...builtinNames, ...editorNames, 'download'].sort();
 const helpLines = [
   'kubectl, k or frontdesk: apply, get, describe and more',
   'etcdctl: get, put, watch and more',
-  'vi FILE or nano FILE edits a file, and download FILE saves it on your computer',
   `Utilities: ${utilityNames.join(', ')}`,
   'Syntax: for "…" | > >> < && || ; & $X $(…) {a,b} {1..5}',
   'For their commands, type: kubectl help, or etcdctl help',

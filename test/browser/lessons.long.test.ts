@@ -270,4 +270,14 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     await ui.page.getByRole('button', { name: 'All lessons' }).click();
     await ui.page.getByRole('button', { name: /^1\. What is stored.*done/ }).waitFor();
   });
+
+  it('opens a challenge from a link, and checks commands from a terminal', async () => {
+    await ui.page.goto(new URL('/#challenge=2', ui.learn.link).href);
+    await ui.learn.run('frontdesk learn challenge 2');
+    await ui.page.getByRole('button', { name: 'Show a solution' }).click();
+    await ui.learn.run((await ui.page.locator('.feedback pre').allTextContents()).join('\n'));
+    await ui.page.getByRole('button', { name: 'Check', exact: true }).click();
+    expect(await textOf('.feedback .answer')).toBe('✓ Solved');
+    await ui.screenshot('challenge');
+  });
 });

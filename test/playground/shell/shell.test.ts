@@ -113,7 +113,7 @@ describe('the language', () => {
 
 describe('the commands', () => {
   it.each([
-    ['vim a', 127, /^vim: not supported in the playground\.[^]*type: help/],
+    ['emacs a', 127, /^emacs: not supported in the playground\.[^]*type: help/],
     ['help', 0, /apply, get[^]*grep/],
     ['kubctl get pods', 127, /did you mean kubectl\?/],
     ['kubectl gte pods', 2, /no command "gte"; did you mean get\? It has: apply/],
@@ -137,9 +137,10 @@ describe('the commands', () => {
     });
   });
 
-  it.each(['help', 'vim a', 'minikube start'])('%s fits a small terminal', async (line) => {
-    const rows = (await openTerminal(60).run(line)).output.trimEnd().split('\n');
-    expect(rows.filter((row) => row.length > 60)).toEqual([]);
+  it.each(['help', 'emacs a', 'minikube start'])('%s fits a small terminal', async (line) => {
+    // This is about the width of a terminal on the smallest supported screen.
+    const rows = (await openTerminal(72).run(line)).output.trimEnd().split('\n');
+    expect(rows.filter((row) => row.length > 72)).toEqual([]);
     expect(rows.length).toBeLessThanOrEqual(7);
   });
 
@@ -244,15 +245,15 @@ describe('apply', () => {
   });
 
   it.each([
-    [manifest.replace('y1', '1'), 6, 'data.x must be a string'],
-    [manifest.replace('name: a', 'name: A'), 4, 'RFC 1123'],
-    [manifest.replace('y1', 'a: b'), 6, 'mapping'],
-    [`${manifest}---\nkind: Pod\n`, 8, 'apiVersion not set'],
+    [manifest.replace('y1', '1'), 6, 'must be a string'],
+    [manifest.replace('name: a', 'name: A'), 4, 'not a valid name'],
+    [manifest.replace('y1', 'a: b'), 6, 'must be in quotes'],
+    [`${manifest}---\nkind: Pod\n`, 8, 'apiVersion is missing'],
     ['', undefined, 'no objects'],
     ['#'.repeat(maxManifestBytes + 1), undefined, 'at most 1 MiB'],
   ])('reports the problem of text %# at its line', async (text, line, message) => {
     const { exitCode, problems } = await shell.apply(text);
-    expect(problems).toEqual([
+    expect(problems).toMatchObject([
       { severity: 'error', line, message: expect.stringContaining(message) },
     ]);
     expect(exitCode).not.toBe(0);

@@ -62,13 +62,13 @@ export function MessageHistory({ box, members, messages }: MessageHistoryProps) 
           </g>
         );
       })}
-      {causesOf(columns).map(({ n, sender, text }) => (
+      {causesOf(columns).map(({ n, sender, text, anchor }) => (
         <text
           key={n}
           class="cause halo strong"
           x={left + (n + 0.15) * width}
           y={yOf(sender) - 13}
-          text-anchor="middle"
+          text-anchor={anchor}
           font-size={12}
         >
           {text}
@@ -120,6 +120,8 @@ function causesOf(columns: readonly (readonly MessageView[])[]) {
     const n = columns.findLastIndex(([first]) => first?.kind === kind);
     const { sender, term = 0 } = columns[n]?.[0] ?? {};
     if (sender === undefined) return [];
-    return [{ n, sender, text: kind === 'vote' ? `term ${term}` : 'timeout' }];
+    // The two labels are only two columns apart.
+    const anchor = kind === 'vote' ? 'middle' : 'end';
+    return [{ n, sender, text: kind === 'vote' ? `term ${term}` : 'timeout', anchor }];
   });
 }
