@@ -126,6 +126,9 @@ export function prepareUpdate(
 
 function recordManagedFields(attempt: UpdateAttempt): Incremental<void> | undefined {
   const { write, object, old, rules } = attempt;
+  // kube-apiserver warns about duplicates even if the subresource ignores them.
+  if (!rules.isMain) dedupeOwnerReferences(object, 'admitted', write.context.warn);
+
   // Fields that the endpoint ignores must not get a new owner.
   resetProtectedFields(write, object, old, rules);
   return rules.ownership === 'record' ? recordWrite(write, old, object) : undefined;
