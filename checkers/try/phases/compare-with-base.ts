@@ -10,7 +10,7 @@ import { hasStandInCrd } from '../prerequisites/stand-ins.js';
 import { isUnservedApi } from '../prerequisites/unserved-apis.js';
 import type { RuleProblem, Target } from '../rules/rule.js';
 import { listObjects, nameOf } from '../snapshot/snapshot.js';
-import { Trial } from '../trial/trial.js';
+import type { Trial } from '../trial/trial.js';
 import { distinct, identityOf, separateExcused } from '../trial/verdict.js';
 import type { PhaseContext, Results } from './phase.js';
 

@@ -9,7 +9,7 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { objectRejectedRule } from '../rules/later-phases/rejections.js';
-import { Trial } from '../trial/trial.js';
+import type { Trial } from '../trial/trial.js';
 import { isAccepted } from './is-accepted.js';
 
 /** The server's default range holds only 253 Services. */

@@ -19,7 +19,7 @@ import { toSource } from '../trial/origins.js';
 import { judge } from '../trial/verdict.js';
 import type { TryReport } from '../types.js';
 import { isBuiltDependency, pathsReadBy } from './changes.js';
-import { GitRepository } from './git.js';
+import type { GitRepository } from './git.js';
 import type { Selection } from './select-cases.js';
 import type { TryCase } from './types.js';
 

@@ -4,7 +4,7 @@
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { describeObject } from '../../../report.js';
 import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
-import { Subject } from '../../snapshot/subject.js';
+import type { Subject } from '../../snapshot/subject.js';
 import type { Omission } from '../moments.js';
 import type { RuleAssumption } from '../rule.js';
 import type { AbsenceFacts, MissingObject } from './absence.js';

@@ -24,7 +24,7 @@ import { isInside } from '../../../input/repository-root.js';
 import { formatOf } from '../../../input/sources.js';
 import { withoutEncryption } from '../model/encryption.js';
 import { NotRendered } from '../model/not-rendered.js';
-import { SourceResolver } from '../model/source-resolver.js';
+import type { SourceResolver } from '../model/source-resolver.js';
 import { listLocalFiles } from '../render/build-inputs.js';
 import type { RenderContext } from '../render/directories.js';
 import { fluxKustomization, renderDirectory } from './flux-kustomization.js';

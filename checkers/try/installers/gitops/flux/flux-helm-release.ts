@@ -192,16 +192,38 @@ function postRenderOf(spec: JsonObject, { flux }: GitOpsContext): FluxRelease['p
   return { overlays, includesHooks, spec: { commonMetadata: spec['commonMetadata'] } };
 }
 
+function toChartRequest(
+  object: KubeObject,
+  values: JsonObject,
+  { spec, location, valuesRoot, exclusions }: LocatedChart & { readonly spec: JsonObject },
+  context: GitOpsContext,
+): ChartRequest {
+  return {
+    name: releaseNameOf(object),
+    namespace: targetNamespaceOf(object),
+    path: location.path,
+    pulled: location.pulled,
+    owner: object,
+    files: getStrings(spec, 'valuesFiles')
+      .map((file) => join(valuesRoot, file))
+      .filter((file) => exclusions?.excludes(file) !== true),
+    skipsMissingFiles: getBool(spec, 'ignoreMissingValuesFiles'),
+    replacesDefaultValues: true,
+    buildMetadata: buildMetadataOf(spec, context),
+    exclusions,
+    texts: Object.keys(values).length === 0 ? [] : [stringifyYaml(values)],
+    set: [],
+    setString: [],
+  };
+}
+
 /** @throws NotRendered if the release is suspended, for another cluster, or not reproducible. */
 async function load(object: KubeObject, context: GitOpsContext): Promise<DeliveryContent> {
   requireActive(object);
   const spec = getObject(object, 'spec') ?? {};
   const chart = findChart(object, context);
-  const { repository, location, valuesRoot, exclusions } = await locateChart(
-    chart.spec,
-    chart.owner,
-    context,
-  );
+  const located = await locateChart(chart.spec, chart.owner, context);
+  const { repository, location } = located;
   let values: JsonObject;
   try {
     values = readValues(object, context);
@@ -215,23 +237,7 @@ async function load(object: KubeObject, context: GitOpsContext): Promise<Deliver
   }
   const postRender = postRenderOf(spec, context);
   const namespace = targetNamespaceOf(object);
-  const request = {
-    name: releaseNameOf(object),
-    namespace,
-    path: location.path,
-    pulled: location.pulled,
-    owner: object,
-    files: getStrings(chart.spec, 'valuesFiles')
-      .map((file) => join(valuesRoot, file))
-      .filter((file) => exclusions?.excludes(file) !== true),
-    skipsMissingFiles: getBool(chart.spec, 'ignoreMissingValuesFiles'),
-    replacesDefaultValues: true,
-    buildMetadata: buildMetadataOf(chart.spec, context),
-    exclusions,
-    texts: Object.keys(values).length === 0 ? [] : [stringifyYaml(values)],
-    set: [],
-    setString: [],
-  };
+  const request = toChartRequest(object, values, { ...located, spec: chart.spec }, context);
   const prepared = await prepareRelease(request, { ...context, repository });
   const storageNamespace = getString(spec, 'storageNamespace') || object.metadata.namespace;
   const release: FluxRelease = {
