@@ -67,7 +67,7 @@ export class FileRoles {
       'data',
       ['generators', 'transformers', 'validators'].flatMap((key) => getStrings(content, key)),
     );
-    add('base', getStrings(content, 'resources'));
+    add('partial', getStrings(content, 'resources'));
     add(
       'patch',
       ['patchesStrategicMerge', 'patches'].flatMap((key) => getStrings(content, key)),

@@ -7,12 +7,8 @@ import {
   hasUtf8Bom,
 } from '../../apiserver/apimachinery/text-encoding.js';
 import { describeFailure } from '../../client/describe-failure.js';
-import {
-  checkFile,
-  emptyResult,
-  type FileOptions,
-  type FileResult,
-} from '../../client/diagnostics/check-file.js';
+import { checkFile, type FileOptions } from '../../client/diagnostics/check-file.js';
+import { emptyResult, type FileResult } from '../../client/diagnostics/file-result.js';
 import type { KindCatalog } from '../../client/diagnostics/kind-catalog.js';
 import { FileRoles, type FileRole } from './file-roles.js';
 import { findFiles } from './find-files.js';

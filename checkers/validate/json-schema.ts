@@ -8,6 +8,8 @@ import {
 
 const keepsUnknown = 'x-kubernetes-preserve-unknown-fields';
 const intOrString = 'x-kubernetes-int-or-string';
+/** These keywords hold a number in JSON Schema. In a CRD, each is a flag beside the bound. */
+const exclusiveBounds = { exclusiveMinimum: 'minimum', exclusiveMaximum: 'maximum' };
 /** References can expand exponentially. */
 const maxNodes = 500_000;
 
@@ -62,10 +64,7 @@ function convertNode(
   for (const junctor of ['allOf', 'anyOf', 'oneOf'])
     if (junctor in node) node[junctor] = getObjects(node, junctor).map(convert);
   if ('not' in node) node['not'] = convert(node['not']);
-  for (const [exclusive, bound] of [
-    ['exclusiveMinimum', 'minimum'],
-    ['exclusiveMaximum', 'maximum'],
-  ] as const)
+  for (const [exclusive, bound] of Object.entries(exclusiveBounds))
     if (typeof node[exclusive] === 'number') {
       node[bound] = node[exclusive];
       node[exclusive] = true;

@@ -98,7 +98,7 @@ async function readCrds(source: string, signal: AbortSignal | undefined): Promis
   const { files, errors } = await findFiles(source, []);
   if (errors.length > 0) throw new Error(errors.join('; '));
   const roles = new FileRoles(files);
-  const whole = files.filter((file) => ['complete', 'base'].includes(roles.of(file)));
+  const whole = files.filter((file) => ['complete', 'partial'].includes(roles.of(file)));
   return requireSome(whole.flatMap((file) => parseCrds(decodeText(readFileSync(file)), file)));
 }
 
@@ -110,20 +110,20 @@ function parseCrds(text: string, name: string): KubeObject[] {
     .filter(({ kind }) => kind === crdKind);
 }
 
-function addCrd(server: KindCatalog, crd: KubeObject): void {
+function addCrd(catalog: KindCatalog, crd: KubeObject): void {
   const subject = new Subject(crd, { holdsSecret: false });
-  const resource = server.find(crd.apiVersion, crd.kind);
+  const resource = catalog.find(crd.apiVersion, crd.kind);
   if (resource === undefined)
     throw new Error(`${subject.label} has the unserved apiVersion ${crd.apiVersion}`);
   const problems = checkObject(subject, {
-    server,
+    catalog,
     resource,
     completeness: 'complete',
     placeholders: [],
   });
   const error = problems.find(({ severity }) => severity !== 'warning');
   if (error !== undefined) throw new Error(error.message);
-  server.addCrd(crd);
+  catalog.addCrd(crd);
 }
 
 async function addSchema(

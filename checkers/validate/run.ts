@@ -1,7 +1,8 @@
 // The entry point of `frontdesk validate`. It finds the inputs, checks each one, loads the schemas
 // of the kinds that were unknown, and checks the inputs with those kinds again.
 import { setImmediate } from 'node:timers/promises';
-import type { FileOptions, FileResult } from '../../client/diagnostics/check-file.js';
+import type { FileOptions } from '../../client/diagnostics/check-file.js';
+import type { FileResult } from '../../client/diagnostics/file-result.js';
 import { KindCatalog, type KindName } from '../../client/diagnostics/kind-catalog.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import { releaseWithGates } from '../../cluster/flags/feature-gates.js';

@@ -28,7 +28,7 @@ import { resolvePath, toViolation } from './violation.js';
 import { shorten, type Subject } from './wording.js';
 
 export interface ObjectContext {
-  readonly server: OfflineValidator;
+  readonly catalog: OfflineValidator;
   readonly resource: Resource;
   readonly completeness: Completeness;
   /** The fields whose values are variables or encrypted. */
@@ -38,7 +38,7 @@ export interface ObjectContext {
 }
 
 export function checkObject(subject: Subject, context: ObjectContext): Problem[] {
-  const { server, resource, completeness, placeholders, isLiteral = false } = context;
+  const { catalog, resource, completeness, placeholders, isLiteral = false } = context;
   const asIs = validateCopy(subject.object, context, 'strict');
   if (asIs?.errors.length === 0 && asIs.ruleErrors.length === 0)
     return [
@@ -47,7 +47,7 @@ export function checkObject(subject: Subject, context: ObjectContext): Problem[]
     ];
 
   // Only an object with a mistake pays for the explanations.
-  const decoding = new Decoding(subject, typeOf(resource.schema, server.types), {
+  const decoding = new Decoding(subject, typeOf(resource.schema, catalog.types), {
     isPatch: completeness === 'patch',
     isLiteral,
   });
@@ -59,7 +59,7 @@ export function checkObject(subject: Subject, context: ObjectContext): Problem[]
     ...verdict.errors.map((error) => toViolation(error, object)),
     ...verdict.ruleErrors
       .map((error) => toViolation(error, object, { isCelRule: true }))
-      .map((it) => ({ ...it, ruleText: findRuleText(it, server.types.get(resource.schema)) })),
+      .map((it) => ({ ...it, ruleText: findRuleText(it, catalog.types.get(resource.schema)) })),
   ];
   const unknownValues = [...decoding.unknownValues, ...placeholders];
   const causes = selectRootCauses(violations, {
@@ -86,23 +86,23 @@ export function checkObject(subject: Subject, context: ObjectContext): Problem[]
   ];
 }
 
-/** In strict mode, returns undefined if the server could not decode it. */
+/** In strict mode, returns undefined if the object has an unknown field or a wrong type. */
 function validateCopy(
   written: JsonObject,
-  { server, resource }: ObjectContext,
+  { catalog, resource }: ObjectContext,
   mode: 'strict' | 'lenient',
 ): OfflineVerdict | undefined {
   const { schema, group, version, kind, isCustom = false } = resource;
   const object = cloneJson(written);
   object['apiVersion'] = apiVersionOf(group, version);
   object['kind'] = kind;
-  const { problems, hasMismatch } = prune(object, typeOf(schema, server.types), {
+  const { problems, hasMismatch } = prune(object, typeOf(schema, catalog.types), {
     isBuiltIn: !isCustom,
   });
   if (mode === 'strict' && (hasMismatch || problems.length > 0)) return undefined;
   getOrCreateObject(object, 'metadata');
   // Safe because the three fields were set above, and pruning has checked the metadata.
-  return server.validateCreate(resource, object as KubeObject);
+  return catalog.validateCreate(resource, object as KubeObject);
 }
 
 /** Takes a valid object. This serializes it, so it is only worth calling for a long document. */
@@ -137,9 +137,9 @@ export const checkNodePorts = (subject: Subject): Problem[] =>
   });
 
 /** Finds the fields that only another release or a feature gate would keep. */
-function findReleaseProblems(subject: Subject, { server, resource }: ObjectContext): Problem[] {
-  const { release } = server;
-  return findNewUses(server, 'drops', resource.schema, [subject.object, undefined]).map(
+function findReleaseProblems(subject: Subject, { catalog, resource }: ObjectContext): Problem[] {
+  const { release } = catalog;
+  return findNewUses(catalog, 'drops', resource.schema, [subject.object, undefined]).map(
     ({ feature, path: text }): Problem => {
       const path = resolvePath(text, subject.object);
       const place = { path, isAtKey: true, hint: `it ${remedy(feature, release)}` };

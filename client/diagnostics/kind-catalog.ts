@@ -22,6 +22,7 @@ export class KindCatalog extends OfflineValidator {
     string,
     { readonly byFile: Map<string, KubeObject>; served: KubeObject }
   >();
+  readonly #fromSchemas = new Set<Resource>();
   #hasRepeatedCrds = false;
 
   constructor(release: Release = defaultRelease) {
@@ -74,6 +75,13 @@ export class KindCatalog extends OfflineValidator {
       metadata: {},
       spec: { group, names: { kind }, versions },
     });
+    const resource = this.find(apiVersion, kind);
+    if (resource?.isCustom === true) this.#fromSchemas.add(resource);
+  }
+
+  /** Whether the resource comes from `addSchema`, and not from a CRD. */
+  hasOnlySchema(resource: Resource): boolean {
+    return this.#fromSchemas.has(resource);
   }
 
   /** A resource that accepts any content, and so checks only the metadata. */

@@ -19,6 +19,8 @@ export interface Problem extends Pick<Diagnostic, 'code' | 'message' | 'hint'> {
   readonly related?: { readonly path: FieldPath; readonly label: string } | undefined;
 }
 
+export const isError = ({ severity }: Problem | Diagnostic): boolean => severity !== 'warning';
+
 /** Whether `path` is `ancestor` or below it. */
 export const isWithin = (path: FieldPath, ancestor: FieldPath): boolean =>
   ancestor.every((key, index) => path[index] === key);

@@ -28,26 +28,26 @@ type CountProblems = (value: Json) => number;
 
 export function explainSyntax(
   parsed: ParsedDocument,
-  document: Locator,
+  locator: Locator,
   countProblems: CountProblems = () => 0,
 ): SyntaxReport {
   const diagnostics: Diagnostic[] = [];
   let repaired = parsed;
   while (repaired.error !== undefined && diagnostics.length < maxRepairs) {
     const { error } = repaired;
-    const obstacle = findObstacle(repaired, error, document);
+    const obstacle = findObstacle(repaired, error, locator);
     const best = obstacle === undefined ? findRepair(repaired, error, countProblems) : undefined;
     if (best === undefined) {
-      diagnostics.push(obstacle ?? describeError(repaired, error, document));
+      diagnostics.push(obstacle ?? describeError(repaired, error, locator));
       break;
     }
     const { index, columns, message, hint, quotingHint = hint } = best.repair;
     const range = { line: parsed.firstLine + index, ...columns };
     diagnostics.push(
-      document.atRange(range, {
+      locator.atRange(range, {
         code: 'syntax',
         message,
-        hint: document.holdsSecret ? hint : quotingHint,
+        hint: locator.holdsSecret ? hint : quotingHint,
       }),
     );
     repaired = best.result;
@@ -77,11 +77,11 @@ const obstacles = [
 function findObstacle(
   parsed: ParsedDocument,
   error: YamlSyntaxError,
-  document: Locator,
+  locator: Locator,
 ): Diagnostic | undefined {
   const { text, firstLine } = parsed;
   if (error instanceof DocumentTooLargeError)
-    return document.atRange(
+    return locator.atRange(
       { line: firstLine, column: 1, endColumn: 2 },
       { code: 'too-large', message: error.reason },
     );
@@ -96,7 +96,7 @@ function findObstacle(
         column: match.index + 1,
         endColumn: match.index + match[0].length + 1,
       };
-      return document.atRange(range, { code: 'syntax', message, hint });
+      return locator.atRange(range, { code: 'syntax', message, hint });
     }
   return undefined;
 }
@@ -150,7 +150,7 @@ function findRepair(
 function describeError(
   parsed: ParsedDocument,
   error: YamlSyntaxError,
-  document: Locator,
+  locator: Locator,
 ): Diagnostic {
   const lines = parsed.text.split('\n', error.line - parsed.firstLine + 1);
   const text = lines.pop() ?? '';
@@ -167,13 +167,13 @@ function describeError(
       parsed.firstLine,
     );
     if (comma !== undefined)
-      return document.atRange(comma.range, { code: 'syntax', message: comma.message });
+      return locator.atRange(comma.range, { code: 'syntax', message: comma.message });
   }
   // Some reasons quote the text.
-  const reason = document.holdsSecret
+  const reason = locator.holdsSecret
     ? error.reason.replace(/["'\\].{2,}|(?<=: )\S+$/s, '...')
     : shorten(error.reason, 200);
-  return document.atRange(range, {
+  return locator.atRange(range, {
     code: 'syntax',
     message: reason,
   });

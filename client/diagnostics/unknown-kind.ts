@@ -1,10 +1,10 @@
-// Decides what an apiVersion and kind that the server does not have stand for.
+// Decides what an apiVersion and kind that the catalog does not have stand for.
 import { apiVersionOf, parseApiVersion } from '../../apiserver/apimachinery/kube-object.js';
 import { compareVersions } from '../../apiserver/kinds/resource-registry.js';
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import { findKindFeature } from '../../apiserver/releases/release.js';
-import type { OfflineValidator } from '../../apiserver/rest/offline-validator.js';
 import { remedy } from '../../apiserver/rest/release-rules.js';
+import type { KindCatalog } from './kind-catalog.js';
 import type { Problem } from './problem.js';
 import { findMisspelled, quote, shorten } from './wording.js';
 
@@ -17,13 +17,15 @@ export type UnknownKind =
       readonly isNearMiss: boolean;
       readonly intended?: Resource | undefined;
     }
+  /** Its group is not built in and has no dot, so no CRD can define it. */
+  | { readonly type: 'invalid-group'; readonly problem: Problem }
   /** A CRD may define it. */
   | { readonly type: 'custom'; readonly similarKind: string | undefined }
   /** It configures a tool or a component, and is never sent to an API server. */
   | { readonly type: 'configuration' };
 
 const configurationGroup =
-  /(?:^|\.)config\.(?:k8s|kubernetes)\.io$|^(?:(?:kubeadm|audit|apiserver)\.k8s\.io|kind\.x-k8s\.io|k3d\.io|eksctl\.io|kpt\.dev|backstage\.io|skaffold)$/;
+  /(?:^|\.)config\.(?:k8s|kubernetes)\.io$|^(?:(?:kubeadm|audit|apiserver)\.k8s\.io|kind\.x-k8s\.io|k3d\.io|eksctl\.io|kpt\.dev|backstage\.io|skaffold|openslo|n9)$/;
 
 const versionOf = ({ group, version }: Resource): string => apiVersionOf(group, version);
 
@@ -47,11 +49,7 @@ export function isTypoOf(kind: string, known: string): boolean {
   return long.some((_, index) => long.toSpliced(index, 1).join() === short.join());
 }
 
-export function classifyKind(
-  apiVersion: string,
-  kind: string,
-  server: OfflineValidator,
-): UnknownKind {
+export function classifyKind(apiVersion: string, kind: string, catalog: KindCatalog): UnknownKind {
   const { group, version } = parseApiVersion(apiVersion);
   if (
     configurationGroup.test(group) ||
@@ -59,13 +57,13 @@ export function classifyKind(
     (apiVersion === 'v1' && kind === 'Config')
   )
     return { type: 'configuration' };
-  const { release } = server;
+  const { release } = catalog;
   const unserved = `Kubernetes ${release.name} does not serve ${shorten(kind)} in ${shorten(apiVersion)}`;
   const feature = findKindFeature(apiVersion, kind);
   if (feature !== undefined)
     return mistake('apiVersion', unserved, `it ${remedy(feature, release)}`);
 
-  const resources = server.resources.sort((a, b) => compareVersions(a.version, b.version));
+  const resources = catalog.resources.sort((a, b) => compareVersions(a.version, b.version));
   const inGroup = resources.filter((resource) => resource.group === group);
   // The group of a CRD has a dot, and another group's kind of the same name is unrelated to it.
   const mayBeCustom = group.includes('.') && inGroup.every(({ isCustom }) => isCustom === true);
@@ -77,8 +75,9 @@ export function classifyKind(
     ...(mayBeCustom ? resources.filter(isMisspelledGroup) : resources),
   ];
   const sameKind = candidates.find((resource) => resource.kind === kind);
-  // A schema, unlike a CRD, has no plural and says nothing about the other versions of its kind.
-  if (sameKind?.plural === '') return { type: 'custom', similarKind: undefined };
+  // A schema, unlike a CRD, says nothing about the other versions of its kind.
+  if (sameKind !== undefined && catalog.hasOnlySchema(sameKind))
+    return { type: 'custom', similarKind: undefined };
   if (sameKind !== undefined) {
     const message =
       sameKind.isCustom === true
@@ -106,7 +105,7 @@ export function classifyKind(
     (it) => it.kind === similarKind || it.shortNames.includes(kind.toLowerCase()),
   );
   if (similar !== undefined) {
-    const intended = server.find(apiVersion, similar.kind);
+    const intended = catalog.find(apiVersion, similar.kind);
     const hint = `did you mean ${quote(similar.kind)}${intended === undefined ? ` in ${versionOf(similar)}` : ''}?`;
     return mistake('kind', `unknown kind ${quote(kind)}`, hint, intended);
   }
@@ -126,11 +125,10 @@ export function classifyKind(
       isNearMiss: false,
       problem: { code: 'unknown-kind', path: ['kind'], message: unserved },
     };
-  // This is only a warning, because the document may configure a tool that is not listed above.
   const message = `${unserved}, and the group of a custom resource needs a dot`;
+  const hint = 'write the whole group, or use --skip if this is not a Kubernetes object';
   return {
-    type: 'mistake',
-    isNearMiss: false,
-    problem: { code: 'unknown-kind', severity: 'warning', path: ['apiVersion'], message },
+    type: 'invalid-group',
+    problem: { code: 'unknown-kind', path: ['apiVersion'], message, hint },
   };
 }

@@ -124,12 +124,12 @@ function summarize(problems: readonly LocatedProblem[], reason: string): string 
 }
 
 function findProblems(error: unknown, subject: Subject, { object }: SourceManifest): Problem[] {
-  const server = (catalog ??= new KindCatalog());
-  const resource = server.find(object.apiVersion, object.kind);
+  catalog ??= new KindCatalog();
+  const resource = catalog.find(object.apiVersion, object.kind);
   if (error instanceof UnknownKindError) {
     // The server may have other kinds than the catalog, so its own answer is the message.
-    const unknown = classifyKind(object.apiVersion, object.kind, server);
-    return unknown.type === 'mistake'
+    const unknown = classifyKind(object.apiVersion, object.kind, catalog);
+    return 'problem' in unknown
       ? [{ code: 'unknown-kind', path: unknown.problem.path, message: error.message }]
       : [];
   }
@@ -150,9 +150,9 @@ function findProblems(error: unknown, subject: Subject, { object }: SourceManife
   }
   // An apply may leave out the fields that the stored object has.
   const context = {
-    server,
-    resource: resource ?? server.schemaless,
-    completeness: 'base',
+    catalog,
+    resource: resource ?? catalog.schemaless,
+    completeness: 'partial',
     placeholders: [],
     isLiteral: true,
   } as const;

@@ -90,6 +90,18 @@ describe('inputs', () => {
     expect((await validateManifests({ paths: name })).diagnostics).toMatchObject([{ code }]);
   });
 
+  it.each([
+    ['cert-manager/v1', 'metadata: {name: a}', ['error']],
+    ['v1alpha1', 'metadata: {generateName: a}', ['error']],
+    ['tool/v1', 'spec: {}', ['warning']],
+    ['tool/v1', 'color: red', []],
+    ['skaffold/v4beta6', 'metadata: {name: a}', []],
+  ])('%s, whose group has no dot, with %s yields %j', async (apiVersion, rest, severities) => {
+    useFiles({ 'a.yaml': `apiVersion: ${apiVersion}\nkind: Issuer\n${rest}` });
+    const { diagnostics } = await validateManifests({ paths: 'a.yaml' });
+    expect(diagnostics.map((it) => it.severity)).toEqual(severities);
+  });
+
   it('a link to a directory is followed once', async () => {
     useFiles({ 'a/web.yaml': deployment, 'b/web.yaml': deployment });
     symlinkSync('../b', 'a/link');

@@ -265,12 +265,15 @@ describe('what is not known is no error', () => {
     expect(check(text)).toEqual([]);
   });
 
-  it.each(['base', 'patch'])('a %s may lack fields, but may not have bad ones', (completeness) => {
-    const text = object(
-      'Deployment',
-      'spec: {replicas: -1, template: {spec: {containers: [{name: a}]}}}',
-      'apps/v1',
-    );
-    expect(positions(text, { completeness })).toEqual(['4:18']);
-  });
+  it.each(['partial', 'patch'])(
+    'a %s object may lack fields, but may not have bad ones',
+    (completeness) => {
+      const text = object(
+        'Deployment',
+        'spec: {replicas: -1, template: {spec: {containers: [{name: a}]}}}',
+        'apps/v1',
+      );
+      expect(positions(text, { completeness })).toEqual(['4:18']);
+    },
+  );
 });
