@@ -81,13 +81,22 @@ async function loadSurveys(
   return old && { old: (trial) => survey(old, trial), current: (trial) => survey(current, trial) };
 }
 
-/** Warnings go to `settings.log`, whose output the command line sanitizes for the terminal. */
-function loadManifests(settings: TrySettings): Promise<ManifestSet> {
-  const onWarning = (text: string): void => {
-    settings.log(`Warning: ${text}`);
+/**
+ * Warnings go to `settings.log`, whose output the command line sanitizes for the terminal. Each is
+ * logged once, although every phase may read a GitOps directory again.
+ */
+function createWarningLog(settings: TrySettings): (text: string) => void {
+  const logged = new Set<string>();
+  return (text) => {
+    if (!logged.has(text)) settings.log(`Warning: ${text}`);
+    logged.add(text);
   };
-  return readManifestSet(settings, { ...localInputs, onWarning });
 }
+
+const loadManifests = (
+  settings: TrySettings,
+  onWarning = createWarningLog(settings),
+): Promise<ManifestSet> => readManifestSet(settings, { ...localInputs, onWarning });
 
 /** Reads the manifests of `-f`. `path` is the project that they accompany, if there is one. */
 async function loadFilenameOption(
@@ -115,6 +124,7 @@ async function loadVersion(
   const repository = new SourceResolver(findSourceRoot(path), {
     workTree,
     onRead: settings.onRead,
+    onWarning: createWarningLog(settings),
   });
   const { directory, charts, cache } = workspace;
   const context = { repository, directory, charts, cache, signal: settings.signal };
@@ -145,7 +155,9 @@ async function loadByFormat(
   if (entry !== undefined) return manifestProject(entry);
   // This throws for a directory that only contains other projects, such as `charts/`.
   await rejectProjectRoot(path);
-  const files = await loadManifests({ ...settings, filename: path });
+  const files = await loadManifests({ ...settings, filename: path }, (text) => {
+    repository.warn(text);
+  });
   repository.markRead(files.manifests.flatMap(({ position }) => position?.file ?? []));
   return manifestProject(files, path);
 }

@@ -1020,3 +1020,15 @@ describe('--only-changed', () => {
     });
   });
 });
+
+it.each([
+  ['a Flux Kustomization', cluster(kustomization('apps')), 'cluster.yaml'],
+  ['an Argo CD Application', cluster(application('apps', { path: 'apps' })), 'cluster.yaml'],
+  ['the command line', {}, 'apps'],
+])('a repeated key in a directory that %s names gets one warning', async (_, files, path) => {
+  const text =
+    'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: default}\ndata: {a: b, a: c}';
+  propose({ ...files, 'apps/a.yaml': text });
+  const { stderr } = await runCli(['try', path]);
+  expect(stderr.match(/Warning: .*a\.yaml.*line 4: repeated key "a"/g)).toHaveLength(1);
+});

@@ -106,6 +106,7 @@ interface ResolverOptions {
   /** The user's checkout, from which the remotes are read. The copy of an old version has none. */
   readonly workTree: string;
   readonly onRead?: ((path: string) => void) | undefined;
+  readonly onWarning?: (text: string) => void;
 }
 
 export class SourceResolver {
@@ -123,6 +124,11 @@ export class SourceResolver {
     const branch = /^ref: refs\/remotes\/origin\/(.+)/.exec(remoteHead)?.[1];
     // A checkout in CI often lacks that file.
     this.#defaultBranches = branch === undefined ? ['main', 'master'] : [branch];
+  }
+
+  /** Reports a mistake in a file that does not keep it from being read. */
+  warn(text: string): void {
+    this.#options.onWarning?.(text);
   }
 
   /** Records that a change to these files or directories is checked. */

@@ -21,7 +21,7 @@ import {
   readManifests,
 } from '../../../../../apiserver/apimachinery/manifest-reader.js';
 import { localInputs } from '../../../../../client/manifests/local-manifests.js';
-import { readManifestSet } from '../../../../../client/manifests/manifests.js';
+import { readManifestSet, type ManifestInputs } from '../../../../../client/manifests/manifests.js';
 import { UsageError } from '../../../../../runtime/flag-parser.js';
 import { findProgram } from '../../../../../runtime/programs.js';
 import { fallBackOnError } from '../../../../command.js';
@@ -66,8 +66,13 @@ export async function readFiles(
   files: readonly string[],
   repository: SourceResolver,
 ): Promise<Rendering> {
-  // The reader's warnings are dropped, because they are about encodings that the GitOps tools accept.
-  const inputs = { ...localInputs, onWarning: () => undefined };
+  const inputs: ManifestInputs = {
+    ...localInputs,
+    // The reader's other warnings are about encodings that the GitOps tools accept.
+    onWarning: (text, diagnostic) => {
+      if (diagnostic?.code === 'repeated-key') repository.warn(text);
+    },
+  };
   const sets = [];
   for (const file of files.map((it) => repository.confine(it))) {
     const set = await readManifestSet({ filename: portablePath('.', file) }, inputs).catch(
