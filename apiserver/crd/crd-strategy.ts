@@ -47,6 +47,9 @@ export const customResourceDefinition: Kind = {
     else object['status'] = cloneJson(old['status']);
     recordStorageVersion(object);
   },
+  prepareForStatusUpdate: (object) => {
+    if (getStrings(object, 'status', 'storedVersions').length === 0) recordStorageVersion(object);
+  },
   prepareForDelete: (object, now) => {
     const finalizers = object.metadata.finalizers ?? [];
     if (!finalizers.includes(cleanupFinalizer))

@@ -253,7 +253,8 @@ const zeroLeaves: Readonly<Record<LeafKind, Json>> = {
 /** Returns the value that a null in a list or map decodes to. */
 function zeroOf(type: Type): Json {
   if (type.leaf !== undefined) return zeroLeaves[type.leaf];
-  const zero = type.map === undefined ? [] : {};
+  if (type.map === undefined) return null;
+  const zero = {};
   fillZeros(zero, type);
   return zero;
 }
