@@ -1,33 +1,44 @@
 // One attempt at a challenge. It checks the requirements against the store, and against the events
 // since the challenge was set up.
 import { isJsonObject, type Json } from '../apiserver/apimachinery/kube-object.js';
+import type { Clock } from '../runtime/clock.js';
 import { encodeUtf8 } from '../runtime/utf8.js';
 import { StoreError } from '../store/index.js';
 import { ConsoleRequestError } from './control-commands.js';
 import type { ConsoleEvent, EventOfType, Time } from './events.js';
-import type {
-  Challenge,
-  ChallengeResult,
-  Counter,
-  ObjectRef,
-  Requirement,
+import {
+  incrementIntervalMs,
+  type Challenge,
+  type ChallengeResult,
+  type Counter,
+  type ObjectRef,
+  type Requirement,
 } from './lessons/challenges/challenge.js';
 import { parseObject, readHistory, type ConsoleStore } from './stored-value.js';
 
 export interface ChallengeAttemptDeps {
   readonly store: ConsoleStore;
   readonly keyRoot: string;
+  readonly clock: Clock;
+}
+
+interface Watch extends EventOfType<'request'> {
+  /** The store's revision when the watch was reported. */
+  readonly revision: Promise<number>;
+  /** The last status. A watch can fail after its 200. */
+  code?: number;
 }
 
 /** The oldest watches are forgotten first. */
 const maxWatches = 1000;
+const counterPollMs = 200;
 
 export class ChallengeAttempt {
   readonly challenge: Challenge;
   readonly #deps: ChallengeAttemptDeps;
   readonly #start: { readonly at: Time; readonly revision: number };
-  /** The watches by request ID, with their last status. A watch can fail after its 200. */
-  readonly #watches = new Map<string, EventOfType<'request'> & { code?: number }>();
+  /** The watches by request ID. */
+  readonly #watches = new Map<string, Watch>();
   readonly #restartedMembers = new Set<string>();
 
   /** @param start The end of the setup, and the revision of its last `create` or `patch`. */
@@ -46,7 +57,11 @@ export class ChallengeAttempt {
     if (event.type === 'state' && event.state === 'starting') {
       this.#restartedMembers.add(event.member);
     } else if (event.type === 'request' && event.verb === 'watch') {
-      this.#watches.set(event.id, { ...event });
+      const revision = this.#deps.store.status().then(
+        (status) => status.revision,
+        () => 0,
+      );
+      this.#watches.set(event.id, { ...event, revision });
       const [oldest = ''] = this.#watches.keys();
       if (this.#watches.size > maxWatches) this.#watches.delete(oldest);
     } else if (event.type === 'response') {
@@ -58,12 +73,13 @@ export class ChallengeAttempt {
   async check(): Promise<ChallengeResult> {
     const requirements = await Promise.all(
       this.challenge.requirements.map(async (requirement) => {
-        const { text } = requirement;
+        const { text, failure } = requirement;
         try {
-          return { text, isMet: await this.#isMet(requirement) };
+          const isMet = await this.#isMet(requirement);
+          return { text: isMet ? text : failure, isMet };
         } catch (error) {
           if (!(error instanceof StoreError)) throw error;
-          return { text: `${text} The store cannot be read now.`, isMet: false };
+          return { text: `${failure} The store cannot be read now.`, isMet: false };
         }
       }),
     );
@@ -82,6 +98,8 @@ export class ChallengeAttempt {
       }
       case 'counter-kept':
         return this.#isCounterKept(requirement.counter);
+      case 'counter-running':
+        return this.#isCounterRunning(requirement.counter);
       case 'watched':
         return this.#wasWatched(requirement.plural, requirement.namespace);
       case 'not-restarted':
@@ -98,26 +116,45 @@ export class ChallengeAttempt {
         'the check needs history that was compacted: reset the challenge',
       );
     const keys = { key: this.#keyOf(object) };
-    let previous = 0;
+    let previous: number | undefined;
     for await (const events of readHistory(store, keys, this.#start.revision, revision)) {
       for (const { kv } of events) {
         const count = Number(fieldAt(parseObject(kv.value), `data.${entry}`));
-        if (Number.isNaN(count) || count < previous) return false;
+        const increase = count - (previous ?? count);
+        if (increase !== 0 && increase !== 1) return false;
         previous = count;
       }
     }
     return true;
   }
 
+  /** Waits for the next write to the counter's object. */
+  async #isCounterRunning({ object }: Counter): Promise<boolean> {
+    const { store, clock } = this.#deps;
+    const query = { key: this.#keyOf(object) };
+    const readRevision = async () => (await store.range(query)).kvs[0]?.modRevision;
+    const before = await readRevision();
+    for (let waitedMs = 0; waitedMs < 3 * incrementIntervalMs; waitedMs += counterPollMs) {
+      await new Promise<void>((resolve) => {
+        clock.after(counterPollMs, resolve);
+      });
+      if ((await readRevision()) !== before) return true;
+    }
+    return false;
+  }
+
   async #wasWatched(plural: string, namespace: string): Promise<boolean> {
-    const { revision } = await this.#deps.store.status();
-    return [...this.#watches.values()].some((watch) => {
-      const coversCollection =
-        watch.plural === plural && [namespace, ''].includes(watch.namespace) && watch.name === '';
+    for (const watch of this.#watches.values()) {
+      if (watch.plural !== plural || ![namespace, ''].includes(watch.namespace)) continue;
+      const query = new URLSearchParams(watch.path.split('?')[1]);
+      const isFiltered = [watch.name, query.get('labelSelector'), query.get('fieldSelector')].some(
+        Boolean,
+      );
       // A watch from a future revision is accepted, but skips the changes before it.
-      const from = Number(new URLSearchParams(watch.path.split('?')[1]).get('resourceVersion'));
-      return coversCollection && watch.code === 200 && from <= revision;
-    });
+      const skipsChanges = Number(query.get('resourceVersion')) > (await watch.revision);
+      if (watch.code === 200 && !isFiltered && !skipsChanges) return true;
+    }
+    return false;
   }
 
   #keyOf({ plural, namespace, name }: ObjectRef): Uint8Array {
@@ -153,5 +190,5 @@ export function confirmSolved(result: ChallengeResult): string {
     throw new ConsoleRequestError('no challenge is set up: run frontdesk learn challenge NUMBER');
   if (result.type === 'solved') return 'Solved.';
   const unmet = result.requirements.filter(({ isMet }) => !isMet).map(({ text }) => text);
-  throw new ConsoleRequestError(`not solved yet. Still required: ${unmet.join(' ')}`);
+  throw new ConsoleRequestError(`not solved yet. ${unmet.join(' ')}`);
 }

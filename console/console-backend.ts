@@ -163,6 +163,7 @@ export class ConsoleBackend {
     if (command.type === 'compact') return this.#compact(command.revision);
     if (command.type === 'restore') return this.#restore(command.file);
     if (command.type === 'read') return this.#commands.readCopies(command.key);
+    if (command.type === 'prepare-challenge') return this.#prepareChallenge();
     if (command.type === 'challenge') return this.#beginChallenge(command.number, command.revision);
     if (command.type === 'check') return confirmSolved(await this.#checkChallenge());
     const { hasSimulation, processes } = this.#options;
@@ -173,11 +174,19 @@ export class ConsoleBackend {
     return this.#commands.execute(command);
   }
 
+  #prepareChallenge(): string {
+    if (this.#options.links.length !== 3)
+      throw new ConsoleRequestError('the challenges need a cluster of three members');
+    this.#attempt = undefined;
+    return this.#commands.execute({ type: 'heal', member: 'all' });
+  }
+
   #beginChallenge(number: number, revision: number): string {
     const challenge = challenges[number - 1];
     if (challenge === undefined) throw new ConsoleRequestError(`challenge ${number} not found`);
     const start = { at: this.#options.clock.now(), revision };
     this.#attempt = new ChallengeAttempt(challenge, start, this.#options);
+    this.publish({ type: 'challenge-set-up', at: start.at, member: '' });
     return `Challenge ${number} is set up: ${challenge.title}.`;
   }
 

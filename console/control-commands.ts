@@ -20,7 +20,7 @@ export class ConsoleRequestError extends Error {}
 
 type MemberCommand = Exclude<
   ControlCommand,
-  { type: 'compact' | 'restore' | 'link' | 'read' | 'challenge' | 'check' }
+  { type: 'compact' | 'restore' | 'link' | 'read' | 'prepare-challenge' | 'challenge' | 'check' }
 >;
 
 const slowDiskMs = 400;
@@ -178,6 +178,8 @@ export class ControlCommands {
           this.#broadcast({ type: 'lag', ms: 0 });
           unhealthy.push('the watches');
         }
+        if (unhealthy.length === 0 && command.member !== 'all')
+          return `Nothing to heal. ${target} has no fault.`;
         return unhealthy.length === 0 ? 'Nothing to heal.' : `Healing ${unhealthy.join(' and ')}.`;
       }
     }

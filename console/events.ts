@@ -241,6 +241,7 @@ export type ConsoleEvent = EventBase &
       }
     /** A `read` command has read a key from each member's own copy. */
     | { readonly type: 'copies-read' }
+    | { readonly type: 'challenge-set-up' }
     /** A snapshot is being taken at this revision. */
     | { readonly type: 'snapshot'; readonly revision: number }
     /** The members were restarted from a snapshot, and continue at `revision`. */
@@ -290,6 +291,8 @@ export type ControlCommand =
   | { readonly type: 'restore'; readonly file: string }
   /** Makes a serializable read of the key on each member. */
   | { readonly type: 'read'; readonly key: string }
+  /** Precedes a challenge's setup. It ends the current attempt, and heals all members. */
+  | { readonly type: 'prepare-challenge' }
   /** Starts an attempt at a challenge, whose setup last wrote at `revision`. */
   | { readonly type: 'challenge'; readonly number: number; readonly revision: number }
   /** Fails unless the challenge that was set up last is solved. */
@@ -335,6 +338,7 @@ export function parseControlCommand(value: unknown): ControlCommand | undefined 
       return typeof number === 'number' && Number.isSafeInteger(revision)
         ? { type, number, revision: Number(revision) }
         : undefined;
+    case 'prepare-challenge':
     case 'check':
     case 'lag':
     case 'link':

@@ -1,16 +1,19 @@
 // Sets up the situation of a challenge, as a client of the cluster in the learner's directory.
 import { ServerError, type ApiClient } from '../../client/api-client.js';
 import type { ControlCommand } from '../../console/events.js';
-import type {
-  Counter,
-  ObjectRef,
-  SetupAction,
+import {
+  incrementIntervalMs,
+  type Counter,
+  type ObjectRef,
+  type SetupAction,
 } from '../../console/lessons/challenges/challenge.js';
 
 /** What the subcommands of `frontdesk learn` need besides an API client. */
 export interface LearnDeps {
   /** Resolves to the console's confirmation. */
   readonly send: (command: ControlCommand) => Promise<string>;
+  /** Resolves to the URL of the cluster's API server. */
+  readonly readServerUrl: () => Promise<string>;
   readonly writeFile: (name: string, text: string) => Promise<void> | void;
   /** Also prints a confirmation. */
   readonly saveSnapshot: (name: string) => Promise<unknown>;
@@ -24,7 +27,6 @@ interface StoredObject {
 const mergePatch = { method: 'PATCH', contentType: 'application/merge-patch+json' };
 const deletionPollMs = 100;
 const maxDeletionMs = 60_000;
-const incrementIntervalMs = 3000;
 
 const collectionOf = ({ plural, namespace }: ObjectRef): string =>
   namespace === undefined ? `/api/v1/${plural}` : `/api/v1/namespaces/${namespace}/${plural}`;

@@ -8,6 +8,7 @@ import { snapshot } from '../commands/snapshot.js';
 interface ConsoleAddress {
   readonly url: string;
   readonly cookie: string;
+  readonly serverUrl: string;
   readonly etcdEndpoint: string;
 }
 
@@ -43,6 +44,8 @@ export async function sendToConsole(command: ControlCommand): Promise<string> {
   if (!response.ok) throw new Error(message);
   return message;
 }
+
+export const readServerUrl = async (): Promise<string> => (await readConsoleAddress()).serverUrl;
 
 /** Saves a snapshot of this cluster, even if $ETCDCTL_ENDPOINTS names another. */
 export async function saveSnapshot(file: string): Promise<void> {

@@ -1,7 +1,7 @@
 // Subcommands such as `frontdesk learn kill leader`, which send a control command to the console.
 import { UsageError } from '../../runtime/flag-parser.js';
 import { breakpoints, type Fault, type ControlCommand } from '../../console/events.js';
-import { connect, type ClientHost } from '../client/host.js';
+import { connect, createClient, type ClientHost } from '../client/host.js';
 import { challenges } from '../../console/lessons/challenges/challenges.js';
 import { ChallengeSetup, type LearnDeps } from './challenge-setup.js';
 
@@ -87,10 +87,16 @@ async function runChallenge(
   const challenge = challenges[number - 1];
   if (challenge === undefined)
     throw new UsageError(`specify a challenge from 1 to ${challenges.length}`);
-  // This fails unless $KUBECONFIG belongs to `frontdesk learn`, so no other cluster is changed.
-  await deps.send({ type: 'heal', member: 'all' });
+  // The setup deletes objects, and another tool may have switched the kubeconfig's context.
+  const serverUrl = await deps.readServerUrl();
+  const config = await host.kubeconfigs.read(undefined, {});
+  if (config.cluster.server !== serverUrl)
+    throw new Error(
+      `the current context points to ${config.cluster.server}, but frontdesk learn runs at ${serverUrl}`,
+    );
+  await deps.send({ type: 'prepare-challenge' });
   await waitForLeader(host);
-  const client = await connect(host, {});
+  const client = await createClient(host, config, {});
   try {
     const setup = new ChallengeSetup(client, deps);
     for (const action of challenge.setup) await setup.run(action);

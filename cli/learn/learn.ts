@@ -18,7 +18,12 @@ import { startTcpProxy } from './tcp-proxy.js';
 import { isStandalone } from '../process/own-command.js';
 import { MemberProcess, type MemberAddresses } from './member-process.js';
 import { createLocalHost } from '../client/local-host.js';
-import { saveSnapshot, sendToConsole, writeConsoleAddress } from './console-address.js';
+import {
+  readServerUrl,
+  saveSnapshot,
+  sendToConsole,
+  writeConsoleAddress,
+} from './console-address.js';
 import { runControlCommand } from './control-commands.js';
 import type { MemberState } from '../../console/events.js';
 
@@ -32,6 +37,7 @@ export async function learn(argv: readonly string[]): Promise<number> {
   if (positionals.length > 0)
     return runControlCommand(positionals, createLocalHost(), {
       send: sendToConsole,
+      readServerUrl,
       writeFile,
       saveSnapshot,
     });
@@ -109,7 +115,12 @@ async function startLearnCluster(
   const cookie = consoleServer.newCookie();
   cleanups.push(consoleServer.close.bind(consoleServer));
   cleanups.push(limitHistorySize(store, requireFlag(flags, 'history-bytes')));
-  await writeConsoleAddress(dir, { url: new URL('/', link).href, cookie, etcdEndpoint });
+  await writeConsoleAddress(dir, {
+    url: new URL('/', link).href,
+    cookie,
+    serverUrl: `https://127.0.0.1:${securePort}`,
+    etcdEndpoint,
+  });
   return formatInstructions(link, kubeconfig, etcdEndpoint, count);
 }
 

@@ -19,7 +19,7 @@ export const partitionedLeader: Lesson = {
     },
     {
       instruction:
-        'Cut the leader off from its followers, and send it a write at once. The response takes several seconds.',
+        'Cut the leader off from its followers, and send it a write at once. The error takes several seconds. If the write succeeds, it came after the election: run `frontdesk learn heal`, delete `lost`, and try again.',
       command: 'frontdesk learn cut-off leader && kubectl create configmap lost',
       completesOn: [
         { type: 'member', state: 'cut off' },
@@ -35,7 +35,7 @@ export const partitionedLeader: Lesson = {
       explanation: 'The two connected members are a quorum, so they committed the write.',
     },
     {
-      instruction: `Ask each member for its own copy, without a check with the others. etcd calls this a [serializable read](${links.guarantees}).`,
+      instruction: `Ask each member for its own copy, without contacting the others. etcd calls this a [serializable read](${links.guarantees}).`,
       prediction: {
         question: 'What will the old leader return?',
         choices: ['Green.', 'Yellow.', 'An error.'],
@@ -47,7 +47,7 @@ export const partitionedLeader: Lesson = {
         'A serializable read needs no quorum, so it can be stale. The default, a linearizable read, first confirms with a quorum that the copy is current. On the old leader, it would fail.',
     },
     {
-      instruction: 'Repair the network, and read each copy again. Keep an eye on the red entry.',
+      instruction: 'Repair the network, and read each copy again. Watch the red entry.',
       command: `frontdesk learn heal && sleep 2 && ${readEachCopy}`,
       completesOn: [{ type: 'member', state: 'running', unhealthy: 0 }, { type: 'copies-read' }],
       explanation:
@@ -58,12 +58,12 @@ export const partitionedLeader: Lesson = {
       command: 'kubectl get configmap lost',
       completesOn: { type: 'response', verb: 'get', plural: 'configmaps', code: 404 },
       explanation:
-        'It does not exist. No promise was broken, because `kubectl` was never told that the write had succeeded.',
+        'It does not exist. No acknowledged write was lost, because `kubectl` got an error. Had the entry reached a follower, it could have been committed despite that error.',
     },
   ],
   recap:
     'An entry in a leader’s log is not final until a quorum has it. A member that is cut off can commit nothing, and its own copy becomes stale.',
   realCluster:
     'etcd behaves in the same way. `etcdctl get --consistency=s` makes a serializable read from the member in `--endpoints`. A Kubernetes read with `resourceVersion=0` can also be stale.',
-  cleanup: 'kubectl delete configmap light',
+  cleanup: 'kubectl delete configmap light lost --ignore-not-found',
 };

@@ -28,7 +28,8 @@ export const secretsAtRest: Lesson = {
       instruction: 'Take the password from the stored value, and decode it.',
       command: `${inspectSecret} | grep password | sed 's/.* //' | base64 -d`,
       completesOn: { type: 'response', path: '/inspect/v1/keys', code: 200 },
-      explanation: 'You needed no key to get `swordfish` back. base64 is not encryption.',
+      explanation:
+        'You needed no encryption key to get `swordfish` back. base64 is not encryption.',
     },
     {
       instruction: 'Delete the Secret.',
@@ -51,6 +52,6 @@ export const secretsAtRest: Lesson = {
   ],
   recap:
     'By default, access to the store, its disks or a backup is access to every Secret. Protect backups as you protect passwords.',
-  realCluster: `The default is the same. With [encryption at rest](${links.encryption}), the API server encrypts each Secret before it reaches the store. Both kube-apiserver and \`frontdesk serve\` enable it with \`--encryption-provider-config\`. Earlier backups stay readable.`,
+  realCluster: `By default, etcd holds the plain bytes \`swordfish\`, without even base64. With [encryption at rest](${links.encryption}), the API server encrypts each Secret before it reaches the store. Both kube-apiserver and \`frontdesk serve\` enable it with \`--encryption-provider-config\`. Earlier backups stay readable.`,
   cleanup: 'rm -f backup.db',
 };

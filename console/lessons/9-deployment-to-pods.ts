@@ -35,8 +35,9 @@ export const deploymentToPods: Lesson = {
         'The Deployment controller created a ReplicaSet, which keeps a number of Pods in existence. The ReplicaSet controller created the Pods, the scheduler assigned each to the node, and the node’s kubelet reported them ready. Point at a column to read its cause again.',
     },
     {
-      instruction: 'List the changes to the Deployment, oldest first.',
-      command: 'frontdesk log --reverse deployment/shop',
+      instruction:
+        'List the changes to the Deployment, oldest first, with their writers and the number of ready Pods.',
+      command: "frontdesk log --reverse deployment/shop | grep -E '^revision|readyReplicas'",
       completesOn: { type: 'response', path: '/inspect/v1/changes', code: 200 },
       explanation:
         'You wrote `spec`, and the Deployment controller wrote `status`. Readiness traveled back along the chain: from the Pods to the ReplicaSet’s status, and from there to the Deployment’s.',

@@ -56,7 +56,7 @@ export class TerminalTab {
       if (emulator.element === undefined) emulator.open(this.element);
       emulator.textarea?.setAttribute('aria-label', `Terminal ${number}`);
       fit.fit();
-      // A terminal that became lower can otherwise leave its prompt out of view.
+      // A terminal that became shorter can otherwise leave its prompt out of view.
       requestAnimationFrame(() => {
         emulator.scrollToBottom();
       });

@@ -80,6 +80,7 @@ export class ClientProgram {
     if (name === 'learn')
       return runControlCommand(args, host, {
         send: (command) => this.#control(command, context),
+        readServerUrl: () => Promise.resolve(serverUrl),
         writeFile: (file, text) => {
           context.files.write(file, text);
         },

@@ -65,7 +65,7 @@ describeWithBrowser('the challenges in the playground', (executablePath) => {
       await ui.page.goto(`${playgroundUrl}#challenge=${number}`);
       await ui.page.getByRole('heading', { name: title }).waitFor();
       await setUp(number);
-      expect((await check())[0]).toContain('Not met');
+      expect((await check())[0]).toContain('✗');
       await ui.screenshot(`challenge-${number}`);
       for (const [command, unmet] of wrongAttempts[number]) {
         await setUp(number);

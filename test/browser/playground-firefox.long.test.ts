@@ -1,59 +1,42 @@
-// Plays one lesson and one challenge in an installed Firefox, which is driven over WebDriver BiDi.
-import { afterAll, beforeAll, describe, expect } from '@jest/globals';
-import { firefox } from 'playwright-core';
+// Plays one lesson and one challenge in an installed Firefox.
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { whatIsStored } from '../../console/lessons/1-what-is-stored.js';
-import { deletedNamespace } from '../../console/lessons/challenges/6-deleted-namespace.js';
 import { findBrowser } from '../support/describe-with-browser.js';
-import { ConsolePage, it } from './console-page.js';
-import { buildPlayground, laptopSize, PlaygroundPage } from './playground-page.js';
+import { openInFirefox } from './firefox.js';
+import { buildPlayground, playgroundUrl } from './playground-page.js';
 
+const timeoutMs = 240_000;
 const executablePath = findBrowser(['firefox', 'firefox-esr']);
 const describeWithFirefox = executablePath === undefined ? describe.skip : describe;
 
-/** The page is a file, so Firefox needs no network, and its own services must not use one. */
-const firefoxUserPrefs = {
-  'network.dns.disabled': true,
-  'network.proxy.type': 0,
-  'network.captive-portal-service.enabled': false,
-  'network.connectivity-service.enabled': false,
-  'ui.prefersReducedMotion': 1,
-};
-
 describeWithFirefox('the playground in Firefox, if that is in the PATH', () => {
-  const ui = new PlaygroundPage(new ConsolePage());
-  beforeAll(async () => {
-    await buildPlayground();
-    ui.console.browser = await firefox.launch({
-      channel: 'moz-firefox',
-      executablePath,
-      firefoxUserPrefs,
-    });
-    ui.console.page = await ui.console.browser.newPage({ viewport: laptopSize });
-  }, 150_000);
-  afterAll(() => ui.console.browser.close(), 60_000);
+  beforeAll(() => buildPlayground(), timeoutMs);
 
-  it('plays lesson 1 to its end', async () => {
-    await ui.open('#lesson=1');
-    await ui.console.setSpeed('Real time');
-    for (const [n, { prediction }] of whatIsStored.steps.entries()) {
-      if (prediction) await ui.button(prediction.choices[prediction.answer]).click();
-      await ui.button('Run').click();
-      await ui.page.locator('#lessons .done').nth(n).waitFor();
-    }
-    await ui.expectOutput(/day: monday.*deleted/);
-  });
+  it(
+    'plays lesson 1, and accepts the solution of challenge 6',
+    async () => {
+      const page = await openInFirefox(executablePath, `${playgroundUrl}#lesson=1`);
+      await page.textOf('#console:not(:has(#cluster-status)) #diagram', ' keys');
+      for (const { prediction, command } of whatIsStored.steps) {
+        if (prediction)
+          await page.click('.prediction button', prediction.choices[prediction.answer]);
+        await page.click('[aria-live] .run');
+        await page.textOf('.done', command);
+      }
+      expect(await page.textOf('.xterm-rows', 'deleted')).toMatch(/day:\smonday/);
 
-  it('accepts the solution of challenge 6', async () => {
-    await ui.open('#challenge=6');
-    await ui.button('Set up').click();
-    await ui.expectOutput('is set up');
-    await ui.page
-      .getByRole('textbox', { name: 'Terminal 1' })
-      .pressSequentially(deletedNamespace.solution.join('; '));
-    await ui.page.keyboard.press('Enter');
-    await ui.expectOutput('configmap/orders created');
-    await ui.button('Check').click();
-    expect(await ui.page.locator('.feedback .answer').textContent()).toBe('✓ Solved');
-    await ui.screenshot('firefox');
-  });
+      await page.click('button', 'All lessons');
+      await page.click('button', 'Recover a deleted namespace');
+      await page.click('button', 'Set up');
+      await page.textOf('.xterm-rows', 'is set up');
+      await page.click('button', 'Show a solution');
+      for (const output of ['> challenge-6', 'Restored', 'orders created']) {
+        await page.click('.feedback .run');
+        await page.textOf('.xterm-rows', output);
+      }
+      await page.click('.check');
+      expect(await page.textOf('.feedback .answer')).toBe('✓ Solved');
+    },
+    timeoutMs,
+  );
 });

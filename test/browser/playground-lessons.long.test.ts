@@ -22,6 +22,7 @@ const outputs = {
   '7.5': /gold: "100"/,
   '8.9': /configmap\/big created/,
   '9.1': /No resources found/,
+  '9.3': /created by kubernetes-admin.*readyReplicas/,
   '10.3': /AlreadyExists/,
   '11.4': /cut off +mod_revision \d+ +color: yellow/,
   '11.5': /Healing(.*color: green){3}/,
@@ -82,7 +83,9 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
     await ui.page.getByText(/configmap\/\S+ created/).waitFor();
     await ui.page.getByRole('tab', { name: 'Lessons' }).click();
     await ui.screenshot('list');
-    await drawer().getByRole('button', { name: /^1\. / }).click();
+    await drawer()
+      .getByRole('button', { name: /^1\. What/ })
+      .click();
   });
 
   for (const [index, { title, steps, cleanup }] of lessons.entries()) {
@@ -104,6 +107,7 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
           expect(await ui.page.locator('#diagram').textContent()).not.toContain('web');
         const conflict = ui.page.locator('.cell.conflicting').first();
         if (id === '11.2' || id === '11.4') await conflict.waitFor();
+        if (id === '11.2') await ui.console.expectHeadline(/cannot reach a quorum/);
         if (id === '11.5') await conflict.waitFor({ state: 'detached' });
         if (id === '5.4') await ui.page.getByLabel(/^♥ from .*: lost$/).waitFor();
         if (id === '5.9' || id === '6.2') await expectVoteForLeader(ui.page);

@@ -32,12 +32,15 @@ export const brokenManifest: Challenge = {
   requirements: [
     {
       text: 'The Pod `kiosk` exists, with the image `nginx`.',
+      failure: 'There is no Pod `kiosk` with the image `nginx`.',
       type: 'object',
       object: pod,
       fields: { 'spec.containers.0.image': 'nginx' },
     },
     {
       text: 'It has the restart policy, the port and the variable from the file.',
+      failure:
+        'No Pod `kiosk` has the restart policy, the port and the variable from the file. Delete a wrong Pod before you try again.',
       type: 'object',
       object: pod,
       fields: {

@@ -12,27 +12,31 @@ export const changedValue: Challenge = {
   setup: [
     { type: 'create', object, manager: 'installer', data: { timeout: '30', retries: '2' } },
     { type: 'patch', object, manager: 'release-bot', data: { timeout: '45' } },
-    { type: 'patch', object, manager: 'nightly-sync', data: { timeout: '1' } },
+    { type: 'patch', object, manager: 'sync-job', data: { timeout: '1' } },
     { type: 'patch', object, manager: 'dashboard', data: { retries: '5' } },
   ],
   requirements: [
     {
       text: '`timeout` has the value from just before the change.',
+      failure: '`timeout` does not have the value from just before the change.',
       type: 'object',
       object,
       fields: { 'data.timeout': '45' },
     },
     {
       text: 'The other changes are kept.',
+      failure: 'Another client’s change was lost.',
       type: 'object',
       object,
       fields: { 'data.retries': '5' },
     },
     {
       text: 'The label `changed-by` names the right field manager.',
+      failure:
+        'The label `changed-by` does not name the right field manager. A field manager is a program, not a user.',
       type: 'object',
       object,
-      fields: { 'metadata.labels.changed-by': 'nightly-sync' },
+      fields: { 'metadata.labels.changed-by': 'sync-job' },
     },
   ],
   hints: [
@@ -42,7 +46,7 @@ export const changedValue: Challenge = {
   solution: [
     'frontdesk log configmap/checkout',
     `kubectl patch configmap checkout -p '{"data":{"timeout":"45"}}'`,
-    'kubectl label --overwrite configmap checkout changed-by=nightly-sync',
+    'kubectl label --overwrite configmap checkout changed-by=sync-job',
   ],
   recap:
     'An object’s `managedFields` name the manager of each field, in any cluster. The old value is only in the store’s history, until the next compaction.',

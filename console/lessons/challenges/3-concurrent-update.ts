@@ -27,10 +27,23 @@ export const concurrentUpdate: Challenge = {
   ],
   counter,
   requirements: [
-    { text: '`price` is 25.', type: 'object', object, fields: { 'data.price': '25' } },
     {
-      text: 'No write has lowered or removed `sold`. If one has, reset the challenge.',
+      text: '`price` is 25.',
+      failure: '`price` is not 25.',
+      type: 'object',
+      object,
+      fields: { 'data.price': '25' },
+    },
+    {
+      text: 'You have not overwritten `sold`.',
+      failure: '`sold` was overwritten. Reset the challenge.',
       type: 'counter-kept',
+      counter,
+    },
+    {
+      text: 'The other client is still running.',
+      failure: 'The other client has stopped. Reset the challenge, and leave its command running.',
+      type: 'counter-running',
       counter,
     },
   ],

@@ -8,8 +8,8 @@ export const compactedWatch: Challenge = {
   title: 'Bring a watcher up to date',
   focus: 'store',
   lessons: [4],
-  introduction: `A watcher tracks the dishes, which are the ConfigMaps in the namespace \`menu\` whose names start with \`dish-\`. It went offline, and you take its place. The ConfigMap \`watcher\`, in the namespace \`default\`, has the \`dishes\` that it knew, and the \`url\` at which it would resume with \`kubectl get --raw\`.`,
-  goal: 'Correct the list in `dishes`, and open a watch on the ConfigMaps in `menu` that does not fail.',
+  introduction: `A watcher tracks the dishes, which are the ConfigMaps in the namespace \`menu\` whose names start with \`dish-\`. It went offline, and you take its place. The ConfigMap \`watcher\`, in the namespace \`default\`, has the \`dishes\` that it knew, and the \`url\` at which it would resume with \`kubectl get --raw\`. The flag \`-n menu\` selects the namespace.`,
+  goal: 'Set `dishes` to the current names, separated by spaces, and open a watch on all ConfigMaps in `menu` that does not fail.',
   setup: [
     { type: 'create', object: { plural: 'namespaces', name: namespace } },
     { type: 'create', object: configMap('dish-rice', namespace) },
@@ -29,12 +29,14 @@ export const compactedWatch: Challenge = {
   requirements: [
     {
       text: '`dishes` names exactly the dishes that exist now.',
+      failure: '`dishes` does not name exactly the dishes that exist now.',
       type: 'object',
       object: watcher,
       fields: { 'data.dishes': ['dish-pie', 'dish-rice'] },
     },
     {
-      text: 'A watch on the ConfigMaps in `menu` was opened, and did not fail.',
+      text: 'A watch on all ConfigMaps in `menu` was opened, and did not fail.',
+      failure: 'No watch on all ConfigMaps in `menu` has succeeded.',
       type: 'watched',
       plural: 'configmaps',
       namespace,
@@ -49,6 +51,6 @@ export const compactedWatch: Challenge = {
     `kubectl patch configmap watcher -p '{"data":{"dishes":"dish-pie dish-rice"}}'`,
   ],
   recap:
-    'After 410 Gone, a client lists again, replaces its cache, and watches from the list’s resourceVersion. Only the list reveals what was deleted meanwhile.',
+    'After 410 Gone, a client lists again, replaces its cache, and watches from the list’s resourceVersion. Only the list reveals what was deleted meanwhile, and a watch that starts later than the list can miss another deletion.',
   cleanup: 'kubectl delete configmap/watcher namespace/menu',
 };

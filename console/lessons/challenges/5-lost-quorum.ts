@@ -7,7 +7,7 @@ export const lostQuorum: Challenge = {
   focus: 'raft',
   lessons: [5, 11],
   introduction:
-    'One member’s machine has crashed, and its replacement arrives next week. The cluster should tolerate that, yet every write fails. `frontdesk learn heal MEMBER` repairs a single member. Before you leave this challenge, repair all with `frontdesk learn heal`.',
+    'One member’s machine has crashed, and its replacement arrives next week. The cluster should tolerate that, yet every write fails. `frontdesk learn heal MEMBER` repairs a single member, and an election then takes a few seconds. The console shows the state of each member. Before you leave this challenge, repair all with `frontdesk learn heal`.',
   goal: 'Find out why writes fail, and create the ConfigMap `back-online` without restarting the crashed member.',
   setup: [
     { type: 'delete', object },
@@ -17,12 +17,14 @@ export const lostQuorum: Challenge = {
   requirements: [
     {
       text: 'A quorum has stored the ConfigMap `back-online`.',
+      failure: 'The ConfigMap `back-online` was not found.',
       type: 'object',
       object,
       fields: {},
     },
     {
-      text: 'The crashed member was not restarted. If it was, reset the challenge.',
+      text: 'The crashed member was not restarted.',
+      failure: 'The crashed member was restarted. Reset the challenge.',
       type: 'not-restarted',
       member: 'member-3',
     },

@@ -9,7 +9,7 @@ export const deletedNamespace: Challenge = {
   focus: 'store',
   lessons: [3, 7],
   introduction:
-    'The namespace `billing` was deleted this week, with its ConfigMap `invoices`, and the history has been compacted. `ls` shows three nightly backups. The ConfigMap `orders`, in the namespace `default`, is newer than all of them.',
+    'The namespace `billing` was deleted this week, with its ConfigMap `invoices`, and the history has been compacted. `ls` shows three nightly backups. The ConfigMap `orders`, in the namespace `default`, is newer than all of them. The flag `-n billing` selects the namespace.',
   goal: 'Bring back `billing` with its latest invoices, and still have `orders` at the end.',
   setup: [
     { type: 'delete', object: orders },
@@ -26,18 +26,22 @@ export const deletedNamespace: Challenge = {
   requirements: [
     {
       text: 'The namespace `billing` exists.',
+      failure: 'The namespace `billing` is missing.',
       type: 'object',
       object: billing,
       fields: { 'status.phase': 'Active' },
     },
     {
       text: '`invoices` has its latest data.',
+      failure: '`invoices` is missing, or lacks its latest data.',
       type: 'object',
       object: invoices,
       fields: { 'data.total': '2375' },
     },
     {
-      text: '`orders` has its data. If you have no copy of it left, reset the challenge.',
+      text: '`orders` has its data.',
+      failure:
+        '`orders` is missing, or lacks its data. If you have no copy of it, reset the challenge.',
       type: 'object',
       object: orders,
       fields: { 'data.open': '17' },

@@ -34,6 +34,8 @@ export interface Counter {
   readonly manager: string;
 }
 
+export const incrementIntervalMs = 2000;
+
 export type SetupAction =
   /** `create` first deletes an object of that name. `manager` is the write's field manager. */
   | {
@@ -49,8 +51,8 @@ export type SetupAction =
   | { readonly type: 'snapshot'; readonly name: string }
   | { readonly type: 'control'; readonly command: ControlCommand };
 
-/** `text` is shown to the learner as met or not met, so it must not give away the answer. */
-export type Requirement = { readonly text: string } & (
+/** The learner sees `text` if it is met, or else `failure`, which must not give away the answer. */
+export type Requirement = { readonly text: string; readonly failure: string } & (
   | {
       /** The object exists with these fields, which are named by paths such as `data.color`. */
       readonly type: 'object';
@@ -58,8 +60,10 @@ export type Requirement = { readonly text: string } & (
       /** A list matches a string with exactly those words, in any order. */
       readonly fields: Readonly<Record<string, string | number | readonly string[]>>;
     }
-  /** No write since the setup has lowered or removed the counter. */
+  /** Each write since the setup has kept the counter or added 1. */
   | { readonly type: 'counter-kept'; readonly counter: Counter }
+  /** The setup command still writes. Otherwise there was no concurrent change to lose. */
+  | { readonly type: 'counter-running'; readonly counter: Counter }
   /** A client has watched this collection since the setup, and the watch did not fail. */
   | { readonly type: 'watched'; readonly plural: string; readonly namespace: string }
   | { readonly type: 'not-restarted'; readonly member: string }

@@ -85,6 +85,11 @@ function explainServerError(context: RequestContext, code: number, message: stri
       isWrite(request) ? ofWrite : ofRead,
     ];
   }
+  if (frame.members.some(({ name, state }) => name === request.member && state === 'cut off'))
+    return [
+      `${request.member} cannot reach a quorum.`,
+      'It is cut off from the other members, so the request failed.',
+    ];
   if (code === 503 && message.includes('no leader'))
     return [
       'The cluster has no leader.',

@@ -31,6 +31,7 @@ async function requestCheck(number: number): Promise<Feedback> {
 export function ChallengeView({ lessons, challenge }: ChallengeProps) {
   const number = challenges.indexOf(challenge) + 1;
   const [feedback, setFeedback] = useState<Feedback>({ type: 'none' });
+  const hintCount = useRef(1);
   const feedbackArea = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (feedback.type !== 'none') feedbackArea.current?.scrollIntoView({ block: 'nearest' });
@@ -49,7 +50,11 @@ export function ChallengeView({ lessons, challenge }: ChallengeProps) {
     // The setup would otherwise wait behind a watch that the learner left running.
     embedder.value?.interrupt('first');
   };
-  const hintCount = feedback.type === 'hints' ? feedback.count : 0;
+  const showsHints = feedback.type === 'hints';
+  const showHints = (): void => {
+    if (showsHints) hintCount.current++;
+    setFeedback({ type: 'hints', count: hintCount.current });
+  };
   return (
     <>
       <p>{markdown(challenge.introduction)}</p>
@@ -69,10 +74,10 @@ export function ChallengeView({ lessons, challenge }: ChallengeProps) {
         </button>
         <button
           type="button"
-          disabled={hintCount === challenge.hints.length}
-          onClick={show({ type: 'hints', count: hintCount + 1 })}
+          disabled={showsHints && hintCount.current >= challenge.hints.length}
+          onClick={showHints}
         >
-          {hintCount === 0 ? 'Hint' : 'Next hint'}
+          {showsHints ? 'Next hint' : 'Hint'}
         </button>
         <button type="button" onClick={show({ type: 'solution' })}>
           Show a solution
@@ -123,7 +128,7 @@ function FeedbackView({ lessons, challenge, feedback }: ChallengeProps & { feedb
         <>
           {feedback.requirements.map(({ text, isMet }) => (
             <p key={text} class={isMet ? 'met' : 'error'}>
-              {isMet ? '✓' : '✗ Not met:'} {withInlineCode(text)}
+              {isMet ? '✓' : '✗'} {withInlineCode(text)}
             </p>
           ))}
         </>

@@ -45,7 +45,7 @@ export function LessonDrawer({ app, lessons }: DrawerProps) {
     // Start at the result of the last step, which the next instruction follows.
     const results = content.current?.querySelectorAll<HTMLElement>('.done') ?? [];
     content.current?.scrollTo({ top: ([...results].at(-1)?.offsetTop ?? 0) - 8 });
-    // In a low window, the question and its choices take priority over the start of that result.
+    // In a short window, the question and its choices take priority over the start of that result.
     if (results.length > 0)
       content.current?.querySelector('.prediction')?.scrollIntoView({ block: 'nearest' });
     // The button that had the focus is gone, so the keyboard continues at the new step.
@@ -153,10 +153,12 @@ const LessonList = ({ lessons }: { readonly lessons: LessonsState }) => (
     </ol>
     <h3>Challenges: choose the commands yourself</h3>
     <ol>
-      {challenges.map(({ title }) => (
+      {challenges.map(({ title }, n) => (
         <li key={title}>
           <LessonButton lessons={lessons} title={title}>
-            <b>{title}</b>
+            <b>
+              {n + 1}. {title}
+            </b>
             {lessons.done.value.has(title) && <span>✓ solved</span>}
           </LessonButton>
         </li>

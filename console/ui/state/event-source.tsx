@@ -7,6 +7,9 @@ import type { LessonsState } from './lessons.js';
 import type { Hello, ListedKeys } from '../../api-types.js';
 import { server } from './server-connection.js';
 
+/** The members' last events of a setup arrive and are scheduled within this time. */
+const setupEventsDelayMs = 1000;
+
 /**
  * Returns a function that disconnects.
  * @param readLink Returns the permalink of the view to restore.
@@ -31,6 +34,9 @@ export function connectEventSource(
     const events = JSON.parse(event.data) as ConsoleEvent[];
     app.handleEvents(events);
     lessons.handleEvents(events);
+    // The learner needs the situation as it is now, and not a replay of what led to it.
+    if (lessons.challenge.peek() && events.some(({ type }) => type === 'challenge-set-up'))
+      window.setTimeout(app.goLive, setupEventsDelayMs);
   });
   // This event marks the end of the replay of buffered events.
   source.addEventListener('now', () => {

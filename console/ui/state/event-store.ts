@@ -215,6 +215,9 @@ export class EventStore {
     const column = known ?? this.#addColumn({ index, term, at });
     if (column.term !== undefined && term > column.term) {
       // A new leader overwrote the entry at this index (Raft §5.3).
+      // The commit of the new entry must not be shown as that of the old entry's requests.
+      for (const request of this.requests.values())
+        if (request.columnNumber === column.columnNumber) delete request.columnNumber;
       column.replaced = { term: column.term, at: column.at };
       Object.assign(column, { term, at, request: undefined, revision: undefined });
     }

@@ -162,7 +162,9 @@ export class LessonsState {
     };
     this.#update({});
     // A watch of the previous lesson or of the playground's first screen would appear in this one.
-    if (title !== undefined) embedder.peek()?.interrupt('second');
+    // A challenge with a counter may still have its own client there.
+    if (title !== undefined && this.challenge.value?.counter === undefined)
+      embedder.peek()?.interrupt('second');
   }
 
   markSolved({ title }: Challenge): void {

@@ -99,5 +99,7 @@ export const hasQuorum = (members: readonly MemberView[]): boolean =>
 /** Returns a clause such as "1 of 3 members is up". */
 export function describeAvailability(members: readonly MemberView[]): string {
   const count = members.filter(isResponsive).length;
-  return `${count} of ${members.length} members ${count === 1 ? 'is' : 'are'} up`;
+  // A member that is cut off is up, but does not count.
+  const condition = members.some(({ state }) => state === 'cut off') ? 'reachable' : 'up';
+  return `${count} of ${members.length} members ${count === 1 ? 'is' : 'are'} ${condition}`;
 }

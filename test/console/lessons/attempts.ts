@@ -13,24 +13,25 @@ export const wrongAttempts: Record<number, [command: string, unmet: string][]> =
   1: [['kubectl run kiosk --image=nginx', 'the port']],
   2: [
     [`${patch('checkout', { timeout: '45' })}; ${blame('dashboard')}`, 'field manager'],
-    [`${patch('checkout', { timeout: '30' })}; ${blame('nightly-sync')}`, 'just before'],
+    [`${patch('checkout', { timeout: '30' })}; ${blame('sync-job')}`, 'just before'],
   ],
   3: [
-    ['grep -v resourceVersion challenge-3.yaml | kubectl replace -f -', 'lowered'],
-    [
-      'kubectl delete configmap tickets; kubectl create configmap tickets --from-literal=price=25 --from-literal=sold=999',
-      'lowered',
-    ],
+    [patch('tickets', { price: '25', sold: '100' }), 'overwritten'],
+    [patch('tickets', { price: '25', sold: '999' }), 'overwritten'],
   ],
   4: [
     [
       `kubectl get --raw "$(kubectl get configmap watcher -o jsonpath='{.data.url}')"; ${correctDishes}`,
-      'did not fail',
+      'No watch',
     ],
-    [`${watchMenu(999_999)}; ${correctDishes}`, 'did not fail'],
+    [
+      `kubectl get configmaps -n menu -w -l no=match --request-timeout=2s; ${correctDishes}`,
+      'No watch',
+    ],
+    [`${watchMenu(999_999)}; ${correctDishes}`, 'No watch'],
     [`${watchMenu(0)}; ${patch('watcher', { dishes: 'dish-rice dish-soup dish-pie' })}`, 'exactly'],
   ],
-  5: [['frontdesk learn heal; kubectl create configmap back-online', 'not restarted']],
+  5: [['frontdesk learn heal; kubectl create configmap back-online', 'was restarted']],
   6: [
     ['kubectl create namespace billing; kubectl create configmap invoices -n billing', 'latest'],
     ['frontdesk learn restore challenge-6-tue.db', 'no copy'],

@@ -24,11 +24,54 @@ it(
   timeoutMs,
 );
 
+it(
+  'sets nothing up if the kubeconfig points to another server',
+  async () => {
+    // The console's port stands in for the other server.
+    const other = `https://${new URL(learn.link).host}`;
+    await learn.run(`sed -E 's|https://[0-9.:]+|${other}|' "$KUBECONFIG" > "$KUBECONFIG.other"`);
+    const output = await learn.run('KUBECONFIG="$KUBECONFIG.other" frontdesk learn challenge 6');
+    expect(output).toContain(`the current context points to ${other}`);
+  },
+  timeoutMs,
+);
+
+it(
+  'sets nothing up unless the cluster has three members',
+  async () => {
+    const single = await LearnProcess.start(['--members=1']);
+    try {
+      expect(await single.run('frontdesk learn challenge 5')).toContain('three members');
+    } finally {
+      await single.stop();
+    }
+  },
+  timeoutMs,
+);
+
+it(
+  'rejects the solution of challenge 3 if the other client was stopped',
+  async () => {
+    // The setup command ends when head has closed the pipe.
+    await learn.run('frontdesk learn challenge 3 | head -n 1');
+    await learn.run(challenges[2].solution[0]);
+    expect(await check()).toContain('not solved yet. The other client has stopped.');
+    await learn.run(challenges[2].cleanup);
+  },
+  timeoutMs,
+);
+
 it.each(challenges.map((challenge, index) => [index + 1, challenge] as const))(
   'challenge %i rejects a mistake, and accepts its solution after a reset',
-  async (number, { solution, cleanup }) => {
-    // A setup that keeps running ends when grep has closed the pipe.
-    const setUp = () => learn.run(`frontdesk learn challenge ${number} | grep -m 1 'is set up'`);
+  async (number, { solution, cleanup, counter }) => {
+    const setUp = async () => {
+      const command = `frontdesk learn challenge ${number}`;
+      if (counter === undefined) return learn.run(command);
+      learn.interrupt();
+      await learn.run(': > ~/output');
+      void learn.run(`${command} >> ~/output 2>&1`);
+      return learn.run('until [ -s ~/output ]; do sleep 0.1; done; cat ~/output');
+    };
     const [[mistake, unmet]] = wrongAttempts[number];
     expect(await setUp()).toContain('is set up');
     await learn.run(mistake);
