@@ -25,6 +25,7 @@ const keyOf = ({ apiVersion, kind }: KindName): string => `${apiVersion}/${kind}
 export async function runValidate(
   options: ValidateOptions,
   nameOf: OptionNamer,
+  onInputsFound?: (count: number) => Promise<void>,
 ): Promise<ValidateReport> {
   const settings = parseOptions(validateOptionTable, options, nameOf);
   const { paths, kustomize, skip, crds, schemaLocation } = settings;
@@ -39,6 +40,7 @@ export async function runValidate(
       skip.some((it) => it === name.kind.toLowerCase() || it === keyOf(name).toLowerCase()),
   };
   const inputs = await collectInputs(settings, signal);
+  await onInputsFound?.(inputs.all.length);
   const { errors } = inputs;
   const results = new Map<Input, FileResult>();
   const check = async (selected: readonly Input[]): Promise<void> => {

@@ -9,6 +9,7 @@ import { defuseCommands } from '../output/github.js';
 import { stdoutScreen } from '../output/screen.js';
 import { validateFlags } from './flags.js';
 import { formatText } from './text-report.js';
+import { tuneCompiler } from './tune-compiler.js';
 
 export async function validate(argv: readonly string[]): Promise<number> {
   // kubeconform's `-kubernetes-version` would be read as `-k ubernetes-version`.
@@ -23,8 +24,10 @@ export async function validate(argv: readonly string[]): Promise<number> {
     ...optionsFromFlags<ValidateOptions>(validateOptionTable, flags),
     paths: [...filename, ...positionals],
   };
-  const report = await runValidate(options, (option) =>
-    option === 'paths' ? 'PATH' : flagOf(option),
+  const report = await runValidate(
+    options,
+    (option) => (option === 'paths' ? 'PATH' : flagOf(option)),
+    tuneCompiler,
   );
   process.stdout.write(
     output === 'text'
