@@ -1,5 +1,6 @@
 // Leaves out the violations that only follow from another mistake, from a value that is not known
 // yet, or from a field that kustomize may still add.
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { Json } from '../../apiserver/apimachinery/kube-object.js';
 import { mayReadField } from './cel-rules.js';
 import {
@@ -37,9 +38,11 @@ export function selectRootCauses(
   context: CauseContext,
 ): Violation[] {
   const { object, unknownValues } = context;
+  // The message of a CEL rule may contain `${NAME}` although the object does not.
+  const isLiteral = context.isLiteral || !hasPlaceholder(stringifyJson(object));
   const causes = violations.filter(
     (violation) =>
-      (context.isLiteral || !hasPlaceholder(violation.quoted + violation.detail)) &&
+      (isLiteral || !hasPlaceholder(violation.quoted + violation.detail)) &&
       !mayBeCompleted(violation, context) &&
       !unknownValues.some((path) => dependsOnUnknown(violation, path, object)),
   );

@@ -300,3 +300,18 @@ describe('custom resources', () => {
     expect(await runWith(500)).toEqual([1, ...allMistakes]);
   });
 });
+
+it('a violated CEL rule is an error even if its message contains a variable', async () => {
+  const rule = { rule: 'self > 0', message: 'set it to ${SIZE}' };
+  useFiles({
+    'box.json': {
+      type: 'object',
+      properties: { spec: { type: 'integer', 'x-kubernetes-validations': [rule] } },
+    },
+    'a.yaml': { apiVersion: 'example.com/v1', kind: 'Box', metadata: { name: 'a' }, spec: 0 },
+  });
+  expect(await validate('a.yaml', '--schema-location', '{{.ResourceKind}}.json')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining(rule.message),
+  });
+});
