@@ -2,6 +2,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { systemClock } from '../../runtime/clock.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { userCacheDir } from '../../runtime/user-cache-dir.js';
 
@@ -25,7 +26,7 @@ export async function download<T>(
     createHash('sha256').update(url).digest('hex'),
   );
   try {
-    if (Date.now() - (await stat(file)).mtimeMs < maxAgeMs)
+    if (systemClock.now() - (await stat(file)).mtimeMs < maxAgeMs)
       return parse(await readFile(file, 'utf8'));
   } catch {
     // A missing or damaged entry is downloaded again.

@@ -65,12 +65,7 @@ export async function runValidate(
       ...(await loadSchemas(catalog, [...unknown.values()], { crds, schemaLocation, signal })),
     );
   }
-  const customGroups = new Set(catalog.resources.filter((it) => it.isCustom).map((it) => it.group));
-  const mayBeKnown = ({ apiVersion }: KindName): boolean =>
-    customGroups.has(apiVersion.split('/')[0] ?? '');
-  const isOutdated = ({ unknownKinds, hasCustomResources }: FileResult): boolean =>
-    unknownKinds.some(mayBeKnown) || (hasCustomResources && catalog.hasRepeatedCrds);
-  await check([...results].filter(([, result]) => isOutdated(result)).map(([input]) => input));
+  await check(findOutdated(results, catalog));
   await check(await correctRoles(results));
   signal?.throwIfAborted();
 
@@ -85,6 +80,16 @@ export async function runValidate(
     files: [...results].filter(([, { objects }]) => objects > 0).map(([{ name }]) => name),
     counts: countResults(results),
   };
+}
+
+/** Returns the inputs that were checked before the catalog had the right CRD or schema for them. */
+function findOutdated(results: Results, catalog: KindCatalog): Input[] {
+  const customGroups = new Set(catalog.resources.filter((it) => it.isCustom).map((it) => it.group));
+  const mayBeKnown = ({ apiVersion }: KindName): boolean =>
+    customGroups.has(apiVersion.split('/')[0] ?? '');
+  const isOutdated = ({ unknownKinds, hasCustomResources }: FileResult): boolean =>
+    unknownKinds.some(mayBeKnown) || (hasCustomResources && catalog.hasRepeatedCrds);
+  return [...results].filter(([, result]) => isOutdated(result)).map(([input]) => input);
 }
 
 /**

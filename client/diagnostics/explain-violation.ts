@@ -152,22 +152,28 @@ export function explainViolation(violation: Violation, object: Json, subject: Su
   }
   if (reason === 'FieldValueForbidden')
     return { code: 'forbidden-field', path, isAtKey: true, message: state('is not allowed') };
-  if (reason === 'FieldValueDuplicate' || detail === 'must be unique') {
-    const shown =
-      subject.mayShow(path) && /^["\d]/.test(violation.quoted)
-        ? shorten(violation.quoted)
-        : 'an earlier item';
-    return {
-      code: 'duplicate-value',
-      path,
-      message: `${field} repeats ${shown}`,
-      hint: 'it must be unique',
-      related: findFirstUse(path, object),
-    };
-  }
+  if (reason === 'FieldValueDuplicate' || detail === 'must be unique')
+    return explainDuplicate(violation, field, object, subject);
   if (reason === 'FieldValueNotFound')
     return { ...problem, ...explainReference(violation, field, object) };
   return { ...problem, ...explainFormat(violation, field, subject) };
+}
+
+function explainDuplicate(
+  { path, quoted }: Violation,
+  field: string,
+  object: Json,
+  subject: Subject,
+): Problem {
+  const shown =
+    subject.mayShow(path) && /^["\d]/.test(quoted) ? shorten(quoted) : 'an earlier item';
+  return {
+    code: 'duplicate-value',
+    path,
+    message: `${field} repeats ${shown}`,
+    hint: 'it must be unique',
+    related: findFirstUse(path, object),
+  };
 }
 
 function explainFormat(

@@ -29,6 +29,9 @@ const configurationGroup =
 
 const versionOf = ({ group, version }: Resource): string => apiVersionOf(group, version);
 
+const describeUnserved = (apiVersion: string, kind: string, { release }: KindCatalog): string =>
+  `Kubernetes ${release.name} does not serve ${shorten(kind)} in ${shorten(apiVersion)}`;
+
 const mistake = (
   field: string,
   message: string,
@@ -58,7 +61,7 @@ export function classifyKind(apiVersion: string, kind: string, catalog: KindCata
   )
     return { type: 'configuration' };
   const { release } = catalog;
-  const unserved = `Kubernetes ${release.name} does not serve ${shorten(kind)} in ${shorten(apiVersion)}`;
+  const unserved = describeUnserved(apiVersion, kind, catalog);
   const feature = findKindFeature(apiVersion, kind);
   if (feature !== undefined)
     return mistake('apiVersion', unserved, `it ${remedy(feature, release)}`);
@@ -109,6 +112,13 @@ export function classifyKind(apiVersion: string, kind: string, catalog: KindCata
     const hint = `did you mean ${quote(similar.kind)}${intended === undefined ? ` in ${versionOf(similar)}` : ''}?`;
     return mistake('kind', `unknown kind ${quote(kind)}`, hint, intended);
   }
+  return classifyUnmatched(apiVersion, kind, catalog);
+}
+
+/** Classifies a kind that resembles none of the catalog, and that no CRD can define. */
+function classifyUnmatched(apiVersion: string, kind: string, catalog: KindCatalog): UnknownKind {
+  const { group, version } = parseApiVersion(apiVersion);
+  const unserved = describeUnserved(apiVersion, kind, catalog);
   if (kind === 'PodSecurityPolicy')
     return mistake('kind', unserved, 'it was removed in 1.25; use Pod Security Admission');
   if (group === '' && version.includes('.'))
@@ -118,7 +128,9 @@ export function classifyKind(apiVersion: string, kind: string, catalog: KindCata
       'write GROUP/VERSION',
     );
   const isBuiltInGroup =
-    group === '' ? version === 'v1' : inGroup.length > 0 || group === 'extensions';
+    group === ''
+      ? version === 'v1'
+      : catalog.resources.some((it) => it.group === group) || group === 'extensions';
   if (isBuiltInGroup)
     return {
       type: 'mistake',
