@@ -6,6 +6,8 @@ import type { Shell } from '../shell/shell.js';
 import type { Session } from '../shell/types.js';
 
 const maxTabs = 4;
+/** The emulator resumes drawing a few frames after it is shown again. */
+const resumeDelayMs = 100;
 
 /** Reads the colors of the current theme, because the emulator cannot use CSS variables. */
 function readTheme(): ITheme {
@@ -53,13 +55,16 @@ export class TerminalTab {
     );
     this.#resizes = new ResizeObserver(() => {
       if (this.element.clientHeight === 0) return;
-      if (emulator.element === undefined) emulator.open(this.element);
+      if (emulator.element !== undefined) {
+        // If it is resized before it draws again, the emulator leaves its prompt out of view.
+        window.setTimeout(() => {
+          if (this.element.clientHeight > 0) fit.fit();
+        }, resumeDelayMs);
+        return;
+      }
+      emulator.open(this.element);
       emulator.textarea?.setAttribute('aria-label', `Terminal ${number}`);
       fit.fit();
-      // A terminal that became shorter can otherwise leave its prompt out of view.
-      requestAnimationFrame(() => {
-        emulator.scrollToBottom();
-      });
     });
     this.#resizes.observe(this.element);
     this.number = number;

@@ -42,8 +42,8 @@ export function ChallengeView({ lessons, challenge }: ChallengeProps) {
     setFeedback(result);
     if (result.type === 'solved') lessons.markSolved(challenge);
   };
-  const show = (next: Feedback) => (): void => {
-    setFeedback(next);
+  const showSolution = (): void => {
+    setFeedback({ type: 'solution' });
   };
   const prepareSetup = (): void => {
     setFeedback({ type: 'none' });
@@ -51,17 +51,14 @@ export function ChallengeView({ lessons, challenge }: ChallengeProps) {
     embedder.value?.interrupt('first');
   };
   const showsHints = feedback.type === 'hints';
+  const showsAllHints = showsHints && hintCount.current >= challenge.hints.length;
   const showHints = (): void => {
     if (showsHints) hintCount.current++;
     setFeedback({ type: 'hints', count: hintCount.current });
   };
   return (
     <>
-      <p>{markdown(challenge.introduction)}</p>
-      <p>
-        <b>Goal:</b> {markdown(challenge.goal)}
-      </p>
-      <p class="note">Run this first, and again to reset. Then type your own commands.</p>
+      <Task {...challenge} />
       <LessonCommand
         text={`frontdesk learn challenge ${number}`}
         terminal={challenge.counter ? 'second' : 'first'}
@@ -72,14 +69,10 @@ export function ChallengeView({ lessons, challenge }: ChallengeProps) {
         <button type="button" class="check" onClick={() => void check()}>
           Check
         </button>
-        <button
-          type="button"
-          disabled={showsHints && hintCount.current >= challenge.hints.length}
-          onClick={showHints}
-        >
+        <button type="button" disabled={showsAllHints} onClick={showHints}>
           {showsHints ? 'Next hint' : 'Hint'}
         </button>
-        <button type="button" onClick={show({ type: 'solution' })}>
+        <button type="button" onClick={showSolution}>
           Show a solution
         </button>
       </p>
@@ -94,6 +87,16 @@ export function ChallengeView({ lessons, challenge }: ChallengeProps) {
     </>
   );
 }
+
+const Task = ({ introduction, goal }: Challenge) => (
+  <>
+    <p>{markdown(introduction)}</p>
+    <p>
+      <b>Goal:</b> {markdown(goal)}
+    </p>
+    <p class="note">Run this first, and again to reset. Then type your own commands.</p>
+  </>
+);
 
 function FeedbackView({ lessons, challenge, feedback }: ChallengeProps & { feedback: Feedback }) {
   const command = (text: string) => (

@@ -71,6 +71,17 @@ const countEllipses = (entries: readonly Entry[]): number =>
 const widthOf = (entries: readonly Entry[]): number =>
   entries.length * (cellSize + cellGap) - cellGap + countEllipses(entries) * ellipsisWidth;
 
+/** Labels the first entry of each term. */
+const termLabels = (entries: readonly Entry[], xOf: (position: number) => number, y: number) =>
+  entries.map(
+    ({ term }, n) =>
+      term !== entries[n - 1]?.term && (
+        <text key={n} class="muted term" x={xOf(n)} y={y} font-size={11}>
+          {entries[n + 1] && entries[n + 1]?.term !== term ? `t${term}` : `term ${term}`}
+        </text>
+      ),
+  );
+
 /** Each row shows what that member knows. A follower learns of a commit after the leader. */
 function Logs({ app, box }: { readonly app: AppState; readonly box: Box }) {
   const { eventStore } = app.scheduler;
@@ -85,14 +96,7 @@ function Logs({ app, box }: { readonly app: AppState; readonly box: Box }) {
         {countEllipses(entries) > 0 && '··· hidden Lease and Event entries\u2003'}
         {`store revision ${revision}`}
       </text>
-      {entries.map(
-        ({ term }, n) =>
-          term !== entries[n - 1]?.term && (
-            <text key={n} class="muted term" x={xOf(n)} y={box.top + 33} font-size={11}>
-              {entries[n + 1] && entries[n + 1]?.term !== term ? `t${term}` : `term ${term}`}
-            </text>
-          ),
-      )}
+      {termLabels(entries, xOf, box.top + 33)}
       {[...eventStore.members.values()].map((member, row) => {
         const { name, received, saved, committed } = member;
         const y = box.top + 57 + row * (cellSize + 8);
