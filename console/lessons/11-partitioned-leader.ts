@@ -47,8 +47,9 @@ export const partitionedLeader: Lesson = {
         'A serializable read needs no quorum, so it can be stale. The default, a linearizable read, first confirms with a quorum that the copy is current. On the old leader, it would fail.',
     },
     {
-      instruction: 'Repair the network, and read each copy again. Watch the red entry.',
-      command: `frontdesk learn heal && sleep 2 && ${readEachCopy}`,
+      instruction:
+        'Wait until the old leader has stopped retrying your write. Then repair the network, and read each copy again. Watch the red entry.',
+      command: `sleep 6 && frontdesk learn heal && sleep 2 && ${readEachCopy}`,
       completesOn: [{ type: 'member', state: 'running', unhealthy: 0 }, { type: 'copies-read' }],
       explanation:
         'The old leader learned of the newer term. As a follower, it replaced its conflicting entry with the new leader’s, and received the entries that it had missed.',
