@@ -4,12 +4,21 @@
 // Only a member knows when its heap has space again, so the others must not disarm this alarm as
 // they disarm the quota alarm. Its member ID is therefore inverted, which needs no new alarm type in
 // the log, in snapshots or in the etcd API.
-import { sleep } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/clock.js';
 import type { Replica } from '../consensus/replica.js';
 import type { Transport } from '../consensus/transport.js';
 import type { MemberInfo } from '../member-api.js';
-import type { BaseMemberDeps } from './member-deps.js';
+import type { MemberSettings } from './options.js';
 import { reportTaskFailure } from './task-failure.js';
+
+interface HeapAlarmDeps {
+  readonly options: MemberSettings;
+  readonly replica: Replica;
+  readonly clock: Clock;
+  readonly proposer: {
+    setNoSpaceAlarm(action: 'activate' | 'deactivate', alarmId: bigint): Promise<unknown>;
+  };
+}
 
 const pollIntervalMs = 250;
 
@@ -37,7 +46,7 @@ export function listHeapAlarms(replica: Replica): readonly bigint[] {
 
 /** Keeps the alarm equal to the state of the heap, until the signal aborts. */
 export async function syncHeapAlarm(
-  { options, replica, proposer, clock }: BaseMemberDeps,
+  { options, replica, proposer, clock }: HeapAlarmDeps,
   signal: AbortSignal,
 ): Promise<void> {
   const { memberId } = replica.identity;
