@@ -49,7 +49,9 @@ export class Ratcheting {
     for (const error of errors) {
       if (this.#isOutsideEndpoint(error)) continue;
       const fitting = ratchets.filter((each) => concerns(each, error));
-      if (fitting.length === 0 && concerns(fallbackRatchet, error)) fitting.push(fallbackRatchet);
+      // A status write can repair such a status, so it never leaves an object stuck.
+      const needsFallback = fitting.length === 0 && !specDependentStatus.test(error.field);
+      if (needsFallback && concerns(fallbackRatchet, error)) fitting.push(fallbackRatchet);
       if (
         this.#oldErrors === undefined &&
         fitting.some(({ toleratedIf }) => toleratedIf !== 'untouched')
