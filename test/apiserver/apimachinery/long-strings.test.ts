@@ -9,7 +9,7 @@ import { parseFieldSelector } from '../../../apiserver/apimachinery/selectors/fi
 import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import { validateIssuedCertificate } from '../../../apiserver/kinds/validation/certificate-data.js';
 import { envVarDownwardRefs } from '../../../apiserver/kinds/core/pod/downward-api.js';
-import { sharedSources } from '../../../apiserver/kinds/core/pod/volume-sources.js';
+import { iscsiSource } from '../../../apiserver/kinds/core/pod/volume-sources.js';
 import { ValidationContext } from '../../../apiserver/kinds/validation/validation-context.js';
 import { JsonStreamSplitter } from '../../../store/etcd-server/http/json-stream-splitter.js';
 
@@ -45,7 +45,7 @@ describe('parsing a 1 MB string', () => {
   it('rejects repeated IQN prefixes as an iSCSI name', () => {
     const ctx = new ValidationContext(undefined, 'iscsi');
     const iqn = 'iqn.2001-04.'.repeat(longest / 12);
-    sharedSources.iscsi({ targetPortal: 'a', iqn, lun: 0 }, ctx);
+    iscsiSource('must be valid format')({ targetPortal: 'a', iqn, lun: 0 }, ctx);
     expect(ctx.errors.map(({ field }) => field)).toEqual(['iscsi.iqn']);
   });
 

@@ -39,14 +39,13 @@ describe.each(cases.map((entry) => [entry.strategy, entry] as const))('%s', (nam
       expectErrors(strategy, entry.valid, changes, errors);
   });
 
-  it('reject changes to immutable fields', () => {
-    for (const [path, value, error] of entry.fixed ?? [])
-      expect(
-        updateErrors(strategy, created(strategy, entry.valid), (next) => {
-          set(next, path, value);
-        }),
-      ).toEqual([error]);
-  });
+  for (const [path, value, error] of entry.fixed ?? [])
+    it(`reject a change to ${path}`, () => {
+      const errors = updateErrors(strategy, created(strategy, entry.valid), (next) => {
+        set(next, path, value);
+      });
+      expect(errors).toEqual([error]);
+    });
 });
 
 it('a CertificateSigningRequest records the requester, overriding the user in its spec', () => {
