@@ -24,7 +24,8 @@ const { getState, resetState } = require('jest-circus');
 const eventHandlers = globalThis[Symbol.for('EVENT_HANDLERS')];
 const builtInHandlerCount = eventHandlers.length;
 
-const transpiledPathOf = (path) => fromRoot('dist', relative(root, path).replace(/ts$/, 'js'));
+const transpiledPathOf = (path) =>
+  path.endsWith('.ts') ? fromRoot('dist', relative(root, path).replace(/ts$/, 'js')) : path;
 
 /** The part of Jest's module runtime that jest-circus calls. */
 const nativeRuntime = {
