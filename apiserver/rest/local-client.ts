@@ -52,7 +52,7 @@ export const localClient = (
   options: ClientOptions = {},
 ): LocalClient => new ObjectClient(new LocalBackend(deps, user, options));
 
-/** What a `change` knows about its write. */
+/** A `change` knows the size of its object, and manages the lock itself. */
 type WriteHints = Pick<RestRequest, 'valueBytes' | 'skipLock'>;
 
 class LocalBackend implements ClientBackend {

@@ -201,7 +201,7 @@ const sharedKind = /Class$|^(ClusterRole|CustomResourceDefinition|PersistentVolu
 export async function findUnchangedReleases(old: Survey, current: Survey): Promise<Set<string>> {
   const changedKeys = findChangedReleases(old, current);
   const hasBase = current.context.trial.settings.base !== undefined;
-  // What a source or a Kustomization means for a release shows in that release's digest.
+  // A release's digest already covers the effects of its source and its Kustomization.
   const isOnlyForFlux = ({ object }: Declaration): boolean =>
     isFluxSource(object) || gitOpsKindOf(object) === fluxKustomization;
   const changedObjects = compare(listManifests(old), listManifests(current)).filter(

@@ -277,7 +277,7 @@ export class Reconciliation {
   async #reconcile(delivery: Delivery): Promise<void> {
     const attempt = await this.#apply(delivery);
     const result = { isTolerated: this.#tolerates(attempt, delivery), ...attempt };
-    // What has been applied may be what another delivery lacked.
+    // Another delivery may have lacked one of the objects that were just applied.
     for (const [other, { health, retry }] of this.#attempts) {
       if (health?.type === 'unhealthy') this.#update(other, { health: undefined });
       if (retry !== undefined && result.type === 'applied') this.#update(other, { retry: 'due' });
