@@ -42,8 +42,15 @@ export const testsOfInternals: KnownFailure[] = [
     reason: 'it counts requests with a spy on an internal class',
   },
   {
+    title: /^delete --all warns that -n does not limit/,
+    message: /Received: ""/,
+    reason:
+      'the test with that spy leaves a command running, whose end stops the capture of stderr',
+  },
+  {
     title: /shows the description and flags of each command/,
-    message: /^\+ +(Examples:|--advertise-address IP|--kubernetes-version RELEASE)/m,
+    message:
+      /^\+ +(Examples:|--advertise-address IP|--kubernetes-version RELEASE|--corrupt-check-time)/m,
     reason: "it compares the help with the text of the release's internal flag table",
   },
 ];
