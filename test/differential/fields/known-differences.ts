@@ -46,7 +46,7 @@ const knownDifferences = {
     { name: /^ServiceCIDR apply\S* status spec/, codes: /^409 200/ },
   ],
   'the generation is incremented for a value that is not stored': [
-    /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"delete")/,
+    /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"delete"|caBundle="")/,
     /^ResourceSlice .*(sharedCounters|perDeviceNodeSelection)/,
     /^EndpointSlice .*deprecatedTopology/,
     /^CustomResourceDefinition .*\.items=(true|"|\[\])/,
@@ -67,7 +67,10 @@ const knownDifferences = {
     { name: / (json|merge) scale apiVersion=(null|""|"<remove>")/, codes: /^400 200/ },
   ],
   'an apply owns a list item under the key null, which no item has': [
-    { name: / apply.*\.0\.(name|type|protocol|ip|uid)=null/, lines: /^\w+\/\w*\.f:.*\.k:\{/ },
+    {
+      name: / apply.*\.0\.(name|type|protocol|ip|uid|shareID)=null/,
+      lines: /^\w+\/\w*\.f:.*\.k:\{/,
+    },
   ],
   'the message prints a Go struct': [
     { name: /metadata\.uid=/, codes: /^409 409/, lines: /Precondition failed: UID/ },
