@@ -98,14 +98,13 @@ export function createCa(commonName: string, validity: Validity, key?: string): 
   return ca;
 }
 
-/** Creates a server certificate for the given DNS names and IP addresses. */
+/** Creates a server certificate for the given DNS names and IP addresses, by default with a new key. */
 export function createServerCertificate(
   ca: KeyPair,
   caName: string,
   commonName: string,
   hosts: readonly string[],
-  validity: Validity,
-  key?: string,
+  { key, ...validity }: Validity & { readonly key?: string | undefined },
 ): KeyPair {
   return createLeaf(ca, caName, { subject: { commonName }, validity, key }, [
     extension(oids.extendedUsage, sequence(oid(oids.serverAuth))),

@@ -74,7 +74,7 @@ export async function openPki(options: PkiOptions): Promise<Pki> {
   const [serving, admin] = await Promise.all([
     openLeaf('apiserver', current?.serving, hosts, async (key) => {
       const { createServerCertificate } = await loadCertificates();
-      return createServerCertificate(ca, caCommonName, 'kube-apiserver', hosts, period, key);
+      return createServerCertificate(ca, caCommonName, 'kube-apiserver', hosts, { ...period, key });
     }),
     openLeaf('admin', current?.admin, [], async (key) => {
       const { createClientCertificate } = await loadCertificates();

@@ -33,6 +33,9 @@ async function generate(
   const period = validity(nowMs, validityDays);
   const name = `${commonName}-auto-tls`;
   const ca = createCa(name, period, storedKey);
-  const { certificate, key } = createServerCertificate(ca, name, commonName, hosts, period, ca.key);
+  const { certificate, key } = createServerCertificate(ca, name, commonName, hosts, {
+    ...period,
+    key: ca.key,
+  });
   return { certificate: certificate + ca.certificate, key };
 }

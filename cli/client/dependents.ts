@@ -36,7 +36,7 @@ export async function readDependents(
     try {
       const { items } = await readList(client, resourcePath(resource, namespace), {}, metadataOnly);
       for (const { metadata } of items) {
-        const label = `${resource.kind}/${metadata.name ?? ''}`;
+        const label = `${resource.kind}/${metadata.name}`;
         for (const { uid } of metadata.ownerReferences ?? []) {
           const siblings = byOwnerUid.get(uid) ?? [];
           siblings.push({ label, metadata });

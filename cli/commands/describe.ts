@@ -58,7 +58,7 @@ async function readMatches(
   } catch (error) {
     if (!matchesPrefix || !(error instanceof ServerError && error.code === 404)) throw error;
     const { items } = await readList(client, resourcePath(resource, namespace));
-    const matches = items.filter(({ metadata }) => metadata.name?.startsWith(name));
+    const matches = items.filter(({ metadata }) => metadata.name.startsWith(name));
     if (matches.length === 0) throw error;
     return matches;
   }

@@ -97,8 +97,7 @@ async function findPod(context: LogsContext, subject: string): Promise<KubeObjec
     noteMissingControllers(host, object);
     throw new Error(`${subject} has no Pods`);
   }
-  if (pods.length > 1)
-    host.stderr(`Found ${pods.length} pods, using pod/${pod.metadata.name ?? ''}\n`);
+  if (pods.length > 1) host.stderr(`Found ${pods.length} pods, using pod/${pod.metadata.name}\n`);
   return pod;
 }
 

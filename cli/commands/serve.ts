@@ -49,9 +49,7 @@ export async function run(
   // Fault injection is available to a parent with an IPC channel and to a console with control.
   const allowsFaultInjection = config.console?.mayControl === true || process.connected;
   const faultInjector = allowsFaultInjection ? new FaultInjector(systemClock) : undefined;
-  void monitorHeap(systemClock, () => {
-    logLine(heap.isFull ? 'heap is nearly full' : 'heap has space again', heapLogFields());
-  });
+  void monitorHeap(systemClock, logHeapState);
   const starting = startServer(config, shutdown.signal, {
     heap,
     log: logLine,
@@ -97,6 +95,10 @@ export async function run(
     await Promise.race([spans?.close(), sleep(systemClock, spanFlushTimeoutMs)]);
   });
   return 0;
+}
+
+function logHeapState(): void {
+  logLine(heap.isFull ? 'heap is nearly full' : 'heap has space again', heapLogFields());
 }
 
 function logUncaughtErrors(): void {

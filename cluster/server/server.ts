@@ -120,11 +120,8 @@ async function serve(
 
   // Build the API, and store the objects that the first request needs.
   const pki = await host.openPki(config);
-  const { access, bootstrapTokens, startAuthorizers } = await openAccessControl(
-    config,
-    context,
-    pki,
-  );
+  const accessControl = await openAccessControl(config, context, pki);
+  const { access, bootstrapTokens, startAuthorizers } = accessControl;
   const deps = createApi(await withDetectedLayout(config, context), context, access);
   deps.caches.onFailure = logTaskFailure(context);
   bootstrapTokens.open(createObjectFinder(deps));

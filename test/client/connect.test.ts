@@ -13,6 +13,7 @@ import {
 } from '@jest/globals';
 import { connect } from '../../client/index.js';
 import { startCluster } from '../../cluster/index.js';
+import { systemTimeMs } from '../../runtime/clock.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'frontdesk-connect-'));
 const tokenFile = join(directory, 'token');
@@ -71,8 +72,7 @@ describe('connect', () => {
     const client = await connectWithToken('first');
     writeFileSync(tokenFile, 'second');
     expect(await userOf(client)).toBe('alice');
-    const realNow = Date.now;
-    jest.spyOn(Date, 'now').mockImplementation(() => realNow() + 60_000);
+    jest.spyOn(Date, 'now').mockImplementation(() => systemTimeMs() + 90_000);
     expect(await userOf(client)).toBe('bob');
   });
 

@@ -23,7 +23,6 @@ import {
   decodedEqual,
 } from '../../apimachinery/field-accessors.js';
 import { atLeast, atMost, oneOf } from '../validation/value-validators.js';
-import { defaultRelease } from '../../releases/release.js';
 
 const driver = objectValidator(
   {
@@ -115,7 +114,7 @@ export const csiDriver: Kind = {
     const { generation = 0 } = old.metadata;
     if (!equalJson(next['spec'], old['spec'])) next.metadata.generation = generation + 1;
   },
-  warnings: (next, old, release = defaultRelease) => {
+  warnings: (next, old, release) => {
     if (!release.hasRule('CSIServiceAccountTokenSecrets')) return [];
     const requests = getObject(next, 'spec')?.['tokenRequests'];
     const before = getObject(old, 'spec')?.['tokenRequests'];

@@ -8,6 +8,7 @@ import type { SchemaNode } from '../../../apiserver/apimachinery/schema-node.js'
 import { builtInResources } from '../../../apiserver/kinds/built-in-resources.js';
 import { maxWarnings } from '../../../apiserver/kinds/core/pod/port-warnings.js';
 import { schedulingWarnings } from '../../../apiserver/kinds/core/pod/scheduling-warnings.js';
+import { defaultRelease } from '../../../apiserver/releases/release.js';
 import { certificateRequest } from '../../support/certificate-request.js';
 import { kinds } from '../../support/kinds.js';
 import { itSlow } from '../../support/slow.js';
@@ -236,7 +237,7 @@ describe('malformed input', () => {
             expect(error).toBeInstanceOf(ApiError);
           }
           strategy.allocations?.(object);
-          strategy.warnings?.(object, undefined);
+          strategy.warnings?.(object, undefined, defaultRelease);
           strategy.prepareForUpdate?.(object, old, contextOf());
           errors.push(...(strategy.validateUpdate?.(object, old) ?? []));
           errors.push(...(strategy.validateStatusUpdate?.(object, old) ?? []));

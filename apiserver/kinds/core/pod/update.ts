@@ -47,7 +47,7 @@ const mutableFields: DiffIgnore = {
  * The scheduler ignores a Pod until its last scheduling gate is removed, so more fields may change
  * until then (KEP-3838).
  */
-const mutableWhileGated: DiffIgnore = {
+const mutableWhileGated: Readonly<Record<string, DiffIgnore>> = {
   ...mutableFields,
   nodeSelector: ignore,
 };

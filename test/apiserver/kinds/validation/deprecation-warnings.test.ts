@@ -1,5 +1,6 @@
 // Checks that deprecation warnings match those of kube-apiserver.
 import { expect, it } from '@jest/globals';
+import { defaultRelease } from '../../../../apiserver/releases/release.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { objectOf, strategyOf, template } from '../support.js';
 
@@ -86,7 +87,7 @@ it.each<[string, JsonObject, string[]]>([
   ],
 ])('%s return warnings', (name, rest, warnings) => {
   const object = objectOf('Any', 'a', rest);
-  expect(strategyOf(name).warnings?.(object, undefined)).toEqual(warnings);
+  expect(strategyOf(name).warnings?.(object, undefined, defaultRelease)).toEqual(warnings);
 });
 
 it('a workload update does not warn about an unchanged template', () => {

@@ -1,5 +1,6 @@
 // Tests Service defaults, cluster IP and node port allocation, and updates.
 import { describe, expect, it } from '@jest/globals';
+import { defaultRelease } from '../../../../../apiserver/releases/release.js';
 import { cloneJson } from '../../../../../apiserver/apimachinery/json/json.js';
 import type { Json, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { createServiceKind } from '../../../../../apiserver/kinds/core/service/service.js';
@@ -381,7 +382,7 @@ describe('updates', () => {
     ]);
     const drivers = strategyOf('csidrivers.storage.k8s.io');
     const driver = objectOf('CSIDriver', 'x.y', { spec: { tokenRequests: [{ audience: 'a' }] } });
-    expect(drivers.warnings?.(driver, undefined)).toHaveLength(1);
-    expect(drivers.warnings?.(driver, driver)).toEqual([]);
+    expect(drivers.warnings?.(driver, undefined, defaultRelease)).toHaveLength(1);
+    expect(drivers.warnings?.(driver, driver, defaultRelease)).toEqual([]);
   });
 });
