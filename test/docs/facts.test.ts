@@ -26,6 +26,7 @@ it('each flag that a page mentions exists', () => {
     'against',
     'all',
     'cases',
+    'consistency',
     'context',
     'create-namespace',
     'enable-source-maps',
