@@ -50,9 +50,9 @@ export interface ValidateCounts {
   /** The checked objects. A manifest that does not parse counts as one. */
   readonly objects: number;
   readonly invalidObjects: number;
-  /** Of the checked objects, those that a kustomization lists. They may lack fields. */
+  /** The number of checked objects that a kustomization lists. They may lack fields. */
   readonly incompleteObjects: number;
-  /** Of the checked objects, those of which only the metadata was checked. */
+  /** The number of objects for which only the metadata was checked. */
   readonly objectsWithoutSchema: number;
   /** Objects of the kinds in `skip`, and documents with a kind that are not meant to be applied. */
   readonly skippedObjects: number;

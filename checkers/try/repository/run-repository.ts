@@ -85,7 +85,7 @@ export async function withSchedule<T>(
     let baseTree: OldTree | undefined;
     if (upgradeFromRef !== undefined) {
       const mergeBase = await git.findMergeBase(await git.resolveCommit(upgradeFromRef));
-      // What the base branch has gained since the merge base is not a part of the change.
+      // Commits on the base branch after the merge base are not a part of the change.
       const tree = await OldTree.open(git, upgradeFromRef, directory, base && mergeBase);
       scheduled = await addOldVersions(cases, tree);
       changedFiles = await ChangedFiles.since(mergeBase, git, selection);
