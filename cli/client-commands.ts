@@ -20,7 +20,7 @@ const writeFlags =
 
 export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>> = {
   apply: {
-    group: 'Work with objects',
+    group: 'Validate and apply manifests',
     usage: '-f FILE|DIR|- [-R] [-n NAMESPACE] [--dry-run=server]',
     objectArguments: 'none',
     summary: 'Create or update objects from manifests.',
@@ -29,7 +29,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: clientFlags('apply'),
   },
   get: {
-    group: 'Work with objects',
+    group: 'List and watch objects',
     usage: 'RESOURCE [NAME] | -f FILE|DIR|- [-n NAMESPACE|-A] [-l LABELS] [-w] [-o FORMAT]',
     objectArguments: 'TYPE NAME',
     summary: 'Display objects, and watch them with -w.',
@@ -38,7 +38,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: clientFlags('get'),
   },
   delete: {
-    group: 'Work with objects',
+    group: 'Validate and apply manifests',
     usage: 'RESOURCE NAME... | RESOURCE -l LABELS|--all | -f FILE|DIR|- [-n NAMESPACE]',
     objectArguments: 'TYPE NAME',
     summary: 'Delete objects by name, by selector or from manifests.',
@@ -47,7 +47,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: clientFlags('delete'),
   },
   watch: {
-    group: 'Work with objects',
+    group: 'List and watch objects',
     usage: 'RESOURCE [NAME] [-n NAMESPACE|-A] [-l LABELS] [-o FORMAT]',
     objectArguments: 'TYPE NAME',
     summary: 'Watch objects and print the type of each event.',
@@ -210,7 +210,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: async () => (await import('./commands/api-resources.js')).apiResourcesFlags,
   },
   inspect: {
-    group: 'Explore the store',
+    group: 'Learn how state is stored',
     usage: '[PREFIX|KIND/NAME] [--watch] [--history KEY]',
     summary: "Show the store's keys and revisions, or stream changes with --watch.",
     help: helpOf('inspect'),
@@ -218,7 +218,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: clientFlags('inspect'),
   },
   at: {
-    group: 'Explore the store',
+    group: 'Learn how state is stored',
     usage: 'REVISION|10m|14:30|now',
     summary: 'Point kubectl at a past revision: eval "$(frontdesk at 1234)".',
     help: helpOf('at'),
@@ -226,7 +226,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: clientFlags('at'),
   },
   log: {
-    group: 'Explore the store',
+    group: 'Learn how state is stored',
     usage: 'KIND/NAME [-n NAMESPACE] [--limit N] [--reverse]',
     objectArguments: 'TYPE/NAME',
     summary: 'Show the history of an object: what changed, when, and by whom.',
@@ -235,7 +235,7 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     flags: clientFlags('log'),
   },
   blame: {
-    group: 'Explore the store',
+    group: 'Learn how state is stored',
     usage: 'KIND/NAME [-n NAMESPACE]',
     objectArguments: 'TYPE/NAME',
     summary: 'Show the revision, time and field manager that set each line of an object.',

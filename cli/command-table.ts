@@ -19,7 +19,7 @@ function withLocalHost(command: Command<RunClientCommand>): Command {
 
 export const commands: Readonly<Record<string, Command>> = {
   serve: {
-    group: 'Run a cluster',
+    group: 'Run a server',
     usage: '[FLAGS]',
     summary: 'Run the Kubernetes API server with its built-in store (default).',
     help: helpOf('serve'),
@@ -28,7 +28,7 @@ export const commands: Readonly<Record<string, Command>> = {
     envPrefix: 'FRONTDESK',
   },
   learn: {
-    group: 'Run a cluster',
+    group: 'Learn how state is stored',
     usage: '[FLAGS] | SUBCOMMAND',
     summary: 'Run a local cluster with a web console that shows how it works.',
     help: helpOf('learn'),
@@ -52,7 +52,7 @@ export const commands: Readonly<Record<string, Command>> = {
     flags: async () => (await import('./test-controller/flags.js')).testControllerFlags,
   },
   validate: {
-    group: 'Find bugs',
+    group: 'Validate and apply manifests',
     usage: 'PATH... | -k DIR [FLAGS]',
     summary: "Check manifests with the API server's rules, without a cluster.",
     help: async () => (await import('./validate/flags.js')).validateHelp,
@@ -63,7 +63,7 @@ export const commands: Readonly<Record<string, Command>> = {
     Object.entries(clientCommands).map(([name, command]) => [name, withLocalHost(command)]),
   ),
   open: {
-    group: 'Explore the store',
+    group: 'Learn how state is stored',
     usage: 'PATH [FLAGS]',
     summary: 'Serve an etcd snapshot or data directory as a read-only Kubernetes API.',
     help: helpOf('open'),
@@ -71,7 +71,7 @@ export const commands: Readonly<Record<string, Command>> = {
     flags: async () => (await import('./commands/open-flags.js')).openFlags,
   },
   snapshot: {
-    group: 'Explore the store',
+    group: 'Learn how state is stored',
     usage: 'save|status|restore FILE [FLAGS]',
     summary: 'Save, inspect or restore a snapshot of the store.',
     help: helpOf('snapshot'),
@@ -80,7 +80,7 @@ export const commands: Readonly<Record<string, Command>> = {
     subcommands: async () => (await import('./commands/snapshot-flags.js')).flagsBySubcommand,
   },
   etcd: {
-    group: 'Run one component',
+    group: 'Run a server',
     usage: '[FLAGS]',
     summary: "Run only the store, with etcd's API and flags.",
     help: helpOf('etcd'),
@@ -89,7 +89,7 @@ export const commands: Readonly<Record<string, Command>> = {
     envPrefix: 'ETCD',
   },
   apiserver: {
-    group: 'Run one component',
+    group: 'Run a server',
     usage: '--etcd-servers URL,... [FLAGS]',
     summary: 'Run only the API server, backed by an external etcd.',
     help: helpOf('apiserver'),
@@ -98,7 +98,7 @@ export const commands: Readonly<Record<string, Command>> = {
     envPrefix: 'FRONTDESK',
   },
   'kube-apiserver': {
-    group: 'Run one component',
+    group: 'Run a server',
     usage: '--etcd-servers URL,... [FLAGS]',
     summary: 'Run as a stand-in for kube-apiserver, with its flags and no data directory.',
     help: helpOf('kube-apiserver'),

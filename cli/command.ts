@@ -14,16 +14,19 @@ export interface CommandHelp {
   readonly flagGroups?: readonly FlagGroup[];
 }
 
+/** The headings of `frontdesk help`, in order. The three main uses come first. */
+export const commandGroups = [
+  'Validate and apply manifests',
+  'List and watch objects',
+  'Learn how state is stored',
+  'Run a server',
+  'As in kubectl',
+  'Find bugs',
+  'Set up other tools',
+] as const;
+
 export interface Command<Run = RunCommand> {
-  /** The heading under which `frontdesk help` lists the command. */
-  readonly group:
-    | 'Run a cluster'
-    | 'Find bugs'
-    | 'Work with objects'
-    | 'As in kubectl'
-    | 'Explore the store'
-    | 'Run one component'
-    | 'Set up other tools';
+  readonly group: (typeof commandGroups)[number];
   /** The synopsis of the arguments after the command name. */
   readonly usage: string;
   readonly summary: string;

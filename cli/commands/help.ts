@@ -1,6 +1,6 @@
 // `frontdesk help` lists the commands by group. `help COMMAND` describes one of them.
 import { didYouMean } from '../../runtime/suggest.js';
-import type { Command } from '../command.js';
+import { commandGroups, type Command } from '../command.js';
 import { commands } from '../command-table.js';
 import { adviseKubectl } from '../client/kubectl-advice.js';
 import { kubectlCommands } from '../kubectl-names.js';
@@ -46,7 +46,7 @@ function formatVerbs(names: readonly string[]): string {
 function overview(): string {
   const entries = Object.entries(commands);
   const width = Math.max(...entries.map(([name]) => name.length)) + 3;
-  const sections = [...new Set(entries.map(([, { group }]) => group))].map((title) => {
+  const sections = commandGroups.map((title) => {
     const members = entries.filter(([, { group }]) => group === title);
     if (title === 'As in kubectl') return `${title}: ${formatVerbs(members.map(([name]) => name))}`;
     const rows = members.map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);

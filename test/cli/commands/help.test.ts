@@ -12,6 +12,11 @@ describe('help', () => {
     expect(code).toBe(0);
     const lines = stdout.split('\n');
     expect(lines.length).toBeLessThanOrEqual(40);
+    expect(lines.filter((line) => line.endsWith(':')).slice(0, 3)).toEqual([
+      'Validate and apply manifests:',
+      'List and watch objects:',
+      'Learn how state is stored:',
+    ]);
     expect(stdout).toMatch(/\nFind bugs:\n {2}try .*\n {2}test-controller /);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(100);
     const named = /\nAs in kubectl: ([^]*?)\n\n/.exec(stdout)?.[1].split(/, |\n {2}and /);
