@@ -209,6 +209,7 @@ export class CleanRuns {
     const step = scenario.steps[stepIndex];
     assert(step);
     return this.#withRun(async (run, perform, checkpoints) => {
+      run.baseline = baseline;
       for (const earlier of scenario.steps.slice(0, stepIndex + 1)) await perform(earlier);
       const { snapshot, longestPauseMs } = await waitForLateWrites(run, timeoutMs);
       const state = baseline.normalize(snapshot);

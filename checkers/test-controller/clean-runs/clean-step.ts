@@ -73,6 +73,8 @@ async function waitUntilFinished(
       const unmet = await unmetConditions(run, step);
       if (isQuiet && unmet.length === 0) return;
       if (hasTimedOut) throw await diagnoseTimeout(run, unmet);
+      // In a long run, the wait may need a timer that the initial runs set with another delay.
+      if (run.hasOverdueTimer) run.timers.release();
       const { lineCount } = run.controller;
       if (lineCount !== reportedLineCount) await listener?.onUnmetWait(run, step);
       reportedLineCount = lineCount;
@@ -142,6 +144,7 @@ async function takeCheckpoint(run: Run, { idleMs, writeCount }: Stopwatch): Prom
     log: [...run.controller.log],
     idleMs,
     writeCount,
+    timerDelaysMs: run.timers.firedDelaysMs,
   };
 }
 
@@ -260,6 +263,7 @@ export async function waitForLateWrites(
   timeoutMs: number,
 ): Promise<{ snapshot: Snapshot; longestPauseMs: number }> {
   const stopwatch = new Stopwatch(run);
+  run.timers.beginStep([]);
   let longestPauseMs = 0;
   // If the controller is at work when the time is up, the wait goes on until it pauses.
   while (stopwatch.idleMs < timeoutMs || run.quietForMs < shortQuietPeriodMs(run)) {

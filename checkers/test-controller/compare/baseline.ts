@@ -68,6 +68,13 @@ export class Baseline {
     return { idleMs: maxTotalOf('idleMs'), writeCount: maxTotalOf('writeCount') };
   }
 
+  /** Returns the simulated timers that fired in a step, in the clean run that had the fewest. */
+  timerDelaysMs(stepIndex: number): readonly number[] {
+    const delaysByRun = this.runs.map((run) => run.map(({ timerDelaysMs }) => timerDelaysMs));
+    const [fewest] = delaysByRun.sort((a, b) => a.flat().length - b.flat().length);
+    return fewest?.[stepIndex] ?? [];
+  }
+
   /** Returns the objects that a step's own action has created, changed or deleted. */
   changedByStep(stepIndex: number): ObjectHistory[] {
     const histories = this.checkpoints(stepIndex)[0]?.snapshot.histories ?? [];

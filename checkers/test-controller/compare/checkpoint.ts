@@ -37,4 +37,6 @@ export interface Checkpoint extends StepObservation {
   /** The idle time that the step took, and the number of the controller's writes in it. */
   readonly idleMs: number;
   readonly writeCount: number;
+  /** The delays of the simulated timers that fired in the step. See run/long-timers.ts. */
+  readonly timerDelaysMs: readonly number[];
 }

@@ -7,6 +7,7 @@ import type {
 } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isRejected } from '../../../cluster/test-controls/match.js';
 import { sleep } from '../../../runtime/clock.js';
+import type { Baseline } from '../compare/baseline.js';
 import type { ProgramEvidence } from '../compare/checkpoint.js';
 import { InconclusiveError } from '../model/errors.js';
 import { formatCommandKey, type ObjectKey } from '../model/object-key.js';
@@ -25,12 +26,11 @@ import {
   restartQuietPeriod,
   shortTickMs,
 } from './idle-time.js';
+import { LongTimers, timerHorizonMs } from './long-timers.js';
 import { RequestTracker } from './request-tracker.js';
 import type { Settings } from './settings.js';
 import { maxWallMs, seconds, Stopwatch } from './stopwatch.js';
 
-/** A simulated timer, such as a Pod's start, counts as work if it is due this soon. */
-const timerHorizonMs = 1000;
 /** After this much quiet time, a run counts as only waiting, and calls `onWaiting`. */
 const waitingAfterMs = 250;
 const actionRetryMs = 100;
@@ -62,6 +62,9 @@ export class Run {
   readonly environment: Environment;
   readonly controller: ControllerProcess;
   readonly tracker: RequestTracker;
+  readonly timers: LongTimers;
+  /** The clean runs that limit `timers`. In those runs themselves, all timers fire. */
+  baseline: Baseline | undefined;
   /** The number of writes, by any client, that changed a field which is compared between runs. */
   changeCount = 0;
   /** The number of those writes that the controller made. */
@@ -88,8 +91,6 @@ export class Run {
   /** A tick compares these with the current values, to see whether anything has happened. */
   #atLastTick = { activity: '', requestCount: 0 };
   #stepStart = { timeMs: 0, afterId: 0, lineCount: 0, failedConnectionCount: 0 };
-  /** Whether simulated timers run freely for the rest of the step. */
-  #areTimersFree = false;
   /** Cancels a step's action that is still pending when the run ends. */
   readonly #ended = new AbortController();
 
@@ -110,6 +111,9 @@ export class Run {
     this.settings = settings;
     this.environment = environment;
     this.tracker = new RequestTracker(environment);
+    this.timers = new LongTimers(settings.quietMs);
+    const { simulation } = environment.cluster;
+    if (simulation !== undefined) simulation.clock.gate = this.timers;
     this.controller = new ControllerProcess({
       clock: settings.clock,
       command: () =>
@@ -225,10 +229,11 @@ export class Run {
     this.#checkPrograms();
     await this.#onTick?.();
     await this.controller.restartIfDue();
+    // This fires the timers that are no longer held.
+    if (this.hasOverdueTimer) this.environment.cluster.simulation?.clock.advance(0);
 
     const hadSpareTime = performance.eventLoopUtilization(loopAtStart).idle > 0;
     this.#updateIdleTime(startMs, hadSpareTime);
-    this.#postponeTimersAfterQuietPeriod(clock.monotonic() - startMs);
     if (this.quietForMs >= waitingAfterMs) this.onWaiting?.();
   }
 
@@ -236,6 +241,8 @@ export class Run {
     const { programs } = this.environment;
     if (programs === undefined) return;
     programs.throwIfFailed();
+    // A fault can make a real program exit, and the controller cannot recover until that restarts.
+    if (programs.isWaitingForKubelet && this.hasOverdueTimer) this.timers.release();
     const { listeningCount } = programs;
     if (listeningCount > this.#listeningCount)
       this.#lineCountAtLastProgress = this.controller.lineCount;
@@ -260,29 +267,18 @@ export class Run {
     return this.controller.isRunnable || this.environment.programs?.isRunnable === true;
   }
 
-  /**
-   * A step of a clean run ends after the quiet period. A run that waits longer, as for a retry, must
-   * not see a simulated timer fire that the clean runs have not reached, such as the end of a Job's
-   * `sleep 40`. The timers run freely in a step with wait conditions, which may depend on them.
-   */
-  #postponeTimersAfterQuietPeriod(elapsedMs: number): void {
-    if (this.#areTimersFree || this.quietForMs <= this.settings.quietMs) return;
-    // A timer that is nearly due counts as work, so postponing it would stop the idle time for good.
-    if (this.#isClusterBusy()) return;
-    // A fault can make a real program exit, and the controller cannot recover until that restarts.
-    if (this.environment.programs?.isWaitingForKubelet === true) return;
-    this.environment.cluster.simulation?.clock.postponeTimers(elapsedMs);
+  /** Whether a simulated timer would have fired by now, if `timers` did not hold it back. */
+  get hasOverdueTimer(): boolean {
+    return this.environment.cluster.simulation?.clock.hasOverdueTimer === true;
   }
 
-  /** Whether a simulated timer would fire within the time, if it were no longer postponed. */
-  hasPostponedTimer(withinMs: number): boolean {
-    const timers = this.environment.cluster.simulation?.pendingWork(withinMs).timers ?? [];
-    return !this.#areTimersFree && timers.length > 0;
-  }
-
-  /** Stops postponing the simulated timers, until the next step. */
-  freeTimers(): void {
-    this.#areTimersFree = true;
+  #permitTimersOf(step: Step): void {
+    const { baseline, timers, settings } = this;
+    timers.beginStep(baseline?.timerDelaysMs(settings.scenario.steps.indexOf(step)) ?? []);
+    // The clean runs do not show which timers the previous version needs.
+    if (baseline === undefined || this.#usesPreviousVersion) timers.release();
+    // A timer of a schedule has another delay in each run.
+    if (step.action.type === 'advanceTime') timers.release(step.action.ms);
   }
 
   #throwIfOverloaded(): void {
@@ -314,8 +310,7 @@ export class Run {
       lineCount: this.controller.lineCount,
       failedConnectionCount: this.controller.failedConnectionCount,
     };
-    // The command of a `run` step may wait for something too.
-    this.#areTimersFree = step.conditions.length > 0 || action.type === 'run';
+    this.#permitTimersOf(step);
     const before = this.#now();
     const recordMoments = (): void => {
       this.actions.set(step, { before, after: this.#now() });
@@ -355,6 +350,8 @@ export class Run {
       const { wallMs } = stopwatch;
       if (wallMs > maxWallMs(timeoutMs))
         throw new InconclusiveError(`the step did not end within ${seconds(wallMs)}`);
+      // The command of a `run` step may be waiting for a timer.
+      if (stopwatch.idleMs > timeoutMs) this.timers.release();
       if (!hasReportedBlock && isBlocked(wallMs)) {
         hasReportedBlock = true;
         await onBlocked?.();

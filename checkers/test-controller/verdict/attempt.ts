@@ -98,6 +98,7 @@ export class Attempt {
   constructor(run: Run, options: AttemptOptions) {
     this.#run = run;
     this.#options = options;
+    run.baseline = options.baseline;
   }
 
   async perform(): Promise<AttemptResult> {
@@ -147,7 +148,7 @@ export class Attempt {
    */
   async #performCleanStep(stepIndex: number, step: Step): Promise<void> {
     await this.#run.perform(step);
-    const result = await this.#waitForVerdict(stepIndex, step, noFault);
+    const result = await this.#waitForRecovery(stepIndex, step, noFault);
     if (result.type !== 'deviated') return;
     throw new VariationError(
       'the run differed from the clean runs before the fault',
@@ -198,7 +199,7 @@ export class Attempt {
   }
 
   /**
-   * Simulated timers are postponed during a long wait, but a recovery may need one, such as the end of
+   * Long simulated timers are held back, but a recovery may need one, such as the end of
    * a Pod's grace period. So after a timeout, the controller gets a second wait in which they fire.
    * If that fails too, the first result counts, because the clean runs have not reached those timers.
    */
@@ -210,8 +211,8 @@ export class Attempt {
     const first = await this.#waitForVerdict(stepIndex, step, fault);
     const hasTimedOut =
       first.type === 'deviated' && first.deviation.observation.phase === 'timed-out';
-    if (!hasTimedOut || !this.#run.hasPostponedTimer(this.#options.timeoutMs)) return first;
-    this.#run.freeTimers();
+    if (!hasTimedOut || !this.#run.hasOverdueTimer) return first;
+    this.#run.timers.release();
     const second = await this.#waitForVerdict(stepIndex, step, fault);
     return second.type === 'passed' ? second : first;
   }

@@ -16,6 +16,9 @@ import { keyFor } from '../../../apiserver/kinds/objects.js';
 import type { Event, Identity, KeyReconciler, Result } from './reconciler.js';
 import { sendWrite, type Write } from './writes.js';
 
+/** Labels the timer after which a failed key is reconciled again. */
+export const retryLabel = '(retry)';
+
 const defaultConcurrency = 32;
 const maxBatchSize = 64;
 /** The share of the scheduler's budget that lets 32 writes start per event loop iteration. */
@@ -62,8 +65,8 @@ export class Runner<View> {
   readonly #reconciler: KeyReconciler<View>;
   readonly #deps: RunnerDeps<View>;
   readonly #queue: WorkQueue<string>;
-  /** The functions that cancel each key's requeue timer. */
-  readonly #timers = new Map<string, () => void>();
+  /** Each key's requeue timer. */
+  readonly #timers = new Map<string, { readonly atMs: number; readonly cancel: () => void }>();
   /** The change that queued each key. It is recorded only while the server is traced. */
   readonly #causes = new Map<string, WatchCause>();
   /** The keys whose last writes may be missing from the cache, because catching up failed. */
@@ -80,7 +83,7 @@ export class Runner<View> {
     this.#queue = new WorkQueue(
       (key) => this.#reconcile(key),
       {
-        clock: { after: (delayMs, task) => clock.at(clock.now() + delayMs, '(retry)', task) },
+        clock: { after: (delayMs, task) => clock.at(clock.now() + delayMs, retryLabel, task) },
         signal,
         report: (error, key) => {
           if (!(error instanceof ApiError && this.#explained.has(error))) deps.report(error, key);
@@ -91,7 +94,7 @@ export class Runner<View> {
       reconciler.concurrency ?? defaultConcurrency,
     );
     stopOnAbort(signal, () => {
-      for (const cancel of this.#timers.values()) cancel();
+      for (const { cancel } of this.#timers.values()) cancel();
     });
   }
 
@@ -203,14 +206,17 @@ export class Runner<View> {
 
   #setTimer(key: string, atMs: number): void {
     const { clock, signal } = this.#deps;
-    this.#timers.get(key)?.();
+    const previous = this.#timers.get(key);
+    // Keeping the timer keeps its delay, by which a `TimerGate` recognizes it.
+    if (previous?.atMs === atMs) return;
+    previous?.cancel();
     this.#timers.delete(key);
     if (!Number.isFinite(atMs) || signal.aborted) return;
     const cancel = clock.at(atMs, key, () => {
       this.#timers.delete(key);
       this.enqueue(key);
     });
-    this.#timers.set(key, cancel);
+    this.#timers.set(key, { atMs, cancel });
   }
 }
 

@@ -4,19 +4,30 @@ import type { Clock } from '../../../runtime/clock.js';
 
 export interface Timer {
   readonly atMs: number;
+  /** The time that was left when the timer was set. */
+  readonly delayMs: number;
   /** Describes the work, such as `job-controller default/backup`. */
   readonly label: string;
 }
 
+/** Holds timers back, while the time itself, and so each timestamp, stays correct. */
+export interface TimerGate {
+  isHeld(timer: Timer): boolean;
+  onFire(timer: Timer): void;
+}
+
 interface QueuedTimer extends Timer {
-  atMs: number;
   readonly task: () => void;
 }
 
 export class SimulatedClock implements Clock {
+  /** A due timer that it holds back is offered to it again at each `advance`. */
+  gate: TimerGate | undefined;
   readonly #base: Clock;
   /** Sorted with the earliest timer last, where removal is cheapest. */
   readonly #timers: QueuedTimer[] = [];
+  /** The timers that are due but have not fired, earliest first. */
+  readonly #due = new Set<QueuedTimer>();
   #offsetMs = 0;
   #cancelWakeUp = (): void => undefined;
 
@@ -38,10 +49,11 @@ export class SimulatedClock implements Clock {
 
   /** Runs `task` at a simulated time, and returns a function that cancels it. */
   at(atMs: number, label: string, task: () => void): () => void {
-    const timer = { atMs, label, task };
+    const timer = { atMs, delayMs: atMs - this.now(), label, task };
     this.#timers.splice(this.#position(atMs), 0, timer);
     if (this.nextTimer === timer) this.#scheduleWakeUp();
     return () => {
+      this.#due.delete(timer);
       const position = this.#timers.indexOf(timer, this.#position(timer.atMs));
       if (position >= 0) this.#timers.splice(position, 1);
       if (this.#timers.length === 0) this.#cancelWakeUp();
@@ -52,22 +64,28 @@ export class SimulatedClock implements Clock {
     return this.#timers.at(-1);
   }
 
-  /** Returns the timers that are due by a simulated time, earliest first. */
+  /** Whether the gate is holding back a timer that is due. */
+  get hasOverdueTimer(): boolean {
+    return this.#due.size > 0;
+  }
+
+  /** Returns the timers that will fire by a simulated time, earliest first. */
   timersUntil(atMs: number): Timer[] {
-    return this.#timers.slice(this.#position(atMs)).reverse();
+    const queued = this.#timers.slice(this.#position(atMs)).reverse();
+    return [...this.#due, ...queued].filter((timer) => this.gate?.isHeld(timer) !== true);
   }
 
   /** Moves the time forward and runs the timers that are then due. */
   advance(ms: number): void {
     this.#offsetMs += ms;
-    const nowMs = this.now();
-    for (const { task } of this.#timers.splice(this.#position(nowMs)).reverse()) task();
-    this.#scheduleWakeUp();
-  }
-
-  /** Makes the pending timers fire later. The time itself, and so each timestamp, stays correct. */
-  postponeTimers(ms: number): void {
-    for (const timer of this.#timers) timer.atMs += ms;
+    for (const timer of this.#timers.splice(this.#position(this.now())).reverse())
+      this.#due.add(timer);
+    for (const timer of this.#due) {
+      if (this.gate?.isHeld(timer) === true) continue;
+      this.#due.delete(timer);
+      this.gate?.onFire(timer);
+      timer.task();
+    }
     this.#scheduleWakeUp();
   }
 
