@@ -93,6 +93,9 @@ export class SweepContext {
       isAcceptedNote: (note) => this.results.isAcceptedNote(note),
       onInitialRunEnd: async (run) => this.permissions?.readGrants(run),
       onScheduledWork: this.results.addScheduledWork,
+      onNote: (note) => {
+        this.results.addNote(note);
+      },
     });
   }
 

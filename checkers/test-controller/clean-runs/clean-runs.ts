@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { sleep } from '../../../runtime/clock.js';
 import { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
+import { isStatusChange, mayVary, type StatusChange } from '../compare/late-status.js';
 import { DiagnosisError, InconclusiveError, OptionError, SetupError } from '../model/errors.js';
+import type { SweepNote } from '../model/remark-types.js';
 import { ignoreFlagFor } from '../model/rule-flags.js';
 import { describeStep, type Scenario, type Step } from '../model/scenario.js';
 import { groupOf, type State } from '../model/state.js';
@@ -33,6 +35,7 @@ export interface CleanRunsDeps extends CleanProgressDeps {
   readonly onInitialRunEnd: (run: Run) => Promise<void>;
   /** Is called with an object whose name holds the current time, such as the Job of a CronJob. */
   readonly onScheduledWork: (object: string) => void;
+  readonly onNote: (note: SweepNote) => void;
 }
 
 /** A clean run that has waited for the whole timeout after its last step. */
@@ -63,6 +66,15 @@ const programStartIntervalMs = 2100;
 function startDelayMsOf(position: number, { podPrograms }: Scenario): number {
   if (podPrograms.length > 0) return position * programStartIntervalMs;
   return position === initialRunCount - 1 ? lateStartMs : 0;
+}
+
+function toLateStatusNote(change: StatusChange, { step, longestPauseMs }: LongRun): SweepNote {
+  const { object, field, expected, actual } = change;
+  const accepted = mayVary(change) ? 'any value is' : 'both values are';
+  return {
+    assumption: 'late-status',
+    message: `${object}: ${field} changes from ${expected} to ${actual} after a pause of ${seconds(longestPauseMs)} in ${describeStep(step)}; assuming that ${accepted} correct (a wait step would test that write too)`,
+  };
 }
 
 export class CleanRuns {
@@ -185,6 +197,10 @@ export class CleanRuns {
     const { step, checkpoints, state, longestPauseMs, evidence, cause } = longRun;
     const lateChanges = baseline.addLongRun(checkpoints, state);
     if (lateChanges.length === 0) return;
+    if (cause === undefined && lateChanges.every(isStatusChange)) {
+      for (const change of lateChanges) this.#deps.onNote(toLateStatusNote(change, longRun));
+      return;
+    }
     // A new Job of a CronJob, for example, is due to the time and is not late work of the step.
     const scheduled = lateChanges.find(({ object }) => groupOf(state, object).isScheduled);
     if (scheduled !== undefined) {

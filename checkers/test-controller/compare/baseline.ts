@@ -12,6 +12,13 @@ import { findConstants, type Constants } from '../normalize/varying-text.js';
 import type { Checkpoint } from './checkpoint.js';
 import { writesBetween } from './compare-work.js';
 import { compare, variesIn } from './compare.js';
+import {
+  isSameChange,
+  isStatusChange,
+  mayVary,
+  undoChanges,
+  type StatusChange,
+} from './late-status.js';
 
 /** The controller's idle time and its number of writes in one step. */
 type Cost = Pick<Checkpoint, 'idleMs' | 'writeCount'>;
@@ -27,6 +34,8 @@ export class Baseline {
   readonly #normalizeOptions: NormalizeOptions;
   /** The normalized states of all clean runs, including long runs, as `#states[step][run]`. */
   readonly #states: State[][] = [];
+  /** The second correct values that the long runs have shown, by the index of the step. */
+  readonly #lateStatus = new Map<number, readonly StatusChange[]>();
 
   constructor(
     runs: readonly (readonly Checkpoint[])[],
@@ -115,8 +124,8 @@ export class Baseline {
   /**
    * Adds a long run, and records the writes during its wait in `periodicWrites`.
    * @param afterWait The state at the end of the wait that followed the run's last step.
-   * @returns The work that the controller did only during the wait. If there is any, the clean runs
-   * have ended that step too early.
+   * @returns The work that the controller did only during the wait. If that is more than a
+   * status, the clean runs have ended the step too early.
    */
   addLongRun(run: readonly Checkpoint[], afterWait: State): Difference[] {
     this.#addStates(run);
@@ -125,10 +134,18 @@ export class Baseline {
     const beforeWait = statesOfLastStep.at(-1) ?? afterWait;
     const unfinishedWork = compare(statesOfLastStep, afterWait).filter(isUnfinishedWork);
     this.periodicWrites.push(...writesBetween(beforeWait, afterWait));
+    const lateStatus = unfinishedWork.filter(isStatusChange).filter((it) => !mayVary(it));
+    this.#lateStatus.set(run.length - 1, lateStatus);
     // The controller reached this state without a fault, so it also counts as a clean result. It is
-    // added last, or the comparison above would have accepted everything in it.
-    statesOfLastStep.push(afterWait);
+    // added last, or the comparison above would have accepted everything in it. A late status is
+    // left out, because the field would count as varying, and so accept a third value too.
+    statesOfLastStep.push(undoChanges(lateStatus, beforeWait, afterWait));
     return unfinishedWork;
+  }
+
+  /** Whether a field differs only in having the value that it got late in the step's long run. */
+  isLateStatus(stepIndex: number, difference: Difference): boolean {
+    return this.#lateStatus.get(stepIndex)?.some((it) => isSameChange(it, difference)) === true;
   }
 }
 

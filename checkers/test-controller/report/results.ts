@@ -220,10 +220,15 @@ export class Results {
     });
   }
 
-  /** @param showsUnconfirmed Whether an unfinished run that has differed counts as inconclusive. */
-  describeRun(planned: PlannedRun, showsUnconfirmed: boolean): SweepRun {
+  /** Leaves what the runs have shown as unconfirmed, for when the clean runs have proved unfit. */
+  withdrawFindings(): void {
+    for (const { run } of this.#findings.splice(0)) this.#runs.delete(run);
+  }
+
+  /** An unfinished run that has differed counts as inconclusive. */
+  describeRun(planned: PlannedRun): SweepRun {
     const { id } = planned;
-    const details = showsUnconfirmed ? this.#unconfirmed.get(id) : undefined;
+    const details = this.#unconfirmed.get(id);
     const reason = 'the sweep ended before this difference was confirmed or corrected';
     const unfinished: RunResult = details
       ? { result: 'inconclusive', reason, details }

@@ -17,7 +17,7 @@ interface ReportInput extends Pick<CoverageInput, 'scenario' | 'selection'> {
   readonly stuckSteps: readonly StuckStep[];
   /**
    * Whether the clean runs have proved unfit as the expected result, as when a step ended before the
-   * controller was done. Then no run has shown anything, so findings and coverage are left out.
+   * controller was done. Then no difference is confirmed, and the coverage is left out.
    */
   readonly areCleanRunsUnfit: boolean;
   /** Why the sweep ended early. Undefined if it ran to its end. */
@@ -41,9 +41,8 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
     plan,
     setupNotes = [],
   } = input;
-  const runsByPlan = new Map(
-    plan.map((planned) => [planned, results.describeRun(planned, !areCleanRunsUnfit)]),
-  );
+  if (areCleanRunsUnfit) results.withdrawFindings();
+  const runsByPlan = new Map(plan.map((planned) => [planned, results.describeRun(planned)]));
   const runs = [...runsByPlan.values()];
 
   const stuckSteps = withDistinctCauses(input.stuckSteps);
@@ -55,7 +54,7 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
     addSamplingNote(results, runs);
   }
 
-  const findings = areCleanRunsUnfit ? [] : results.findings(plan);
+  const findings = results.findings(plan);
   const hasCoverage = baseline !== undefined && !areCleanRunsUnfit;
   return {
     result: decideResult({ findings, diagnosis, runs }, results),

@@ -32,7 +32,8 @@ export function compareStep(result: StepResult, baseline: Baseline): RatedDiffer
 function findDifferences(result: StepResult, baseline: Baseline): Difference[] {
   const { stepIndex, state, planned, requestsSinceFault } = result;
   const cleanStates = baseline.states(stepIndex);
-  const found = [...result.unmetConditions, ...compare(cleanStates, state)];
+  const inState = compare(cleanStates, state).filter((it) => !baseline.isLateStatus(stepIndex, it));
+  const found = [...result.unmetConditions, ...inState];
   const findSkippedWork = (): Difference[] =>
     result.checksSkippedWork ? compareWork(cleanStates, state) : [];
   if (planned?.fault.differences === undefined) return [...found, ...findSkippedWork()];

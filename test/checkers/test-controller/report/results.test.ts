@@ -17,13 +17,12 @@ it('Results reports an unfinished run as inconclusive while it has a difference'
   const planned = { id: '1/downtime', step: { number: 1 } };
   const message = 'Secret default/a: is missing';
   results.addUnconfirmed(planned.id, { observation: { errors: [{ message }] } });
-  expect(results.describeRun(planned, true)).toMatchObject({
+  expect(results.describeRun(planned)).toMatchObject({
     result: 'inconclusive',
     details: [message],
   });
-  expect(results.describeRun(planned, false).result).toBe('not-run');
   results.dropUnconfirmed(planned.id);
-  expect(results.describeRun(planned, true).result).toBe('not-run');
+  expect(results.describeRun(planned).result).toBe('not-run');
 });
 
 it('Results names the runs of a note', () => {
