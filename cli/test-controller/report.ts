@@ -2,7 +2,7 @@
 import { formatJUnit, type JUnitCase } from '../../checkers/junit.js';
 import { printable } from '../../runtime/sanitize.js';
 import { excerptLog } from '../../checkers/test-controller/run/evidence.js';
-import { append } from '../../checkers/append.js';
+import { append, groupBy } from '../../checkers/append.js';
 import { pluralize, type Coverage } from '../../checkers/report.js';
 import { seconds } from '../../checkers/test-controller/run/stopwatch.js';
 import type {
@@ -121,6 +121,21 @@ export const inconclusiveLines = (run: RunResult, limits = textLimits): string[]
   ...withLabel('Replay', [run.replay]),
 ];
 
+/** Runs with the same reason and details share one block. */
+function inconclusiveBlocks(runs: readonly RunResult[]): string[][] {
+  const groups = groupBy(
+    runs.filter(({ result }) => result === 'inconclusive'),
+    ({ reason, details }) => JSON.stringify([reason, details]),
+  );
+  return [...groups.values()].map((group) => {
+    const otherRuns = group.slice(1).map(({ id }) => id);
+    return [
+      ...group.slice(0, 1).flatMap((first) => inconclusiveLines(first)),
+      ...withLabel('Also in', truncateLines(otherRuns, textLimits.maxOtherRuns)),
+    ];
+  });
+}
+
 function warningLines({ warnings }: Report, limits: Limits): string[] {
   const byType = new Map<string, ControllerWarning[]>();
   for (const warning of warnings)
@@ -218,13 +233,11 @@ function formatText(report: Report): string {
     : [coverageLines(coverage, limits), toPrintable(permissionLines(report, limits))];
   return joinSections([
     ...groupFindings(findings).map((group) => withHeading('delete', findingLines(group))),
-    ...runs
-      .filter((run) => run.result === 'inconclusive')
-      .map((run) => withHeading('update', inconclusiveLines(run))),
+    ...inconclusiveBlocks(runs).map((lines) => withHeading('update', lines)),
     diagnosis === undefined ? [] : withHeading('update', diagnosisLines(diagnosis)),
     withHeading('update', warningLines(report, limits)),
     formatNotes(notesWithRuns(report, limits), hasFindings ? 1 : 3),
-    ...(diagnosis === undefined ? scope : []),
+    ...(diagnosis === undefined || coverage.checked.length > 0 ? scope : []),
     withHeading(resultColors[result], [summaryLine(report)]),
   ]);
 }

@@ -29,6 +29,10 @@ const matches =
     path !== undefined && pattern.test(path);
 
 export const isStatusPath = matches(/^status(?:$|[.[])/);
+/** The fields by which a status conventionally reports success or failure. */
+export const isOutcomePath = matches(
+  /^status\.(?:phase|state|status|ready|conditions\[[^\]]+\]\.status)$/,
+);
 export const isMetadataPath = matches(/^metadata\./);
 /** These two match the object's own metadata, and not that of a template in it. */
 export const isOwnLabel = matches(/^metadata\.labels/);

@@ -4,7 +4,7 @@
 //
 // A report prints only the first finding of a group, so that one must show all the harm of the others.
 import { harmRankOf, type Difference } from '../model/difference.js';
-import { isStatusPath } from '../model/field-path.js';
+import { isOutcomePath, isStatusPath } from '../model/field-path.js';
 import type { ControllerFindingType } from '../model/types.js';
 
 /** A difference, or the permission that a denied request lacks. */
@@ -21,7 +21,10 @@ export interface Symptom {
 export function groupByHarm<T extends Symptom>(symptoms: readonly T[]): T[][] {
   const groups: T[][] = [];
   const sorted = symptoms.toSorted(
-    (a, b) => worstRankOf(a) - worstRankOf(b) || harmsOf(b).length - harmsOf(a).length,
+    (a, b) =>
+      worstRankOf(a) - worstRankOf(b) ||
+      harmsOf(b).length - harmsOf(a).length ||
+      visibilityOf(a) - visibilityOf(b),
   );
   for (const symptom of sorted) {
     const group = groups.find(([first]) => first !== undefined && showsHarmOf(first, symptom));
@@ -43,6 +46,16 @@ function harmsOf({ subjects }: Symptom): string[] {
   return (causes.length > 0 ? causes : subjects).map(identifyHarm);
 }
 
+/**
+ * How clearly the status shows that something is wrong: not at all (0), in a detail (1), or in its
+ * outcome (2), as with `phase: Failed`.
+ */
+function visibilityOf({ subjects }: Symptom): number {
+  const fields = subjects.map((harm) => (harm.type === undefined ? undefined : harm.field));
+  if (fields.some(isOutcomePath)) return 2;
+  return fields.some(isStatusPath) ? 1 : 0;
+}
+
 /** Leaves out values and counts, which vary among the runs that show one bug. */
 function identifyHarm(harm: Harm): string {
   if (harm.type === undefined) return harm.object;
@@ -55,6 +68,8 @@ function showsHarmOf(first: Symptom, other: Symptom): boolean {
   if (first.type === 'never-at-rest' || other.type === 'never-at-rest')
     return first.type === other.type;
   if (worstRankOf(first) !== worstRankOf(other)) return false;
+  // To report success despite the harm is a further bug, which a run that reports failure lacks.
+  if (visibilityOf(other) < visibilityOf(first)) return false;
   const shown = new Set(harmsOf(first));
   return harmsOf(other).every((harm) => shown.has(harm));
 }

@@ -8,6 +8,7 @@ const harms = {
   claim: { type: 'surplus', object: 'PersistentVolumeClaim default/a', deleted: 1 },
   taint: field('Node a', 'spec.taints[*].key'),
   status: field('App default/a', 'status.phase'),
+  detail: field('App default/a', 'status.secretName'),
   denied: { object: 'list nodes' },
 };
 
@@ -15,6 +16,9 @@ it.each([
   ['a deletion beside another difference', ['status', 'status claim'], [[1], [0]]],
   ['a spec beside a status', ['status', 'status taint'], [[1], [0]]],
   ['the same harm with and without a status', ['missing', 'missing status'], [[0, 1]]],
+  ['the same harm with and without a failure', ['missing status', 'missing'], [[1, 0]]],
+  ['success beside a failure with more harm', ['missing claim status', 'missing'], [[0], [1]]],
+  ['success with another detail', ['missing claim status', 'missing detail'], [[0], [1]]],
   ['a part of the harm of another', ['missing', 'missing claim'], [[1, 0]]],
   ['a lesser harm that a worse finding also has', ['claim taint', 'taint'], [[0], [1]]],
   ['opposite harm to one object', ['extra', 'missing'], [[1], [0]]],
