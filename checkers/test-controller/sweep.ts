@@ -4,6 +4,7 @@ import type { Baseline } from './compare/baseline.js';
 import { performFaultRuns } from './fault-runs.js';
 import type { PlannedRun } from './faults/fault.js';
 import { planRuns } from './faults/plan.js';
+import { reduceToQuickPlan } from './faults/quick.js';
 import { selectRuns } from './faults/selection.js';
 import { readInputs } from './input/read-inputs.js';
 import { DiagnosisError, diagnosisOf } from './model/errors.js';
@@ -51,6 +52,7 @@ async function performStages(sweep: SweepContext): Promise<TestControllerReport>
     done.cleanRunsDurationMs = sweep.elapsedMs;
     const allRuns = planRuns(done.baseline, steps, selection.available, sweep.cleanRuns.stuckSteps);
     done.plan = selectRuns(allRuns, selection);
+    if (selection.isQuick) done.plan = reduceToQuickPlan(done.plan, done.baseline, steps);
     if (selection.replay !== cleanRunId) await performFaultRuns(sweep, done.baseline, done.plan);
   });
   return redactReport(createReport(sweep, done, error), sweep.secrets);
@@ -66,7 +68,7 @@ function createReport(
   const { scenario, setupNotes } = sweep.settings;
   const { baseline, plan, cleanRunsDurationMs } = done;
   // A permission counts as unused only if all runs have had the chance to use it.
-  const knowsAllUses = error === undefined && selection.replay === undefined;
+  const knowsAllUses = error === undefined && selection.replay === undefined && !selection.isQuick;
   const report = assembleReport(sweep.results, {
     baseline,
     stuckSteps: sweep.cleanRuns.stuckSteps,
@@ -87,5 +89,10 @@ function diagnose(sweep: SweepContext, done: StageResults, error: unknown): Swee
   if (!(error instanceof BudgetError)) return diagnosis;
   if (done.baseline === undefined) return { ...diagnosis, ...sweep.cleanRuns.explainSpentBudget() };
   const advice = `The runs without a fault took ${seconds(done.cleanRunsDurationMs)} of it. Raise --time-budget, or select fewer --faults.`;
-  return { ...diagnosis, details: [advice] };
+  const quickAdvice =
+    'For a pull request, --quick performs fewer runs, and exits with 0 if those pass.';
+  return {
+    ...diagnosis,
+    details: sweep.options.selection.isQuick ? [advice] : [advice, quickAdvice],
+  };
 }

@@ -33,7 +33,7 @@ export const testControllerHelp: CommandHelp = {
       title: 'Set-up',
       names: ['filename', 'kustomize', 'as-pod', 'webhooks', 'namespace', 'service-account'],
     },
-    { title: 'Runs', names: ['faults', 'upgrade-from', 'replay', 'parallel'] },
+    { title: 'Runs', names: ['faults', 'quick', 'upgrade-from', 'replay', 'parallel'] },
     { title: 'Time', names: ['timeout', 'quiet-period', 'time-budget'] },
     { title: 'Result', names: ['output', 'report', 'fail-on-*', 'accept', 'optional-permission'] },
     { title: 'The cluster', names: ['kubernetes-version', 'simulated-nodes', 'pod-behavior-file'] },

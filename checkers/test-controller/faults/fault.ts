@@ -44,6 +44,10 @@ export interface Fault<Params = unknown> extends FaultChoice {
   readonly selectedBy?: 'upgradeFrom';
   /** Whether a run ends after the fault's steps, because its damage would fail the later ones. */
   readonly stopsAfterItsStep?: boolean;
+  /** Whether its harm often shows only in later steps, so that --quick performs those too. */
+  readonly hasDelayedEffect?: boolean;
+  /** A harsher form of the fault, whose run --quick performs instead if both are selected. */
+  readonly coveredBy?: Fault;
   /** Whether a long run cannot explain a deviation under this fault, so that none is performed. */
   readonly skipsLongRun?: boolean;
   /** Whether runs often wait for the whole timeout, and then only warn. See `interleave`. */
@@ -82,6 +86,8 @@ interface RunFields {
   readonly notApplicable?: string | undefined;
   /** True if the run is skipped by default, because similar writes are tested instead. */
   readonly isSampledOut?: boolean;
+  /** Without `write`, --quick performs one run of each variant in a step. Default: `idSuffix`. */
+  readonly variant?: string | undefined;
 }
 
 /** One run, as its fault describes it. */
@@ -103,6 +109,10 @@ export interface PlannedRun extends RunFields {
   readonly step: Step;
   readonly index: number;
   readonly endIndex: number;
+  /** With --quick, the index of the step after which the run ends if nothing has differed. */
+  readonly lastIndex?: number;
+  /** If --quick leaves this run out, the one that stands for it. */
+  readonly similarRunId?: string;
 }
 
 /** The result of a step during or after the fault, and what it can be compared with. */

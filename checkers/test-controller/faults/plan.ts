@@ -40,7 +40,7 @@ function planFault(fault: Fault, context: PlanContext): PlannedRun[] {
   const { step, index } = context;
   return fault.plan(context).map(({ idSuffix, ...fields }) => {
     const id = `${step.number}/${fault.name}${idSuffix ? `/${idSuffix}` : ''}`;
-    return { id, fault, step, index, endIndex: index, ...fields };
+    return { id, fault, step, index, endIndex: index, variant: idSuffix, ...fields };
   });
 }
 

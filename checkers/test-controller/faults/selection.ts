@@ -14,6 +14,7 @@ export interface FaultSelection {
   readonly available: readonly Fault[];
   /** The ID of the only run to perform, such as `2/restart`. `clean` selects only the clean runs. */
   readonly replay: string | undefined;
+  readonly isQuick: boolean;
   readonly testsLaterWrites: boolean;
   readonly testsEveryWrite: boolean;
   readonly checksSkippedWork: boolean;
@@ -23,6 +24,7 @@ interface SelectionOptions {
   /** The values of --faults. */
   readonly faults: readonly FaultChoice[];
   readonly replay: string | undefined;
+  readonly quick?: boolean | undefined;
   readonly asPod: boolean | string;
   readonly upgradeFrom: string | undefined;
 }
@@ -45,7 +47,7 @@ export function parseFaults(text: string): FaultChoice[] {
 }
 
 export function selectFaults(options: SelectionOptions): FaultSelection {
-  const { faults, asPod, replay } = options;
+  const { faults, asPod, replay, quick: isQuick = false } = options;
   const named = faults.length > 0 ? faults : parseFaults(asPod === false ? 'default' : 'all');
   // If nothing but these two modifiers is selected, they extend the default faults.
   const extendsDefault = named.every((choice) => choice === skippedWork || choice === everyWrite);
@@ -58,6 +60,7 @@ export function selectFaults(options: SelectionOptions): FaultSelection {
     ...available.filter(({ selectedBy }) => selectedBy !== undefined),
   ]);
   return {
+    isQuick,
     choices,
     available,
     replay,

@@ -35,7 +35,7 @@ import { parseExecRule, parseIgnoreRule, parsePodProgramRule } from '../model/ru
 import type { TestControllerOptions } from '../model/types.js';
 import { parseAcceptRules } from './accept-rules.js';
 
-import type { Flag } from '../../../runtime/flag-parser.js';
+import { UsageError, type Flag } from '../../../runtime/flag-parser.js';
 
 // Each of these also accepts the text of its flag, such as the value of an environment variable.
 const aSwitch = oneOfTypes('true or false', 'boolean', 'string');
@@ -145,6 +145,13 @@ export const optionTable = {
       isRepeated: true,
     },
     parseEach: parseFaults,
+  },
+  quick: {
+    type: aSwitch,
+    flag: switchFlag(
+      'For pull requests: perform one run of each group of similar runs, and end most runs after the step of their fault.',
+    ),
+    parse: boolean,
   },
   upgradeFrom: {
     type: aString,
@@ -294,6 +301,10 @@ export function resolveOptions(
   const parsed = parseOptions(optionTable, options, nameOf);
   const { asPod = false, kubernetesVersion = releaseFromEnvironment(process.env) } = parsed;
   const selection = selectFaults({ ...parsed, asPod });
+  if (selection.isQuick && selection.testsEveryWrite)
+    throw new UsageError(
+      `${nameOf('quick')} leaves out the runs that every-write adds; use only one`,
+    );
   return { ...parsed, nameOf, command: options.command, asPod, kubernetesVersion, selection };
 }
 

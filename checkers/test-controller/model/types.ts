@@ -38,6 +38,8 @@ export interface TestControllerOptions extends FailOptions {
    * is `all` with `asPod`, and `default` without.
    */
   readonly faults?: FaultName | readonly FaultName[] | undefined;
+  /** Performs one run of each group of similar runs, and ends most after the step of their fault. */
+  readonly quick?: boolean | undefined;
   /** The shell command of an older version, from which the controller takes over after each step. */
   readonly upgradeFrom?: string | undefined;
   /** The ID of the only run to perform after the clean runs. */
@@ -143,7 +145,7 @@ export interface SweepRun {
   readonly result: 'passed' | 'failed' | 'inconclusive' | 'not-applicable' | 'not-run';
   readonly reason?: string | undefined;
   readonly details?: readonly string[];
-  /** True if the sweep skipped this run, because it tested similar writes instead. */
+  /** True if the sweep skipped this run, because it performed a similar one instead. */
   readonly sampledOut?: boolean;
   readonly durationMs: number;
   readonly replay: string;

@@ -44,6 +44,7 @@ export function describeCoverage(input: CoverageInput): Coverage {
   return {
     checked: describeChecked(runs),
     notChecked: [
+      ...describeQuickPlan([...runs.keys()]),
       ...lineFor(unlistedFiles, (it) => `${it}, which the samples' kustomization does not list`),
       ...(selection.replay === undefined ? describeUnselected(selection) : []),
       ...describeUndecided(runs),
@@ -68,6 +69,22 @@ function describeChecked(runs: CoverageInput['runs']): string[] {
   return [...faultsByPlace].map(([place, names]) => `${place}: ${joinUnique(names)}`);
 }
 
+function describeQuickPlan(plan: readonly PlannedRun[]): string[] {
+  const omitted = plan.filter(({ similarRunId }) => similarRunId !== undefined);
+  const shortened = plan.filter(({ lastIndex }) => lastIndex !== undefined);
+  return [
+    ...lineFor(
+      omitted.map(({ fault }) => fault.name),
+      (it) =>
+        `${it} (${pluralize(omitted.length, 'run')}), because --quick performs similar runs instead`,
+    ),
+    ...lineFor(
+      shortened.map(({ fault }) => fault.name),
+      (it) => `the steps after the fault, which --quick leaves out for ${it}`,
+    ),
+  ];
+}
+
 function describeUnselected({ choices }: FaultSelection): string[] {
   return (['default', 'all'] as const).flatMap((set) => {
     const omitted = choicesAddedBy(set).filter((choice) => !choices.has(choice));
@@ -80,7 +97,7 @@ function describeUnselected({ choices }: FaultSelection): string[] {
 
 /**
  * Lists the runs that neither passed nor failed. A run that was skipped because similar writes were
- * tested (`sampledOut`) is left out, because the report has a note for it.
+ * tested (`sampledOut`) is left out, because the report names it elsewhere.
  */
 function describeUndecided(runs: CoverageInput['runs']): string[] {
   const faultsByReason = new Map<string, string[]>();

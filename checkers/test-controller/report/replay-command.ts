@@ -61,7 +61,15 @@ function groupArguments(args: readonly string[]): Argument[] {
 }
 
 /** A replay leaves out the user's flags that select runs or the output. */
-const droppedFlags = ['--faults', '--replay', '--time-budget', '--output', '-o', '--report'];
+const droppedFlags = [
+  '--faults',
+  '--quick',
+  '--replay',
+  '--time-budget',
+  '--output',
+  '-o',
+  '--report',
+];
 
 /**
  * Returns the --faults flag for a replay. The ID already selects the fault, so the flag decides only

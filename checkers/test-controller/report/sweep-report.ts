@@ -5,7 +5,7 @@ import { findLeftovers, findUnwrittenKinds } from '../clean-runs/clean-remarks.j
 import { toStuckNote, withDistinctCauses, type StuckStep } from '../clean-runs/stuck-steps.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { PlannedRun } from '../faults/fault.js';
-import type { SweepDiagnosis, SweepRun, TestControllerReport } from '../model/types.js';
+import type { SweepDiagnosis, TestControllerReport } from '../model/types.js';
 import type { Inputs } from '../run/settings.js';
 import { describeCoverage, type CoverageInput } from './coverage.js';
 import type { Results } from './results.js';
@@ -51,7 +51,7 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
   if (baseline !== undefined) {
     for (const warning of findLeftovers(baseline, scenario.steps)) results.addWarning(warning);
     for (const note of findUnwrittenKinds(baseline)) results.addNote(note);
-    addSamplingNote(results, runs);
+    addSamplingNote(results, plan);
   }
 
   const findings = results.findings(plan);
@@ -89,8 +89,8 @@ function decideResult(
 }
 
 /** Only three of many similar writes, as to `shard-0` to `shard-99`, get faults by default. */
-function addSamplingNote(results: Results, runs: readonly SweepRun[]): void {
-  const omitted = runs.filter(({ sampledOut }) => sampledOut === true);
+function addSamplingNote(results: Results, plan: readonly PlannedRun[]): void {
+  const omitted = plan.filter((it) => it.isSampledOut === true && it.notApplicable === undefined);
   const [example] = omitted;
   if (example === undefined) return;
   const message = `sampled the first, middle and last of similar writes, and left out ${pluralize(omitted.length, 'run')} such as ${example.id}; assuming that they end alike (--faults every-write adds them)`;

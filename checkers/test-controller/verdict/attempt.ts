@@ -138,6 +138,8 @@ export class Attempt {
       if (result.type !== 'passed') return result;
       // The fault's rules in the API server must not affect the next step.
       for (const rule of run.environment.controls.faults()) rule.remove();
+      // A difference that was only a warning or a note may still do harm in a later step.
+      if (stepIndex === planned.lastIndex && this.subjects.length === 0) break;
     }
     return { type: 'passed', exit: run.controller.exits[0] };
   }

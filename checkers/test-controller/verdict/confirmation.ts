@@ -224,8 +224,15 @@ const varies = (reason: string, deviation: Deviation): RunResult =>
 export function resultIfOmitted({
   notApplicable,
   isSampledOut,
+  similarRunId,
 }: PlannedRun): RunResult | undefined {
   if (notApplicable !== undefined) return { result: 'not-applicable', reason: notApplicable };
+  if (similarRunId !== undefined)
+    return {
+      result: 'not-run',
+      reason: `--quick performs ${similarRunId} instead`,
+      sampledOut: true,
+    };
   if (isSampledOut !== true) return undefined;
   return { result: 'not-run', reason: 'similar writes were sampled', sampledOut: true };
 }

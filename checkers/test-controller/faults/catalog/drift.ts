@@ -81,6 +81,7 @@ function planDriftOf(point: WritePoint, context: PlanContext): RunPlan<Change>[]
   // becomes `delete/secrets/default/db` or `edit/secrets/default/db`.
   const planChange = (verb: 'delete' | 'edit', patch?: JsonObject): RunPlan<Change> => ({
     idSuffix: point.path.replace(/^\w+/, verb),
+    variant: `${verb} ${history.kindName}`,
     description: `another client ${verb}s ${key} when the step is finished`,
     params: { key, patch },
     // A reconciler that keeps failing early never gets to the code that would restore the object.

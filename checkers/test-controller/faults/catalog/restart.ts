@@ -8,6 +8,9 @@ export const restart = defineFault({
   name: 'restart',
   set: 'default',
   summary: 'The controller finishes the step, and is restarted.',
+  // A new process may lack something that the old one kept in memory for later steps. With --quick,
+  // this run tests that for all faults that restart the controller.
+  hasDelayedEffect: true,
   plan: () => [{ description: 'restart when the step is finished' }],
   async apply(context) {
     await context.finishStep();

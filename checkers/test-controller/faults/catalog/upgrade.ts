@@ -18,6 +18,7 @@ export const upgrade = defineFault({
   summary:
     'The command of `--upgrade-from` runs until a step is finished, and then the new build takes over. The manifests stay the same.',
   selectedBy: 'upgradeFrom',
+  hasDelayedEffect: true,
   plan({ step }) {
     // A deletion leaves the new version nothing to take over.
     if (step.action.type === 'delete') return [];

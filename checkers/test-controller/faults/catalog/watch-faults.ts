@@ -19,21 +19,25 @@ export const watchLag = defineFault({
   apply: lagWatches,
 });
 
-export const watchClose = defineFault({
-  name: 'watch-close',
-  set: 'default',
-  summary: "The controller's watches end before they deliver the step's events.",
-  plan: (context) => planIfWatching(context, 'watches are closed'),
-  apply: (context) => performAndEndWatches(context, 'watch-close'),
-});
-
 export const watchExpiry = defineFault({
   name: 'watch-expiry',
   set: 'default',
   summary:
     'As with `watch-close`, but the watches end with 410, so the controller must list again.',
+  // A controller that lists again, but does not watch again, misses only the next step.
+  hasDelayedEffect: true,
   plan: (context) => planIfWatching(context, 'watches expire, and their events are lost'),
   apply: (context) => performAndEndWatches(context, 'watch-expiry'),
+});
+
+export const watchClose = defineFault({
+  name: 'watch-close',
+  set: 'default',
+  summary: "The controller's watches end before they deliver the step's events.",
+  hasDelayedEffect: true,
+  coveredBy: watchExpiry,
+  plan: (context) => planIfWatching(context, 'watches are closed'),
+  apply: (context) => performAndEndWatches(context, 'watch-close'),
 });
 
 export const watchStall = defineFault({

@@ -1,0 +1,46 @@
+// Reduces a plan for --quick: one run of each class of near-duplicates, without the later steps.
+import { groupBy } from '../../append.js';
+import type { Baseline } from '../compare/baseline.js';
+import type { Step } from '../model/scenario.js';
+import type { PlannedRun } from './fault.js';
+import { targetsLaterWrite } from './plan.js';
+
+/** Returns the same runs, of which those that another run stands for have `similarRunId`. */
+export function reduceToQuickPlan(
+  plan: readonly PlannedRun[],
+  baseline: Baseline,
+  steps: readonly Step[],
+): PlannedRun[] {
+  const candidates = plan.filter(
+    (it) => it.notApplicable === undefined && it.isSampledOut !== true,
+  );
+  const classes = groupBy(candidates.toSorted(byPreference), classOf);
+  // A command that changes no object is the user's own check, as of state outside the cluster.
+  const lastCheckIndex = steps.findLastIndex(
+    ({ action }, index) => action.type === 'run' && baseline.changedByStep(index).length === 0,
+  );
+  return plan.map((planned) => {
+    if (!candidates.includes(planned)) return planned;
+    const [chosen = planned] = classes.get(classOf(planned)) ?? [];
+    if (chosen !== planned) return { ...planned, similarRunId: chosen.id };
+    if (planned.fault.hasDelayedEffect === true) return planned;
+    return { ...planned, lastIndex: Math.max(planned.endIndex, lastCheckIndex) };
+  });
+}
+
+/** The runs of a class differ only in the name of an object, or in the number of a later write. */
+function classOf(planned: PlannedRun): string {
+  const { step, fault, write, variant } = planned;
+  const { verb, group, resource, subresource } = write?.point.match ?? {};
+  const place = write ? [verb, group, resource, subresource, targetsLaterWrite(planned)] : variant;
+  return JSON.stringify([step.number, (fault.coveredBy ?? fault).name, place]);
+}
+
+/**
+ * The choice goes by ID, because the order of the controller's writes can vary between sweeps. All
+ * faults thus get the same object, and so interrupt the work both before and after its write.
+ */
+function byPreference(a: PlannedRun, b: PlannedRun): number {
+  const rankOf = ({ fault }: PlannedRun): number => (fault.coveredBy === undefined ? 0 : 1);
+  return rankOf(a) - rankOf(b) || (a.id < b.id ? -1 : 1);
+}
