@@ -30,6 +30,8 @@ const withRun = (earlier: Pick<ControllerNote, 'runs'> | undefined, id: string):
 /** A finding, before it is tied to its run. */
 interface FindingContent extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
   readonly subjects: Symptom['subjects'];
+  /** Whether the run was spared its timeout. Such a finding is never the first of its group. */
+  readonly hasPrecedent?: boolean;
 }
 
 export interface ResultOptions extends FailOptions {
@@ -107,6 +109,7 @@ export class Results {
       type,
       summary,
       subjects,
+      hasPrecedent: deviation.precedentId !== undefined,
       differences,
       faultDetails,
       requests,
@@ -187,7 +190,8 @@ export class Results {
     const rankOf = (run: string): number => plan.findIndex(({ id }) => id === run);
     const sorted = this.#findings
       .toSorted((a, b) => rankOf(a.run) - rankOf(b.run))
-      .map(({ run, content }) => ({ ...content, planned: plan[rankOf(run)] }));
+      .map(({ run, content }) => ({ ...content, planned: plan[rankOf(run)] }))
+      .sort((a, b) => Number(a.hasPrecedent === true) - Number(b.hasPrecedent === true));
     const numbered = groupByHarm(sorted).flatMap((members, index) =>
       members.map((member) => ({ ...member, group: index + 1 })),
     );

@@ -4,6 +4,7 @@
 //
 // This file gathers the observations. compare-step.ts finds the differences, and verdict.ts decides
 // whether to keep waiting.
+import assert from 'node:assert/strict';
 import type { Baseline } from '../compare/baseline.js';
 import { isWriteOfNextStep } from '../compare/compare-work.js';
 import {
@@ -37,6 +38,7 @@ import {
   judgeStep,
   minQuietMs,
   phaseOf,
+  shortTimeoutMs,
   summarize,
   type Limits,
   type Observation,
@@ -61,6 +63,8 @@ interface AttemptOptions {
   readonly accept: readonly AcceptRule[];
   /** Is called when the state has differed for a whole --quiet-period, but the wait goes on. */
   readonly onSuspicion?: ((suspicion: Suspicion) => void) | undefined;
+  /** Returns the ID of a run in which the same differences have lasted for the whole timeout. */
+  readonly findPrecedent?: (suspicion: Suspicion) => string | undefined;
 }
 
 /** Is used in the steps before and after the fault. It counts as fired, so no step waits for it. */
@@ -76,6 +80,7 @@ interface ComparedState {
 interface BeforeFault {
   lastRequestId: number;
   logLineCount: number;
+  rejectionCount: number;
   /** Only a fault that acts when its step is finished, such as `restart`, records the state. */
   state?: State;
 }
@@ -91,7 +96,7 @@ export class Attempt {
   #appliedPlan: PlannedRun | undefined;
   /** Further lines for a finding, such as the old data that the fault showed the controller. */
   #faultDetails: readonly string[] = [];
-  readonly #beforeFault: BeforeFault = { lastRequestId: 0, logLineCount: 0 };
+  readonly #beforeFault: BeforeFault = { lastRequestId: 0, logLineCount: 0, rejectionCount: 0 };
   /** The latest state. It is valid until `Run.activity` changes, as it does after a write. */
   #cached: { readonly activity: string; readonly state: State } | undefined;
 
@@ -166,6 +171,7 @@ export class Attempt {
     const startUpMs = baseline.maxCost(0).idleMs;
     this.#beforeFault.lastRequestId = run.tracker.lastId;
     this.#beforeFault.logLineCount = run.controller.lineCount;
+    this.#beforeFault.rejectionCount = run.tracker.rejectionCount;
     const context: FaultContext = {
       run,
       planned,
@@ -237,9 +243,37 @@ export class Attempt {
       const verdict = judgeStep(observation);
       if (verdict.type !== 'wait') return this.#concludeStep(verdict, observation, compared);
       const isAfterFault = this.#appliedPlan !== undefined && observation.fault === 'fired';
-      if (isAfterFault && this.#hasQuietPeriodPassed())
-        this.#options.onSuspicion?.({ stepIndex, observation });
+      if (!isAfterFault || !this.#hasQuietPeriodPassed()) continue;
+      const suspicion = { stepIndex, observation, hasFailedWrite: this.#hasFailedWrite() };
+      this.#options.onSuspicion?.(suspicion);
+      if (Math.min(stopwatch.idleMs, stopwatch.quietForMs) < shortTimeoutMs) continue;
+      const precedentId = this.#options.findPrecedent?.(suspicion);
+      if (precedentId !== undefined)
+        return this.#followPrecedent(precedentId, observation, compared);
     }
+  }
+
+  /** Ends the step as if its timeout had passed. */
+  #followPrecedent(
+    precedentId: string,
+    latest: Observation,
+    compared: ComparedState,
+  ): AttemptResult {
+    const observation: Observation = {
+      ...latest,
+      phase: 'timed-out',
+      hasResumed: this.#hasResumed(),
+    };
+    const verdict = judgeStep(observation);
+    assert(verdict.type !== 'wait');
+    const result = this.#concludeStep(verdict, observation, compared);
+    if (result.type !== 'deviated') return result;
+    const summary = `the same differences as in ${precedentId}`;
+    return { type: 'deviated', deviation: { ...result.deviation, summary, precedentId } };
+  }
+
+  #hasFailedWrite(): boolean {
+    return this.#run.tracker.rejectionCount > this.#beforeFault.rejectionCount;
   }
 
   /** Records what differed, and turns the step's verdict into a result. */
@@ -388,6 +422,7 @@ export class Attempt {
     return {
       stepIndex: result.stepIndex,
       observation,
+      hasFailedWrite: this.#hasFailedWrite(),
       stepResult: result,
       type,
       summary: this.#summarize(result.stepIndex, type, observation),

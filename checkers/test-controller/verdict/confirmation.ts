@@ -16,8 +16,10 @@ import {
   type Deviation,
   type Suspicion,
 } from './deviation.js';
+import { Precedents } from './precedents.js';
 import { Repeats, type PerformAttempt } from './repeats.js';
 import { VariationError } from './variation-error.js';
+import { shortTimeoutMs } from './verdict.js';
 
 export interface RunResult extends Pick<SweepRun, 'result' | 'reason' | 'details' | 'sampledOut'> {
   /** The confirmed deviation. If its type is `warning`, the run has still passed. */
@@ -66,8 +68,6 @@ const attemptsAsPlanned = 2;
  */
 const discardableAttempts = 2;
 
-const shortTimeoutMs = 5000;
-
 /**
  * An attempt that waits for the full timeout shows that the controller does not recover. Its repeat
  * only has to show that the step deviates again, so it need not wait as long.
@@ -77,6 +77,7 @@ const shortenForRepeat = (timeoutMs: number): number => Math.min(timeoutMs, shor
 export class Confirmation {
   readonly #deps: ConfirmationDeps;
   readonly #repeats: Repeats;
+  readonly #precedents = new Precedents();
 
   constructor(deps: ConfirmationDeps) {
     this.#deps = deps;
@@ -106,6 +107,7 @@ export class Confirmation {
       timeoutMs,
       isRepeat: earlierAttempts > 0,
       onSuspicion: this.#deps.startsEarly ? this.#createSuspicionHandler(context) : undefined,
+      findPrecedent: (suspicion) => this.#precedents.find(suspicion, timeoutMs),
     });
     switch (result.type) {
       case 'passed':
@@ -194,6 +196,7 @@ export class Confirmation {
     // Check 2: the deviation must occur again.
     if (needsRepeat && !(await this.#repeats.confirm(planned, unexplained, repeatTimeoutMs)))
       return varies(`seen once and not again: ${unexplained.summary}`, unexplained);
+    if (hasTimedOut(deviation)) this.#precedents.add(planned.id, deviation, timeoutMs);
     return unexplained.type === 'warning'
       ? { result: 'passed', deviation: unexplained }
       : { result: 'failed', reason: unexplained.summary, deviation: unexplained };

@@ -18,6 +18,10 @@ export interface Deviation extends Evidence {
   readonly stepIndex: number;
   /** The differences and the controller's condition when the wait ended. */
   readonly observation: Observation;
+  /** Whether a write has failed since the fault began, so that the controller may be backing off. */
+  readonly hasFailedWrite: boolean;
+  /** The run that made it needless to wait for the whole timeout. See precedents.ts. */
+  readonly precedentId?: string;
   /** The input of the comparison at that moment. */
   readonly stepResult: StepResult;
   /** The type of finding to report, or `warning` if all differences are warnings. */
@@ -33,7 +37,7 @@ export interface Deviation extends Evidence {
 }
 
 /** The part of a deviation that is known while the controller still has time to recover. */
-export type Suspicion = Pick<Deviation, 'stepIndex' | 'observation'>;
+export type Suspicion = Pick<Deviation, 'stepIndex' | 'observation' | 'hasFailedWrite'>;
 
 /** Returns a text that is equal for two runs with the same differences after the same step. */
 export const signatureOf = ({ stepIndex, observation: { errors, warnings } }: Suspicion): string =>

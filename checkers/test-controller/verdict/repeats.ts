@@ -15,6 +15,7 @@ export interface AttemptRequest {
   /** In a repeat of an attempt that deviated, the index of the step at which it did. */
   readonly confirmsIndex?: number;
   readonly onSuspicion?: ((suspicion: Suspicion) => void) | undefined;
+  readonly findPrecedent?: (suspicion: Suspicion) => string | undefined;
 }
 
 /** Performs the scenario once with the planned fault, on a new cluster. */

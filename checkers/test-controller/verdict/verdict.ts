@@ -12,6 +12,9 @@ import type { ControllerFindingType } from '../model/types.js';
  */
 export const minQuietMs = 200;
 
+/** The time to recover that a run gets if another has had the whole timeout for its differences. */
+export const shortTimeoutMs = 5000;
+
 /** The measurements since the step's action. */
 export interface Progress {
   /** The real time. */
