@@ -1,0 +1,44 @@
+import { expect, it } from '@jest/globals';
+import { restart } from '../../../../checkers/test-controller/faults/catalog/restart.js';
+import { watchClose } from '../../../../checkers/test-controller/faults/catalog/watch-faults.js';
+import { crash } from '../../../../checkers/test-controller/faults/catalog/write-faults.js';
+import { reduceToQuickPlan } from '../../../../checkers/test-controller/faults/quick.js';
+
+const runOf = (fault) => ({ id: fault.name, fault, step: { number: 1 }, endIndex: 1 });
+const crashAt = (resource, name, earlierWrites = 0) => ({
+  ...runOf(crash),
+  id: `${resource}/${name}:${earlierWrites + 1}`,
+  write: { point: { match: { verb: 'update', resource, name } }, target: { earlierWrites } },
+});
+
+it('the quick plan has one run of each class, whatever the order of the writes', () => {
+  const plan = [
+    { ...crashAt('pods', 'a'), notApplicable: 'for a reason' },
+    crashAt('pods', 'b'),
+    crashAt('pods', 'b', 1),
+    crashAt('pods', 'b', 2),
+    crashAt('pods', 'c'),
+    crashAt('secrets', 'c'),
+    runOf(watchClose),
+  ];
+  for (const ordered of [plan, plan.toReversed()]) {
+    const omitted = reduceToQuickPlan(ordered, {}, []).filter((it) => it.similarRunId);
+    expect(Object.fromEntries(omitted.map((it) => [it.id, it.similarRunId]))).toEqual({
+      'pods/b:3': 'pods/b:2',
+      'pods/c:1': 'pods/b:1',
+    });
+  }
+});
+
+it.each([
+  ['changes an object', [{}], 1],
+  ['only checks something', [], 2],
+])(
+  'if a later command %s, a quick crash ends accordingly, and a restart goes on',
+  (_, changed, lastIndex) => {
+    const steps = ['start', 'apply', 'run', 'delete'].map((type) => ({ action: { type } }));
+    const baseline = { changedByStep: () => changed };
+    const plan = reduceToQuickPlan([crashAt('pods', 'a'), runOf(restart)], baseline, steps);
+    expect(plan.map((planned) => planned.lastIndex)).toEqual([lastIndex, undefined]);
+  },
+);
