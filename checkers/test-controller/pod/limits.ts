@@ -22,12 +22,26 @@ export interface Target {
 
 /** Returns one line for each limitation of running the command in the container's place. */
 export function findLimits(target: Target, sandbox: Sandbox, command: readonly string[]): string[] {
-  const limitations = findProcessLimitations(target, command);
+  const limitations = [...findProcessLimitations(target, command), ...findDnsLimits(target.spec)];
   if (sandbox.isAvailable) return [...limitations, ...findMountLimitations(target, command)];
   return [
     `${sandbox.reason}, so the command has no ServiceAccount token, mounts or private network; it gets a kubeconfig, and no flag for leader election or variables for Services`,
     ...limitations,
   ];
+}
+
+/** Returns a line for each of the Pod's settings for host names that a local process does not get. */
+export function findDnsLimits(spec: PodSpec): string[] {
+  const isSet = {
+    hostAliases: (spec.hostAliases ?? []).length > 0,
+    dnsConfig: Object.keys(spec.dnsConfig ?? {}).length > 0,
+    dnsPolicy: spec.dnsPolicy === 'None' || spec.dnsPolicy === 'Default',
+    setHostnameAsFQDN: spec.setHostnameAsFQDN === true,
+    hostnameOverride: 'hostnameOverride' in spec,
+  };
+  return Object.entries(isSet).flatMap(([field, value]) =>
+    value ? `the Pod's field ${field} has no effect` : [],
+  );
 }
 
 function findProcessLimitations({ spec, container }: Target, command: readonly string[]): string[] {

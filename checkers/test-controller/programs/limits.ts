@@ -1,6 +1,7 @@
 // Lists what stays simulated in a Pod whose container runs a program. Each line becomes a note. It
 // names containers and not Pods, so that all replicas and all runs share one note.
 import type { Pod } from '../../../apiserver/kinds/objects.js';
+import { findDnsLimits } from '../pod/limits.js';
 import { isFromApi, isReservedVariable, type Container } from '../pod/pod-spec.js';
 import { findMountObstacle } from '../pod/sandbox.js';
 import { listPathsOf } from './rules.js';
@@ -23,6 +24,7 @@ export function findProgramLimits({ spec }: Pod, matches: readonly MatchedContai
         ...(hostNetwork === true
           ? ["it has the Node's address, but shares no ports with other Pods"]
           : []),
+        ...findDnsLimits(spec),
         ...findProcessLimits(container),
         ...findVolumeLimits(spec, { container, rule }),
       ].map((limit) => `container ${container.name}: ${limit}`),
