@@ -12,6 +12,7 @@ import type { Snapshot } from '../model/snapshot.js';
 import type { SweepDiagnosis } from '../model/types.js';
 import type { Inputs } from '../run/settings.js';
 import { seconds } from '../run/stopwatch.js';
+import { findLeakedClaims } from './leaked-claims.js';
 
 type Warning = Readonly<{ type: WarningType; message: string }>;
 
@@ -22,7 +23,18 @@ export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warni
   return baseline.runs.flatMap((run) => {
     const afterStart = run[0]?.snapshot;
     const afterDeletion = run[index]?.snapshot;
-    return afterStart && afterDeletion ? leftoversOf(afterStart, afterDeletion, baseline) : [];
+    if (afterStart === undefined || afterDeletion === undefined) return [];
+    const cleanupRequests = run
+      .filter((_, position) => steps[position]?.action.type === 'delete')
+      .flatMap(({ requests }) => requests);
+    const leakedClaims = findLeakedClaims(afterDeletion, cleanupRequests)
+      // `leftoversOf` reports the claims that the controller has created itself.
+      .filter(({ claim }) => !claim.isCreatedByController)
+      .map(({ claim, sibling }): Warning => ({
+        type: 'left-after-deletion',
+        message: `${baseline.keyOf(claim, afterDeletion)} is left after the deletion, although the controller deleted ${baseline.keyOf(sibling, afterDeletion)}`,
+      }));
+    return [...leftoversOf(afterStart, afterDeletion, baseline), ...leakedClaims];
   });
 }
 
