@@ -209,8 +209,11 @@ function summaryLine(report: Report): string {
   }[result];
   const remarks = describeRemarks(report).join(' and ');
   const runCounts = counts.length === 0 ? '' : ` Runs with a fault: ${counts.join(', ')}.`;
+  const scripted = report.hasScriptedCommands
+    ? ' The commands in Pods were only scripted, and did not run.'
+    : '';
   const stuck = report.stuckReason ? ` The clean runs look stuck: ${report.stuckReason}.` : '';
-  return `${heading}.${runCounts} Time: ${seconds(durationMs)}.${stuck}${remarks && ` See ${remarks} above.`}`;
+  return `${heading}.${runCounts} Time: ${seconds(durationMs)}.${stuck}${scripted}${remarks && ` See ${remarks} above.`}`;
 }
 
 const toPrintable = (lines: readonly string[]): string[] =>

@@ -10,6 +10,10 @@ import { isLive, keyOf, type StepEnd } from './sign.js';
 export const connectionFailure =
   /dial (?:tcp|udp)|code = (?:DeadlineExceeded|Unavailable)|E(?:NETUNREACH|HOSTUNREACH|CONNREFUSED|NOTFOUND|AI_AGAIN)|connect ETIMEDOUT|connect(?:ion)? timed out|ConnectTimeout(?:Error|Exception)|network is unreachable|connection refused|no route to host|cannot connect to host|ConnectException|UnknownHostException/i;
 
+/** Their messages for a connection that the server has accepted, and then closed without an answer. */
+export const droppedConnection =
+  /connection (?:reset|closed|aborted)|closed (?:the )?connection|broken pipe|socket hang up|ECONNRESET|\bEPIPE\b|\bEOF(?:Exception)?\b/i;
+
 /**
  * A real program refuses connections while it starts. So with --pod-program, a failed connection
  * counts only if it is in `quietLog`, the step deletes nothing, and no wait shows the step's success.

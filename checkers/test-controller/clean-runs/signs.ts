@@ -6,16 +6,18 @@ import {
   getString,
   getStrings,
 } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { whyNotReady } from '../../../cluster/test-controls/diagnosis.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
 import { masks } from '../model/masks.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
-import { describeRequest, findLastError, quoteLine } from '../run/evidence.js';
+import { describeRequest, findLastError, isErrorLine, quoteLine } from '../run/evidence.js';
 import { isOptionalRequest } from '../run/permissions.js';
 import {
   connectionFailure,
+  droppedConnection,
   hasSucceeded,
   keepsFailing,
   listFailingStatuses,
@@ -50,6 +52,7 @@ export function findSigns(end: StepEnd): Sign[] {
 
 const collectSigns = (end: StepEnd): Sign[] => [
   ...findUnansweredCommands(end),
+  ...findUnservedStreams(end),
   ...findRejectedWrites(end),
   // A scenario may wait for exactly such a result, as when it tests the handling of a bad spec.
   ...(end.hasMetWait
@@ -62,6 +65,7 @@ const collectSigns = (end: StepEnd): Sign[] => [
         findPendingPods,
       ].flatMap((find) => find(end))),
   ...findUnreachablePods(end),
+  ...findDroppedConnections(end),
   ...findUnusedRules(end),
   ...findFailedConnections(end),
   ...findRepeatedError(end),
@@ -69,19 +73,46 @@ const collectSigns = (end: StepEnd): Sign[] => [
 ];
 
 /** A simulated Pod answers 400 to each command for which the scenario has no rule. */
-function findUnansweredCommands({ requests }: StepEnd): Sign[] {
-  const last = requests.findLast(({ subresource }) => subresource === 'exec');
-  if (last?.code !== 400) return [];
+function findUnansweredCommands({ requests, programs }: StepEnd): Sign[] {
+  const commands = requests.filter(({ subresource }) => subresource === 'exec');
+  const lastOfEachPod = new Map(commands.map((it) => [`${it.namespace}/${it.name}`, it]));
+  const last = [...lastOfEachPod.values()].findLast(isUnserved);
+  if (last === undefined) return [];
   const command = last.command?.join(' ') ?? '';
   return [
     {
       type: 'blocked',
       reason: 'the controller runs a command in a Pod, and no --exec rule answers it',
       evidence: `no --exec rule answers the command "${command}" in Pod ${last.name}`,
-      advice: "Answer it with a rule such as --exec '{stdout: ok}'.",
+      advice: `Answer it with a rule such as --exec '{stdout: ok}'. That only scripts the result: the command does not run${programs ? ', so the program of --pod-program must work without it' : ''}.`,
     },
   ];
 }
+
+/** A simulated Pod answers 400 to these requests, with or without a program. */
+const unservedStreams = ['attach', 'portforward'];
+
+function findUnservedStreams({ requests }: StepEnd): Sign[] {
+  const last = requests.findLast(({ subresource }) => unservedStreams.includes(subresource));
+  if (last === undefined || !isUnserved(last)) return [];
+  return [
+    {
+      type: 'blocked',
+      reason: `the API server rejects the request "${describeRequest(last)}"`,
+      evidence: `${describeRequest(last)} is rejected: ${last.message ?? ''}`,
+      advice:
+        "If the controller can connect to the Pod's address instead, as it may with --as-pod, serve that with --pod-program. Otherwise pass --accept clean-runs-stuck.",
+    },
+  ];
+}
+
+/** kube-apiserver rejects these requests too, so the simulation is not their cause. */
+const wrongContainer = /is not valid for pod|a container name must be specified/;
+
+const isUnserved = ({ subresource, code, message = '' }: RequestRecord): boolean =>
+  code === 400 &&
+  !wrongContainer.test(message) &&
+  (subresource === 'exec' || unservedStreams.includes(subresource));
 
 const grantAdvice = "Add the permission to the controller's role.";
 
@@ -94,6 +125,7 @@ function findRejectedWrites({ requests }: StepEnd): Sign[] {
   const lastWrites = new Map(writes.map((record) => [describeRequest(record), record]));
   return [...lastWrites]
     .filter(([, record]) => isRejected(record) && record.code !== 409 && record.code !== 404)
+    .filter(([, record]) => !isUnserved(record))
     .map(([request, { message = '', deniedPermission }]) => ({
       type: 'blocked',
       reason: `the API server rejects the request "${request}"`,
@@ -253,7 +285,40 @@ function adviseOnUnreachablePods(end: StepEnd, host = ''): string {
     return `Run the application, or a stand-in, in the Pods with --pod-program ${suggestRule(snapshot, host)}. Otherwise only the work before the connection is tested, which --accept clean-runs-stuck acknowledges.`;
   const [unusedRule] = programs.unusedRules;
   if (unusedRule !== undefined) return `Correct --pod-program: ${unusedRule}.`;
-  return `Check that a rule of --pod-program matches the Pod, and that its program listens on that port of the Pod's address. ${adviseOnMoreTime(end)}`;
+  return `Check that a rule of --pod-program matches the Pod, and that its program listens on that port of the Pod's address.${quotePrograms(end)} ${adviseOnMoreTime(end)}`;
+}
+
+const hasRunningPrograms = ({ programs }: StepEnd): boolean => (programs?.outputs ?? []).length > 0;
+
+/** Returns a sentence to append, with a program's error or else its last line. */
+function quotePrograms({ programs }: StepEnd): string {
+  const quotes = (programs?.outputs ?? []).flatMap(({ label, log }) => {
+    const line = findLastError(log)?.trim();
+    return line ? [{ label, line }] : [];
+  });
+  const quote = quotes.find(({ line }) => isErrorLine(line)) ?? quotes[0];
+  return quote ? ` Pod ${quote.label} logs "${quote.line}".` : '';
+}
+
+const adviseOnProgram = (end: StepEnd): string =>
+  `Check that the rule of --pod-program gives the program the settings that its image would, such as those for remote clients, TLS and passwords.${quotePrograms(end)}`;
+
+/** Such an error often names no host, so it counts only while a program runs. */
+function findDroppedConnections(end: StepEnd): Sign[] {
+  const { programs, step, hasMetWait } = end;
+  if (!hasRunningPrograms(end) || hasMetWait || hasSucceeded(end)) return [];
+  // A program also closes its connections when it exits, or when its Pod is deleted.
+  if (programs?.failures.length !== 0 || step.action.type === 'delete') return [];
+  const isDrop = (line: string): boolean => isErrorLine(line) && droppedConnection.test(line);
+  const repeated = listRepeatedErrors(end).findLast(isDrop);
+  const line = repeated ?? programs.quietLog.findLast(isDrop);
+  if (line === undefined) return [];
+  const reason = "a Pod's program closes the controller's connections";
+  const sign = { reason, evidence: `${reason} (${quoteLine(line)})`, advice: adviseOnProgram(end) };
+  if (repeated !== undefined)
+    return [{ ...sign, type: 'blocked', evidenceInNote: `it keeps logging ${quoteLine(line)}` }];
+  // The sign of a failing status or of another error has the same advice.
+  return keepsFailing(end) ? [] : [{ ...sign, type: 'possible-cause' }];
 }
 
 const maxQuotedErrorLength = 200;
@@ -303,7 +368,7 @@ function findFailedConnections(end: StepEnd): Sign[] {
 }
 
 const adviseOnSymptom = (end: StepEnd): string =>
-  `If the controller lacks an object, add it with -f or correct the sample. ${adviseOnMoreTime(end)} If this is the intended result, pass --accept clean-runs-stuck.`;
+  `${hasRunningPrograms(end) ? `${adviseOnProgram(end)} ` : ''}If the controller lacks an object, add it with -f or correct the sample. ${adviseOnMoreTime(end)} If this is the intended result, pass --accept clean-runs-stuck.`;
 
 function findRepeatedError(end: StepEnd): Sign[] {
   const line = listRepeatedErrors(end).at(-1);

@@ -2,13 +2,14 @@
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import type { Snapshot } from '../model/snapshot.js';
-import type { ProgramFailure } from '../programs/describe-processes.js';
+import type { ProgramFailure, ProgramOutput } from '../programs/describe-processes.js';
 
 /** The evidence from Pod programs at the end of a step. */
 export interface ProgramEvidence {
   /** The controller's output since it last changed an object, and since the last Pod came up. */
   readonly quietLog: readonly string[];
   readonly failures: readonly ProgramFailure[];
+  readonly outputs?: readonly ProgramOutput[];
   /** A sentence for each rule that no container has matched. */
   readonly unusedRules: readonly string[];
 }

@@ -160,6 +160,8 @@ export interface TestControllerReport extends CheckerReport {
   readonly diagnosis: SweepDiagnosis | undefined;
   /** Why the clean runs look stuck, such as `the controller cannot connect to its Pods`. */
   readonly stuckReason?: string | undefined;
+  /** True if the controller sent commands to Pods. `exec` rules answered them, and none of them ran. */
+  readonly hasScriptedCommands?: boolean | undefined;
   readonly findings: readonly ControllerFinding[];
   readonly warnings: readonly ControllerWarning[];
   readonly notes: readonly ControllerNote[];

@@ -13,6 +13,13 @@ export interface ProgramFailure {
   readonly log: readonly string[];
 }
 
+/** The output of a running program. */
+export interface ProgramOutput {
+  /** For example `default/db-0`. */
+  readonly label: string;
+  readonly log: readonly string[];
+}
+
 const maxContainers = 5;
 const maxLinesPerContainer = 4;
 
@@ -40,6 +47,11 @@ export const listFailures = (pods: readonly RunningPod[]): ProgramFailure[] =>
         log: failed.log.map(({ text }) => text),
       };
     });
+
+export const listOutputs = (pods: readonly RunningPod[]): ProgramOutput[] =>
+  listProcesses(pods)
+    .filter(({ process }) => !process.hasExited)
+    .map(({ label, process }) => ({ label, log: process.log.map(({ text }) => text) }));
 
 const isHealthy = ({ hasExited, run }: ContainerProcess): boolean =>
   !hasExited && run.readyAfterMs === 0;

@@ -11,7 +11,13 @@ import type { PodProgramRule } from '../model/scenario.js';
 import type { PodPlan } from '../pod/plan.js';
 import type { Container } from '../pod/pod-spec.js';
 import { pendingRun, type ContainerProcess } from './container-process.js';
-import { excerptLogs, listFailures, type ProgramFailure } from './describe-processes.js';
+import {
+  excerptLogs,
+  listFailures,
+  listOutputs,
+  type ProgramFailure,
+  type ProgramOutput,
+} from './describe-processes.js';
 import { findProgramLimits } from './limits.js';
 import { controllerIp } from './network-protocol.js';
 import { PodNetwork, type Host } from './pod-network.js';
@@ -206,6 +212,10 @@ export class PodPrograms {
 
   listFailures(): ProgramFailure[] {
     return listFailures([...this.#pods.values()]);
+  }
+
+  listOutputs(): ProgramOutput[] {
+    return listOutputs([...this.#pods.values()]);
   }
 
   excerptLogs(): string[] {

@@ -60,6 +60,7 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
     result: decideResult({ findings, diagnosis, runs }, results),
     diagnosis,
     stuckReason: stuckSteps.find((it) => !results.isAcceptedNote(toStuckNote(it)))?.sign.reason,
+    ...(hasScriptedCommands(baseline) && { hasScriptedCommands: true }),
     findings,
     warnings: results.warnings,
     notes: results.notes,
@@ -76,6 +77,9 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
     runs,
   };
 }
+
+const hasScriptedCommands = (baseline: Baseline | undefined): boolean =>
+  baseline?.runs.flat().some(({ snapshot }) => snapshot.commands.length > 0) === true;
 
 function decideResult(
   { findings, diagnosis, runs }: Pick<TestControllerReport, 'findings' | 'diagnosis' | 'runs'>,

@@ -174,6 +174,7 @@ export class Run {
     return {
       quietLog: this.controller.logSince(this.#lineCountAtLastProgress),
       failures: programs.listFailures(),
+      outputs: programs.listOutputs(),
       unusedRules: programs.describeUnusedRules(),
     };
   }

@@ -286,3 +286,21 @@ it('toStuckNote keeps the words that released --accept patterns match', () => {
   const stuck = setUp({ log: errors('no quorum') }).stuckSteps.at(-1);
   expect(toStuckNote(stuck).message).toContain('): it keeps logging ERROR no quorum; assuming');
 });
+
+it.each([
+  ['exec', 'no exec rule matches', '--exec'],
+  ['exec', 'container a is not valid for pod p', 'Correct the sample'],
+  ['portforward', 'port-forward is not supported', '--pod-program'],
+])('findStuckSteps advises on a rejected %s: %s', (subresource, message, advice) => {
+  const requests = [request({ verb: 'create', kind: 'Pod', subresource, code: 400, message })];
+  expect(setUp({ requests }).stuckSteps.at(-1).sign.advice).toContain(advice);
+});
+
+it.each([[errors('NOAUTH')], [['ERROR read: EOF']], [refused]])(
+  'findStuckSteps quotes a running program if the controller logs %j',
+  (log) => {
+    const outputs = [{ label: 'default/p', log: ['ERROR bad client', 'idle'] }];
+    const { stuckSteps } = setUp({ log, programs: { ...healthyPrograms, quietLog: log, outputs } });
+    expect(stuckSteps.at(-1).sign.advice).toMatch(/--pod-program.* logs "ERROR bad client"/);
+  },
+);
