@@ -63,7 +63,13 @@ export class SweepContext {
     setMaxListeners(0, signal);
     const directory = mkdtempSync(join(tmpdir(), 'frontdesk-'));
     process.on('exit', this.#removeDirectory);
-    this.settings = { ...inputs, clock: systemClock, directory, signal };
+    this.settings = {
+      ...inputs,
+      clock: systemClock,
+      sampleNamespaces: new Set(),
+      directory,
+      signal,
+    };
     for (const { object } of manifestsOf(inputs))
       if (isSecretObject(object)) this.secrets.addSecret(object);
     this.results = new Results({

@@ -14,6 +14,7 @@ import { shapeOfLine } from '../run/evidence.js';
 import type { Run } from '../run/run.js';
 import { seconds } from '../run/stopwatch.js';
 import { findCurrentSigns, waitForCause } from './clean-step.js';
+import { predictMissingCrd } from './rejected-samples.js';
 import { isCause, type Sign } from './sign.js';
 import { hasNewRunningPods } from './signs.js';
 import { describeSigns, findSignsOfStep, toStuckNote, type StuckStep } from './stuck-steps.js';
@@ -39,6 +40,7 @@ export class CleanProgress {
   readonly #shownReasons = new Set<string>();
   readonly #lastCauses = new WeakMap<Run, string[]>();
   #isAnyStepStuck = false;
+  #hasAnyRunStarted = false;
 
   constructor(deps: CleanProgressDeps) {
     this.#deps = deps;
@@ -88,6 +90,13 @@ export class CleanProgress {
     }
     await this.#waitForCause(run, step);
     return 'waited';
+  }
+
+  onBeforeStart(run: Run): void {
+    if (this.#hasAnyRunStarted) return;
+    this.#hasAnyRunStarted = true;
+    const advice = predictMissingCrd(run);
+    if (advice !== undefined) this.#deps.onProgress(`  ${advice}`);
   }
 
   /** Prints the signs at once, since the timeout of the wait is over a minute away. */

@@ -4,7 +4,13 @@ import { sleep } from '../../../runtime/clock.js';
 import { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import { isStatusChange, mayVary, type StatusChange } from '../compare/late-status.js';
-import { DiagnosisError, InconclusiveError, OptionError, SetupError } from '../model/errors.js';
+import {
+  DiagnosisError,
+  InconclusiveError,
+  OptionError,
+  SampleError,
+  SetupError,
+} from '../model/errors.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { ignoreFlagFor } from '../model/rule-flags.js';
 import { describeStep, type Scenario, type Step } from '../model/scenario.js';
@@ -268,7 +274,8 @@ export class CleanRuns {
       try {
         return await use(run, perform, checkpoints);
       } catch (error) {
-        const failedStep = startedSteps[checkpoints.length];
+        const failedStep =
+          error instanceof SampleError ? error.step : startedSteps[checkpoints.length];
         if (settings.signal.aborted) {
           if (failedStep !== undefined) await this.#recordInterruptedStep(run, failedStep);
           throw error;
@@ -277,6 +284,8 @@ export class CleanRuns {
         pool.keepFailed(run, cleanRunId);
         const place = failedStep === undefined ? '' : `, in ${describeStep(failedStep)}`;
         const message = `without any fault${place}: ${error.message}`;
+        if (error instanceof SampleError)
+          throw new DiagnosisError({ message, details: error.details, requests: [], log: [] });
         if (error instanceof SetupError && error.line !== undefined) {
           const { details, line } = error;
           throw new DiagnosisError({ message, details, ...collectEvidence(run), log: [line] });

@@ -11,12 +11,13 @@ import { formatKey } from '../model/object-key.js';
 import { ignoreFlagFor } from '../model/rule-flags.js';
 import type { Step } from '../model/scenario.js';
 import type { Snapshot } from '../model/snapshot.js';
-import { unmetConditions } from '../run/actions.js';
+import { RejectedManifestError, unmetConditions } from '../run/actions.js';
 import { summarizeNotableRequests } from '../run/evidence.js';
 import type { Run } from '../run/run.js';
-import { manifestsOf } from '../run/settings.js';
+import { manifestFilesOf } from '../run/settings.js';
 import { findSetupProblem, type SetupProblem } from '../run/setup-hints.js';
 import { seconds, Stopwatch } from '../run/stopwatch.js';
+import { checkSamples, explainRejection, recordMissingNamespaces } from './rejected-samples.js';
 import { isCause, type Sign } from './sign.js';
 import { findSigns } from './signs.js';
 import { describeSigns, findStuckSteps, noReactionAdvice } from './stuck-steps.js';
@@ -33,6 +34,8 @@ const shortQuietPeriodMs = (run: Run): number => run.settings.quietMs / 3;
 
 /** Receives the state of a step that takes long, so that the user need not wait for its timeout. */
 interface StepListener {
+  /** Is called when the cluster is set up, and the controller is about to start. */
+  onBeforeStart(run: Run): void;
   /** Is called if the controller is quiet but a wait condition does not hold, and again after new output. */
   onUnmetWait(run: Run, step: Step): Promise<void>;
   /** Is called at doubling intervals, if there was activity in the interval. */
@@ -47,7 +50,14 @@ export async function performCleanStep(
   step: Step,
   listener?: StepListener,
 ): Promise<Checkpoint> {
-  await run.perform(step);
+  if (step.action.type === 'start') {
+    await checkSamples(run);
+    listener?.onBeforeStart(run);
+  }
+  await recordMissingNamespaces(run, step);
+  await run.perform(step).catch((error: unknown) => {
+    throw error instanceof RejectedManifestError ? explainRejection(error, step, run) : error;
+  });
   const stopwatch = new Stopwatch(run);
   await waitUntilFinished(run, step, stopwatch, listener);
   return takeCheckpoint(run, stopwatch);
@@ -175,7 +185,7 @@ const diagnoseSetup = ({ controller, settings, tracker }: Run): SetupProblem =>
   findSetupProblem(controller.log, {
     pod: settings.pod,
     hasConnected: tracker.hasEverConnected,
-    files: [...new Set(manifestsOf(settings).flatMap(({ position }) => position?.file ?? []))],
+    files: manifestFilesOf(settings),
   });
 
 /** Names the fields that the controller keeps changing, with the flags that ignore them. */

@@ -1,6 +1,7 @@
 // The errors that end a run or the whole sweep without a finding.
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { flagOf } from '../../option-table.js';
+import type { Step } from './scenario.js';
 import type { SweepDiagnosis, TestControllerOptions } from './types.js';
 
 /** A run has neither passed nor failed. If it is a clean run, this ends the sweep. */
@@ -50,5 +51,15 @@ export class SetupError extends InconclusiveError {
   constructor(message: string, problem: { hints: readonly string[]; line?: string | undefined }) {
     super(message, problem.hints);
     this.line = problem.line;
+  }
+}
+
+/** The cluster rejects a manifest of a step. The controller's log and requests do not explain that. */
+export class SampleError extends InconclusiveError {
+  readonly step: Step;
+
+  constructor(message: string, step: Step, advice: string) {
+    super(message, [`Try: ${advice}`]);
+    this.step = step;
   }
 }

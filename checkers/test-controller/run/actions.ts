@@ -10,6 +10,7 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
+import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { withoutNulls } from '../../../client/apply/apply-object.js';
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { describeFailure } from '../../../client/describe-failure.js';
@@ -43,6 +44,21 @@ const maxShownValueLength = 300;
 const hasCode = (error: unknown, code: number): boolean =>
   error instanceof ApiError && error.code === code;
 
+/** Server-side apply answers an unknown field or a wrong type with 500, as kube-apiserver does. */
+export const isDecodingError = ({ message }: ApiError): boolean =>
+  /failed to create typed patch object|strict decoding error/.test(message);
+
+export class RejectedManifestError extends InconclusiveError {
+  readonly object: KubeObject;
+  readonly apiError: ApiError;
+
+  constructor({ object, source }: SourceManifest, apiError: ApiError) {
+    super(`${source}: ${describeFailure(apiError).line}`);
+    this.object = object;
+    this.apiError = apiError;
+  }
+}
+
 /** @throws InconclusiveError if the cluster rejects a manifest or the command fails. */
 export async function performAction(
   action: Exclude<Action, { type: 'start' }>,
@@ -58,27 +74,43 @@ async function writeManifests(
   { environment, settings, waitBeforeRetry }: ActionContext,
 ): Promise<void> {
   const hasCrd = manifests.some(({ object }) => isCrd(object));
-  // A webhook may not be listening yet (500), and a new CRD is not served at once (404).
-  const isTransient = (error: unknown): boolean =>
-    hasCode(error, 500) || (hasCrd && hasCode(error, 404));
+  // A webhook may not be listening yet (500), and a new CRD or schema is not served at once.
+  const isTransient = (error: ApiError): boolean =>
+    error.code === 404 || isDecodingError(error) ? hasCrd : error.code === 500;
   // A manifest may depend on earlier ones, so they are deleted in reverse order.
   const ordered = type === 'delete' ? manifests.toReversed() : manifests;
   for (const { object, source } of ordered) {
+    const { namespace } = object.metadata;
+    if (type === 'apply' && namespace && settings.sampleNamespaces.has(namespace))
+      await createNamespace(environment, namespace);
     for (let retries = 0; ; retries++) {
       try {
         await sendWrite(environment.client, type, inNamespace(object, settings.namespace));
         break;
       } catch (error) {
-        if (!isTransient(error) || retries === maxRetries)
+        if (!(error instanceof ApiError))
           throw new InconclusiveError(`${source}: ${describeFailure(error).line}`);
+        if (!isTransient(error) || retries === maxRetries)
+          throw new RejectedManifestError({ object, source }, error);
         await waitBeforeRetry();
       }
     }
   }
 }
 
+/** The namespace counts as part of the set-up, so no step deletes it. */
+async function createNamespace({ cluster }: Environment, name: string): Promise<void> {
+  await cluster
+    .adminClient('frontdesk-setup')
+    .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } })
+    .catch((error: unknown) => {
+      // Either the namespace exists, or the write of the manifest reports that it does not.
+      if (!(error instanceof ApiError)) throw error;
+    });
+}
+
 function sendWrite(client: LocalClient, type: string, object: KubeObject): Promise<unknown> {
-  if (type === 'apply') return apply(client, object);
+  if (type === 'apply') return applyObject(client, object);
   if (type === 'patch') {
     // The manifest both names the object and holds the fields to change.
     const patch = object;
@@ -93,8 +125,12 @@ function sendWrite(client: LocalClient, type: string, object: KubeObject): Promi
  * Server-side apply rejects a null that the schema does not allow, such as an empty `tls:`. Samples
  * are written for `kubectl apply`, which drops it. A null that the server accepts is kept.
  */
-async function apply(client: LocalClient, object: KubeObject): Promise<unknown> {
-  const options = { ...writeOptions, force: true };
+export async function applyObject(
+  client: LocalClient,
+  object: KubeObject,
+  { dryRun = false } = {},
+): Promise<unknown> {
+  const options = { ...writeOptions, force: true, dryRun };
   try {
     return await client.apply(object, options);
   } catch (error) {

@@ -41,6 +41,11 @@ export interface Inputs {
 
 export interface Settings extends Inputs {
   readonly clock: Clock;
+  /**
+   * The namespaces that a step creates for its manifests. Only the clean runs add to them, because
+   * under a fault, a namespace may be missing merely because the controller has yet to create it.
+   */
+  readonly sampleNamespaces: Set<string>;
   /** A temporary directory, in which each run creates its own. */
   readonly directory: string;
   /** Aborts on Ctrl-C, and when the time budget is spent. */
@@ -54,4 +59,8 @@ export const cleanRunId = 'clean';
 export const manifestsOf = ({ setup, scenario }: Inputs): SourceManifest[] => [
   ...setup,
   ...scenario.steps.flatMap(({ action }) => ('manifests' in action ? action.manifests : [])),
+];
+
+export const manifestFilesOf = (inputs: Inputs): string[] => [
+  ...new Set(manifestsOf(inputs).flatMap(({ position }) => position?.file ?? [])),
 ];

@@ -2,9 +2,9 @@
 // names the fix. With --as-pod, `pod` is defined, and the controller runs in a sandbox that looks
 // like its Pod if the system allows that.
 import { existsSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
 import type { PodPlan } from '../pod/plan.js';
 import { condenseLine, cutOffLine } from './evidence.js';
+import { findCrdPath } from './find-crd-path.js';
 
 /** The fixes for a command that runs without a sandbox. */
 const knownErrors = [
@@ -81,19 +81,9 @@ export function findSetupProblem(
   return { hints: [...fixes, sandboxHint] };
 }
 
-/** The places where kubebuilder and Helm keep CRDs. */
-const crdDirectories = ['config/crd/bases', 'config/crd', 'crds'];
-
-/** Points to a directory of CRDs beside the inputs or in the working directory, unless it is in use. */
 function adviseOnMissingKind(files: readonly string[]): string {
-  const paths = files.map((file) => resolve(file));
-  const isInUse = (directory: string): boolean =>
-    paths.some((path) => !relative(directory, path).startsWith('..'));
-  const roots = paths.flatMap((path) => ['..', '../..', '../../..'].map((up) => join(path, up)));
-  const directory = [...roots, process.cwd()]
-    .flatMap((root) => crdDirectories.map((name) => join(root, name)))
-    .find((candidate) => existsSync(candidate) && !isInUse(candidate));
-  const advice = directory ? `, as in -f ${relative('.', directory) || '.'}` : '';
+  const path = findCrdPath(files);
+  const advice = path === undefined ? '' : `, as in -f ${path}`;
   return `The controller watches a kind that the cluster lacks. Add its CRD with -f${advice}.`;
 }
 

@@ -1,0 +1,128 @@
+// Checks the manifests of the steps, and says what to do about one that the cluster rejects.
+import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
+import { apiVersionOf, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { isCrd, isNamespace } from '../../../client/apply/apply-order.js';
+import { closestTo } from '../../../runtime/suggest.js';
+import { groupKindOf } from '../../recorder.js';
+import { InconclusiveError, SampleError } from '../model/errors.js';
+import { inNamespace, type Step } from '../model/scenario.js';
+import { applyObject, isDecodingError, RejectedManifestError } from '../run/actions.js';
+import { findCrdPath } from '../run/find-crd-path.js';
+import type { Run } from '../run/run.js';
+import { manifestFilesOf, manifestsOf, type Settings } from '../run/settings.js';
+import { adviseOnNotFound } from './missing-objects.js';
+
+/**
+ * Applies the manifests as a dry run, before the controller starts. An error that the controller may
+ * still remove, as by installing a CRD or serving a webhook, is left to the manifest's step.
+ * @throws SampleError
+ */
+export async function checkSamples(run: Run): Promise<void> {
+  const { settings, environment } = run;
+  // The set-up may have the CRDs of the previous version, which the controller then replaces.
+  if (settings.upgradeFrom !== undefined) return;
+  for (const step of settings.scenario.steps) {
+    const { action } = step;
+    const manifests = 'manifests' in action ? action.manifests : [];
+    const mayChangeSchemas = action.type === 'run' || manifests.some(({ object }) => isCrd(object));
+    if (mayChangeSchemas) return;
+    if (action.type !== 'apply') continue;
+    for (const manifest of manifests) {
+      const object = inNamespace(manifest.object, settings.namespace);
+      await applyObject(environment.client, object, { dryRun: true }).catch((error: unknown) => {
+        if (error instanceof ApiError && isPermanent(error, step, settings))
+          throw explainRejection(new RejectedManifestError(manifest, error), step, run);
+      });
+    }
+  }
+}
+
+/**
+ * Returns advice if the first step has a kind that is not served before the controller starts. The
+ * step itself fails only after a wait, in which the controller could install the CRD.
+ */
+export function predictMissingCrd(run: Run): string | undefined {
+  const action = run.settings.scenario.steps[1]?.action;
+  const objects = action?.type === 'apply' ? action.manifests.map(({ object }) => object) : [];
+  const unserved = objects.find((object) => !isServed(object, run));
+  if (unserved === undefined || objects.some(isCrd)) return undefined;
+  return `The cluster lacks the kind ${unserved.kind} of ${unserved.apiVersion}. Unless the controller installs it: ${adviseOnUnservedKind(unserved, run)}`;
+}
+
+function isPermanent(error: ApiError, step: Step, settings: Settings): boolean {
+  if (isDecodingError(error)) return true;
+  // A later step may update an object, so its manifest need not be valid by itself.
+  if (error.code !== 422 || step !== settings.scenario.steps[1]) return false;
+  if (manifestsOf(settings).some(({ object }) => object.kind.startsWith('Mutating'))) return false;
+  // A webhook that the controller registers at its start may fill in a missing field. A cause
+  // without a field comes from an admission policy, which may depend on other objects.
+  const { causes = [] } = error.details ?? {};
+  return causes.every(
+    ({ reason, field }) => reason !== 'FieldValueRequired' && field !== undefined,
+  );
+}
+
+/** Adds the namespaces that the step needs, and that nothing has created, to `sampleNamespaces`. */
+export async function recordMissingNamespaces(run: Run, { action }: Step): Promise<void> {
+  if (action.type !== 'apply') return;
+  const objects = action.manifests.map(({ object }) => object);
+  const { items } = await run.environment.client.list({ apiVersion: 'v1', kind: 'Namespace' });
+  const known = [...items, ...objects.filter(isNamespace)].map(({ metadata }) => metadata.name);
+  for (const { metadata } of objects)
+    if (metadata.namespace && !known.includes(metadata.namespace))
+      run.settings.sampleNamespaces.add(metadata.namespace);
+}
+
+/** Adds advice to the error. The result is a SampleError unless the controller may be the cause. */
+export function explainRejection(
+  { message, object, apiError }: RejectedManifestError,
+  step: Step,
+  run: Run,
+): InconclusiveError {
+  const blameSample = (advice: string) => new SampleError(message, step, advice);
+  const keepEvidence = (advice: string) => new InconclusiveError(message, [`Try: ${advice}`]);
+  if (!isServed(object, run)) return blameSample(adviseOnUnservedKind(object, run));
+  if (/failed calling webhook|conversion webhook/.test(apiError.message))
+    return keepEvidence(adviseOnWebhook(run.settings));
+  if (apiError.code === 404 && step.action.type === 'patch')
+    return keepEvidence('Create the object in an earlier step, or add a wait step for it.');
+  if (apiError.code >= 500 && !isDecodingError(apiError)) return new InconclusiveError(message);
+  return blameSample(
+    adviseOnNotFound(apiError.message) ??
+      `Correct ${object.kind} ${object.metadata.name ?? ''}, or test with another sample.`,
+  );
+}
+
+const listServedVersions = ({ kind }: KubeObject, { environment }: Run): string[] =>
+  environment.cluster
+    .resources()
+    .filter((resource) => resource.kind === kind)
+    .map(({ group, version }) => apiVersionOf(group, version));
+
+const isServed = (object: KubeObject, run: Run): boolean =>
+  listServedVersions(object, run).includes(object.apiVersion);
+
+function adviseOnUnservedKind(object: KubeObject, run: Run): string {
+  const { group, kind } = groupKindOf(object);
+  const kindsOfGroup = run.environment.cluster
+    .resources()
+    .filter((resource) => resource.group === group)
+    .map((resource) => resource.kind);
+  const path = findCrdPath(manifestFilesOf(run.settings), { group, kind });
+  if (path !== undefined && !kindsOfGroup.includes(kind)) return `Add its CRD with -f ${path}.`;
+  const versions = listServedVersions(object, run);
+  if (versions.length > 0)
+    return `Change its apiVersion to ${versions.join(' or ')}, or add a CRD for ${object.apiVersion} with -f.`;
+  const similarKind = closestTo(kind, kindsOfGroup);
+  if (similarKind !== undefined)
+    return `Change its kind to ${similarKind}, or add its CRD with -f.`;
+  return `Add its CRD with -f, or leave the ${kind} out of the samples.`;
+}
+
+function adviseOnWebhook({ pod, scenario }: Settings): string {
+  if (pod !== undefined)
+    return `Check that the command serves this webhook at the target port of its Service. If Deployment ${pod.deployment} does not serve it, leave its configuration out.`;
+  return scenario.webhooks === undefined
+    ? "Add --as-pod or --webhooks, so that the webhook's calls reach the command."
+    : "Give the controller's webhook server {port:webhook} and {cert-dir} in the command.";
+}

@@ -1,0 +1,125 @@
+import { expect, it } from '@jest/globals';
+import { writeFiles } from '../../support/backend-server.js';
+import { describeWithPodNetwork } from '../../support/describe-with-pod-network.js';
+import { Kubectl } from '../../support/kubectl.js';
+import { startSweep, sweepReport } from './sweep.js';
+
+const timeoutMs = 180_000;
+const clean = ['--replay=clean', '--parallel=3', '--quiet-period=1s'];
+const withCrd = [...clean, '-f', 'crd.yaml'];
+const controller = (name, ...args) => ['--', process.execPath, `advice/${name}.js`, ...args];
+
+async function sample(fields) {
+  const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'demo' } };
+  const path = await writeFiles({ 'sample.yaml': JSON.stringify({ ...widget, ...fields }) });
+  return `--sample=${path('sample.yaml')}`;
+}
+
+it.each([
+  ['Add its CRD with -f crd.yaml.', clean, {}],
+  ['Change its apiVersion to example.com/v1,', withCrd, { apiVersion: 'example.com/v2' }],
+  ['Change its kind to Widget,', withCrd, { kind: 'Widgit' }],
+  ['leave the Issuer out', withCrd, { apiVersion: 'example.org/v1', kind: 'Issuer' }],
+])(
+  'a sample of a kind that is not served gets the advice "%s" and no log',
+  async (advice, flags, fields) => {
+    expect(
+      await sweepReport([...flags, await sample(fields), ...controller('status')]),
+    ).toMatchObject({
+      code: 2,
+      diagnosis: { details: [expect.stringContaining(advice)], log: [] },
+    });
+  },
+  timeoutMs,
+);
+
+it.each([
+  [/step 2 .*spec\.sise/, [{}, { spec: { sise: 1 } }]],
+  [/step 1 .*spec\.size/, [{ spec: { size: 'one' } }]],
+  [/step 1 .*metadata\.name/, [{ metadata: { name: 'Demo' } }]],
+])(
+  'an invalid sample is reported before the controller starts: %s',
+  async (message, versions) => {
+    const samples = await Promise.all(versions.map(sample));
+    const { diagnosis } = await sweepReport([...withCrd, ...samples, '--', 'false']);
+    expect(diagnosis.message).toMatch(message);
+    expect(diagnosis.details).toEqual([expect.stringContaining('Try: Correct Widget')]);
+  },
+  timeoutMs,
+);
+
+it(
+  'the progress names a missing CRD before the controller starts',
+  async () => {
+    const { stderr } = await startSweep([...clean, '--sample=small.yaml', '--', 'false']).result;
+    expect(stderr).toContain('Unless the controller installs it: Add its CRD with -f crd.yaml.');
+  },
+  timeoutMs,
+);
+
+it.each(['plain', 'tenant'])(
+  "a sample's namespace is created unless the controller has done so (%s)",
+  async (mode) => {
+    const flags = ['-f', 'crd.yaml', '--parallel=3', '--quiet-period=1s', '--replay=1/watch-close'];
+    const inShop = await sample({ metadata: { name: 'demo', namespace: 'shop' } });
+    const report = await sweepReport([...flags, inShop, ...controller('status', mode)]);
+    expect(report.runs).not.toEqual([]);
+    expect(report).toMatchObject({ code: 0, warnings: [] });
+  },
+  timeoutMs,
+);
+
+it.each([
+  ['below-last-size', [expect.stringMatching(/^PersistentVolumeClaim default\/data-db-2 is left/)]],
+  ['all', []],
+  ['none', []],
+  ['scale-down-only', []],
+  ['all-but-first', []],
+  ['unmarked', []],
+])(
+  'only a claim that the cleanup has missed gets a warning (%s)',
+  async (policy, messages) => {
+    const samples = await Promise.all([3, 2].map((size) => sample({ spec: { size } })));
+    const { code, warnings } = await sweepReport([
+      ...withCrd,
+      ...samples,
+      ...controller('claims', policy),
+    ]);
+    expect(warnings.map(({ message }) => message)).toEqual(messages);
+    expect(code).toBe(0);
+  },
+  timeoutMs,
+);
+
+describeWithPodNetwork('a Pod with a program', () => {
+  const rule = '--pod-program={match: {image: db}, command: [node, advice/refusing-server.js]}';
+  const flags = [...withCrd, '--sample=small.yaml', rule];
+
+  it(
+    'is quoted if it drops connections, and gets a note for a setting without effect',
+    async () => {
+      const { stdout, stderr } = await startSweep([...flags, ...controller('database')]).result;
+      expect(stderr).toMatch(/Cause: .* closes .*\n +Try: .*--pod-program.*need --allow-remote/);
+      expect(stdout + stderr).not.toContain('lacks an object');
+      expect(stdout).toContain('setHostnameAsFQDN has no effect');
+    },
+    timeoutMs,
+  );
+
+  it(
+    'gets one cause for a command, and a verdict that says if it was scripted',
+    async () => {
+      const path = await writeFiles({});
+      const env = { KUBECTL: (await Kubectl.newest('', path('.'))).path };
+      const sweep = (...rules) =>
+        startSweep([...flags, ...rules, ...controller('database', 'exec')], env).result;
+      const unanswered = await sweep();
+      expect(unanswered.stderr.match(/Cause: .*/g)).toEqual([
+        'Cause: no --exec rule answers the command "init-db" in Pod db',
+      ]);
+      expect(unanswered.stdout).not.toContain('were only scripted');
+      expect((await sweep('--exec={stdout: ok}')).stdout).toMatch(/^Passed.*were only scripted/m);
+    },
+    timeoutMs,
+  );
+});
