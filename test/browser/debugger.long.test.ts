@@ -104,8 +104,8 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
     const diagram = ui.page.locator('#diagram');
     await ui.row('pod-7').waitFor();
     await diagram.getByText('kubelet · nginx').first().waitFor();
-    await ui.row('mine').waitFor();
     await diagram.getByText(/^widget-op.*widgets$/).waitFor();
+    expect(await ui.row('mine').textContent()).toMatch(/widget/i);
     await ui.screenshot('own-objects');
     watch.close();
   });
@@ -142,7 +142,7 @@ describeWithBrowser('the console as a debugger', (executablePath) => {
       });
       await ui.page.goto(await late.consoleLink());
       await ui.openTab('Timeline');
-      await ui.row('early').waitFor();
+      expect(await ui.row('early').textContent()).toMatch(/widget/i);
       await ui.page.locator('#diagram').getByText('ada', { exact: true }).waitFor();
       await ui.page.goto('about:blank');
     } finally {

@@ -153,10 +153,11 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
       ),
     );
     await ui.page.getByLabel(`vote? from ${winner} to ${dead}: lost`).last().waitFor();
-    await ui.page
-      .getByLabel(new RegExp(`^yes from \\S+ to ${winner}: delivered`))
-      .last()
-      .waitFor();
+    const voter = ['member-1', 'member-2', 'member-3'].find(
+      (name) => ![winner, dead].includes(name),
+    );
+    const vote = ui.page.getByLabel(new RegExp(`^yes from \\S+ to ${winner}: delivered`)).last();
+    expect(await vote.getAttribute('aria-label')).toContain(`yes from ${voter} `);
     await ui.screenshot('lesson-6');
     await runThrough(3);
     // The restarted member has every entry, although it reported no acknowledgments.
@@ -268,7 +269,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     // The new cluster has none of the objects of the open lesson.
     await ui.page.getByText('step 1 of 10').waitFor();
     await ui.page.getByRole('button', { name: 'All lessons' }).click();
-    await ui.page.getByRole('button', { name: /^1\. What is stored.*done/ }).waitFor();
+    const first = ui.page.getByRole('button', { name: /^1\. What is stored/ });
+    expect(await first.ariaSnapshot()).toContain('done');
   });
 
   it('opens a challenge from a link, and checks commands from a terminal', async () => {

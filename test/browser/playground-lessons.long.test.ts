@@ -86,6 +86,11 @@ describeWithBrowser('the lessons in the playground', (executablePath) => {
     await drawer()
       .getByRole('button', { name: /^1\. What/ })
       .click();
+    expect(
+      await drawer()
+        .getByText(/step \d+ of/)
+        .textContent(),
+    ).toContain('step 1 of');
   });
 
   for (const [index, { title, steps, cleanup }] of lessons.entries()) {

@@ -1,7 +1,7 @@
 // Runs the examples in the help of each command, in bash and in the order of the help.
-import { rm, symlink } from 'node:fs/promises';
+import { readdir, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { commands } from '../../cli/command-table.js';
 import { root } from '../docs/pages.js';
 import { createProject, pageTimeoutMs, runScript } from '../docs/run-page.js';
@@ -76,7 +76,9 @@ it.each([...sessions, ...otherNames.map((name) => ({ names: [name], setup: '' })
     await symlink(join(root, 'manifests'), join(directory, 'manifests'));
     const helps = await Promise.all(names.map((name) => commands[name].help()));
     const lines = helps.flatMap(({ examples }) => examples.map(([, line]) => toScript(line)));
-    await runScript([setup, ...lines].join('\n'), directory);
+    await runScript([setup, ...lines, 'touch "$STATE/finished"'].join('\n'), directory);
+    // An example could end the shell with success before the others have run.
+    expect(await readdir(directory)).toContain('finished');
   },
   pageTimeoutMs,
 );

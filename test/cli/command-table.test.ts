@@ -261,6 +261,9 @@ describe('serve', () => {
   it('exits after its grandparent even if the intermediate shell is still running', async () => {
     const server = await runOrphan(join(dir, 'left'), true);
     await until(() => !isRunning(server));
+    expect(await readFile(join(dir, 'left.log'), 'utf8')).toContain(
+      'the parent process has exited',
+    );
   });
 });
 

@@ -89,6 +89,7 @@ it('shows a reconnecting viewer that a member is still partitioned', async () =>
   await leave(viewer, stream);
   clock.advance(2 * viewerCheckMs);
   const later = await viewer.look();
-  await later.event('state', ({ state }) => state === 'cut off');
+  const event = await later.event('state', ({ state }) => state === 'cut off');
+  expect(event).toMatchObject({ member: 'default' });
   viewer.disconnect();
 });

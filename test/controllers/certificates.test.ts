@@ -312,5 +312,11 @@ it('the client certificate renewal of a node is auto-approved', async () => {
       usages: ['digital signature', 'client auth'],
     },
   });
-  await cluster.until<Request>(made, ({ status }) => (status?.certificate ?? '') !== '');
+  const { status } = await cluster.until<Request>(
+    made,
+    ({ status }) => (status?.certificate ?? '') !== '',
+  );
+  expect(status.conditions).toMatchObject([{ type: 'Approved', reason: 'AutoApproved' }]);
+  const { subject } = new X509Certificate(Buffer.from(status.certificate, 'base64'));
+  expect(subject.split('\n').sort()).toEqual([`CN=${node}`, 'O=system:nodes']);
 });

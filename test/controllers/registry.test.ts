@@ -158,16 +158,17 @@ describe('the garbage collector', () => {
     const owner = await createConfigMap('owner');
     await createConfigMap('child', { ...ownedBy(owner), uid: 'no-such-uid' });
     await untilGone({ ...maps, name: 'child' });
+    expect((await fixture.list(maps)).names).toEqual(['owner']);
   });
 
   it('only removes the ownerReference if another owner remains', async () => {
     const [one, two] = [await createConfigMap('one'), await createConfigMap('two')];
     await createConfigMap('child', ownedBy(one), ownedBy(two));
     await fixture.request('delete', { ...maps, name: 'one' });
-    await until(
-      async () =>
-        (await fixture.get({ ...maps, name: 'child' })).metadata.ownerReferences?.length === 1,
-    );
+    const owners = async () =>
+      (await fixture.get({ ...maps, name: 'child' })).metadata.ownerReferences;
+    await until(async () => (await owners())?.length !== 2);
+    expect(await owners()).toEqual([ownedBy(two)]);
   });
 
   it('keeps dependents after an Orphan deletion', async () => {
@@ -255,6 +256,8 @@ describe('the garbage collector', () => {
         contentType: 'application/merge-patch+json',
       });
     }
+    await settle();
+    expect((await fixture.list(maps)).names).toEqual(['one', 'three', 'two']);
     const body = { propagationPolicy: 'Foreground' };
     await fixture.request('delete', { ...maps, name: 'one', body });
     await until(async () => (await fixture.list(maps)).names.length === 0);
@@ -285,6 +288,7 @@ describe('a resource registered at run time', () => {
       const ownerReferences = [ownedBy(owner)];
       await fixture.create({ ...widgets, body: { metadata: { name: 'w', ownerReferences } } });
       await settle();
+      expect((await fixture.list(widgets)).names).toEqual(['w']);
       await fixture.request('delete', { ...maps, name: 'owner' });
       await untilGone({ ...widgets, name: 'w' });
     }

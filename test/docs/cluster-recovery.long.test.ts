@@ -1,6 +1,6 @@
 // The procedures of run-a-cluster.md and back-up-and-restore.md, each after the failure that it is
 // for. See run-procedure.ts.
-import { expect, it } from '@jest/globals';
+import { it } from '@jest/globals';
 import { describeWithEtcd } from '../support/describe-with-etcd.js';
 import { pageTimeoutMs } from './run-page.js';
 import { runProcedure, sectionCommands } from './run-procedure.js';
@@ -40,11 +40,7 @@ const continueFromA = `stop_servers
 function itRecovers(title: string, script: string): void {
   const setUp = `export FRONTDESK_CORRUPT_CHECK_TIME=300ms
     etcdctl() { ETCDCTL_ENDPOINTS=http://127.0.0.1:2379 command etcdctl "$@"; }`;
-  it(
-    title,
-    () => expect(runProcedure(`${setUp}\n${script}`)).resolves.toBeUndefined(),
-    pageTimeoutMs,
-  );
+  it(title, () => runProcedure(`${setUp}\n${script}`), pageTimeoutMs);
 }
 
 describeWithEtcd(

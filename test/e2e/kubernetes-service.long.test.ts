@@ -36,6 +36,7 @@ async function expectOnlyLiveServers(servers, leader) {
   await second.stop();
   // A lease would take eight seconds to expire.
   await untilListed([first, leader], 4_000);
+  expect(await listedPorts(leader)).toEqual(portsOf([first, leader]));
 }
 
 it('three members are listed, apart from a frozen or stopped one', async () => {

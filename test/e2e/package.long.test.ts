@@ -143,7 +143,9 @@ test('the etcd API', async () => {
   await store.stop();
 }, 30_000);`;
   await writeFile(join(project, 'cluster.test.js'), text);
-  await run(process.execPath, [join(packages, 'jest', 'bin', 'jest.js'), '--rootDir', project]);
+  const jest = join(packages, 'jest', 'bin', 'jest.js');
+  const { stderr } = await run(process.execPath, [jest, '--rootDir', project]);
+  expect(stderr).toMatch(/^Tests: +6 passed, 6 total$/m);
 });
 
 it('has types for the nodenext and bundler module resolutions', async () => {
@@ -160,7 +162,7 @@ await startCluster({ securePort: url + revision });
   );
   await link('@types');
   const tsc = join(packages, 'typescript', 'bin', 'tsc');
-  const check = (...flags: string[]): Promise<unknown> =>
+  const findErrors = (...flags: string[]): Promise<string> =>
     run(process.execPath, [
       tsc,
       '--noEmit',
@@ -169,12 +171,16 @@ await startCluster({ securePort: url + revision });
       'es2022',
       ...flags,
       'typed.ts',
-    ]);
+    ]).then(
+      ({ stdout }) => stdout,
+      (error) => `${error.message}${error.stdout}`,
+    );
   await writeFile(join(project, 'package.json'), '{ "type": "module" }');
-  await check('--module', 'nodenext', '--lib', 'es2023', '--types', 'node', '--skipLibCheck');
+  const node = ['--module', 'nodenext', '--types', 'node'];
+  expect(await findErrors(...node, '--lib', 'es2023', '--skipLibCheck')).toBe('');
   // This run has no @types/node, and it also checks the declaration files themselves.
   const bundler = ['--module', 'esnext', '--moduleResolution', 'bundler'];
-  await check(...bundler, '--lib', 'es2023,dom', '--skipDefaultLibCheck');
+  expect(await findErrors(...bundler, '--lib', 'es2023,dom', '--skipDefaultLibCheck')).toBe('');
 });
 
 it.each(['frontdesk', 'frontdesk/store', 'frontdesk/testing'])(

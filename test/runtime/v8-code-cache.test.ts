@@ -115,11 +115,11 @@ it('does not block if the cache file is a FIFO', async () => {
   await mkdir(join(folder, 'compiled'));
   execFileSync('mkfifo', [cachePath]);
   const module = new URL('../../runtime/v8-code-cache.js', import.meta.url).href;
-  const run = `const { runScript } = await import(process.argv[1]); runScript(...process.argv.slice(2));`;
+  const run = `const { runScript } = await import(process.argv[1]);
+    console.log('%d', runScript(...process.argv.slice(2)).exports.sum(2, 3));`;
   // Use a child process, because a blocking read would hang the test process.
-  execFileSync(process.execPath, ['--input-type=module', '-e', run, module, script, cachePath], {
-    timeout: 10_000,
-  });
+  const args = ['--input-type=module', '-e', run, module, script, cachePath];
+  expect(execFileSync(process.execPath, args, { timeout: 10_000, encoding: 'utf8' })).toBe('5\n');
 });
 
 it('runs if the cache cannot be read', async () => {

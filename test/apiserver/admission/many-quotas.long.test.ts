@@ -1,5 +1,5 @@
 // Tests a namespace with more ResourceQuotas than one transaction can update.
-import { afterAll, beforeAll, beforeEach, it } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { testCluster } from '../../../cluster/testing/index.js';
 
@@ -29,5 +29,9 @@ it('updates the usage of 130 quotas without blocking writes', async () => {
   const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
   await client.create(map);
   await waitForUsage('2');
+  const { items } = await client.list({ apiVersion: 'v1', kind: 'ResourceQuota' });
+  expect(items.map(({ status }) => status)).toEqual(
+    quotas.map(({ spec }) => ({ ...spec, used: { 'count/configmaps': '2' } })),
+  );
   await client.delete(map);
 });

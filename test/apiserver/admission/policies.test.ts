@@ -154,6 +154,9 @@ it('exposes the authorizer to expressions', async () => {
   const expression = `authorizer.group('').resource('secrets').namespace('default').check('create').allowed() && authorizer.requestResource.check('delete').allowed()`;
   await admin.create(policy({ validations: [{ expression }] }));
   await admin.create(binding());
+  // This ServiceAccount may create ConfigMaps, but not Secrets.
+  const publisher = cluster.client('system:serviceaccount:kube-system:root-ca-cert-publisher');
+  await expect(publisher.create(configMap('a'))).rejects.toThrow(`${denied}failed expression`);
   await admin.create(configMap('a'));
 });
 
@@ -240,7 +243,8 @@ it.each(['request.userInfo.username', 'namespaceObject.metadata.name', 'variable
   async (valueExpression) => {
     const variables = [{ name: 'who', expression: 'request.userInfo.groups[0]' }];
     const auditAnnotations = [{ key: 'who', valueExpression }];
-    await cluster.client().create(policy({ variables, auditAnnotations }));
+    const { spec } = await cluster.client().create(policy({ variables, auditAnnotations }));
+    expect(spec).toMatchObject({ auditAnnotations });
   },
 );
 

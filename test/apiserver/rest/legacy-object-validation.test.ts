@@ -115,6 +115,7 @@ describe('legacy object validation', () => {
     await fixture.request('delete', target);
     const patch = { ...target, contentType: 'application/merge-patch+json' };
     await fixture.request('patch', { ...patch, body: { metadata: { finalizers: ['bare'] } } });
+    expect((await fixture.get(target)).metadata.finalizers).toEqual(['bare']);
   });
 
   it('a new error is detected even if existing errors exceed the reporting limit', async () => {

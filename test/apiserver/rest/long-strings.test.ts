@@ -34,7 +34,8 @@ async function create(schema: object, text: string): Promise<unknown> {
 const withRule = (rule: string) => ({ 'x-kubernetes-validations': [{ rule }] });
 
 it('CEL trim() handles a long run of inner whitespace', async () => {
-  await create(withRule('self.trim().size() == 1000002'), ` \u0085x${' '.repeat(1e6)}\ufeff\n`);
+  const text = ` \u0085x${' '.repeat(1e6)}\ufeff\n`;
+  expect(await create(withRule('self.trim().size() == 1000002'), text)).toMatchObject({ text });
 });
 
 it('CEL double() rejects a long digit string with an invalid suffix', async () => {
@@ -43,7 +44,7 @@ it('CEL double() rejects a long digit string with an invalid suffix', async () =
 });
 
 it('the uri format handles a host with many combining marks', async () => {
-  await create({ format: 'uri' }, marked);
+  expect(await create({ format: 'uri' }, marked)).toMatchObject({ text: marked });
 });
 
 it('rejects a webhook URL whose host has many combining marks', async () => {

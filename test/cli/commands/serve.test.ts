@@ -123,9 +123,11 @@ describe('a supervised process', () => {
     const command = [process.execPath, program, ...serve, `--data-dir=${dir}`];
     const starter = spawn(process.execPath, ['-e', started, ...command]);
     const serverEnded = once(starter.stdout, 'end');
+    const log = text(starter.stderr);
     await once(starter.stdout, 'data');
     starter.kill('SIGKILL');
     await serverEnded;
+    expect(await log).toContain('stopping because standard input was closed');
   });
 
   it('--exit-with-stdin is rejected if stdin is not a pipe', async () => {

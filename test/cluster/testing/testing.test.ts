@@ -49,6 +49,7 @@ describe('testCluster', () => {
       const namespace = { apiVersion: 'v1', kind: 'Namespace', name };
       await cluster.client().delete(namespace);
       await cluster.untilGone(namespace);
+      await expect(cluster.client().get(namespace)).rejects.toMatchObject({ code: 404 });
     } finally {
       jest.useRealTimers();
     }
@@ -71,12 +72,15 @@ describe('testCluster', () => {
 describe('testCluster with resetBetweenTests: false', () => {
   const cluster = testCluster({ resetBetweenTests: false });
 
+  let created;
+
   it('accepts an object in one test', async () => {
-    await cluster.client().create(configMap('kept'));
+    created = await cluster.client().create(configMap('kept'));
+    expect(created.metadata).toMatchObject({ name: 'kept', namespace: 'default' });
   });
 
   it('still has the object in the next test', async () => {
-    await cluster.until(configMap('kept'));
+    expect(await cluster.client().get(configMap('kept'))).toEqual(created);
   });
 });
 

@@ -59,8 +59,8 @@ async function run(scenario, timeoutMs = stepTimeoutMs) {
     const inputs = [...cases]
       .filter(([id]) => differences.some((line) => new RegExp(`\\b${id}\\b`).test(line)))
       .map(([id, values]) => `${id}: ${JSON.stringify(values)}`);
-    if (differences.length > 0)
-      throw new Error([`after step ${index + 1}:`, ...differences, ...inputs].join('\n'));
+    const heading = `after step ${index + 1}:`;
+    expect([heading, ...differences, ...inputs]).toEqual([heading]);
   }
 }
 

@@ -83,7 +83,9 @@ for (const [name, program] of programs) {
       watch.write(`watch --rev=${from} j/1\n`);
       await watch.printed(/PUT\nj\/1\ntwo\n/);
       watch.write('progress\n');
-      await watch.printed(new RegExp(`progress notify: ${from + 1}\n`));
+      expect(await watch.printed(/progress notify: \d+\n/)).toContain(
+        `PUT\ni/1\none\nPUT\nj/1\ntwo\nprogress notify: ${from + 1}\n`,
+      );
       await watch.stop();
     });
 
@@ -109,7 +111,8 @@ for (const [name, program] of programs) {
       while ((await ctl.expect('get', '--prefix', 'mayor/', '--keys-only')).split('\n').length < 4);
       await winner.stop();
       await next.printed(/^mayor\/[0-9a-f]+\nbob\n/);
-      await observer.printed(/bob\n$/);
+      const observed = await observer.printed(/bob\n$/);
+      expect(observed).toMatch(/^mayor\/[0-9a-f]+\nada\nmayor\/[0-9a-f]+\nbob\n$/);
       await observer.stop();
       await next.stop();
     });
@@ -162,6 +165,10 @@ describeWithEtcd('etcdctl between two clusters', () => {
       await untilSame('theirs/', 2);
       await here.expect('del', 'ours/1');
       await untilSame('ours/', 1);
+      for (const ctl of [here, there])
+        expect(await ctl.expect('get', '--prefix', '', '--print-value-only')).toBe(
+          'two\nuno\ndos\n',
+        );
       await Promise.all(mirrors.map((mirror) => mirror.stop()));
     } finally {
       await Promise.all([ours.stop(), theirs.stop()]);

@@ -213,10 +213,12 @@ describe('over TLS', () => {
     await until(() => held.length >= maxHandshakesPerAddress);
     clients.push(connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false }));
     await until(() => handshakes.waiting === 1);
+    expect(done).toBe(0);
     clock.advance(handshakeSlotMs);
     await until(() => done === 1);
     for (const write of held) write();
     await until(() => done === 1 + maxHandshakesPerAddress);
+    expect(handshakes.waiting).toBe(0);
     for (const socket of clients) socket.destroy();
   });
 

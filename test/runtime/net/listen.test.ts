@@ -211,7 +211,7 @@ it('closes a connection whose handshake times out', async () => {
   const [url = ''] = await listen(['https://127.0.0.1:0'], { tls, handshakeMs: 1 });
   const socket = connectTcp(Number(new URL(url).port), '127.0.0.1');
   socket.write(Buffer.of(0x16, 3, 1));
-  await once(socket.resume(), 'close');
+  expect(await socket.toArray()).toEqual([]);
 });
 
 it('limits the handshakes started per event-loop iteration', async () => {

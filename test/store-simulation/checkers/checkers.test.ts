@@ -176,9 +176,9 @@ describe('checkWatch', () => {
     };
 
   it('accepts a complete watch and one that is still catching up', () => {
-    check(all, 5)();
-    check(all.slice(0, 2))();
-    check([batch(2), { revision: 2, events: [] }])();
+    expect(check(all, 5)).not.toThrow();
+    expect(check(all.slice(0, 2))).not.toThrow();
+    expect(check([batch(2), { revision: 2, events: [] }])).not.toThrow();
   });
 
   it('detects reordered, duplicated and missing revisions', () => {
@@ -230,11 +230,11 @@ describe('LeaseSafety', () => {
   it('accepts a lease that ends after its TTL or is revoked by a client', () => {
     const leases = new LeaseSafety(1.1);
     leases.acknowledged(1n, 0, 2);
-    leases.revoked(1n, 2_000);
+    expect(() => leases.revoked(1n, 2_000)).not.toThrow();
     leases.acknowledged(2n, 0, 2);
     leases.revokeCalled(2n);
-    leases.revoked(2n, 10);
-    leases.checkAllGone(referenceOf().state);
+    expect(() => leases.revoked(2n, 10)).not.toThrow();
+    expect(() => leases.checkAllGone(referenceOf().state)).not.toThrow();
   });
 
   it('detects a lease that expires before its renewed TTL', () => {

@@ -38,9 +38,8 @@ describe('backend file validation', () => {
   };
 
   it('accepts a valid LMDB file, a missing file and an empty file', () => {
-    checkBackendFile(path);
-    checkBackendFile(join(dir, 'missing'));
-    checkBackendFile(damaged('empty', () => Buffer.alloc(0)));
+    for (const file of [path, join(dir, 'missing'), damaged('empty', () => Buffer.alloc(0))])
+      expect(() => checkBackendFile(file)).not.toThrow();
   });
 
   it.each([1, 100, 4096, 4200, 8192])('rejects a file truncated to %d bytes', (size) => {

@@ -36,6 +36,8 @@ it('accepts a SETTINGS ACK that is sent before the server’s SETTINGS arrive', 
       const [bytes] = (await once(client, 'data')) as [Buffer];
       received = Buffer.concat([received, bytes]);
     }
+    const pingAckHeader = '000008060100000000';
+    expect(received.toString('hex')).toContain(pingAckHeader);
     client.destroy();
   }
   await api.close();

@@ -38,7 +38,9 @@ it('closes a gateway connection whose client does not read the response', async 
   const { metrics } = running.api;
   // The gRPC client's connection stays open.
   while (metrics.connections > 1) await new Promise(setImmediate);
-  socket.destroy();
+  await new Promise((resolve) => socket.on('error', resolve).on('close', resolve).resume());
+  // The values alone have 16 MB.
+  expect(socket.bytesRead).toBeLessThan(16_000_000);
 });
 
 it('cancels a watch whose client stops reading, even after an idle period', async () => {

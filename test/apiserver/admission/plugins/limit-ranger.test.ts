@@ -109,7 +109,7 @@ it.each<[object, object, string | undefined]>([
   const client = cluster.client();
   await client.create(range(limit));
   const created = client.create(object);
-  if (expectedError === undefined) await created;
+  if (expectedError === undefined) expect(await created).toMatchObject(object);
   else
     await expect(created).rejects.toMatchObject({
       code: 403,

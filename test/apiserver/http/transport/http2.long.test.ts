@@ -207,6 +207,7 @@ describe('an HTTP/2 client', () => {
     }
     socket.resume();
     await connectionClosed;
+    expect((await client.request('/healthz')).code).toBe(200);
   });
 });
 

@@ -130,8 +130,13 @@ describe('idle sessions', () => {
     socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
     socket.write(Buffer.from([...settings, ...request]));
     await requestReceived;
-    const isClosed = once(socket.resume(), 'close');
+    const received: Buffer[] = [];
+    socket.on('data', (chunk) => received.push(chunk));
+    const isClosed = once(socket, 'close');
     clock.advance(150_000);
+    const pingHeader = Buffer.of(0, 0, 8, 6, 0, 0, 0, 0, 0);
+    while (!Buffer.concat(received).includes(pingHeader)) await once(socket, 'data');
+    expect(socket.readyState).toBe('open');
     clock.advance(150_000);
     await isClosed;
   });

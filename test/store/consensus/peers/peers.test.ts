@@ -167,6 +167,7 @@ describe('the peer transport', () => {
       one.peers.send([heartbeat(2n)]);
       return again.heard.messages.length > 0;
     });
+    expect(again.heard.messages[0]).toMatchObject(heartbeat(2n));
   });
 
   it.each(['silent', 'garbled'] as const)('drops a %s connection and redials', async (fault) => {
@@ -192,6 +193,7 @@ describe('the peer transport', () => {
       one.peers.send([heartbeat(2n)]);
       return two.heard.messages.length > length;
     });
+    for (const message of two.heard.messages) expect(message).toMatchObject(heartbeat(2n));
     port.close();
   });
 
@@ -200,8 +202,10 @@ describe('the peer transport', () => {
     const one = await start({ clusterId: 5n, memberId: 1n }, { electionMs: 1e9 });
     one.peers.setPeers([{ id: 2n, urls: [port.url] }], []);
     await until(() => port.accepted === 1);
+    expect(port.ended).toBe(0);
     await one.peers.stop();
-    await until(() => port.ended === 1);
+    await until(() => port.ended > 0);
+    expect(port).toMatchObject({ accepted: 1, ended: 1 });
     port.close();
   });
 
@@ -211,7 +215,8 @@ describe('the peer transport', () => {
     const starting = start({ clusterId: 7n, memberId: 1n }, { listenUrls });
     await open[0]!.stop();
     await starting;
-    await start({ clusterId: 7n, memberId: 1n }, { listenUrls });
+    const next = await start({ clusterId: 7n, memberId: 1n }, { listenUrls });
+    expect(next.url).toBe(listenUrls[0]);
   });
 
   it('supports TLS and enforces client certificates when configured', async () => {

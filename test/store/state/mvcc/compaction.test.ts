@@ -172,9 +172,10 @@ describe('compaction', () => {
   it('resolves waiters when the store closes first', async () => {
     const machine = openMachine(memoryBackend());
     apply(machine, command(putOp('a', '1')), { type: 'compact', revision: 2 });
-    const done = machine.compactionDone();
+    const done = machine.compactionDone().then(() => 'resolved');
     await machine.close();
-    await done;
+    const nextIteration = new Promise((resolve) => setImmediate(resolve, 'pending'));
+    expect(await Promise.race([done, nextIteration])).toBe('resolved');
   });
 });
 

@@ -182,8 +182,13 @@ describe('a quota', () => {
     const wrong = (object: KubeObject): void => {
       object['status'] = { hard: { pods: '3' }, used: { pods: '3' } };
     };
-    await cluster.client().change(quota, wrong, { subresource: 'status' });
-    await cluster.until<KubeObject>(quota, (object) => usedOf(object)?.['pods'] === '0');
+    const written = await cluster.client().change(quota, wrong, { subresource: 'status' });
+    expect(usedOf(written)).toEqual({ pods: '3' });
+    const corrected = await cluster.until<KubeObject>(
+      quota,
+      (object) => usedOf(object)?.['pods'] !== '3',
+    );
+    expect(usedOf(corrected)).toEqual({ pods: '0' });
   });
 
   it('is not recreated when an object that it counted is deleted', async () => {

@@ -194,10 +194,11 @@ describe('RBAC in a cluster', () => {
       });
       const part = { ...role('part', reading), metadata: { name: 'part', labels } };
       await admin.create(part);
-      await cluster.until<ReturnType<typeof role>>(
+      const aggregated = await cluster.until<ReturnType<typeof role>>(
         whole,
-        ({ rules }) => rulesOf(rules).length === 1,
+        ({ rules }) => rulesOf(rules).length > 0,
       );
+      expect(aggregated.rules).toEqual([reading]);
       await admin.delete(part);
       await cluster.until<ReturnType<typeof role>>(
         whole,
