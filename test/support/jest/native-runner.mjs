@@ -11,6 +11,7 @@ import runWithCircus from 'jest-circus/runner';
 import { ModuleMocker } from 'jest-mock';
 import { runCleanups } from '../../../dist/test/support/cleanup.js';
 import { fromRoot, root } from '../../../scripts/project.mjs';
+import { requireAssertions } from './require-assertions.mjs';
 
 const require = createRequire(import.meta.url);
 
@@ -33,7 +34,10 @@ const nativeRuntime = {
   requireModule: require,
   unstable_shouldLoadAsEsm: () => true,
   unstable_importModule: (path) => import(pathToFileURL(transpiledPathOf(path)).href),
-  setGlobalsForRuntime: ({ afterEach }) => afterEach(runCleanups),
+  setGlobalsForRuntime({ afterEach, expect }) {
+    afterEach(runCleanups);
+    eventHandlers.push(requireAssertions(expect));
+  },
   enterTestCode() {},
   leaveTestCode() {},
 };

@@ -9,18 +9,29 @@ import { expect, it } from '@jest/globals';
 import { packagePath } from '../../../apiserver/paths.js';
 import { onTestFinished } from '../cleanup.js';
 
+// Each test that fails for another reason has an assertion, so that only that reason can fail it.
 const failures = `
 const wait = () => new Promise((resolve) => setTimeout(resolve, 20));
-it('passes', () => {});
+const assert = () => expect(1).toBe(1);
+it('passes', assert);
 it('starts with the original environment', () => {
   expect(process.env.LEFT_BEHIND).toBe(undefined);
   process.env.LEFT_BEHIND = '1';
 });
 it('fails an assertion', () => expect(1).toBe(2));
-it('times out', () => new Promise(() => {}), 20);
-it('throws from a timer', () => (setTimeout(() => { throw new Error(); }), wait()));
-it('leaves a rejection unhandled', () => (Promise.reject(new Error()), wait()));
-it('misses an assertion', () => expect.assertions(1));`;
+it('times out', () => new Promise(assert), 20);
+it('throws from a timer', () => (assert(), setTimeout(() => { throw new Error(); }), wait()));
+it('leaves a rejection unhandled', () => (assert(), Promise.reject(new Error()), wait()));
+it('misses an assertion', () => (assert(), expect.assertions(2)));
+it('has no assertion', () => {});
+describe('with hooks that assert', () => {
+  beforeEach(assert);
+  afterEach(assert);
+  it('has no assertion of its own', () => {});
+});
+it.concurrent('asserts before another test ends', () => (assert(), wait().then(wait)));
+it.concurrent('asserts after another test starts', () => wait().then(assert));
+it.concurrent('has no assertion while another test has one', wait);`;
 
 it('reports each kind of failure, in every file of a worker', async () => {
   const rootDir = await mkdtemp(join(tmpdir(), 'frontdesk-runner-'));
@@ -37,10 +48,14 @@ it('reports each kind of failure, in every file of a worker', async () => {
 
   expect(code).toBe(1);
   const files = JSON.parse(stdout).testResults.sort((a, b) => a.name.localeCompare(b.name));
-  const statuses = ['passed', 'passed', 'failed', 'failed', 'failed', 'failed', 'failed'];
+  const sequential = ['passed', 'passed', ...Array(7).fill('failed')];
+  const statuses = [...sequential, 'passed', 'passed', 'failed'];
   expect(files.map((file) => [file.status, file.assertionResults.map((t) => t.status)])).toEqual([
     ['failed', statuses],
     ['failed', statuses],
     ['failed', []],
+  ]);
+  expect(files[0].assertionResults.at(-1).failureMessages).toEqual([
+    expect.stringContaining('The test made no assertion'),
   ]);
 });
