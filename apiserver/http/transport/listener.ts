@@ -16,7 +16,6 @@ import { serverTlsOptions, trustIntermediateCas } from '../../../runtime/net/tls
 import type { KeyPair } from '../../pki/certificates.js';
 import { handleClientError, withHeaderLimit } from './client-error.js';
 import { RequestContext, type Handler } from '../request-context.js';
-import { skipEmptyBody } from '../../../runtime/net/skip-empty-body.js';
 import type { HttpRequest, HttpResponse } from './types.js';
 import { Http2Connections } from './http2.js';
 import { requestHeaderBytes } from '../request-headers.js';
@@ -27,6 +26,12 @@ import { isLongRunning } from '../filters/request-info.js';
 import { SlotArray } from '../filters/slot-array.js';
 import { handleUpgrades } from './upgrade.js';
 import { closeIfReserved } from '../../../runtime/file-descriptors.js';
+
+/**
+ * Skips the stream events of a request without a body. Node.js 20 ignores this option, and its
+ * types do not have it.
+ */
+const newerNodeOptions = { optimizeEmptyRequests: true };
 
 export interface ListenerConfig {
   readonly bindAddress: string;
@@ -107,6 +112,7 @@ export class Listener {
         keepAliveTimeout: idleTimeoutMs,
         connectionsCheckingInterval: 5000,
         noDelay: true,
+        ...newerNodeOptions,
         ALPNProtocols: [...(config.maxHttp2Streams > 0 ? ['h2'] : []), 'http/1.1'],
       }),
     );
@@ -126,7 +132,6 @@ export class Listener {
       // A client that disconnects mid-request is not a server error.
       response.on('error', () => response.destroy());
       if (!listener.#allowsKeepAlive) response.setHeader('Connection', 'close');
-      skipEmptyBody(request);
       begin(request, response);
     };
     server.on('request', withHeaderLimit(server, onHttp1Request));
