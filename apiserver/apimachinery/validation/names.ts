@@ -111,16 +111,23 @@ const qualifiedShape = nameFormat(
   '123-abc',
 );
 
+const tooManySlashesFor = (subject: string): string =>
+  `${subject} ${qualifiedShape.message} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`;
+const tooManySlashes = tooManySlashesFor('a valid label key');
+
+/** Maps each message that Kubernetes 1.35 reworded to its earlier text. */
+export const earlierLabelMessages: ReadonlyMap<string, string> = new Map([
+  [tooManySlashes, tooManySlashesFor('a qualified name')],
+  [tooLongFor(63, 'bytes'), tooLongFor(63, 'characters')],
+  [tooLongFor(253, 'bytes'), tooLongFor(253, 'characters')],
+]);
+
 /** A label key, annotation key, finalizer or resource name: `name` or `dns.prefix/name`. */
 export function validateQualifiedName(value: string): string[] {
   if (isValidQualifiedName(value)) return [];
   const errors: string[] = [];
   const parts = value.split('/');
-  if (parts.length > 2) {
-    return [
-      `a valid label key ${qualifiedShape.message} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
-    ];
-  }
+  if (parts.length > 2) return [tooManySlashes];
   const [prefix, name = ''] = parts.length === 2 ? parts : [undefined, value];
   if (prefix === '') errors.push(`prefix part ${empty}`);
   else if (prefix !== undefined)
