@@ -35,6 +35,11 @@ const maxReportLines = 10;
 const maxNames = 3;
 /** For how long writes are recorded to explain why the controllers are still busy. */
 const sampleMs = 250;
+/**
+ * On a busy machine, that time may show only a part of a loop. The sample is then extended in short
+ * steps until it has enough changes.
+ */
+const sampleExtension = { minChanges: 30, maxSteps: 200, stepMs: 1 };
 
 /** @throws ClusterError on timeout, with a report of the recent writes and the pending work. */
 export async function settle(
@@ -48,13 +53,23 @@ export async function settle(
   try {
     for (let quietStepCount = 0; quietStepCount < requiredQuietSteps;) {
       const countBefore = countActivity();
+      const earlierWrites = [...activity.inFlight];
       await keepProcessAlive(sleep(systemClock, quietMs / requiredQuietSteps));
       signal?.throwIfAborted();
-      const pending = describePendingWork(activity, simulation, quietMs);
-      pending.push(...(clients?.pendingWork() ?? []));
-      quietStepCount =
-        countActivity() === countBefore && pending.length === 0 ? quietStepCount + 1 : 0;
-      if (quietStepCount === 0 && systemClock.monotonic() - startMs >= timeoutMs) {
+      const work = [
+        ...describeSimulatedWork(simulation, quietMs),
+        ...(clients?.pendingWork() ?? []),
+      ];
+      const hasSlowWrite = earlierWrites.some((request) => activity.inFlight.has(request));
+      const isActive = countActivity() !== countBefore || work.length > 0 || hasSlowWrite;
+      if (!isActive && activity.inFlight.size === 0) {
+        quietStepCount += 1;
+        continue;
+      }
+      // A write that has just begun may change nothing, so it only pauses the quiet period.
+      if (isActive) quietStepCount = 0;
+      if (systemClock.monotonic() - startMs >= timeoutMs) {
+        const pending = [...activity.describeInFlight(), ...work];
         const lines = [...activity.summarize(), ...pending.slice(0, maxReportLines)];
         lines.push(...((await clients?.diagnose()) ?? []));
         const heading = `the cluster did not settle within ${timeoutMs / 1000} s`;
@@ -90,22 +105,26 @@ export async function waitUntilIdle(
   });
   signal?.throwIfAborted();
   if (isIdle) return;
-  const activity = new ActivityRecorder(deps);
-  await keepProcessAlive(sleep(systemClock, sampleMs, signal));
-  activity.stop();
-  const pending = describePendingWork(activity, simulation, 0).slice(0, maxReportLines);
+  const activity = await keepProcessAlive(sampleActivity(deps, signal));
+  const pending = [...activity.describeInFlight(), ...describeSimulatedWork(simulation, 0)];
+  const lines = [...activity.summarize(), ...pending.slice(0, maxReportLines)];
   const heading = `the simulated controllers were still busy after ${timeoutMs / 1000} s`;
-  throw new WaitTimeoutError([heading, ...activity.summarize(), ...pending].join('\n  '));
+  throw new WaitTimeoutError([heading, ...lines].join('\n  '));
 }
 
-function describePendingWork(
-  { inFlight }: ActivityRecorder,
-  simulation: Simulation | undefined,
-  withinMs: number,
-): string[] {
+async function sampleActivity(deps: SettleDeps, signal?: AbortSignal): Promise<ActivityRecorder> {
+  const activity = new ActivityRecorder(deps);
+  await sleep(systemClock, sampleMs, signal);
+  const { minChanges, maxSteps, stepMs } = sampleExtension;
+  for (let step = 0; step < maxSteps && activity.changeCount < minChanges; step++)
+    await sleep(systemClock, stepMs, signal);
+  activity.stop();
+  return activity;
+}
+
+function describeSimulatedWork(simulation: Simulation | undefined, withinMs: number): string[] {
   const { busy = [], timers = [] } = simulation?.pendingWork(withinMs) ?? {};
   return [
-    ...[...inFlight].map((request) => `in progress: ${describeWrite(request)}`),
     ...[...new Set(busy)].map((name) => `busy: ${name}`),
     ...timers.slice(0, maxReportLines).map(({ label }) => `due: ${label}`),
   ];
@@ -149,6 +168,10 @@ class ActivityRecorder {
       stopObserving();
       deps.writeObservers?.delete(this.#onWrite);
     };
+  }
+
+  describeInFlight(): string[] {
+    return [...this.inFlight].map((request) => `in progress: ${describeWrite(request)}`);
   }
 
   /** Returns a line for each kind of write, the most frequent first. */

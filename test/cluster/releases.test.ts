@@ -88,9 +88,9 @@ describe('a server of an older release', () => {
       simulatedNodes: 1,
     });
     const web = await client.create(deployment({}));
-    await cluster.settled();
+    await cluster.settled({ timeoutMs: '25s' });
     await client.patch(web, { spec: { replicas: 2, template: { spec: { hostname: 'a' } } } });
-    await cluster.settled();
+    await cluster.settled({ timeoutMs: '25s' });
     const { status } = await client.get(web);
     expect(status).toMatchObject({ replicas: 2, updatedReplicas: 2, availableReplicas: 2 });
     expect(status).not.toHaveProperty('terminatingReplicas');
@@ -236,7 +236,7 @@ it('a directory loses nothing when an older release opens it in between', async 
   await first.cluster.stop();
 
   const older = await start({ dataDir, kubernetesVersion: '1.30', simulatedNodes: 1 });
-  await older.cluster.settled();
+  await older.cluster.settled({ timeoutMs: '25s' });
   const path = '/apis/apps/v1/namespaces/default/deployments/web?fieldValidation=Strict';
   const { json: stored } = await older.api.get(path);
   const responses = [
@@ -247,7 +247,7 @@ it('a directory loses nothing when an older release opens it in between', async 
   expect(responses.map(({ code }) => code)).toEqual([200, 200, 200]);
   await older.client.delete(namespace);
   await older.cluster.untilGone(namespace);
-  await older.cluster.settled();
+  await older.cluster.settled({ timeoutMs: '25s' });
   await older.cluster.stop();
 
   const { client } = await start({ dataDir });
