@@ -1,4 +1,6 @@
 // Formats a snapshot's status in etcdutl's four output formats.
+import { measureColumns } from '../../runtime/columns.js';
+import { formatBytes } from '../../runtime/format-bytes.js';
 import type { BackupStatus } from '../../store/index.js';
 
 export type StatusFormat = 'simple' | 'table' | 'json' | 'fields';
@@ -36,7 +38,7 @@ const cellsOf = (status: BackupStatus): readonly string[] => [
   status.hash.toString(16),
   String(status.revision),
   String(status.totalKeys),
-  formatSize(status.totalBytes),
+  formatBytes(status.totalBytes),
   status.version,
 ];
 
@@ -45,9 +47,7 @@ export function formatTable(
   headings: readonly string[],
   rows: readonly (readonly string[])[],
 ): string {
-  const widths = headings.map((heading, index) =>
-    Math.max(heading.length, ...rows.map((cells) => (cells[index] ?? '').length)),
-  );
+  const widths = measureColumns([headings, ...rows]);
   const border = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+`;
   const centered = headings.map((text, index) => {
     const padding = (widths[index] ?? 0) - text.length;
@@ -59,14 +59,4 @@ export function formatTable(
   );
   const formatRow = (texts: readonly string[]): string => `| ${texts.join(' | ')} |`;
   return [border, formatRow(centered), border, ...rightAligned.map(formatRow), border].join('\n');
-}
-
-const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const;
-
-/** Formats a size in SI units, with one decimal below 10: `6.6 MB`, `25 kB`. */
-export function formatSize(bytes: number): string {
-  if (bytes < 10) return `${bytes} B`;
-  const power = Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
-  const value = Math.floor((bytes / 1000 ** power) * 10 + 0.5) / 10;
-  return `${value < 10 ? value.toFixed(1) : value.toFixed(0)} ${units[power] ?? ''}`;
 }

@@ -1,5 +1,6 @@
 // Prints meta.k8s.io Tables in columns, as kubectl does. The rows of a watch keep the column widths
 // of the rows before them.
+import { alignColumns, measureColumns } from '../../runtime/columns.js';
 import { stringifyJson, toJson } from '../../apiserver/apimachinery/json/json.js';
 import { printable } from '../../runtime/sanitize.js';
 
@@ -44,7 +45,7 @@ export class TablePrinter {
   readonly #options: TableOptions;
   /** Only the first Table of a watch is sure to have column definitions. */
   #columns: Table['columnDefinitions'] = [];
-  readonly #widths: number[] = [];
+  #widths: number[] = [];
 
   constructor(options: TableOptions) {
     this.#options = options;
@@ -74,7 +75,7 @@ export class TablePrinter {
       ...(labels ? [labelsText(object?.metadata?.labels)] : []),
     ]);
     if (isFirst && this.#options.expectsMoreRows) this.#reserveWidths(heading);
-    return this.#alignColumns(isFirst && style !== 'none' ? [heading, ...rows] : rows);
+    return this.#formatRows(isFirst && style !== 'none' ? [heading, ...rows] : rows);
   }
 
   #reserveWidths(heading: readonly string[]): void {
@@ -83,14 +84,11 @@ export class TablePrinter {
     if (total <= (this.#options.maxWidth ?? Infinity)) this.#widths.push(...widths);
   }
 
-  #alignColumns(rows: readonly (readonly string[])[]): string {
-    for (const row of rows) {
-      for (const [index, text] of row.entries())
-        this.#widths[index] = Math.max(this.#widths[index] ?? minWidth, text.length);
-    }
-    const pad = (text: string, index: number): string =>
-      text.padEnd((this.#widths[index] ?? 0) + columnGap);
-    return rows.map((row) => `${row.map(pad).join('').trimEnd()}\n`).join('');
+  #formatRows(rows: readonly (readonly string[])[]): string {
+    this.#widths = measureColumns(rows, this.#widths).map((width) => Math.max(width, minWidth));
+    return alignColumns(rows, columnGap, this.#widths)
+      .map((line) => `${line}\n`)
+      .join('');
   }
 }
 

@@ -293,7 +293,7 @@ export const mayImport = {
     'apiserver/http/endpoints/version',
     'store/index',
   ],
-  // Browser code may import only the types of its responses, its lessons and shell quoting.
+  // Browser code may import only the types of its responses, its lessons and text formatting.
   'console/ui': [
     'console/events',
     'console/api-types',
@@ -301,6 +301,8 @@ export const mayImport = {
     'console/report/packed-report',
     'console/lessons',
     'apiserver/apimachinery/test-control-types',
+    'runtime/columns',
+    'runtime/format-bytes',
     'runtime/shell/shell-quote',
     'runtime/shell/shells',
   ],

@@ -1,5 +1,6 @@
 // Serves /debug/api_priority_and_fairness/: plain-text tables of priority levels, queues and
 // requests, with kube-apiserver's columns.
+import { alignColumns } from '../../../runtime/columns.js';
 import { formatTime } from '../../apimachinery/time.js';
 import { textReply } from '../response/util.js';
 import type { RequestContext, Reply } from '../request-context.js';
@@ -97,16 +98,5 @@ function formatTable<T>(columns: Columns<T>, rows: readonly T[]): string {
     names,
     ...rows.map((row) => Object.values(columns).map((read) => String(read(row)))),
   ].map((line) => line.map((cell, index) => (index < names.length - 1 ? `${cell},` : cell)));
-  const widths = names.map((_name, index) =>
-    cells.reduce((widest, line) => Math.max(widest, line[index]?.length ?? 0), 0),
-  );
-  return cells
-    .map(
-      (line) =>
-        `${line
-          .map((cell, index) => cell.padEnd(widths[index] ?? 0))
-          .join(' ')
-          .trimEnd()}\n`,
-    )
-    .join('');
+  return `${alignColumns(cells, 1).join('\n')}\n`;
 }

@@ -1,7 +1,8 @@
 // Builds the detail panel below a caption as columns of text lines: a request, a YAML diff, a
 // transaction or disk timings.
+import { formatBytes } from '../../../runtime/format-bytes.js';
 import type { FieldChange } from '../../events.js';
-import { formatBytes, formatDuration, shortKey } from './format.js';
+import { formatDuration, shortKey } from './format.js';
 import type { RequestRecord } from '../state/records.js';
 import { formatRequestLine } from './requests.js';
 import type { EventStore } from '../state/event-store.js';

@@ -1,5 +1,7 @@
 // Captions for a selected item: a change, a key, a column, a member, a table or the keyboard help.
 // Long content goes into a details sheet.
+import { alignColumns } from '../../../runtime/columns.js';
+import { formatBytes } from '../../../runtime/format-bytes.js';
 import { shellQuote } from '../../../runtime/shell/shell-quote.js';
 import type { SourcedLine } from '../../events.js';
 import {
@@ -14,7 +16,7 @@ import {
   type PanelLine,
 } from './detail-panel.js';
 import type { EventStore } from '../state/event-store.js';
-import { formatBytes, formatDuration, nameInKey, pluralize, shortKey } from './format.js';
+import { formatDuration, nameInKey, pluralize, shortKey } from './format.js';
 import { describeChange } from './actions.js';
 import type { Column } from '../state/records.js';
 import type { HistoryEntry, KeyResponse, TableResponse } from '../../api-types.js';
@@ -238,17 +240,6 @@ export function memberCaption(eventStore: EventStore, name: string, frame: Frame
 
 const columnGap = 3;
 
-/** Pads each column to the width of its widest cell. */
-function alignColumns(rows: readonly (readonly string[])[]): string {
-  const widths = (rows[0] ?? []).map((_, n) =>
-    Math.max(...rows.map((cells) => cells[n]?.length ?? 0)),
-  );
-  return rows
-    .map((cells) => cells.map((cell, n) => cell.padEnd((widths[n] ?? 0) + columnGap)).join(''))
-    .map((line) => line.trimEnd())
-    .join('\n');
-}
-
 export function tableCaption(
   prefix: string,
   revision: number,
@@ -266,7 +257,7 @@ export function tableCaption(
   return {
     headline,
     description: `${pluralize(count, 'object')}, as \`kubectl get ${plural}\` would show.${rest} Move the time slider for other revisions.`,
-    sheet: { text: alignColumns([columns, ...rows]), isBig: true },
+    sheet: { text: alignColumns([columns, ...rows], columnGap).join('\n'), isBig: true },
   };
 }
 

@@ -1,9 +1,10 @@
 // Computes the timeline's key rows for a frame. Some keys have their own row, and all others share
 // one.
+import { formatBytes } from '../../../runtime/format-bytes.js';
 import { changesIn } from '../state/entry-revisions.js';
 import type { EventStore } from '../state/event-store.js';
 import { easedProgress } from '../playback/animation.js';
-import { formatBytes, isCustomResourceKey, pluralize } from '../captions/format.js';
+import { isCustomResourceKey, pluralize } from '../captions/format.js';
 import type { KeyListItem } from './key-list.js';
 import { currentIndexOf, type Schedule } from '../playback/schedule.js';
 import { stateAt } from '../state/key-history.js';

@@ -1,5 +1,6 @@
 // The output formats of etcdctl 3.4. Each function describes one kind of response in all of them.
-import { formatSize, formatTable } from '../../../cli/commands/snapshot-table.js';
+import { formatBytes } from '../../../runtime/format-bytes.js';
+import { formatTable } from '../../../cli/commands/snapshot-table.js';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
 import type { EtcdResponse } from '../../cluster/etcd-protocol.js';
 
@@ -225,7 +226,7 @@ export function statusOutput(statuses: readonly EndpointStatus[]): Output {
     endpoint,
     (status.header?.member_id ?? 0n).toString(16),
     status.version ?? '',
-    formatSize(status.dbSize ?? 0),
+    formatBytes(status.dbSize ?? 0),
     String(status.leader === status.header?.member_id),
     String(status.isLearner === true),
     ...[status.raftTerm, status.raftIndex, status.raftAppliedIndex].map(String),
