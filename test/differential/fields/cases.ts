@@ -108,7 +108,8 @@ function asPatch(testCase, random) {
   const [{ steps }] = testCase.changes;
   const { schema, field } = steps.at(-1);
   if (verb !== 'strategic' || !schema.properties || random() < 0.5) return { ...testCase, verb };
-  const directive = { ...minimalValue(schema, field), $patch: pick(['replace', 'delete'], random) };
+  // The directive comes first, because the case's name has only the start of the value.
+  const directive = { $patch: pick(['replace', 'delete'], random), ...minimalValue(schema, field) };
   return { ...testCase, verb, changes: [{ steps, value: directive }] };
 }
 

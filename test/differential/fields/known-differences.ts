@@ -14,6 +14,12 @@ function differOnlyInStructs({ onlyReal, onlyOurs }) {
   );
 }
 
+/** Whether the real warnings lack only `app`, which is the key of each generated map. */
+const differOnlyInMapKeys = ({ name, onlyReal, onlyOurs }) =>
+  name.includes(' strategic ') &&
+  onlyOurs.every((line) => line.includes('unknown field')) &&
+  onlyOurs.map((line) => line.replaceAll('.app.', '.')).join() === onlyReal.join();
+
 /**
  * An entry applies if each of its patterns matches: `name` the case, `codes` the two status codes
  * with the real one first, `lines` every line that differs, and `ourError` one of our errors.
@@ -46,7 +52,7 @@ const knownDifferences = {
     { name: /^ServiceCIDR apply\S* status spec/, codes: /^409 200/ },
   ],
   'the generation is incremented for a value that is not stored': [
-    /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"delete"|caBundle="")/,
+    /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"\$patch"|caBundle="")/,
     /^ResourceSlice .*(sharedCounters|perDeviceNodeSelection)/,
     /^EndpointSlice .*deprecatedTopology/,
     /^CustomResourceDefinition .*\.items=(true|"|\[\])/,
@@ -71,6 +77,11 @@ const knownDifferences = {
       name: / apply.*\.0\.(name|type|protocol|ip|uid|shareID)=null/,
       lines: /^\w+\/\w*\.f:.*\.k:\{/,
     },
+    // The item is added again, beside the one with the default protocol.
+    {
+      name: /^Service\S* apply-(as-other|with-force) spec\.ports\.0\.protocol=null/,
+      codes: /^422 200/,
+    },
   ],
   'the message prints a Go struct': [
     { name: /metadata\.uid=/, codes: /^409 409/, lines: /Precondition failed: UID/ },
@@ -81,6 +92,8 @@ const knownDifferences = {
 export function findKnownDifference(difference) {
   const { aspect, real, ours, onlyReal, onlyOurs } = difference;
   if (aspect === 'text' && differOnlyInStructs(difference)) return 'the message prints a Go struct';
+  if (aspect === 'warnings' && differOnlyInMapKeys(difference))
+    return "a strategic merge patch leaves map keys out of an unknown field's path";
   const applies = ({ name = /^/, codes = /^/, lines = /^/, ourError }) =>
     name.test(difference.name) &&
     codes.test(`${real.code[0]} ${ours.code[0]}`) &&
