@@ -21,7 +21,7 @@ export interface Source {
   readonly file: string;
   /** Counted from 1. It is absent if it is uncertain, as for an object from a Helm template. */
   readonly line?: number;
-  /** The template of a pulled chart. `file` and `line` then have the declaration of that chart. */
+  /** The template of a pulled or unchanged chart. `file` and `line` then declare its release. */
   readonly template?: string;
 }
 

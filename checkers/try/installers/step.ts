@@ -15,6 +15,8 @@ import type { Trial } from '../trial/trial.js';
 export type StepError = ToolError & {
   /** The Flux or Argo CD object whose delivery has failed. */
   readonly delivery?: ObjectName;
+  /** With --base, whether `delivery` is a HelmRelease whose chart is the same as in the base. */
+  readonly hasUnchangedChart?: boolean;
 } &
   /** One object could not be applied or deleted. */
   (

@@ -81,6 +81,18 @@ function findSource(
   return quoted && trial.origins.sourceOf({ object: withName(quoted.object, trial, snapshot) });
 }
 
+/** If the change has not touched the chart, the mistake is in the HelmRelease and not the template. */
+function preferHelmRelease(
+  source: Source | undefined,
+  error: StepError | undefined,
+  { origins }: Trial,
+): Source | undefined {
+  if (source === undefined || error?.hasUnchangedChart !== true) return source;
+  const release = origins.sourceOf({ object: error.delivery });
+  if (release === undefined) return source;
+  return { ...release, template: source.template ?? source.file };
+}
+
 /**
  * A create request whose body cannot be decoded has no name. If only one manifest of its kind and
  * namespace has not been created, that is the one.
@@ -153,10 +165,17 @@ export async function runStep(
   );
   const { unappliedCrds = [] } = input;
   const prefix = isOldVersion ? oldVersionPrefix : '';
-  const problems = [
-    ...failedHooks,
-    ...rejections.flatMap((write) => applyRules('rejectedWrite', { ...write, unappliedCrds }, run)),
-  ].map((problem) => ({ ...problem, message: prefix + problem.message }));
+  const checkRejection = (write: RejectedWrite): RuleProblem[] => {
+    const error = result.errors.find((it) => isCauseOf(write, it));
+    return applyRules('rejectedWrite', { ...write, unappliedCrds }, run).map((problem) => ({
+      ...problem,
+      source: preferHelmRelease(problem.source ?? trial.origins.sourceOf(problem), error, trial),
+    }));
+  };
+  const problems = [...failedHooks, ...rejections.flatMap(checkRejection)].map((problem) => ({
+    ...problem,
+    message: prefix + problem.message,
+  }));
   stepLog.problems.push(...problems, ...checkAnnotations(trial, problems));
   // A hook's own mistakes, such as a missing ServiceAccount, say why it has failed.
   if (failedHooks.length > 0 && !isOldVersion)
@@ -164,9 +183,9 @@ export async function runStep(
 
   const unexplained = result.errors.filter((it) => !isExplained(it, { failedHooks, rejections }));
   for (const error of unexplained) {
+    const ownSource = error.source ?? findSource(error, trial, snapshot, sinceMs);
     const source =
-      error.source ??
-      findSource(error, trial, snapshot, sinceMs) ??
+      preferHelmRelease(ownSource, error, trial) ??
       trial.origins.sourceOf({ object: error.delivery });
     // The diagnostics replace the message on a terminal, and would lose its prefix.
     const diagnostics = prefix === '' ? error.diagnostics : undefined;

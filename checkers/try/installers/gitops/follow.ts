@@ -339,7 +339,14 @@ function judgeUpgrade(current: Version, old: Version): Outcome {
       ...problemOf(deliveryFailedRule, { object, message, source }),
       isInOldVersion: true,
     });
-  return { errors: others, problems };
+  return { errors: others.map((it) => markUnchangedChart(it, current, old)), problems };
+}
+
+function markUnchangedChart(error: StepError, current: Version, old: Version): StepError {
+  if (current.entrypoint.trial.settings.base === undefined) return error;
+  const key = describeObject(error.delivery);
+  const [before, after] = [old, current].map(({ byKey }) => byKey.get(key)?.release?.chartDigest);
+  return { ...error, hasUnchangedChart: after !== undefined && before === after };
 }
 
 /** The change to an object that both versions reject has not been checked. */

@@ -44,6 +44,8 @@ export interface Release extends Pick<HelmOperation, 'chart' | 'values'> {
   readonly helm: HelmRelease;
   /** The name in Chart.yaml. */
   readonly chartName: string;
+  /** The digest of the chart's files, without the values. */
+  readonly chartDigest: string;
   /** The APIs that the templates look up in `.Capabilities.APIVersions`. */
   readonly askedApis: readonly string[];
   /** Whether the chart's text may have a CRD of the API group. It needs no rendering. */

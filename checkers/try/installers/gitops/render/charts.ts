@@ -115,6 +115,7 @@ export async function prepareRelease(
     values,
     digest,
     chartName: chart.name,
+    chartDigest: chart.digest,
     askedApis: askedApis.names,
     mayDefineGroup,
   };
