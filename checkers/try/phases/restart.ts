@@ -34,9 +34,14 @@ export async function restart({ trial, before, earlier }: PhaseContext): Promise
   )) {
     if (base !== undefined && !(await isConcerned(workload, base, before.snapshot, trial)))
       continue;
-    const obstacle = findRestartObstacle(workload, readinessOf(workload, before));
+    const readiness = readinessOf(workload, before);
+    const obstacle = findRestartObstacle(workload, readiness);
     if (obstacle !== undefined) {
-      notChecked.push(`a rollout of ${labelOf(workload.object)}, because ${obstacle}`);
+      // The report of --base has no list of workloads, which would give the reason.
+      const reason =
+        base !== undefined && readiness?.ready === false ? readiness.reasons[0] : undefined;
+      const detail = reason === undefined ? '' : `: ${reason}`;
+      notChecked.push(`a rollout of ${labelOf(workload.object)}, because ${obstacle}${detail}`);
       continue;
     }
     try {
@@ -62,15 +67,20 @@ export async function restart({ trial, before, earlier }: PhaseContext): Promise
 /** The kinds that decide whether a Pod is admitted. A Namespace does with its Pod Security labels. */
 const admissionKind = /^(LimitRange|Namespace|ResourceQuota|\w+AdmissionPolicy(Binding)?)$/;
 
-/** Whether the change has touched the workload, or a rule of admission that now rejects its Pod. */
+/** The fields of a workload's spec that decide whether a rollout can finish without an outage. */
+const rolloutFields = ['template', 'replicas', 'strategy', 'updateStrategy', 'paused'];
+
+/** Whether the change has touched the rollout, or a rule of admission that now rejects its Pod. */
 async function isConcerned(
   workload: Entry,
   base: Snapshot,
   current: Snapshot,
   trial: Trial,
 ): Promise<boolean> {
-  const { uid, generation, namespace } = workload.object.metadata;
-  if (base.get(uid)?.object.metadata.generation !== generation) return true;
+  const { uid, namespace } = workload.object.metadata;
+  const oldSpec = getObject(base.get(uid)?.object, 'spec');
+  const spec = getObject(workload.object, 'spec');
+  if (rolloutFields.some((field) => !equalJson(oldSpec?.[field], spec?.[field]))) return true;
   const rulesIn = ({ entries }: Snapshot) =>
     entries
       .filter(({ isGone, type }) => !isGone && admissionKind.test(type))
