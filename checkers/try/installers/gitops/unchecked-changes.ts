@@ -5,6 +5,7 @@ import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
 import { hideUrlSecrets } from '../../downloads/remote-chart.js';
 import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
+import { splitComplaints } from '../../rules/shared/complaints.js';
 import { hasHiddenValue } from '../../rules/shared/hidden-values.js';
 import { describeAbsence } from './flux/flux-variables.js';
 import type { Delivery } from './model/delivery.js';
@@ -177,5 +178,8 @@ function explainOldFailure(earlier: Delivery, old: DeliveredVersion): string | u
   if (state.type !== 'failed') return undefined;
   // Beside a rejected object, the others of a Kustomization have been applied.
   const error = state.errors.find(({ type }) => type !== 'object');
-  return error && `its old version cannot be installed: ${error.message.split('\n')[0] ?? ''}`;
+  if (error === undefined) return undefined;
+  // Helm lists the values that violate a schema below headings, which do not give the cause.
+  const [cause = ''] = splitComplaints(error.message);
+  return `its old version cannot be installed: ${cause.replace(/^- /, '').replace(/\n\s*/g, ' ')}`;
 }

@@ -228,12 +228,17 @@ export class Reconciliation {
     const needed = isCrd(definition)
       ? `the CRD of ${kind}`
       : `the Namespace ${definition.metadata.name ?? ''}`;
+    // With --base, this fails the run only if the running cluster lacks the definition too.
+    const effect =
+      this.#trial.settings.assumesBaseWorks === true
+        ? 'it cannot be applied'
+        : 'it fails on a new cluster';
     this.#problems.push(
       problemOf(impossibleOrderRule, {
         object,
         // The set-up of a cluster often creates Namespaces by hand.
         severity: isCrd(definition) ? 'error' : 'warning',
-        message: `it fails on a new cluster: it needs ${needed} from ${provider.key}, which starts only after it`,
+        message: `${effect}: it needs ${needed} from ${provider.key}, which starts only after it`,
         advice:
           '; move what needs it to a later Kustomization, or pass it with -f if your cluster starts with it',
       }),
