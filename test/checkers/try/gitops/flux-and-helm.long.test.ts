@@ -24,9 +24,10 @@ const enterCluster = (files: Files, spec = {}) =>
     ...files,
   });
 const release = (spec = {}) => ({ 'apps/web.yaml': helmRelease('web', 'web', spec) });
-const flux = (version: string) => ({
+const flux = (version: string, spec = {}) => ({
   'cluster/flux.yaml': withSpec('fluxcd.controlplane.io/v1', 'FluxInstance')('flux', {
     distribution: { version },
+    ...spec,
   }),
 });
 const pod = (container = {}, metadata = {}) =>
@@ -41,6 +42,29 @@ async function install(path = 'cluster', ...args: string[]): Promise<string> {
   const { errors, lines } = await runTry(path, '--phases=install', ...args);
   return [...errors, ...lines].join('\n');
 }
+
+describe('spec.images of a Kustomization', () => {
+  it.each([
+    ['2.8.x', 'web:2'],
+    ['2.9.x', 'mirror/web:2'],
+  ])('with Flux %s and an entry of the same name gives %s', async (version, image) => {
+    enterCluster(
+      {
+        ...flux(version),
+        // The server quotes the image, because it is no valid label value.
+        'apps/web.yaml': pod({}, { labels: { image: 'web:1' } }),
+        'apps/fields.yaml': { images: [{ kind: 'Pod', path: 'metadata/labels/image' }] },
+        'apps/kustomization.yaml': {
+          resources: ['web.yaml'],
+          configurations: ['fields.yaml'],
+          images: [{ name: 'web', newName: 'mirror/web' }],
+        },
+      },
+      { images: [{ name: 'web', newTag: '2' }] },
+    );
+    expect(await install()).toContain(`"${image}"`);
+  });
+});
 
 describe('a HelmRelease', () => {
   it.each([
@@ -69,6 +93,27 @@ describe('a HelmRelease', () => {
       'web/templates/all.yaml': pod({}, { labels: { version: '{{ .Chart.Version }}' } }),
     });
     expect(await install()).toMatch(result);
+  });
+
+  it.each([
+    [false, /"1\.0\.0\+[\da-f]{12}"/],
+    [true, /^$/],
+  ])("has Flux's OCI chart version with DisableChartDigestTracking=%j", async (value, result) => {
+    const path = '/spec/template/spec/containers/0/args/-';
+    const flag = `--feature-gates=DisableChartDigestTracking=${value}`;
+    const patch = JSON.stringify([{ op: 'add', path, value: flag }]);
+    enterCluster({
+      ...flux('2.7.x', {
+        kustomize: { patches: [{ target: { name: 'helm-controller' }, patch }] },
+      }),
+      ...release({ chart: undefined, chartRef: { kind: 'OCIRepository', name: 'web' } }),
+      'apps/chart.yaml': withSpec('source.toolkit.fluxcd.io/v1', 'OCIRepository')('web', {
+        url: 'oci://127.0.0.1:1/web',
+        ref: { tag: '1.0.0' },
+      }),
+      'web/templates/all.yaml': pod({}, { labels: { version: '{{ .Chart.Version }}' } }),
+    });
+    expect(await install('cluster', '--source=default/web=web')).toMatch(result);
   });
 
   it.each([

@@ -348,8 +348,70 @@ describe('try --base', () => {
       }),
     });
     expect(await judge(withMemory('128MB'))).toEqual(
-      only(/^object-rejected.*quantities must match/),
+      only(/^object-rejected.*quantities must match.*in charts.web.templates.all.yaml/),
     );
+    const findFile = async () =>
+      (await runTry('cluster', '--base=main')).findings.find(({ ignored }) => !ignored).source.file;
+    expect(await findFile()).toBe('apps/web.yaml');
+
+    writeFiles({
+      ...withMemory('256Mi'),
+      'charts/web/templates/all.yaml': web({ resources: { limits: { memory: '1GB' } } }),
+    });
+    expect(await findFile()).toBe('charts/web/templates/all.yaml');
+  });
+
+  it('names the value for which the schema rejects a release in both versions', async () => {
+    const named = (name: string) => ({
+      'apps/web.yaml': release('web', { values: { name, size: 'big' } }),
+    });
+    enterCluster({
+      ...chart('charts/web'),
+      ...named('one'),
+      'charts/web/values.schema.json': '{"properties": {"size": {"type": "integer"}}}',
+    });
+    expect(await judge(named('two'))).toEqual(only(/old version cannot be installed: .*size/));
+  });
+
+  it('warns about an old ReadWriteOnce claim only if the change starts a rollout that can hang', async () => {
+    const withClaim = (image: string, spec = {}) => {
+      const deployment = web(
+        { image, volumeMounts: [{ name: 'd', mountPath: '/d' }] },
+        { volumes: [{ name: 'd', persistentVolumeClaim: { claimName: 'data' } }] },
+      );
+      return { 'apps/web.yaml': { ...deployment, spec: { ...deployment.spec, ...spec } } };
+    };
+    enterCluster({ ...withClaim('web:1'), 'apps/claim.yaml': claim });
+    expect(await judge(withClaim('web:1', { revisionHistoryLimit: 3 }))).toEqual([]);
+    expect(await judge(withClaim('web:2'))).toEqual(only(/^rollout-stuck.*maxSurge: 0/));
+    const strategy = { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } };
+    expect(await judge(withClaim('web:2', { strategy }))).toEqual([]);
+    commit(withClaim('web:1', { strategy }));
+    git('branch', '--force', 'main');
+    expect(await judge(withClaim('web:1'))).toEqual(only(/^rollout-stuck/));
+  });
+
+  it('says why a workload that was not ready in the base has no rollout', async () => {
+    const volumes = [{ name: 'd', persistentVolumeClaim: { claimName: 'db' } }];
+    enterCluster({ 'apps/web.yaml': web({}, { volumes }) });
+    writeFiles({ 'apps/web.yaml': web({ image: 'web:2' }, { volumes }) });
+    expect((await runTry('cluster', '--base=main')).change.notChecked).toEqual(
+      only(/it was not ready: .*"db" not found/),
+    );
+  });
+
+  it('names the feature gate with which a rejected object passes', async () => {
+    enterCluster();
+    const external = { metric: { name: 'jobs' }, target: { type: 'Value', value: '1' } };
+    const autoscaler = withSpec('autoscaling/v2', 'HorizontalPodAutoscaler')('web', {
+      scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' },
+      minReplicas: 0,
+      maxReplicas: 1,
+      metrics: [{ type: 'External', external }],
+    });
+    const flag = '--feature-gates=HPAScaleToZero=true';
+    expect((await judge({ 'apps/hpa.yaml': autoscaler })).join()).toContain(`pass ${flag}`);
+    expect(await judge({}, flag)).toEqual([]);
   });
 
   it.each([
