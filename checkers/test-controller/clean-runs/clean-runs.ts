@@ -285,7 +285,12 @@ export class CleanRuns {
         const place = failedStep === undefined ? '' : `, in ${describeStep(failedStep)}`;
         const message = `without any fault${place}: ${error.message}`;
         if (error instanceof SampleError)
-          throw new DiagnosisError({ message, details: error.details, requests: [], log: [] });
+          throw new DiagnosisError({
+            message,
+            details: error.details,
+            requests: [],
+            log: error.log,
+          });
         if (error instanceof SetupError && error.line !== undefined) {
           const { details, line } = error;
           throw new DiagnosisError({ message, details, ...collectEvidence(run), log: [line] });

@@ -14,7 +14,7 @@ import type { Snapshot } from '../model/snapshot.js';
 import { RejectedManifestError, unmetConditions } from '../run/actions.js';
 import { summarizeNotableRequests } from '../run/evidence.js';
 import type { Run } from '../run/run.js';
-import { manifestFilesOf } from '../run/settings.js';
+import { manifestFilesOf, manifestsOf } from '../run/settings.js';
 import { findSetupProblem, type SetupProblem } from '../run/setup-hints.js';
 import { seconds, Stopwatch } from '../run/stopwatch.js';
 import { checkSamples, explainRejection, recordMissingNamespaces } from './rejected-samples.js';
@@ -258,8 +258,25 @@ export function throwIfNothingToTest(run: Run, checkpoints: readonly Checkpoint[
     ...attemptedWrites,
     attemptedWrites.length > 0
       ? 'If it needs a namespace, a CRD or a role, add the manifest with -f.'
-      : noReactionAdvice,
+      : (adviseOnUnwatchedNamespace(run) ?? noReactionAdvice),
   ]);
+}
+
+/** Returns advice if the controller watches a sample's kind, but only in other namespaces. */
+function adviseOnUnwatchedNamespace({ settings, tracker }: Run): string | undefined {
+  for (const { object } of manifestsOf({ ...settings, setup: [] })) {
+    const namespace = object.metadata.namespace || settings.namespace;
+    const watches = tracker.watches().filter(({ kind }) => kind === object.kind);
+    const watched = new Set(watches.map((watch) => watch.namespace));
+    const allNamespaces = '';
+    if (watched.size === 0 || watched.has(allNamespaces) || watched.has(namespace)) continue;
+    const flag =
+      namespace === settings.namespace
+        ? ''
+        : `, as with -n ${namespace} if it uses the kubeconfig's namespace`;
+    return `It watches ${object.kind} only in the namespace ${[...watched].join(', ')}. Move the sample there, or make it watch ${namespace}${flag}.`;
+  }
+  return undefined;
 }
 
 /**

@@ -7,6 +7,7 @@ import { groupKindOf } from '../../recorder.js';
 import { InconclusiveError, SampleError } from '../model/errors.js';
 import { inNamespace, type Step } from '../model/scenario.js';
 import { applyObject, isDecodingError, RejectedManifestError } from '../run/actions.js';
+import { excerptFaultLog, isErrorLine } from '../run/evidence.js';
 import { findCrdPath } from '../run/find-crd-path.js';
 import type { Run } from '../run/run.js';
 import { manifestFilesOf, manifestsOf, type Settings } from '../run/settings.js';
@@ -73,7 +74,7 @@ export async function recordMissingNamespaces(run: Run, { action }: Step): Promi
       run.settings.sampleNamespaces.add(metadata.namespace);
 }
 
-/** Adds advice to the error. The result is a SampleError unless the controller may be the cause. */
+/** Adds advice to the error. Only a SampleError leaves out the controller's requests and log. */
 export function explainRejection(
   { message, object, apiError }: RejectedManifestError,
   step: Step,
@@ -81,9 +82,12 @@ export function explainRejection(
 ): InconclusiveError {
   const blameSample = (advice: string) => new SampleError(message, step, advice);
   const keepEvidence = (advice: string) => new InconclusiveError(message, [`Try: ${advice}`]);
-  if (!isServed(object, run)) return blameSample(adviseOnUnservedKind(object, run));
+  if (!isServed(object, run))
+    return hasRejectedCrd(run)
+      ? keepEvidence("Correct the controller's rejected request for a CRD, or add the CRD with -f.")
+      : blameSample(adviseOnUnservedKind(object, run));
   if (/failed calling webhook|conversion webhook/.test(apiError.message))
-    return keepEvidence(adviseOnWebhook(run.settings));
+    return new SampleError(message, step, adviseOnWebhook(run.settings), excerptWebhookLog(run));
   if (apiError.code === 404 && step.action.type === 'patch')
     return keepEvidence('Create the object in an earlier step, or add a wait step for it.');
   if (apiError.code >= 500 && !isDecodingError(apiError)) return new InconclusiveError(message);
@@ -92,6 +96,19 @@ export function explainRejection(
       `Correct ${object.kind} ${object.metadata.name ?? ''}, or test with another sample.`,
   );
 }
+
+const hasRejectedCrd = (run: Run): boolean =>
+  run
+    .requests()
+    .some(
+      ({ kind, code }) => kind === 'CustomResourceDefinition' && (code === 403 || code === 422),
+    );
+
+const excerptWebhookLog = ({ controller }: Run): string[] =>
+  excerptFaultLog(
+    controller.log.filter((line) => isErrorLine(line) || /webhook|certificate/i.test(line)),
+    [],
+  );
 
 const listServedVersions = ({ kind }: KubeObject, { environment }: Run): string[] =>
   environment.cluster
@@ -123,6 +140,6 @@ function adviseOnWebhook({ pod, scenario }: Settings): string {
   if (pod !== undefined)
     return `Check that the command serves this webhook at the target port of its Service. If Deployment ${pod.deployment} does not serve it, leave its configuration out.`;
   return scenario.webhooks === undefined
-    ? "Add --as-pod or --webhooks, so that the webhook's calls reach the command."
-    : "Give the controller's webhook server {port:webhook} and {cert-dir} in the command.";
+    ? "Add --as-pod or --webhooks, so that the webhook's calls reach the command, or leave its configuration out."
+    : "Check that the controller's webhook server is enabled, and give it {port:webhook} and {cert-dir} in the command.";
 }

@@ -54,12 +54,15 @@ export class SetupError extends InconclusiveError {
   }
 }
 
-/** The cluster rejects a manifest of a step. The controller's log and requests do not explain that. */
+/** The cluster rejects a manifest of a step. */
 export class SampleError extends InconclusiveError {
   readonly step: Step;
+  /** The lines of the controller's log that concern the rejection. */
+  readonly log: readonly string[];
 
-  constructor(message: string, step: Step, advice: string) {
+  constructor(message: string, step: Step, advice: string, log: readonly string[] = []) {
     super(message, [`Try: ${advice}`]);
     this.step = step;
+    this.log = log;
   }
 }

@@ -57,6 +57,26 @@ it(
   timeoutMs,
 );
 
+it(
+  'a controller that watches another namespace than that of the sample is told both',
+  async () => {
+    const inShop = await sample({ metadata: { name: 'demo', namespace: 'shop' } });
+    const { diagnosis } = await sweepReport([...withCrd, inShop, ...controller('database')]);
+    expect(diagnosis.details).toEqual([expect.stringMatching(/namespace default\. .* -n shop/)]);
+  },
+  timeoutMs,
+);
+
+it(
+  'a sample whose webhook cannot be called gets advice, and no unrelated log',
+  async () => {
+    const flags = [...withCrd, '-f', 'webhook.yaml', '--sample=small.yaml'];
+    const { diagnosis } = await sweepReport([...flags, ...controller('status')]);
+    expect(diagnosis).toMatchObject({ details: [expect.stringContaining('--webhooks')], log: [] });
+  },
+  timeoutMs,
+);
+
 it.each(['plain', 'tenant'])(
   "a sample's namespace is created unless the controller has done so (%s)",
   async (mode) => {
