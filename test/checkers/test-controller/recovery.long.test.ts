@@ -82,20 +82,6 @@ it.concurrent(
   timeoutMs,
 );
 
-it.concurrent(
-  'a spent budget groups what is unconfirmed, and says what was checked',
-  async () => {
-    const flags = ['--faults=server-error,restart', '--timeout=10m', '--time-budget=60s'];
-    const { code, stdout } = await sweepText(flags, 'four-children', 'stays-degraded');
-    expect(stdout.match(/status\.degraded is true/g)).toHaveLength(1);
-    expect(stdout).toContain('Also in:    1/server-error/create/configmaps/default/b');
-    expect(stdout).toContain('step 1 (apply small.yaml): restart');
-    expect(stdout).toContain('--quick');
-    expect(code).toBe(2);
-  },
-  timeoutMs,
-);
-
 describe('--quick', () => {
   const flags = ['--quick', '--timeout=2s', '--faults=server-error,watch-close,watch-expiry'];
 
@@ -142,3 +128,18 @@ describe('--quick', () => {
     timeoutMs,
   );
 });
+
+// A budget counts real time, so this sweep does not share the machine with the others.
+it(
+  'a spent budget groups what is unconfirmed, and says what was checked',
+  async () => {
+    const flags = ['--faults=server-error,restart', '--timeout=10m', '--time-budget=60s'];
+    const { code, stdout } = await sweepText(flags, 'four-children', 'stays-degraded');
+    expect(stdout.match(/status\.degraded is true/g)).toHaveLength(1);
+    expect(stdout).toContain('Also in:    1/server-error/create/configmaps/default/b');
+    expect(stdout).toContain('step 1 (apply small.yaml): restart');
+    expect(stdout).toContain('--quick');
+    expect(code).toBe(2);
+  },
+  timeoutMs,
+);
