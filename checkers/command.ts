@@ -272,10 +272,13 @@ function readLines(
   };
 }
 
-/** Returns the contents of a file in /proc for each thread of the process. */
+/**
+ * Returns the contents of a file in /proc for each thread of the process. A sweep calls this thousands
+ * of times, and only for UTF-8 does Node.js read a file without allocating buffers.
+ */
 const readThreads = (pid: number, file: string): string[] =>
   fallBackOnError([], () => readdirSync(`/proc/${pid}/task`)).map((thread) =>
-    fallBackOnError('', () => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1')),
+    fallBackOnError('', () => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'utf8')),
   );
 
 /** Returns the PIDs of a process's children. The list is empty outside Linux. */

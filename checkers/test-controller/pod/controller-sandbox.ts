@@ -72,7 +72,8 @@ export class ControllerSandbox {
       })),
       command: [...command, ...args],
     };
-    const main = [process.execPath, bundlePath('sandbox-main.cjs')];
+    // Each thread makes it costlier to see whether the controller is busy, and a relay needs few.
+    const main = [process.execPath, '--v8-pool-size=1', bundlePath('sandbox-main.cjs')];
     const source = join(this.#directory, sockets.source);
     const sandbox = sandboxCommand({
       mounts: [...mounts, { source, target: sockets.target, isReadOnly: false }],

@@ -7,6 +7,7 @@
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { constants } from 'node:os';
+import { restoreNodeVariables } from './node-variables.js';
 import { startRelay } from './relay.js';
 
 export interface SandboxInput {
@@ -30,7 +31,7 @@ async function main({ api, exposed, command }: SandboxInput): Promise<void> {
     await startRelay({ path: socket }, { host: '127.0.0.1', port });
   }
   const [program = '', ...args] = command;
-  spawn(program, args, { stdio: 'inherit' })
+  spawn(program, args, { stdio: 'inherit', env: restoreNodeVariables(process.env) })
     .on('error', ({ message }) => {
       process.stderr.write(`${message}\n`);
       process.exit(cannotStartExitCode);

@@ -179,8 +179,9 @@ export function mentionsPath(text: string, path: string): boolean {
  */
 function rebuildDirectory(directory: string, options: SandboxOptions): string[] {
   const startsEmpty = privateDirectories.includes(directory) && directory !== process.cwd();
+  const mentions = options.mentions.filter((text) => text.includes(directory));
   const isMentioned = ({ name }: Dirent): boolean =>
-    options.mentions.some((text) => mentionsPath(text, join(directory, name)));
+    mentions.some((text) => mentionsPath(text, join(directory, name)));
   return readEntries(directory)
     .filter((entry) => !startsEmpty || isMentioned(entry))
     .flatMap((entry) => showEntry(directory, entry, options));

@@ -1,7 +1,7 @@
 // Prepares what one run of the controller under test needs: a new cluster with the set-up manifests
 // (those of -f and -k), kubeconfigs, free ports and serving certificates for webhooks.
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -20,6 +20,7 @@ import type { ServiceAccountRef, Settings } from './settings.js';
 import { clientConfigsOf, serviceOf } from '../model/webhooks.js';
 import { randomInitialRevision } from '../normalize/recorded-versions.js';
 import { ControllerSandbox } from '../pod/controller-sandbox.js';
+import { hideNodeVariables } from '../pod/node-variables.js';
 import { PodLauncher, type Launch } from '../pod/pod-launcher.js';
 import type { PodPrograms } from '../programs/pod-programs.js';
 import { installSetup } from './install-setup.js';
@@ -69,8 +70,11 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     await launcher?.close();
     await cluster?.stop();
     ports.release();
-    // The end of the sweep tries again, and warns if it fails.
-    removeDirectory(directory);
+    // Removing it synchronously would hold up all other runs, so that is only the fallback. The end
+    // of the sweep tries again, and warns if it fails.
+    await rm(directory, { recursive: true, force: true }).catch(() => {
+      removeDirectory(directory);
+    });
   };
   try {
     programs = await openPrograms(settings, directory);
@@ -98,6 +102,7 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     );
     const paths = { kubeconfig, 'cert-dir': certDir };
     const { command, previousCommand } = completeCommands(settings, ports, paths);
+    const env = { ...defaultVariables(settings, kubeconfig, directory), ...launch.env };
     return {
       cluster,
       controls,
@@ -106,7 +111,7 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
       user,
       command: launch.wrap(command),
       previousCommand: settings.upgradeFrom ? launch.wrap(previousCommand) : [],
-      controllerEnv: { ...defaultVariables(settings, kubeconfig, directory), ...launch.env },
+      controllerEnv: sandbox === undefined ? env : hideNodeVariables(env),
       kubeconfigPath: stepKubeconfig,
       programs,
       close,
