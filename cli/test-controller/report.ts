@@ -136,7 +136,7 @@ function inconclusiveBlocks(runs: readonly RunResult[]): string[][] {
   });
 }
 
-function warningLines({ warnings }: Report, limits: Limits): string[] {
+function warningLines({ warnings, acceptPatterns }: Report, limits: Limits): string[] {
   const byType = new Map<string, ControllerWarning[]>();
   for (const warning of warnings)
     if (warning.ignored !== true) append(byType, warning.type, warning);
@@ -149,7 +149,7 @@ function warningLines({ warnings }: Report, limits: Limits): string[] {
     return [
       ...truncateLines(lines, limits.maxWarningsPerType),
       ...withLabel('Log', truncateLines([...lastErrors], limits.maxLogLines)),
-      `  ${adviseAcceptance(type, group[0]?.message ?? '')}`,
+      `  ${adviseAcceptance(type, acceptPatterns?.[type])}`,
     ];
   });
 }
@@ -161,11 +161,10 @@ const notesWithRuns = ({ notes }: Report, limits: Limits): Report['notes'] =>
     return { ...note, message: `${note.message} (${runs})` };
   });
 
-function adviseAcceptance(type: string, message: string): string {
-  // --accept matches the start of a message, such as `Secret default/a:`. The text after the name
-  // keeps the pattern from matching longer names.
-  const [start] = /^[A-Z]\S* [^\s,]+?(?::| is)/.exec(message) ?? [];
-  const narrow = start ? `, or --accept ${quoteArgument(`${type}=${start}`)} for one object` : '';
+function adviseAcceptance(type: string, pattern: string | undefined): string {
+  const narrow = pattern
+    ? `, or --accept ${quoteArgument(`${type}=${pattern}`)} for one object`
+    : '';
   return `If that is intended, pass --accept ${type}${narrow}.`;
 }
 

@@ -14,7 +14,12 @@ import type { Inputs } from '../run/settings.js';
 import { seconds } from '../run/stopwatch.js';
 import { findLeakedClaims } from './leaked-claims.js';
 
-type Warning = Readonly<{ type: WarningType; message: string }>;
+type Warning = Readonly<{ type: WarningType; message: string; acceptPattern: string }>;
+
+function warnThatObjectIs(type: WarningType, key: string, condition: string): Warning {
+  const acceptPattern = `${key} is`;
+  return { type, message: `${acceptPattern} ${condition}`, acceptPattern };
+}
 
 /** If the scenario ends with a deletion, finds what that has left. */
 export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warning[] {
@@ -30,10 +35,13 @@ export function findLeftovers(baseline: Baseline, steps: readonly Step[]): Warni
     const leakedClaims = findLeakedClaims(afterDeletion, cleanupRequests)
       // `leftoversOf` reports the claims that the controller has created itself.
       .filter(({ claim }) => !claim.isCreatedByController)
-      .map(({ claim, sibling }): Warning => ({
-        type: 'left-after-deletion',
-        message: `${baseline.keyOf(claim, afterDeletion)} is left after the deletion, although the controller deleted ${baseline.keyOf(sibling, afterDeletion)}`,
-      }));
+      .map(({ claim, sibling }) =>
+        warnThatObjectIs(
+          'left-after-deletion',
+          baseline.keyOf(claim, afterDeletion),
+          `left after the deletion, although the controller deleted ${baseline.keyOf(sibling, afterDeletion)}`,
+        ),
+      );
     return [...leftoversOf(afterStart, afterDeletion, baseline), ...leakedClaims];
   });
 }
@@ -46,11 +54,11 @@ function leftoversOf(afterStart: Snapshot, afterDeletion: Snapshot, baseline: Ba
     const { uid, deletionTimestamp, finalizers = [] } = history.latest.metadata;
     const key = baseline.keyOf(history, afterDeletion);
     if (deletionTimestamp !== undefined) {
-      const message = `${key} is still terminating, with finalizers [${finalizers.join(', ')}]`;
-      return [{ type: 'still-terminating', message }];
+      const condition = `still terminating, with finalizers [${finalizers.join(', ')}]`;
+      return [warnThatObjectIs('still-terminating', key, condition)];
     }
     if (!history.isCreatedByController || initialUids.includes(uid)) return [];
-    return [{ type: 'left-after-deletion', message: `${key} is left after the deletion` }];
+    return [warnThatObjectIs('left-after-deletion', key, 'left after the deletion')];
   });
 }
 

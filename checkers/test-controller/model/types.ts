@@ -164,6 +164,8 @@ export interface TestControllerReport extends CheckerReport {
   readonly hasScriptedCommands?: boolean | undefined;
   readonly findings: readonly ControllerFinding[];
   readonly warnings: readonly ControllerWarning[];
+  /** By the type of a warning, an example of a pattern with which `accept` covers only one object. */
+  readonly acceptPatterns?: Readonly<Record<string, string>>;
   readonly notes: readonly ControllerNote[];
   /**
    * What RBAC grants, but no run has used. Defined only for a complete sweep with a ServiceAccount.

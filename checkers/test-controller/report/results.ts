@@ -34,6 +34,11 @@ interface FindingContent extends Omit<ControllerFinding, 'run' | 'fault' | 'repl
   readonly hasPrecedent?: boolean;
 }
 
+interface WarningContent extends Omit<ControllerWarning, 'runs'> {
+  /** The start of the message, up to the text after its object that rules out longer names. */
+  readonly acceptPattern?: string | undefined;
+}
+
 export interface ResultOptions extends FailOptions {
   readonly accept: readonly AcceptRule[];
   /** Whether --timeout is below its default, so that a correct controller may not have retried yet. */
@@ -45,6 +50,8 @@ export interface ResultOptions extends FailOptions {
 export class Results {
   /** The objects and fields in which some attempt has differed from the clean runs. */
   readonly differing: Subject[] = [];
+  /** See `TestControllerReport.acceptPatterns`. */
+  readonly acceptPatterns: Record<string, string> = {};
   readonly #options: ResultOptions;
   readonly #findings: { run: string; content: FindingContent }[] = [];
   readonly #runs = new Map<string, Omit<RunResult, 'deviation'> & { durationMs: number }>();
@@ -123,13 +130,16 @@ export class Results {
   }
 
   addRemarks(id: string, differences: readonly ExcusedDifference[]): void {
-    for (const { severity, assumption, remark: message } of differences) {
-      if (severity === 'warning') this.addWarning({ type: assumption, message }, id);
+    for (const { type, object, severity, assumption, remark: message } of differences) {
+      const acceptPattern = type === 'command' ? undefined : `${object}:`;
+      if (severity === 'warning') this.addWarning({ type: assumption, message, acceptPattern }, id);
       else this.#addNote({ assumption, message, runs: withRun(this.#notes.get(message), id) });
     }
   }
 
-  addWarning({ type, message, lastError }: Omit<ControllerWarning, 'runs'>, id = cleanRunId): void {
+  addWarning({ type, message, lastError, acceptPattern }: WarningContent, id = cleanRunId): void {
+    if (acceptPattern !== undefined && !isAccepted(this.#options.accept, type, message))
+      this.acceptPatterns[type] ??= acceptPattern;
     const runs = withRun(this.#warnings.get(message), id);
     this.#warnings.set(message, {
       type,

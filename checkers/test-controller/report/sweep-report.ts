@@ -63,6 +63,7 @@ export function assembleReport(results: Results, input: ReportInput): UntimedRep
     ...(hasScriptedCommands(baseline) && { hasScriptedCommands: true }),
     findings,
     warnings: results.warnings,
+    acceptPatterns: results.acceptPatterns,
     notes: results.notes,
     coverage: hasCoverage
       ? describeCoverage({

@@ -48,7 +48,10 @@ it('each type of warning shows the flags that accept all of it, and only its fir
     ['left-after-deletion', 'Secret default/a is left after the deletion'],
     ['controller-exit', 'the controller exited with code 2'],
   ].map(([type, message]) => ({ type, message, runs: ['clean'] }));
-  const text = textOf({ warnings });
+  const text = textOf({
+    warnings,
+    acceptPatterns: { drift: 'Secret default/a:', 'left-after-deletion': 'Secret default/a is' },
+  });
   expect(text.match(/(?<=pass --accept )[\w-]+/g)).toEqual([
     'drift',
     'left-after-deletion',

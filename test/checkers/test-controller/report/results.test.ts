@@ -33,3 +33,12 @@ it('Results names the runs of a note', () => {
     { assumption: 'empty-is-unset', message: 'text', runs: ['1/restart', '2/restart'] },
   ]);
 });
+
+it('Results offers a pattern for the first object whose warning is not accepted', () => {
+  const results = new Results({ accept: [{ type: 'drift', pattern: 'Secret default/a:' }] });
+  for (const object of ['Secret default/a', 'Secret default/ab', 'Secret default/c'])
+    results.addRemarks('1/drift', [
+      { severity: 'warning', assumption: 'drift', object, remark: `${object}: is missing` },
+    ]);
+  expect(results.acceptPatterns).toEqual({ drift: 'Secret default/ab:' });
+});
