@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import { fromRoot } from './project.mjs';
 
-/** @typedef {{ name: string, severity: string, summary: string,  fix: string, needsPhases?: boolean }} Rule */
+/** @typedef {{ name: string, severity: string, summary: string, example: string, fix: string, needsPhases?: boolean }} Rule */
 
 /**
  * @type {(url: string) => Promise<{
@@ -32,10 +32,11 @@ const table = (header, rows) =>
 /** @param {Rule[]} rules */
 const rulesTable = (rules) =>
   table(
-    ['Rule', 'What it finds', 'Fix'],
-    rules.map(({ name, severity, summary, fix }) => [
+    ['Rule', 'What it finds', 'Example', 'Fix'],
+    rules.map(({ name, severity, summary, example, fix }) => [
       `\`${name}\``,
       severity === 'error' ? `Error. ${summary}` : summary,
+      example,
       fix,
     ]),
   );

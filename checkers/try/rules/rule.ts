@@ -10,9 +10,9 @@ export interface Rule<Facts = object> {
   readonly name: string;
   /** The severity of a problem that states none. It is `error` only if the failure is certain. */
   readonly severity: TryFinding['severity'];
-  /** One sentence that says what is wrong. The reference shows it with `fix`. */
+  /** One sentence that says what is wrong. SARIF and the reference show the three texts. */
   readonly summary: string;
-  /** A typical mistake, in Markdown. SARIF shows it beside the other two texts. */
+  /** A typical mistake, in Markdown. */
   readonly example: string;
   readonly fix: string;
   /**
