@@ -97,7 +97,15 @@ const isNamedIn = (texts: readonly string[], { name }: Lookup): boolean =>
   texts.some((text) => wordsOf(text).includes(name));
 
 const listRepeatedLookups = (end: StepEnd): Lookup[] =>
-  lookupsOf(findRepeatedReads(end, 404), 'keeps asking for');
+  lookupsOf(findRepeatedReads(end, 404), 'keeps asking for').filter(
+    (it) => !lacksNamespace(it, end),
+  );
+
+/** If the controller's own creation of the object gets 404, what it needs is the namespace. */
+const lacksNamespace = ({ kind, name }: Lookup, { requests }: StepEnd): boolean =>
+  requests.some(
+    (it) => it.verb === 'create' && it.code === 404 && it.kind === kind && it.name === name,
+  );
 
 const adviseToAdd = (object: string): string => `Add a manifest of ${object} with -f.`;
 

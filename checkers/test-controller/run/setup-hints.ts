@@ -3,7 +3,7 @@
 // like its Pod if the system allows that.
 import { existsSync } from 'node:fs';
 import type { PodPlan } from '../pod/plan.js';
-import { condenseLine, cutOffLine } from './evidence.js';
+import { condenseLine, cutOffLine, findLastError, quoteLine } from './evidence.js';
 import { findCrdPath } from './find-crd-path.js';
 
 /** The fixes for a command that runs without a sandbox. */
@@ -31,11 +31,14 @@ const missingKindPattern = /no matches for kind|if kind is a CRD, it should be i
 /** Node.js and Python report a misspelled script, or a missing package, in these words. */
 const missingCodePattern = /Cannot find (?:module|package)|No module named|can't open file/;
 const missingFilePattern = /no such file|ENOENT|FileNotFound/i;
+const missingObjectPattern = /\b(?:namespace|secret|configmap)s? "[\w.-]+" not found/i;
 const offlinePattern =
   /network is unreachable|ENETUNREACH|no such host|EAI_AGAIN|dial (?:tcp|udp)/i;
 
 const offlineHint =
   'The sandbox reaches only the API server. Build the controller before the sweep, and turn off its other connections.';
+const asPodHint =
+  "Or add --as-pod and the controller's own manifests, as in -k config/default --as-pod.";
 const kubeconfigHint =
   'It must use the file that $KUBECONFIG names. {kubeconfig} in the command is the same path.';
 
@@ -71,13 +74,19 @@ export function findSetupProblem(
     return {
       hints: ['The program could not load its code. Check its path, and install its packages.'],
     };
+  const lastError = quoteLine(findLastError(log) ?? '');
+  const [missingObject] = missingObjectPattern.exec(lastError) ?? [];
+  if (missingObject !== undefined) {
+    const hint = `The controller reports ${missingObject}. Add its manifest with -f.`;
+    return { hints: pod ? [hint] : [hint, asPodHint], line: lastError };
+  }
   if (pod?.sandbox.isAvailable === true)
     return { hints: findLine(offlinePattern) === undefined ? [] : [offlineHint] };
   const fixes = knownErrors.filter(({ pattern }) => findLine(pattern)).map(({ fix }) => fix);
   if (fixes.length === 0) return { hints: hasConnected ? [] : [kubeconfigHint] };
   const sandboxHint = pod
     ? `In a sandbox it would work unchanged, but ${pod.sandbox.reason}.`
-    : "Or add --as-pod and the controller's own manifests, as in -k config/default --as-pod.";
+    : asPodHint;
   return { hints: [...fixes, sandboxHint] };
 }
 

@@ -304,3 +304,10 @@ it.each([[errors('NOAUTH')], [['ERROR read: EOF']], [refused]])(
     expect(stuckSteps.at(-1).sign.advice).toMatch(/--pod-program.* logs "ERROR bad client"/);
   },
 );
+
+it('findStuckSteps asks for the namespace of a Lease that cannot be created, and not for the Lease', () => {
+  const lease = { kind: 'Lease', name: 'lock', code: 404 };
+  const requests = [...twice(lease), request({ ...lease, verb: 'create' })];
+  const log = errors('cannot create lock: namespaces "system" not found');
+  expect(setUp({ requests, log }).stuckSteps.at(-1).sign.advice).toContain('namespaces system');
+});

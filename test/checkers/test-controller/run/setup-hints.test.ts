@@ -27,3 +27,11 @@ it('findSetupProblem points to the CRDs beside a sample, and keeps one line of t
     expect.stringMatching(/with -f\.$/),
   ]);
 });
+
+it('findSetupProblem names the missing object of the last error, and keeps only that line', () => {
+  const log = ['starting', '12:00\tERROR\tsetup\t{"error": "Secret \\"cert\\" not found"}'];
+  expect(findSetupProblem(log, { hasConnected: true })).toEqual({
+    hints: [expect.stringContaining('Secret "cert"'), expect.stringContaining('--as-pod')],
+    line: 'ERROR: setup: Secret "cert" not found',
+  });
+});
