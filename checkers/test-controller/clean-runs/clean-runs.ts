@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { sleep } from '../../../runtime/clock.js';
 import { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
-import { isStatusChange, mayVary, type StatusChange } from '../compare/late-status.js';
+import { isStatusChange, type StatusChange } from '../compare/late-status.js';
 import {
   DiagnosisError,
   InconclusiveError,
@@ -76,10 +76,9 @@ function startDelayMsOf(position: number, { podPrograms }: Scenario): number {
 
 function toLateStatusNote(change: StatusChange, { step, longestPauseMs }: LongRun): SweepNote {
   const { object, field, expected, actual } = change;
-  const accepted = mayVary(change) ? 'any value is' : 'both values are';
   return {
     assumption: 'late-status',
-    message: `${object}: ${field} changes from ${expected} to ${actual} after a pause of ${seconds(longestPauseMs)} in ${describeStep(step)}; assuming that ${accepted} correct (a wait step would test that write too)`,
+    message: `${object}: ${field} changes from ${expected} to ${actual} after a pause of ${seconds(longestPauseMs)} in ${describeStep(step)}; assuming that both values are correct (a wait step would test that write too)`,
   };
 }
 

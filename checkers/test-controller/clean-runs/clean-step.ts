@@ -290,7 +290,7 @@ export async function waitForLateWrites(
   timeoutMs: number,
 ): Promise<{ snapshot: Snapshot; longestPauseMs: number }> {
   const stopwatch = new Stopwatch(run);
-  run.timers.beginStep([]);
+  run.timers.holdUnexpected();
   let longestPauseMs = 0;
   // If the controller is at work when the time is up, the wait goes on until it pauses.
   while (stopwatch.idleMs < timeoutMs || run.quietForMs < shortQuietPeriodMs(run)) {

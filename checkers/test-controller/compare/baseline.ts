@@ -13,11 +13,11 @@ import type { Checkpoint } from './checkpoint.js';
 import { writesBetween } from './compare-work.js';
 import { compare, variesIn } from './compare.js';
 import {
-  isSameChange,
+  hasLateValue,
   isStatusChange,
-  mayVary,
+  toLateStatus,
   undoChanges,
-  type StatusChange,
+  type LateStatus,
 } from './late-status.js';
 
 /** The controller's idle time and its number of writes in one step. */
@@ -35,7 +35,7 @@ export class Baseline {
   /** The normalized states of all clean runs, including long runs, as `#states[step][run]`. */
   readonly #states: State[][] = [];
   /** The second correct values that the long runs have shown, by the index of the step. */
-  readonly #lateStatus = new Map<number, readonly StatusChange[]>();
+  readonly #lateStatus = new Map<number, readonly LateStatus[]>();
 
   constructor(
     runs: readonly (readonly Checkpoint[])[],
@@ -134,7 +134,9 @@ export class Baseline {
     const beforeWait = statesOfLastStep.at(-1) ?? afterWait;
     const unfinishedWork = compare(statesOfLastStep, afterWait).filter(isUnfinishedWork);
     this.periodicWrites.push(...writesBetween(beforeWait, afterWait));
-    const lateStatus = unfinishedWork.filter(isStatusChange).filter((it) => !mayVary(it));
+    const lateStatus = unfinishedWork
+      .filter(isStatusChange)
+      .map((it) => toLateStatus(it, beforeWait, afterWait));
     this.#lateStatus.set(run.length - 1, lateStatus);
     // The controller reached this state without a fault, so it also counts as a clean result. It is
     // added last, or the comparison above would have accepted everything in it. A late status is
@@ -145,7 +147,7 @@ export class Baseline {
 
   /** Whether a field differs only in having the value that it got late in the step's long run. */
   isLateStatus(stepIndex: number, difference: Difference): boolean {
-    return this.#lateStatus.get(stepIndex)?.some((it) => isSameChange(it, difference)) === true;
+    return this.#lateStatus.get(stepIndex)?.some((it) => hasLateValue(difference, it)) === true;
   }
 }
 

@@ -10,14 +10,29 @@ export type StatusChange = Difference & { readonly type: 'field' };
 export const isStatusChange = (difference: Difference): difference is StatusChange =>
   difference.type === 'field' && isStatusPath(difference.field);
 
-/** A value with a digit may be a counter, a duration or an ID, which is different each time. */
-export const mayVary = ({ values }: StatusChange): boolean => /\d/.test(values.actual ?? '');
+export type LateStatus = StatusChange & {
+  /** Whether the field changed several times during the wait, as a counter does. */
+  readonly isPeriodic: boolean;
+};
 
-export const isSameChange = (change: StatusChange, other: Difference): boolean =>
-  other.type === 'field' &&
-  other.object === change.object &&
-  other.field === change.field &&
-  other.values.actual === change.values.actual;
+export function toLateStatus(change: StatusChange, before: State, after: State): LateStatus {
+  const countChanges = (state: State): number =>
+    groupOf(state, change.object).changes().get(change.field) ?? 0;
+  return { ...change, isPeriodic: countChanges(after) - countChanges(before) > 1 };
+}
+
+/**
+ * One long run cannot show which part of a value varies. A word with three digits may, as a duration
+ * or an ID does, and so may any number in a periodic value. A count of replicas is neither.
+ */
+export function hasLateValue(difference: Difference, late: LateStatus): boolean {
+  const { type, object, field } = difference;
+  if (type !== 'field' || object !== late.object || field !== late.field) return false;
+  const minDigits = late.isPeriodic ? 1 : 3;
+  const mask = (value: string | undefined): string | undefined =>
+    value?.replace(/[\w.]+/g, (word) => (word.replace(/\D/g, '').length >= minDigits ? '*' : word));
+  return mask(difference.values.actual) === mask(late.values.actual);
+}
 
 /** Returns the state `after`, in which the changed fields have their values of `before`. */
 export function undoChanges(changes: readonly StatusChange[], before: State, after: State): State {

@@ -30,7 +30,7 @@ export const limitNoteTypes = {
 /** These notes name an event that is assumed to be harmless. */
 export const harmlessNoteTypes = {
   'late-status':
-    'Without a fault, `status.role` changes 15 seconds after the other writes. Both values pass, or any value if the late one has a digit.',
+    'Without a fault, `status.role` changes 15 seconds after the other writes. Both values pass.',
   'scheduled-work': 'A backup Job with the current time in its name was created in only some runs.',
   'object-stays-deleted': 'RBAC denied an apply that would have restored the deleted Database.',
 };

@@ -46,14 +46,13 @@ function harmsOf({ subjects }: Symptom): string[] {
   return (causes.length > 0 ? causes : subjects).map(identifyHarm);
 }
 
-/**
- * How clearly the status shows that something is wrong: not at all (0), in a detail (1), or in its
- * outcome (2), as with `phase: Failed`.
- */
+/** How clearly a status shows that something is wrong. An outcome is a value such as `phase: Failed`. */
+const visibility = { none: 0, inDetail: 1, inOutcome: 2 };
+
 function visibilityOf({ subjects }: Symptom): number {
   const fields = subjects.map((harm) => (harm.type === undefined ? undefined : harm.field));
-  if (fields.some(isOutcomePath)) return 2;
-  return fields.some(isStatusPath) ? 1 : 0;
+  if (fields.some(isOutcomePath)) return visibility.inOutcome;
+  return fields.some(isStatusPath) ? visibility.inDetail : visibility.none;
 }
 
 /** Leaves out values and counts, which vary among the runs that show one bug. */

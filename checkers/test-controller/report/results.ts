@@ -30,7 +30,7 @@ const withRun = (earlier: Pick<ControllerNote, 'runs'> | undefined, id: string):
 /** A finding, before it is tied to its run. */
 interface FindingContent extends Omit<ControllerFinding, 'run' | 'fault' | 'replay' | 'group'> {
   readonly subjects: Symptom['subjects'];
-  /** Whether the run was spared its timeout. Such a finding is never the first of its group. */
+  /** Whether a precedent shortened the run's wait. Such a finding is never the first of its group. */
   readonly hasPrecedent?: boolean;
 }
 
@@ -234,7 +234,7 @@ export class Results {
     });
   }
 
-  /** Leaves what the runs have shown as unconfirmed, for when the clean runs have proved unfit. */
+  /** Turns the findings back into unconfirmed differences. Unfit clean runs can confirm none. */
   withdrawFindings(): void {
     for (const { run } of this.#findings.splice(0)) this.#runs.delete(run);
   }

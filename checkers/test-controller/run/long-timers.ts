@@ -5,6 +5,9 @@
 // A short timer, such as the start of a Pod, is due before any step can end, and always fires. A long
 // timer fires only if one like it has fired in the clean runs by the same step. Timers are matched by
 // their delays, because the names of their objects may be generated.
+//
+// Other long timers are released where a run may need them: while `advanceTime` acts, after a timeout,
+// for an unmet wait of a long run, for a Pod's program that has exited, and for a previous version.
 import { retryLabel } from '../../../controllers/framework/reconcile/runner.js';
 import type { Timer, TimerGate } from '../../../controllers/framework/reconcile/simulated-clock.js';
 
@@ -16,12 +19,12 @@ const areAlike = (delayMs: number, otherMs: number): boolean =>
   Math.abs(delayMs - otherMs) <= 1500 + delayMs / 10;
 
 export class LongTimers implements TimerGate {
-  /** The delays of the timers that have fired in the current step, apart from the shortest. */
+  /** The delays of the timers that have fired in the current step, if above `timerHorizonMs`. */
   firedDelaysMs: readonly number[] = [];
   readonly #maxShortDelayMs: number;
   /** Each of these lets one timer fire. */
-  readonly #permittedDelaysMs: number[] = [];
-  /** A timer with at most this delay needs no permission in the current step. */
+  readonly #expectedDelaysMs: number[] = [];
+  /** A timer with at most this delay fires even if it is not expected. */
   #maxFreeDelayMs = Infinity;
 
   constructor(quietMs: number) {
@@ -29,12 +32,17 @@ export class LongTimers implements TimerGate {
   }
 
   /**
-   * Unused permissions of earlier steps remain, because a fault may begin a step early.
+   * The unfired timers of earlier steps stay expected, because a fault may begin a step early.
    * @param cleanDelaysMs The timers that have fired in this step of the clean runs.
    */
   beginStep(cleanDelaysMs: readonly number[]): void {
     this.firedDelaysMs = [];
-    this.#permittedDelaysMs.push(...cleanDelaysMs);
+    this.#expectedDelaysMs.push(...cleanDelaysMs);
+    this.holdUnexpected();
+  }
+
+  /** Undoes `release`. */
+  holdUnexpected(): void {
     this.#maxFreeDelayMs = this.#maxShortDelayMs;
   }
 
@@ -46,17 +54,17 @@ export class LongTimers implements TimerGate {
   isHeld(timer: Timer): boolean {
     // A built-in controller must retry a write that the fault has made fail, as through a webhook.
     if (timer.label.endsWith(retryLabel)) return false;
-    return timer.delayMs > this.#maxFreeDelayMs && this.#findPermission(timer) === -1;
+    return timer.delayMs > this.#maxFreeDelayMs && this.#findExpected(timer) === -1;
   }
 
   onFire(timer: Timer): void {
     if (timer.delayMs <= timerHorizonMs || timer.label.endsWith(retryLabel)) return;
     this.firedDelaysMs = [...this.firedDelaysMs, timer.delayMs];
-    const index = this.#findPermission(timer);
-    if (index !== -1) this.#permittedDelaysMs.splice(index, 1);
+    const index = this.#findExpected(timer);
+    if (index !== -1) this.#expectedDelaysMs.splice(index, 1);
   }
 
-  #findPermission({ delayMs }: Timer): number {
-    return this.#permittedDelaysMs.findIndex((otherMs) => areAlike(delayMs, otherMs));
+  #findExpected({ delayMs }: Timer): number {
+    return this.#expectedDelaysMs.findIndex((otherMs) => areAlike(delayMs, otherMs));
   }
 }

@@ -273,11 +273,15 @@ export class Run {
     return this.environment.cluster.simulation?.clock.hasOverdueTimer === true;
   }
 
-  #permitTimersOf(step: Step): void {
+  /** The clean runs do not show which timers the previous version needs. */
+  get #limitsTimers(): boolean {
+    return this.baseline !== undefined && !this.#usesPreviousVersion;
+  }
+
+  #expectTimersOf(step: Step): void {
     const { baseline, timers, settings } = this;
     timers.beginStep(baseline?.timerDelaysMs(settings.scenario.steps.indexOf(step)) ?? []);
-    // The clean runs do not show which timers the previous version needs.
-    if (baseline === undefined || this.#usesPreviousVersion) timers.release();
+    if (!this.#limitsTimers) timers.release();
     // A timer of a schedule has another delay in each run.
     if (step.action.type === 'advanceTime') timers.release(step.action.ms);
   }
@@ -311,7 +315,7 @@ export class Run {
       lineCount: this.controller.lineCount,
       failedConnectionCount: this.controller.failedConnectionCount,
     };
-    this.#permitTimersOf(step);
+    this.#expectTimersOf(step);
     const before = this.#now();
     const recordMoments = (): void => {
       this.actions.set(step, { before, after: this.#now() });
@@ -329,6 +333,7 @@ export class Run {
       hasRetried || (action.type === 'run' && wallMs >= settings.quietMs);
     const pendingAction = performAction(action, { environment, settings, waitBeforeRetry, signal });
     await this.#tickUntilActionEnds(pendingAction.then(recordMoments), isBlocked, onBlocked);
+    if (this.#limitsTimers) this.timers.holdUnexpected();
     this.restartQuietPeriod();
     // If the action has failed, this throws its error.
     return pendingAction;

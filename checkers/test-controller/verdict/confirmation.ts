@@ -107,7 +107,11 @@ export class Confirmation {
       timeoutMs,
       isRepeat: earlierAttempts > 0,
       onSuspicion: this.#deps.startsEarly ? this.#createSuspicionHandler(context) : undefined,
-      findPrecedent: (suspicion) => this.#precedents.find(suspicion, timeoutMs),
+      findPrecedent: (suspicion) => {
+        // A run that corrects a warning late goes on, and a later step may then show an error.
+        const mayHideError = hasOnlyWarnings(suspicion) && planned.fault.stopsAfterItsStep !== true;
+        return mayHideError ? undefined : this.#precedents.find(suspicion, timeoutMs);
+      },
     });
     switch (result.type) {
       case 'passed':

@@ -21,7 +21,7 @@ interface QueuedTimer extends Timer {
 }
 
 export class SimulatedClock implements Clock {
-  /** A due timer that it holds back is offered to it again at each `advance`. */
+  /** Each call of `advance` asks the gate again about the due timers that are held back. */
   gate: TimerGate | undefined;
   readonly #base: Clock;
   /** Sorted with the earliest timer last, where removal is cheapest. */

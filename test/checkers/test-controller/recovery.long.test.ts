@@ -25,6 +25,16 @@ it.concurrent(
   timeoutMs,
 );
 
+it.concurrent(
+  'advanceTime does not let a Job end that starts after it',
+  async () => {
+    const flags = ['--scenario=recovery/advance-time.yaml', '--replay=2/restart'];
+    const args = argumentsOf(flags, 'second-job').filter((it) => !it.startsWith('--sample'));
+    expect(await sweepReport(args)).toMatchObject({ code: 0, runs: [{ result: 'passed' }] });
+  },
+  timeoutMs,
+);
+
 describe('late work of the controller', () => {
   const flags = ['--timeout=10s', '--replay=1/server-error/create/configmaps/default/second'];
   const missing = 'ConfigMap default/second: is missing';

@@ -8,10 +8,15 @@ it.each([
   ['Pending', 'Ready', 'Pending', []],
   ['Pending', 'Ready', 'Ready', []],
   ['Pending', 'Ready', 'Failed', ['status.value']],
-  [1, 5, 6, []],
-])('if a status changes late from %s to %s, %s differs in %j', (early, late, value, expected) => {
+  ['Starting', 'Ready (3/3)', 'Failed', ['status.value']],
+  [0, 3, 1, ['status.value']],
+  ['none', 'took 1.52s', 'took 1.49s', []],
+  [1, 5, 6, [], 4],
+])('if a status changes late from %s to %s, %s differs in %j', (...row) => {
+  const [early, late, value, expected, changeCount = 1] = row;
+  const afterWait = { latest: widgets(late)[0], changes: new Map([['status.value', changeCount]]) };
   const baseline = baselineOf(() => widgets(early));
-  baseline.addLongRun(baseline.runs[0], baseline.normalize(snapshotOf(widgets(late))));
+  baseline.addLongRun(baseline.runs[0], baseline.normalize(snapshotOf([afterWait])));
   const state = baseline.normalize(snapshotOf(widgets(value)));
   const differences = compareStep({ stepIndex: 0, state, unmetConditions: [] }, baseline);
   expect(differences.map(({ field }) => field)).toEqual(expected);

@@ -1,0 +1,3 @@
+steps:
+  - apply: ../small.yaml
+  - advanceTime: 10m
