@@ -270,7 +270,7 @@ export const clusterCases: StrategyCase[] = [
   {
     strategy: 'runtimeclasses.node.k8s.io',
     valid: objectOf('RuntimeClass', 'r', { handler: 'runc' }),
-    refused: [],
+    refused: [[[['handler', 'run.c']], ['handler: Invalid value: "run.c": must not contain dots']]],
     fixed: [['handler', 'kata', 'handler: Invalid value: "kata": field is immutable']],
   },
   {

@@ -23,15 +23,14 @@ const createErrorJson = async (resource: string, body: JsonObject): Promise<stri
 
 describe('the error response for an object', () => {
   const configMap = { apiVersion: 'v1', kind: 'ConfigMap' };
-  const controller = { apiVersion: 'v1', kind: 'Pod', name: 'a', uid: 'a', controller: true };
+  const controller = { apiVersion: 'v1', kind: 'Pod', name: 'a', controller: true };
+  // Equal references would be merged into one.
+  const controllers = Array.from({ length: 5_000 }, (_, uid) => ({ ...controller, uid: `${uid}` }));
   it.each<[string, JsonObject]>([
     ['wrong labels', { metadata: { name: 'a', labels: numbered('-') } }],
     ['wrong annotations', { metadata: { name: 'a', annotations: numbered('-') } }],
     ['wrong finalizers', { metadata: { name: 'a', finalizers: Object.keys(numbered('-')) } }],
-    [
-      'two controllers',
-      { metadata: { name: 'a', ownerReferences: Array(5_000).fill(controller) } },
-    ],
+    ['two controllers', { metadata: { name: 'a', ownerReferences: controllers } }],
     ['wrong keys', { metadata: { name: 'a' }, data: numbered('?') }],
     ['a name of a megabyte', { metadata: { name: '?'.repeat(1_000_000) } }],
   ])('with %s is small', async (_what, body) => {
