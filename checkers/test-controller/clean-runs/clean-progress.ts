@@ -14,7 +14,7 @@ import { shapeOfLine } from '../run/evidence.js';
 import type { Run } from '../run/run.js';
 import { seconds } from '../run/stopwatch.js';
 import { findCurrentSigns, waitForCause } from './clean-step.js';
-import { predictMissingCrd } from './rejected-samples.js';
+import { predictRejection } from './rejected-samples.js';
 import { isCause, type Sign } from './sign.js';
 import { hasNewRunningPods } from './signs.js';
 import { describeSigns, findSignsOfStep, toStuckNote, type StuckStep } from './stuck-steps.js';
@@ -92,11 +92,10 @@ export class CleanProgress {
     return 'waited';
   }
 
-  onBeforeStart(run: Run): void {
+  async onBeforeStart(run: Run): Promise<void> {
     if (this.#hasAnyRunStarted) return;
     this.#hasAnyRunStarted = true;
-    const advice = predictMissingCrd(run);
-    if (advice !== undefined) this.#deps.onProgress(`  ${advice}`);
+    for (const line of await predictRejection(run)) this.#deps.onProgress(`  ${line}`);
   }
 
   /** Prints the signs at once, since the timeout of the wait is over a minute away. */

@@ -273,8 +273,7 @@ export class CleanRuns {
       try {
         return await use(run, perform, checkpoints);
       } catch (error) {
-        const failedStep =
-          error instanceof SampleError ? error.step : startedSteps[checkpoints.length];
+        const failedStep = startedSteps[checkpoints.length];
         if (settings.signal.aborted) {
           if (failedStep !== undefined) await this.#recordInterruptedStep(run, failedStep);
           throw error;

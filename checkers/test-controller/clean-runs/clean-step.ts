@@ -17,7 +17,7 @@ import type { Run } from '../run/run.js';
 import { manifestFilesOf, manifestsOf } from '../run/settings.js';
 import { findSetupProblem, type SetupProblem } from '../run/setup-hints.js';
 import { seconds, Stopwatch } from '../run/stopwatch.js';
-import { checkSamples, explainRejection, recordMissingNamespaces } from './rejected-samples.js';
+import { explainRejection, recordMissingNamespaces } from './rejected-samples.js';
 import { isCause, type Sign } from './sign.js';
 import { findSigns } from './signs.js';
 import { describeSigns, findStuckSteps, noReactionAdvice } from './stuck-steps.js';
@@ -35,7 +35,7 @@ const shortQuietPeriodMs = (run: Run): number => run.settings.quietMs / 3;
 /** Receives the state of a step that takes long, so that the user need not wait for its timeout. */
 interface StepListener {
   /** Is called when the cluster is set up, and the controller is about to start. */
-  onBeforeStart(run: Run): void;
+  onBeforeStart(run: Run): Promise<void>;
   /** Is called if the controller is quiet but a wait condition does not hold, and again after new output. */
   onUnmetWait(run: Run, step: Step): Promise<void>;
   /** Is called at doubling intervals, if there was activity in the interval. */
@@ -50,10 +50,7 @@ export async function performCleanStep(
   step: Step,
   listener?: StepListener,
 ): Promise<Checkpoint> {
-  if (step.action.type === 'start') {
-    await checkSamples(run);
-    listener?.onBeforeStart(run);
-  }
+  if (step.action.type === 'start') await listener?.onBeforeStart(run);
   await recordMissingNamespaces(run, step);
   await run.perform(step).catch((error: unknown) => {
     throw error instanceof RejectedManifestError ? explainRejection(error, step, run) : error;

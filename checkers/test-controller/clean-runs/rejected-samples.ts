@@ -10,57 +10,43 @@ import { applyObject, isDecodingError, RejectedManifestError } from '../run/acti
 import { excerptFaultLog, isErrorLine } from '../run/evidence.js';
 import { findCrdPath } from '../run/find-crd-path.js';
 import type { Run } from '../run/run.js';
-import { manifestFilesOf, manifestsOf, type Settings } from '../run/settings.js';
+import { manifestFilesOf, type Settings } from '../run/settings.js';
 import { adviseOnNotFound } from './missing-objects.js';
 
 /**
- * Applies the manifests as a dry run, before the controller starts. An error that the controller may
- * still remove, as by installing a CRD or serving a webhook, is left to the manifest's step.
- * @throws SampleError
+ * Applies the manifests as a dry run, before the controller starts, and describes the first that is
+ * rejected. Only its step can fail, because the controller may yet install a CRD or serve a webhook.
  */
-export async function checkSamples(run: Run): Promise<void> {
+export async function predictRejection(run: Run): Promise<string[]> {
   const { settings, environment } = run;
-  // The set-up may have the CRDs of the previous version, which the controller then replaces.
-  if (settings.upgradeFrom !== undefined) return;
-  for (const step of settings.scenario.steps) {
+  for (const [index, step] of settings.scenario.steps.entries()) {
     const { action } = step;
     const manifests = 'manifests' in action ? action.manifests : [];
     const mayChangeSchemas = action.type === 'run' || manifests.some(({ object }) => isCrd(object));
-    if (mayChangeSchemas) return;
+    if (mayChangeSchemas) break;
     if (action.type !== 'apply') continue;
     for (const manifest of manifests) {
       const object = inNamespace(manifest.object, settings.namespace);
-      await applyObject(environment.client, object, { dryRun: true }).catch((error: unknown) => {
-        if (error instanceof ApiError && isPermanent(error, step, settings))
-          throw explainRejection(new RejectedManifestError(manifest, error), step, run);
-      });
+      try {
+        await applyObject(environment.client, object, { dryRun: true });
+      } catch (error) {
+        if (!(error instanceof ApiError)) continue;
+        // A later step may update an object, so its manifest need not be valid by itself.
+        const isInvalid = isDecodingError(error) || (error.code === 422 && index === 1);
+        if (!isInvalid && isServed(object, run)) continue;
+        const { message, details } = explainRejection(
+          new RejectedManifestError(manifest, error),
+          step,
+          run,
+        );
+        return [
+          `Step ${step.number} will fail, unless the controller's own CRDs or webhooks prevent it: ${message}`,
+          ...details,
+        ];
+      }
     }
   }
-}
-
-/**
- * Returns advice if the first step has a kind that is not served before the controller starts. The
- * step itself fails only after a wait, in which the controller could install the CRD.
- */
-export function predictMissingCrd(run: Run): string | undefined {
-  const action = run.settings.scenario.steps[1]?.action;
-  const objects = action?.type === 'apply' ? action.manifests.map(({ object }) => object) : [];
-  const unserved = objects.find((object) => !isServed(object, run));
-  if (unserved === undefined || objects.some(isCrd)) return undefined;
-  return `The cluster lacks the kind ${unserved.kind} of ${unserved.apiVersion}. Unless the controller installs it: ${adviseOnUnservedKind(unserved, run)}`;
-}
-
-function isPermanent(error: ApiError, step: Step, settings: Settings): boolean {
-  if (isDecodingError(error)) return true;
-  // A later step may update an object, so its manifest need not be valid by itself.
-  if (error.code !== 422 || step !== settings.scenario.steps[1]) return false;
-  if (manifestsOf(settings).some(({ object }) => object.kind.startsWith('Mutating'))) return false;
-  // A webhook that the controller registers at its start may fill in a missing field. A cause
-  // without a field comes from an admission policy, which may depend on other objects.
-  const { causes = [] } = error.details ?? {};
-  return causes.every(
-    ({ reason, field }) => reason !== 'FieldValueRequired' && field !== undefined,
-  );
+  return [];
 }
 
 /** Adds the namespaces that the step needs, and that nothing has created, to `sampleNamespaces`. */
@@ -80,14 +66,14 @@ export function explainRejection(
   step: Step,
   run: Run,
 ): InconclusiveError {
-  const blameSample = (advice: string) => new SampleError(message, step, advice);
+  const blameSample = (advice: string) => new SampleError(message, advice);
   const keepEvidence = (advice: string) => new InconclusiveError(message, [`Try: ${advice}`]);
   if (!isServed(object, run))
     return hasRejectedCrd(run)
       ? keepEvidence("Correct the controller's rejected request for a CRD, or add the CRD with -f.")
       : blameSample(adviseOnUnservedKind(object, run));
   if (/failed calling webhook|conversion webhook/.test(apiError.message))
-    return new SampleError(message, step, adviseOnWebhook(run.settings), excerptWebhookLog(run));
+    return new SampleError(message, adviseOnWebhook(run.settings), excerptWebhookLog(run));
   if (apiError.code === 404 && step.action.type === 'patch')
     return keepEvidence('Create the object in an earlier step, or add a wait step for it.');
   if (apiError.code >= 500 && !isDecodingError(apiError)) return new InconclusiveError(message);

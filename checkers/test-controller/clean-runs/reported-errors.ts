@@ -10,7 +10,7 @@ import { isLive, keyOf, type StepEnd } from './sign.js';
 export const connectionFailure =
   /dial (?:tcp|udp)|code = (?:DeadlineExceeded|Unavailable)|E(?:NETUNREACH|HOSTUNREACH|CONNREFUSED|NOTFOUND|AI_AGAIN)|connect ETIMEDOUT|connect(?:ion)? timed out|ConnectTimeout(?:Error|Exception)|network is unreachable|connection refused|no route to host|cannot connect to host|ConnectException|UnknownHostException/i;
 
-/** Their messages for a connection that the server has accepted, and then closed without an answer. */
+/** Matches clients' errors for a connection that the server accepts, and closes without an answer. */
 export const droppedConnection =
   /connection (?:reset|closed|aborted)|closed (?:the )?connection|broken pipe|socket hang up|ECONNRESET|\bEPIPE\b|\bEOF(?:Exception)?\b/i;
 

@@ -1,7 +1,6 @@
 // The errors that end a run or the whole sweep without a finding.
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { flagOf } from '../../option-table.js';
-import type { Step } from './scenario.js';
 import type { SweepDiagnosis, TestControllerOptions } from './types.js';
 
 /** A run has neither passed nor failed. If it is a clean run, this ends the sweep. */
@@ -56,13 +55,11 @@ export class SetupError extends InconclusiveError {
 
 /** The cluster rejects a manifest of a step. */
 export class SampleError extends InconclusiveError {
-  readonly step: Step;
   /** The lines of the controller's log that concern the rejection. */
   readonly log: readonly string[];
 
-  constructor(message: string, step: Step, advice: string, log: readonly string[] = []) {
+  constructor(message: string, advice: string, log: readonly string[] = []) {
     super(message, [`Try: ${advice}`]);
-    this.step = step;
     this.log = log;
   }
 }

@@ -34,16 +34,28 @@ it.each([
 );
 
 it.each([
-  [/step 2 .*spec\.sise/, [{}, { spec: { sise: 1 } }]],
-  [/step 1 .*spec\.size/, [{ spec: { size: 'one' } }]],
-  [/step 1 .*metadata\.name/, [{ metadata: { name: 'Demo' } }]],
+  [/Step 2 .*spec\.sise/, [{}, { spec: { sise: 1 } }]],
+  [/Step 1 .*spec\.size/, [{ spec: { size: 'one' } }]],
+  [/Step 1 .*metadata\.name/, [{ metadata: { name: 'Demo' } }]],
 ])(
   'an invalid sample is reported before the controller starts: %s',
   async (message, versions) => {
     const samples = await Promise.all(versions.map(sample));
-    const { diagnosis } = await sweepReport([...withCrd, ...samples, '--', 'false']);
-    expect(diagnosis.message).toMatch(message);
-    expect(diagnosis.details).toEqual([expect.stringContaining('Try: Correct Widget')]);
+    const { stderr } = await startSweep([...withCrd, ...samples, '--', 'false']).result;
+    expect(stderr).toMatch(message);
+    expect(stderr).toContain('Try: Correct Widget');
+  },
+  timeoutMs,
+);
+
+it.each([
+  ['status', { code: 2, diagnosis: { details: [expect.stringContaining('Try: Correct Widget')] } }],
+  ['extend-crd', { code: 0 }],
+])(
+  'a sample with an unknown field fails unless the controller adds it to the CRD (%s)',
+  async (name, expected) => {
+    const args = [...withCrd, await sample({ spec: { color: 'red' } }), ...controller(name)];
+    expect(await sweepReport(args)).toMatchObject(expected);
   },
   timeoutMs,
 );
@@ -52,7 +64,7 @@ it(
   'the progress names a missing CRD before the controller starts',
   async () => {
     const { stderr } = await startSweep([...clean, '--sample=small.yaml', '--', 'false']).result;
-    expect(stderr).toContain('Unless the controller installs it: Add its CRD with -f crd.yaml.');
+    expect(stderr).toContain('Try: Add its CRD with -f crd.yaml.');
   },
   timeoutMs,
 );
