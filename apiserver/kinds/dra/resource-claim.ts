@@ -127,8 +127,10 @@ const checkRequestUnion: ObjectValidator = (request, ctx) => {
 
 const checkAttribute: ObjectValidator = (constraint, ctx) => {
   if (isSet(constraint, 'matchAttribute')) return;
+  // Kubernetes 1.34 keeps and accepts distinctAttribute even while its feature gate is off.
+  if (isSet(constraint, 'distinctAttribute')) return;
   if (!ctx.release.hasRule('DRAConsumableCapacity')) ctx.required('matchAttribute');
-  else if (!isSet(constraint, 'distinctAttribute'))
+  else
     ctx.required(
       '',
       'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set',
