@@ -1,6 +1,7 @@
 // The text of `frontdesk try --base`, which has only what the change breaks, deletes, restarts and
 // leaves unchecked. With --verbose, report.ts and summary.ts print everything instead.
-import { pluralize, type FailOptions } from '../../checkers/report.js';
+import { append } from '../../checkers/append.js';
+import { pluralize, type FailOptions, type ObjectName } from '../../checkers/report.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';
 import { formatCoverage, joinSections } from '../output/checker-report.js';
@@ -9,9 +10,22 @@ import {
   countWarnings,
   describeFailedRun,
   describeToleratedWarnings,
+  describeUpgrade,
   formatProblems,
-  formatUpgradeChanges,
 } from './report.js';
+
+const maxObjectsInSentence = 10;
+
+/** A long list has a line for each kind, so that one Deployment stands out among many Roles. */
+function formatAffected(verb: string, objects: readonly ObjectName[] = []): string[] {
+  if (objects.length === 0) return [];
+  if (objects.length <= maxObjectsInSentence) return [describeUpgrade(verb, objects)];
+  const namesByKind = new Map<string, string[]>();
+  for (const { kind, namespace, name } of objects)
+    append(namesByKind, kind, namespace === undefined ? name : `${namespace}/${name}`);
+  const lines = [...namesByKind].map(([kind, names]) => `  ${kind} ${names.join(', ')}`);
+  return [`The upgrade ${verb} ${objects.length} objects:`, ...lines.sort()].map(printable);
+}
 
 function formatChange(report: TryReport): string[] {
   const ofChange = {
@@ -23,7 +37,8 @@ function formatChange(report: TryReport): string[] {
     ),
   };
   return [
-    ...formatUpgradeChanges(report),
+    ...formatAffected('restarted', report.upgrade?.restarted),
+    ...formatAffected('deleted', report.upgrade?.deleted),
     ...formatProblems(ofChange).flat(),
     ...formatCoverage({ checked: [], notChecked: report.change?.notChecked ?? [] }),
   ].flatMap((text) => text.split('\n'));

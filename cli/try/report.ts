@@ -152,7 +152,7 @@ export const formatUpgradeChanges = ({ upgrade }: TryReport): string[] =>
     upgrade === undefined || upgrade[verb].length === 0 ? [] : describeUpgrade(verb, upgrade[verb]),
   );
 
-const describeUpgrade = (verb: string, objects: readonly ObjectName[]): string =>
+export const describeUpgrade = (verb: string, objects: readonly ObjectName[]): string =>
   printable(`The upgrade ${verb} ${objects.map(describeObject).join(', ') || 'nothing'}.`);
 
 function formatUpgrade(report: TryReport): string[] {
