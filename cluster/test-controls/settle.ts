@@ -66,7 +66,8 @@ export async function settle(
         quietStepCount += 1;
         continue;
       }
-      // A write that has just begun may change nothing, so it only pauses the quiet period.
+      // Activity restarts the quiet period. A write that has just begun only pauses it, because it
+      // may change nothing.
       if (isActive) quietStepCount = 0;
       if (systemClock.monotonic() - startMs >= timeoutMs) {
         const pending = [...activity.describeInFlight(), ...work];

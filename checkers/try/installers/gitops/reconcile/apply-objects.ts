@@ -243,11 +243,11 @@ class ObjectApplier {
 const stringMapFields = ['annotations', 'data', 'labels', 'stringData'];
 
 /** As when Go decodes it, a null becomes an empty string in a map of strings, and otherwise nothing. */
-function withoutNulls(value: Json | undefined, field = ''): Json {
-  if (Array.isArray(value)) return value.map((item) => withoutNulls(item));
+function decodeNullsAsGo(value: Json | undefined, field = ''): Json {
+  if (Array.isArray(value)) return value.map((item) => decodeNullsAsGo(item));
   if (!isJsonObject(value)) return value ?? null;
   const entries = Object.entries(value).flatMap(([key, member]): [string, Json][] => {
-    if (member !== null && member !== undefined) return [[key, withoutNulls(member, key)]];
+    if (member !== null && member !== undefined) return [[key, decodeNullsAsGo(member, key)]];
     return stringMapFields.includes(field) ? [[key, '']] : [];
   });
   return Object.fromEntries(entries);
@@ -259,7 +259,7 @@ function withoutNulls(value: Json | undefined, field = ''): Json {
  */
 function normalize(manifest: KubeObject): KubeObject {
   // Safe because only nulls are removed.
-  const object = withoutNulls(manifest) as KubeObject;
+  const object = decodeNullsAsGo(manifest) as KubeObject;
   const texts = Object.entries(getStringMap(object, 'stringData'));
   const isValid = texts.length === Object.keys(getObject(object, 'stringData') ?? {}).length;
   if (object.kind !== 'Secret' || texts.length === 0 || !isValid) return object;
