@@ -269,8 +269,8 @@ describeWithBrowser('the lessons in the console', (executablePath) => {
     // The new cluster has none of the objects of the open lesson.
     await ui.page.getByText('step 1 of 10').waitFor();
     await ui.page.getByRole('button', { name: 'All lessons' }).click();
-    const first = ui.page.getByRole('button', { name: /^1\. What is stored/ });
-    expect(await first.ariaSnapshot()).toContain('done');
+    const firstDone = ui.page.getByRole('button', { name: /^\d+\. .*done/ }).first();
+    expect(await firstDone.ariaSnapshot()).toContain('1. What is stored');
   });
 
   it('opens a challenge from a link, and checks commands from a terminal', async () => {

@@ -1,6 +1,7 @@
 // A server for malformed-request tests. It has one ConfigMap, `taken`, and must still be ready
 // after the last test.
-import { afterAll, beforeAll, expect } from '@jest/globals';
+import assert from 'node:assert/strict';
+import { afterAll, beforeAll } from '@jest/globals';
 import type { ApiClient } from './api-client.js';
 import type { Failure } from './failure.js';
 import { ownMapsOnly } from './flags.js';
@@ -27,7 +28,8 @@ export function servedConfigMaps(): { readonly api: ApiClient } {
     await server.api.post(configMaps, configMap('taken'));
   });
   afterAll(async () => {
-    expect((await server.api.get('/readyz')).text).toBe('ok');
+    // An `expect` here would count as the assertion of the test that starts the server.
+    assert.equal((await server.api.get('/readyz')).text, 'ok');
     await server.stop();
   });
   return {
