@@ -1,7 +1,7 @@
 // The text of `frontdesk try --base`, which has only what the change breaks, deletes, restarts and
 // leaves unchecked. With --verbose, report.ts and summary.ts print everything instead.
 import { append } from '../../checkers/append.js';
-import { pluralize, type FailOptions, type ObjectName } from '../../checkers/report.js';
+import { pathOf, pluralize, type FailOptions, type ObjectName } from '../../checkers/report.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';
 import { formatCoverage, joinSections } from '../output/checker-report.js';
@@ -21,8 +21,7 @@ function formatAffected(verb: string, objects: readonly ObjectName[] = []): stri
   if (objects.length === 0) return [];
   if (objects.length <= maxObjectsInSentence) return [describeUpgrade(verb, objects)];
   const namesByKind = new Map<string, string[]>();
-  for (const { kind, namespace, name } of objects)
-    append(namesByKind, kind, namespace === undefined ? name : `${namespace}/${name}`);
+  for (const object of objects) append(namesByKind, object.kind, pathOf(object));
   const lines = [...namesByKind].map(([kind, names]) => `  ${kind} ${names.join(', ')}`);
   return [`The upgrade ${verb} ${objects.length} objects:`, ...lines.sort()].map(printable);
 }
