@@ -73,7 +73,7 @@ export class CleanProgress {
     this.#printNewSigns(run, '    This step looks stuck.', signs);
     const isFirstStuckStep = signs.length > 0 && !this.#isAnyStepStuck;
     this.#isAnyStepStuck ||= signs.length > 0;
-    if (step === scenario.steps.at(-1) && !this.#isAnyStepStuck)
+    if (step === scenario.steps.at(-1) && !this.#isAnyStepStuck && run.controllerChangeCount > 0)
       onProgress('  No step looks stuck.');
 
     const mayAwaitPods =

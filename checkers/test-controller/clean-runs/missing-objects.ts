@@ -113,6 +113,15 @@ const adviseToAdd = (object: string): string => `Add a manifest of ${object} wit
 export const adviseOnNotFound = (message: string): string | undefined =>
   parseNotFound(message).map(({ object }) => adviseToAdd(object))[0];
 
+/** Whether an error says that an object was not found, and the step has deleted that object. */
+export const namesDeletedSample = (line: string, { step: { action } }: StepEnd): boolean =>
+  action.type === 'delete' &&
+  parseNotFound(line).some(({ kind, name }) =>
+    action.manifests.some(
+      ({ object }) => object.metadata.name === name && stemOf(object.kind) === stemOf(kind),
+    ),
+  );
+
 const lookupsOf = (requests: StepEnd['requests'], action: string): Lookup[] =>
   requests
     .filter(({ kind }) => kind !== '')

@@ -1,4 +1,5 @@
 // Declares a sign that a step is stuck, and the helpers that the functions which find signs share.
+import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { writeVerbs } from '../../../cluster/test-controls/match.js';
 import { groupBy } from '../../append.js';
 import { isKind } from '../../recorder.js';
@@ -6,6 +7,7 @@ import type { StepObservation } from '../compare/checkpoint.js';
 import { formatKey, type ObjectKey } from '../model/object-key.js';
 import type { Scenario, Step } from '../model/scenario.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
+import { leaseKind } from '../normalize/leader-lock.js';
 import { describeRequest } from '../run/evidence.js';
 
 export interface Sign {
@@ -40,11 +42,19 @@ export interface StepEnd extends StepObservation {
   readonly harmlessLog: readonly string[];
 }
 
+/** Leader election retries so slowly that a step may see only one attempt. */
+const isDeniedLeaderLock = (request: RequestRecord): boolean =>
+  request.code === 403 && isKind(request, leaseKind);
+
 /** Returns the last of each read that was sent more than once, and always ended with the code. */
 export function findRepeatedReads({ requests }: StepEnd, code: number): StepEnd['requests'] {
   const reads = requests.filter(({ verb }) => !writeVerbs.includes(verb));
   return [...groupBy(reads, describeRequest).values()]
-    .filter((same) => same.length > 1 && same.every((record) => record.code === code))
+    .filter(
+      (same) =>
+        (same.length > 1 || same.some(isDeniedLeaderLock)) &&
+        same.every((record) => record.code === code),
+    )
     .flatMap((same) => same.slice(-1));
 }
 

@@ -26,7 +26,8 @@ import {
   reportsSuccess,
   withoutPassedFailures,
 } from './reported-errors.js';
-import { adviseOnNotFound, findMissingObjects } from './missing-objects.js';
+import { adviseOnDenial } from './denied-requests.js';
+import { adviseOnNotFound, findMissingObjects, namesDeletedSample } from './missing-objects.js';
 import {
   findRepeatedReads,
   isCause,
@@ -114,23 +115,24 @@ const isUnserved = ({ subresource, code, message = '' }: RequestRecord): boolean
   !wrongContainer.test(message) &&
   (subresource === 'exec' || unservedStreams.includes(subresource));
 
-const grantAdvice = "Add the permission to the controller's role.";
-
 const adviseOnRejection = (message: string): string =>
   adviseOnNotFound(message) ?? 'Correct the sample or the manifest that leads to this request.';
 
 /** A 404 or a 409 is part of normal work, and so is a rejection that a later request makes up for. */
-function findRejectedWrites({ requests }: StepEnd): Sign[] {
+function findRejectedWrites({ requests, snapshot }: StepEnd): Sign[] {
   const writes = requests.filter(({ verb }) => writeVerbs.includes(verb));
   const lastWrites = new Map(writes.map((record) => [describeRequest(record), record]));
   return [...lastWrites]
     .filter(([, record]) => isRejected(record) && record.code !== 409 && record.code !== 404)
     .filter(([, record]) => !isUnserved(record))
-    .map(([request, { message = '', deniedPermission }]) => ({
+    .map(([request, record]) => ({
       type: 'blocked',
       reason: `the API server rejects the request "${request}"`,
-      evidence: `${request} is rejected: ${message}`,
-      advice: deniedPermission === undefined ? adviseOnRejection(message) : grantAdvice,
+      evidence: `${request} is rejected: ${record.message ?? ''}`,
+      advice:
+        record.deniedPermission === undefined
+          ? adviseOnRejection(record.message ?? '')
+          : adviseOnDenial(record, snapshot),
     }));
 }
 
@@ -141,7 +143,7 @@ const findDeniedReads = (end: StepEnd): Sign[] =>
       type: 'blocked',
       reason: `RBAC denies the request "${describeRequest(record)}"`,
       evidence: `${describeRequest(record)} keeps getting 403: ${record.message ?? ''}`,
-      advice: grantAdvice,
+      advice: adviseOnDenial(record, end.snapshot),
     }));
 
 /** If the Pods of a workload such as a StatefulSet are rejected, only an Event says so. */
@@ -371,14 +373,22 @@ const adviseOnSymptom = (end: StepEnd): string =>
   `${hasRunningPrograms(end) ? `${adviseOnProgram(end)} ` : ''}If the controller lacks an object, add it with -f or correct the sample. ${adviseOnMoreTime(end)} If this is the intended result, pass --accept clean-runs-stuck.`;
 
 function findRepeatedError(end: StepEnd): Sign[] {
-  const line = listRepeatedErrors(end).at(-1);
+  const errors = listRepeatedErrors(end);
+  const line = errors.at(-1);
   if (line === undefined) return [];
   const reason = connectionFailure.test(line)
     ? 'the controller cannot connect to a server that it needs'
     : 'the controller keeps logging the same error';
-  const evidence = `the controller keeps logging ${quoteLine(line)}`;
+  // The last error often comes from the framework, and the one before it has the details.
+  const evidence = `the controller keeps logging ${errors
+    .slice(-2)
+    .map((it) => quoteLine(it))
+    .join(', and ')}`;
   const evidenceInNote = `it keeps logging ${quoteLine(line)}`;
-  return [{ type: 'symptom', reason, evidence, evidenceInNote, advice: adviseOnSymptom(end) }];
+  const advice = namesDeletedSample(line, end)
+    ? 'This step has deleted that object. Make the controller stop retrying it, as with client.IgnoreNotFound.'
+    : adviseOnSymptom(end);
+  return [{ type: 'symptom', reason, evidence, evidenceInNote, advice }];
 }
 
 const findFailingStatuses = (end: StepEnd): Sign[] =>

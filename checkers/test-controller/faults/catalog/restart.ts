@@ -1,8 +1,11 @@
 // The controller is restarted when it has finished a step, so it has no reason to write anything.
 import { writesBetween } from '../../compare/compare-work.js';
-import { isStatusPath } from '../../model/field-path.js';
+import type { Difference } from '../../model/difference.js';
+import { isOwnAnnotation, isStatusPath } from '../../model/field-path.js';
+import { masks } from '../../model/masks.js';
+import { groupOf, hasSameValue, valueAt } from '../../model/state.js';
 import { expectPromptReaction } from '../fault-context.js';
-import { defineFault } from '../fault.js';
+import { defineFault, type Circumstances } from '../fault.js';
 
 export const restart = defineFault({
   name: 'restart',
@@ -37,9 +40,20 @@ export const restart = defineFault({
     {
       name: 'status-after-restart',
       severity: 'warning',
-      summary: "After a restart, the operator changed the Database's status.",
-      explain: ({ type, field, message }) =>
-        type === 'write' && isStatusPath(field) && `${message} after a restart`,
+      summary:
+        "After a restart, the operator changed the Database's status, or only the time in an annotation.",
+      explain: (difference, circumstances) =>
+        difference.type === 'write' &&
+        (isStatusPath(difference.field) || isRenewedTime(difference, circumstances)) &&
+        `${difference.message} after a restart`,
     },
   ],
 });
+
+/** An annotation such as `last-sync` serves as a status. One in a Pod template would start a rollout. */
+function isRenewedTime(difference: Difference, { before, state }: Circumstances): boolean {
+  const { object, field } = difference;
+  if (field === undefined || !isOwnAnnotation(field)) return false;
+  const hasTime = valueAt(groupOf(state, object).fields(), field)?.includes(masks.time) === true;
+  return hasTime && hasSameValue(difference, before, state);
+}
