@@ -372,6 +372,8 @@ function findFailedConnections(end: StepEnd): Sign[] {
 const adviseOnSymptom = (end: StepEnd): string =>
   `${hasRunningPrograms(end) ? `${adviseOnProgram(end)} ` : ''}If the controller lacks an object, add it with -f or correct the sample. ${adviseOnMoreTime(end)} If this is the intended result, pass --accept clean-runs-stuck.`;
 
+const maxQuotedErrors = 3;
+
 function findRepeatedError(end: StepEnd): Sign[] {
   const errors = listRepeatedErrors(end);
   const line = errors.at(-1);
@@ -379,11 +381,9 @@ function findRepeatedError(end: StepEnd): Sign[] {
   const reason = connectionFailure.test(line)
     ? 'the controller cannot connect to a server that it needs'
     : 'the controller keeps logging the same error';
-  // The last error often comes from the framework, and the one before it has the details.
-  const evidence = `the controller keeps logging ${errors
-    .slice(-2)
-    .map((it) => quoteLine(it))
-    .join(', and ')}`;
+  // The last error often comes from the framework, and an earlier one has the details.
+  const quotes = errors.slice(-maxQuotedErrors).map((it) => quoteLine(it));
+  const evidence = `the controller keeps logging ${quotes.join('; ')}`;
   const evidenceInNote = `it keeps logging ${quoteLine(line)}`;
   const advice = namesDeletedSample(line, end)
     ? 'This step has deleted that object. Make the controller stop retrying it, as with client.IgnoreNotFound.'
