@@ -45,7 +45,7 @@ export const createLocalHost = (): ClientHost => ({
   openEditor: async () => (await import('./local-editor.js')).localEditor,
   checkKeyPair,
   controllersAdvice:
-    'To run them, start the server with --simulated-nodes=1, or run `frontdesk learn start-controllers`.',
+    'To run them, start the server with --simulated-nodes=1. Under `frontdesk learn`, run `frontdesk learn start-controllers`.',
 });
 
 async function checkKeyPair(certificate: string, key: string): Promise<void> {
