@@ -1,7 +1,7 @@
 // Prepares what one run of the controller under test needs: a new cluster with the set-up manifests
 // (those of -f and -k), kubeconfigs, free ports and serving certificates for webhooks.
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cloneJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -25,7 +25,7 @@ import { PodLauncher, type Launch } from '../pod/pod-launcher.js';
 import type { PodPrograms } from '../programs/pod-programs.js';
 import { installSetup } from './install-setup.js';
 import { fillPaths, reservePorts, type Ports } from './placeholders.js';
-import { removeDirectory } from './remove-directory.js';
+import { removeRunDirectory } from './remove-directory.js';
 
 export interface Environment {
   readonly cluster: CheckedCluster;
@@ -70,11 +70,8 @@ export async function openEnvironment(settings: Settings): Promise<Environment> 
     await launcher?.close();
     await cluster?.stop();
     ports.release();
-    // Removing it synchronously would hold up all other runs, so that is only the fallback. The end
-    // of the sweep tries again, and warns if it fails.
-    await rm(directory, { recursive: true, force: true }).catch(() => {
-      removeDirectory(directory);
-    });
+    // The end of the sweep tries again, and warns if it fails.
+    await removeRunDirectory(directory);
   };
   try {
     programs = await openPrograms(settings, directory);

@@ -1,7 +1,15 @@
 // Removes a temporary directory in which the controller or the programs of Pods have written.
 import { chmodSync, readdirSync, rmSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.js';
+
+/** A synchronous removal would hold up all other runs, so that is only the fallback. */
+export async function removeRunDirectory(path: string): Promise<void> {
+  await rm(path, { recursive: true, force: true }).catch(() => {
+    removeDirectory(path);
+  });
+}
 
 /** It is synchronous and never throws, because it also runs while the process exits. */
 export function removeDirectory(path: string, onFailure?: (message: string) => void): void {

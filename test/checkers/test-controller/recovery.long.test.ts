@@ -1,4 +1,4 @@
-// What a sweep concludes from a long wait, and how it avoids such waits.
+// Tests the verdicts that follow a long wait, and the ways in which a sweep avoids such waits.
 import { describe, expect, it } from '@jest/globals';
 import { startSweep, sweepReport } from './sweep.js';
 
