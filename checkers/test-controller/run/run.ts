@@ -34,6 +34,8 @@ import { maxWallMs, seconds, Stopwatch } from './stopwatch.js';
 /** After this much quiet time, a run counts as only waiting, and calls `onWaiting`. */
 const waitingAfterMs = 250;
 const actionRetryMs = 100;
+/** These kinds make up most of a cluster's data, and few controllers write them. */
+const setupKinds = ['CustomResourceDefinition', 'ClusterRole', 'ClusterRoleBinding'];
 
 /**
  * Matches client-go's errors for a server that is too slow. They point to an overloaded machine,
@@ -91,6 +93,9 @@ export class Run {
   /** A tick compares these with the current values, to see whether anything has happened. */
   #atLastTick = { activity: '', requestCount: 0 };
   #stepStart = { timeMs: 0, afterId: 0, lineCount: 0, failedConnectionCount: 0 };
+  /** The `setupKinds` that nothing has written since the set-up, so that one list is enough. */
+  readonly #unchangedKinds = new Set(setupKinds);
+  #hasTakenSnapshot = false;
   /** Cancels a step's action that is still pending when the run ends. */
   readonly #ended = new AbortController();
 
@@ -122,6 +127,7 @@ export class Run {
       prepare: () => this.#prepareStart(),
     });
     environment.cluster.recorder.onWrite((record, write) => {
+      this.#unchangedKinds.delete(record.kind);
       if (!isChange(record, write, settings.scenario.ignore)) return;
       this.changeCount += 1;
       const isByController = write.request.user === environment.user;
@@ -200,7 +206,11 @@ export class Run {
     // The Nodes are older than the recorder, so it learns of them only from a list.
     const lacksNodes = recorder.list({ group: '', kind: 'Node' }).length === 0;
     const nodes = lacksNodes ? [{ apiVersion: 'v1', kind: 'Node' }] : [];
-    await recorder.refresh(client, [...recorder.writtenKinds, ...nodes]);
+    const kinds = recorder.writtenKinds.filter(
+      ({ kind }) => !this.#hasTakenSnapshot || !this.#unchangedKinds.has(kind),
+    );
+    await recorder.refresh(client, [...kinds, ...nodes]);
+    this.#hasTakenSnapshot = true;
     return takeSnapshot(recorder, {
       controllerUser,
       ignore: this.settings.scenario.ignore,
