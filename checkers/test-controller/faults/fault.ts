@@ -86,6 +86,8 @@ interface RunFields {
   readonly notApplicable?: string | undefined;
   /** True if the run is skipped by default, because similar writes are tested instead. */
   readonly isSampledOut?: boolean;
+  /** Whether --quick prefers another run of the same variant. */
+  readonly isSecondChoice?: boolean;
   /** Without `write`, --quick performs one run of each variant in a step. Default: `idSuffix`. */
   readonly variant?: string | undefined;
 }

@@ -28,7 +28,7 @@ export function reduceToQuickPlan(
   });
 }
 
-/** The runs of a class differ only in the name of an object, or in the number of a later write. */
+/** The runs of a class differ only in a detail, such as an object's name or a later write's number. */
 function classOf(planned: PlannedRun): string {
   const { step, fault, write, variant } = planned;
   const { verb, group, resource, subresource } = write?.point.match ?? {};
@@ -41,6 +41,7 @@ function classOf(planned: PlannedRun): string {
  * faults thus get the same object, and so interrupt the work both before and after its write.
  */
 function byPreference(a: PlannedRun, b: PlannedRun): number {
-  const rankOf = ({ fault }: PlannedRun): number => (fault.coveredBy === undefined ? 0 : 1);
+  const rankOf = ({ fault, isSecondChoice = false }: PlannedRun): number =>
+    Number(isSecondChoice || fault.coveredBy !== undefined);
   return rankOf(a) - rankOf(b) || (a.id < b.id ? -1 : 1);
 }

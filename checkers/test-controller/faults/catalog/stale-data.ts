@@ -145,6 +145,8 @@ function planStaleViews(context: PlanContext): RunPlan<StaleView>[] {
     },
     {
       idSuffix: 'current',
+      variant: 'settled',
+      isSecondChoice: true,
       description: `${prefix} the start of this step`,
       params: { ...view, step, edge: 'after' },
       notApplicable,
@@ -155,6 +157,8 @@ function planStaleViews(context: PlanContext): RunPlan<StaleView>[] {
   if (streamedResources.length > 0)
     runs.push({
       idSuffix: 'all',
+      variant: 'previous',
+      isSecondChoice: true,
       description: 'restart onto a view of all objects from the start of the previous step',
       params: { ...view, matches: allResources, step: previous, edge: 'after', hidesUpdate },
     });

@@ -20,10 +20,13 @@ it('the quick plan has one run of each class, whatever the order of the writes',
     crashAt('pods', 'c'),
     crashAt('secrets', 'c'),
     runOf(watchClose),
+    { ...runOf(restart), id: 'a', isSecondChoice: true },
+    runOf(restart),
   ];
   for (const ordered of [plan, plan.toReversed()]) {
     const omitted = reduceToQuickPlan(ordered, {}, []).filter((it) => it.similarRunId);
     expect(Object.fromEntries(omitted.map((it) => [it.id, it.similarRunId]))).toEqual({
+      a: 'restart',
       'pods/b:3': 'pods/b:2',
       'pods/c:1': 'pods/b:1',
     });
