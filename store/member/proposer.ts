@@ -65,6 +65,8 @@ export class Proposer {
       result = await this.#replica.propose(command, term);
     } catch (error) {
       this.#counters.onProposalSettled(error);
+      // The alarm may have been raised after the check above, and the state machine names no cause.
+      if (error instanceof StoreError && error.code === 'no-space') this.#throwIfHeapAlarm();
       throw error;
     }
     this.#counters.onProposalSettled();
@@ -84,14 +86,18 @@ export class Proposer {
     const limitBytes = quotaBytes > 0 ? quotaBytes : Infinity;
     if (!machine.hasAlarm('nospace'))
       return usedBytes + cost < limitBytes ? undefined : this.#raiseAlarm();
-    const fullMember = findMemberWithFullHeap(this.#replica, this.#transport);
-    if (fullMember) throw heapFullError(`member ${fullMember.name}`);
+    this.#throwIfHeapAlarm();
     const hasSpace = autoDisarmNoSpace && usedBytes + cost < limitBytes * disarmThreshold;
     // Any heap alarm that is left belongs to a member that is down or was removed.
     const obsolete = hasSpace
       ? machine.memberAlarms.filter(({ alarm }) => alarm === 'nospace').map(({ member }) => member)
       : listHeapAlarms(this.#replica);
     return obsolete.length > 0 ? this.#clearAlarms(obsolete) : undefined;
+  }
+
+  #throwIfHeapAlarm(): void {
+    const fullMember = findMemberWithFullHeap(this.#replica, this.#transport);
+    if (fullMember) throw heapFullError(`member ${fullMember.name}`);
   }
 
   async #raiseAlarm(): Promise<never> {

@@ -46,7 +46,7 @@ eventually() {
 fails_with() {
   local output
   if output=$("${@:2}" 2>&1) || [[ $output != *"$1"* ]]; then
-    echo "expected '${*:2}' to fail with '$1', but it printed: ${output: -600}" >&2
+    echo "expected '${*:2}' to fail with '$1', but it printed: $(tail -c 600 <<< "$output")" >&2
     return 1
   fi
 }

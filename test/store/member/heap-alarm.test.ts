@@ -1,6 +1,5 @@
 import { expect, it } from '@jest/globals';
 import { onTestFinished } from '../../support/cleanup.js';
-import { until } from '../../support/until.js';
 import { put, retryOn, TestNodes } from './test-nodes.js';
 
 it.each(['down', 'removed'])(
@@ -21,7 +20,13 @@ it.each(['down', 'removed'])(
     const [leader, full] = [await nodes.leader(), await nodes.follower()];
     const { memberId } = full.header();
     heaps[names.indexOf(full.name)]!.isFull = true;
-    await until(async () => (await leader.store.status()).alarms.includes('nospace'));
+    // Some of these puts are in flight when the alarm is raised.
+    const putUntilRejected = async () => {
+      for (;;) await put(leader, 'key');
+    };
+    for (const { reason } of await Promise.allSettled(Array.from({ length: 16 }, putUntilRejected)))
+      expect(reason.message).toContain(`heap of member ${full.name}`);
+    expect((await leader.store.status()).alarms).toContain('nospace');
     await expect(put(leader, 'key')).rejects.toThrow(`heap of member ${full.name}`);
 
     await nodes.stop(full.name);
