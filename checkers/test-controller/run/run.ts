@@ -154,11 +154,13 @@ export class Run {
 
   /**
    * A fingerprint that differs whenever something has happened: an object has changed, a write was
-   * rejected, the controller has sent a request that it had not sent before, or a step has begun.
+   * rejected, the controller has sent a request that it had not sent before, a Pod's program has begun
+   * to listen, or a step has begun.
    */
   get activity(): string {
     const { rejectionCount, distinctCount } = this.tracker;
-    return [this.changeCount, rejectionCount, distinctCount, this.#stepStart.timeMs].join(' ');
+    const counts = [this.changeCount, rejectionCount, distinctCount, this.#listeningCount];
+    return [...counts, this.#stepStart.timeMs].join(' ');
   }
 
   /** Whether the step's Pods have had the time to start, so that one that has not is stuck. */
