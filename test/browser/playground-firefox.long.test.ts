@@ -2,12 +2,34 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { whatIsStored } from '../../console/lessons/1-what-is-stored.js';
 import { findBrowser } from '../support/describe-with-browser.js';
-import { openInFirefox } from './firefox.js';
+import { playInFirefox } from './firefox.js';
 import { buildPlayground, playgroundUrl } from './playground-page.js';
 
 const timeoutMs = 240_000;
 const executablePath = findBrowser(['firefox', 'firefox-esr']);
 const describeWithFirefox = executablePath === undefined ? describe.skip : describe;
+
+async function play(page, steps) {
+  await page.textOf('#console:not(:has(#cluster-status)) #diagram', ' keys');
+  for (const { prediction, command } of steps) {
+    if (prediction) await page.click('.prediction button', prediction.choices[prediction.answer]);
+    await page.click('[aria-live] .run');
+    await page.textOf('.done', command);
+  }
+  const terminal = await page.textOf('.xterm-rows', 'deleted');
+
+  await page.click('button', 'All lessons');
+  await page.click('button', 'Recover a deleted namespace');
+  await page.click('button', 'Set up');
+  await page.textOf('.xterm-rows', 'is set up');
+  await page.click('button', 'Show a solution');
+  for (const output of ['> challenge-6', 'Restored', 'orders created']) {
+    await page.click('.feedback .run');
+    await page.textOf('.xterm-rows', output);
+  }
+  await page.click('.check');
+  return { terminal, answer: await page.textOf('.feedback .answer') };
+}
 
 describeWithFirefox('the playground in Firefox, if that is in the PATH', () => {
   beforeAll(() => buildPlayground(), timeoutMs);
@@ -15,27 +37,11 @@ describeWithFirefox('the playground in Firefox, if that is in the PATH', () => {
   it(
     'plays lesson 1, and accepts the solution of challenge 6',
     async () => {
-      const page = await openInFirefox(executablePath, `${playgroundUrl}#lesson=1`);
-      await page.textOf('#console:not(:has(#cluster-status)) #diagram', ' keys');
-      for (const { prediction, command } of whatIsStored.steps) {
-        if (prediction)
-          await page.click('.prediction button', prediction.choices[prediction.answer]);
-        await page.click('[aria-live] .run');
-        await page.textOf('.done', command);
-      }
-      expect(await page.textOf('.xterm-rows', 'deleted')).toMatch(/day:\smonday/);
-
-      await page.click('button', 'All lessons');
-      await page.click('button', 'Recover a deleted namespace');
-      await page.click('button', 'Set up');
-      await page.textOf('.xterm-rows', 'is set up');
-      await page.click('button', 'Show a solution');
-      for (const output of ['> challenge-6', 'Restored', 'orders created']) {
-        await page.click('.feedback .run');
-        await page.textOf('.xterm-rows', output);
-      }
-      await page.click('.check');
-      expect(await page.textOf('.feedback .answer')).toBe('✓ Solved');
+      const url = new URL('#lesson=1', playgroundUrl);
+      expect(await playInFirefox(executablePath, url, play, whatIsStored.steps)).toEqual({
+        terminal: expect.stringMatching(/day:\smonday/),
+        answer: '✓ Solved',
+      });
     },
     timeoutMs,
   );
