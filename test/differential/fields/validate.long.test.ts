@@ -12,7 +12,7 @@ const seed = Number(process.env.PROPERTY_SEED ?? 1);
 
 /** Rejections for the state or the settings of the cluster, or for the URL of the request. */
 const dependsOnCluster =
-  /" not found|no PriorityClass|priority admission controller|not configured|failed to allocate|valid range|already exists|does not match the namespace|admin access/;
+  /" not found|no PriorityClass|priority admission controller|not configured|failed to allocate|valid range|already exists|does not match (?:the |event\.)namespace|admin access/;
 
 it('validate accepts exactly the creates that the server accepts', async () => {
   const catalog = new KindCatalog();

@@ -101,9 +101,10 @@ describe('try --confine-to-repository', () => {
       'shared.yaml': configMap('linked'),
     });
     symlinkSync('../../shared.yaml', 'web/templates/shared.yaml');
-    expect(await run('web')).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining('default/linked, default/dependency'),
-    });
+    const { code, stdout } = await run('web');
+    expect(code).toBe(0);
+    // Helm creates the objects of one kind in no fixed order.
+    expect(stdout).toContain('default/linked');
+    expect(stdout).toContain('default/dependency');
   });
 });
