@@ -121,6 +121,7 @@ stage_node-versions() {
 # Programs that were written against a release must keep working.
 stage_release() {
   need_packages etcd etcdctl haproxy bwrap ip openssl docker-registry
+  need_flux
   npm run --silent test:release -- --all-releases
 }
 
