@@ -34,6 +34,8 @@ const unowned = new Map<string, readonly string[]>([
   ['pods', ['spec', 'metadata.ownerReferences', 'metadata.deletionTimestamp']],
   ['certificatesigningrequests', ['spec', 'status.conditions']],
   ['customresourcedefinitions', specAndMetadata],
+  // As in kube-apiserver, an apply owns a claim's metadata even though it cannot change it.
+  ['resourceclaims', specOnly],
 ]);
 
 /** Returns dotted paths. The same array instance is returned for each call with a resource. */

@@ -86,4 +86,21 @@ describe('a status', () => {
     expect(theirs?.fieldsV1).toEqual({ 'f:status': { 'f:message': {} } });
     expect(object).toHaveProperty('spec.containers.0.image', 'i:1');
   });
+
+  it('applied to a ResourceClaim owns the labels that it cannot change', async () => {
+    const claims = { group: 'resource.k8s.io', resource: 'resourceclaims' };
+    await fixture.create({ ...claims, body: { metadata: { name: 'a' }, spec: {} } });
+    const metadata = { labels: { app: 'web' } };
+    const { object } = await fixture.request('patch', {
+      ...claims,
+      name: 'a',
+      subresource: 'status',
+      query: 'fieldManager=driver',
+      body: { apiVersion: 'resource.k8s.io/v1', kind: 'ResourceClaim', metadata },
+      contentType: 'application/apply-patch+yaml',
+    });
+    const theirs = object.metadata.managedFields?.find(({ manager }) => manager === 'driver');
+    expect(theirs?.fieldsV1).toEqual({ 'f:metadata': { 'f:labels': { 'f:app': {} } } });
+    expect(object.metadata.labels).toBeUndefined();
+  });
 });
