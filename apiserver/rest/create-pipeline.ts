@@ -56,7 +56,6 @@ export function prepareCreate(
   ownership: CreateOwnership,
   names: NameGenerator,
 ): MaybePromise<Mutation> {
-  ensureNamespaceMatches(write.request, object);
   const sentVersion = object.metadata.resourceVersion ?? '';
   wipeMetadata(object);
   const admission = new WriteAdmissionRequest(write, object, undefined);

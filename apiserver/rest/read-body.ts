@@ -20,7 +20,6 @@ import { sizeOf, type RestRequest } from './rest-request.js';
 import { rejectOversizedObject, rejectOversizedBody } from './size-limits.js';
 import { WriteYielder } from './write-yielder.js';
 import type { MaybePromise } from '../../runtime/maybe-promise.js';
-import { isSet } from '../apimachinery/field-accessors.js';
 import { dedupeOwnerReferences } from './metadata-rules.js';
 
 /** The expected kind of a body: the resource's own, or a subresource's such as Scale or Binding. */
@@ -68,7 +67,9 @@ export async function readBody(
 
   if (yielder.isLarge) await yielder.next();
   request.auditRequestObject?.(object);
-  if (isSet(object, 'metadata')) dedupeOwnerReferences(object, 'decoded', request.warn);
+  ensureNamespaceMatches(request, object);
+  if (request.verb === 'update') checkName(request, object);
+  dedupeOwnerReferences(object, 'decoded', request.warn);
   return object;
 }
 

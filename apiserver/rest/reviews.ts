@@ -22,7 +22,7 @@ import { fillZeros } from '../schema/zero-values.js';
 import { reviewAccess } from './access-reviews.js';
 import { writeParameters } from './query-options.js';
 import { wipeMetadata } from './new-object.js';
-import { ownKind, readBody, ensureNamespaceMatches } from './read-body.js';
+import { ownKind, readBody } from './read-body.js';
 import { type RestRequest, type RestReply, objectReply } from './rest-request.js';
 import type { RestDeps } from './rest-deps.js';
 import { bindByBody } from './subresources/binding.js';
@@ -61,7 +61,6 @@ export async function review(deps: RestDeps, request: RestRequest): Promise<Rest
   const { resourceVersion } = object.metadata;
   wipeMetadata(object);
   if (resourceVersion !== undefined) object.metadata.resourceVersion = resourceVersion;
-  ensureNamespaceMatches(request, object);
   const spec = isJsonObject(object['spec']) ? object['spec'] : {};
   const metadata: JsonObject = { ...object.metadata };
   const status = await handler(deps, request, spec, metadata);

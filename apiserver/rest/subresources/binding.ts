@@ -19,7 +19,7 @@ import {
   getString,
 } from '../../apimachinery/field-accessors.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
-import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
+import { checkParentName, readBody } from '../read-body.js';
 import {
   withRequestChanges,
   type RestRequest,
@@ -65,11 +65,9 @@ export async function bindByBody(
   return bind(deps, request, pods, binding, { resource: request.resource, subresource: undefined });
 }
 
-async function readBinding(deps: RestDeps, request: RestRequest): Promise<KubeObject> {
+function readBinding(deps: RestDeps, request: RestRequest): Promise<KubeObject> {
   const { fieldValidation } = writeParameters(request.query, 'CreateOptions');
-  const binding = await readBody(deps, request, bindingKind, fieldValidation);
-  ensureNamespaceMatches(request, binding);
-  return binding;
+  return readBody(deps, request, bindingKind, fieldValidation);
 }
 
 async function bind(

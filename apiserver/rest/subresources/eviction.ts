@@ -13,7 +13,7 @@ import { requireUnchanged, type StoredEntry, type WritePrecondition } from '../.
 import { deleteOptions } from '../delete-options.js';
 import { removeObject } from '../verbs/delete.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
-import { checkParentName, readBody, ensureNamespaceMatches } from '../read-body.js';
+import { checkParentName, readBody } from '../read-body.js';
 import {
   withRequestChanges,
   type RestRequest,
@@ -33,7 +33,6 @@ const evictionKind = {
 export async function evict(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const parameters = writeParameters(request.query, 'CreateOptions');
   const eviction = await readBody(deps, request, evictionKind, parameters.fieldValidation);
-  ensureNamespaceMatches(request, eviction);
   const { name = '', namespace } = request;
   checkParentName(request, eviction, 'Eviction');
   const value = getObject(eviction, 'deleteOptions') ?? {};

@@ -16,7 +16,7 @@ import type { JsonObject, KubeObject } from '../../apimachinery/kube-object.js';
 import { formatTime } from '../../apimachinery/time.js';
 import { admissionRequestOf } from '../admission-request.js';
 import { toAdmissionOptions, writeParameters } from '../query-options.js';
-import { readBody, ensureNamespaceMatches } from '../read-body.js';
+import { readBody } from '../read-body.js';
 import { type RestRequest, type RestReply, objectReply } from '../rest-request.js';
 import type { RestDeps } from '../rest-deps.js';
 import { boundObjects, findCore, type BoundObjects } from './token-binding.js';
@@ -36,7 +36,6 @@ const yearSeconds = 365 * 24 * hourSeconds;
 export async function createToken(deps: RestDeps, request: RestRequest): Promise<RestReply> {
   const { fieldValidation, isDryRun } = writeParameters(request.query, 'CreateOptions');
   const body = await readBody(deps, request, tokenRequest, fieldValidation);
-  ensureNamespaceMatches(request, body);
   const spec = getOrCreateObject(body, 'spec');
   spec['expirationSeconds'] ??= hourSeconds;
   const admitted = admissionRequestOf(request, {

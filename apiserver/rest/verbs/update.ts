@@ -4,7 +4,7 @@ import { cloneJson } from '../../apimachinery/json/json.js';
 import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { ObjectLocation, WriteResult } from '../../storage/index.js';
 import { writeParameters } from '../query-options.js';
-import { checkName, ensureNamespaceMatches, ownKind, readBody } from '../read-body.js';
+import { ownKind, readBody } from '../read-body.js';
 import type { RestDeps } from '../rest-deps.js';
 import { throwIfAborted, type RestReply, type RestRequest } from '../rest-request.js';
 import { mainRules, prepareUpdate, uidMismatch, type UpdateRules } from '../update-pipeline.js';
@@ -28,8 +28,6 @@ export async function update(
     parameters.fieldValidation,
     yielder,
   );
-  ensureNamespaceMatches(request, object);
-  checkName(request, object);
 
   const location = storage.locate(namespace, name);
   const mayCreate = rules.isMain && resource.strategy.allowCreateOnUpdate === true;

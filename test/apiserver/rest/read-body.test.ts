@@ -73,3 +73,32 @@ describe('a byte field given as an array', () => {
     );
   });
 });
+
+describe('a repeated owner reference', () => {
+  const owner = { apiVersion: 'v1', kind: 'Node', name: 'node-1', uid: '1' };
+  const configMap = (metadata) => ({
+    resource: 'configmaps',
+    query: 'dryRun=All',
+    body: { metadata: { name: 'a', ownerReferences: [owner, owner], ...metadata } },
+  });
+
+  it('is removed with a warning', async () => {
+    fixture.warnings.length = 0;
+    const { metadata } = await fixture.create(configMap({}));
+    expect(metadata.ownerReferences).toEqual([owner]);
+    expect(fixture.warnings).toEqual([expect.stringContaining('duplicate UID(s) observed: 1')]);
+  });
+
+  it.each([
+    ['create', 'namespace'],
+    ['update', 'namespace'],
+    ['update', 'name'],
+  ])('gets no warning on %s if the %s differs from the URL', async (verb, field) => {
+    fixture.warnings.length = 0;
+    const request = { ...configMap({ [field]: 'other' }), name: 'a' };
+    expect((await fixture.refusal(verb, request)).message).toContain(
+      `does not match the ${field} `,
+    );
+    expect(fixture.warnings).toEqual([]);
+  });
+});
