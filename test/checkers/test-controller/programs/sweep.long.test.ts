@@ -121,6 +121,35 @@ describeWithPodNetwork('test-controller --pod-program', () => {
     timeoutMs,
   );
 
+  it(
+    'gives the controller a whole quiet period after its first connection to a program',
+    async () => {
+      // Each of the two waits is shorter than the quiet period, but together they are longer.
+      const lateRule = JSON.stringify({
+        match: { container: 'broker' },
+        command: ['sh', '-c', 'sleep 4; exec node stand-in.js'],
+      });
+      const pauseAfterConnecting = (directory) => {
+        const source = readFileSync(`${directory}/operator.js`, 'utf8')
+          .replace(/readinessProbe: .*/, '')
+          .replace(
+            /const url = .*/,
+            `$&
+            const { setTimeout: sleep } = await import('node:timers/promises');
+            while (!(await fetch(url).catch(() => false))) await sleep(250);
+            await sleep(4000);`,
+          );
+        writeFileSync(`${directory}/operator.js`, source);
+      };
+      const flags = ['--pod-program', lateRule, '--replay=clean', '--quiet-period=6s'];
+      expect(await startSweep(flags, {}, pauseAfterConnecting).result).toMatchObject({
+        code: 0,
+        stderr: expect.stringMatching(/step 1 .*Broker/),
+      });
+    },
+    timeoutMs,
+  );
+
   it.each([
     ['[node, renamed.js]', 2, /INCONCLUSIVE: .*program has exited\n.*Cannot find module/],
     ['[sleep, "600"]', 0, /is not ready \(Readiness probe failed: connect ECONNREFUSED \S+:8080\)/],
