@@ -126,10 +126,10 @@ const checkRequestUnion: ObjectValidator = (request, ctx) => {
 };
 
 const checkAttribute: ObjectValidator = (constraint, ctx) => {
-  if (isSet(constraint, 'matchAttribute')) return;
-  // Kubernetes 1.34 keeps and accepts distinctAttribute even while its feature gate is off.
-  if (isSet(constraint, 'distinctAttribute')) return;
-  if (!ctx.release.hasRule('DRAConsumableCapacity')) ctx.required('matchAttribute');
+  // Kubernetes 1.34 keeps and validates distinctAttribute even while its feature gate is off.
+  const field = ['matchAttribute', 'distinctAttribute'].find((name) => isSet(constraint, name));
+  if (field !== undefined) ctx.check(field, constraint[field], attribute);
+  else if (!ctx.release.hasRule('DRAConsumableCapacity')) ctx.required('matchAttribute');
   else
     ctx.required(
       '',
@@ -146,14 +146,7 @@ const attribute: FieldValidator = (value, ctx) => {
 /** Validates constraints and configurations, which apply to all requests or to those they name. */
 const checkConstraintsAndConfig: ObjectValidator = (devices, ctx) => {
   const requestRefs = requestNameRefs(deviceRequestNames(devices));
-  const constraint = objectValidator(
-    {
-      requests: [maxItems(32), requestRefs],
-      matchAttribute: ifSet(attribute),
-      distinctAttribute: fromRelease('DRAConsumableCapacity', ifSet(attribute)),
-    },
-    checkAttribute,
-  );
+  const constraint = objectValidator({ requests: [maxItems(32), requestRefs] }, checkAttribute);
   ctx.check('constraints', devices['constraints'], allOf(maxItems(32), eachItem(constraint)));
   ctx.check(
     'config',

@@ -212,6 +212,16 @@ it('a CRD with a placeholder CA bundle is served, but not listed in discovery', 
   expect((await api.get('/apis')).text).not.toContain('example.com');
 });
 
+it.each([
+  [{ distinctAttribute: 'numa' }, ['spec.devices.constraints[0].distinctAttribute']],
+  [{ distinctAttribute: 'example.com/numa' }, []],
+  [{ distinctAttribute: 'numa', matchAttribute: 'example.com/model' }, []],
+])('the constraint %j of a ResourceClaim has errors in %j', async (constraint, fields) => {
+  const spec = { devices: { constraints: [constraint] } };
+  const response = await write([inGroup('resource.k8s.io', 'resourceclaims'), { spec }]);
+  expect(rejectedFields(response)).toEqual(fields);
+});
+
 describe('the release decides', () => {
   const inBoth = (request, patch) =>
     Promise.all(['1.34', '1.36'].map((release) => write(request, { patch, release })));
