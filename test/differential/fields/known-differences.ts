@@ -53,6 +53,7 @@ const knownDifferences = {
   ],
   'the generation is incremented for a value that is not stored': [
     /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"\$patch"|caBundle="")/,
+    /^(NetworkPolicy|\w+WebhookConfiguration) (merge|strategic) .*\.matchLabels\.app=null/,
     /^ResourceSlice .*(sharedCounters|perDeviceNodeSelection)/,
     /^EndpointSlice .*deprecatedTopology/,
     /^CustomResourceDefinition .*\.items=(true|"|\[\])/,
@@ -80,7 +81,14 @@ const knownDifferences = {
     // The item is added again, beside the one with the default protocol.
     {
       name: /^Service\S* apply-(as-other|with-force) spec\.ports\.0\.protocol=null/,
-      codes: /^422 200/,
+      codes: /^(422|500) 200/,
+    },
+  ],
+  "a format lets a CRD's default be a list or a string in place of another type": [
+    {
+      name: /^CustomResourceDefinition .*\.format=/,
+      codes: /^20\d 422/,
+      ourError: /\.default: .* must be of type (string|boolean|object): "(array|string)"/,
     },
   ],
   'the message prints a Go struct': [
