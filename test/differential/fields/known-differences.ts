@@ -33,7 +33,7 @@ const knownDifferences = {
     { name: /^Service.*[nN]odePort=-?\d/, ourError: /provided port is not in the valid range/ },
     { name: /^Service.*clusterIP/, codes: /^422 422/, lines: /failed to allocate IP/ },
     {
-      name: /^Binding create metadata\.(uid|resourceVersion|name|labels|annotations)/,
+      name: /^Binding create .*\bmetadata\.(uid|resourceVersion|name|labels|annotations)/,
       codes: /^201 4/,
     },
     { name: /selfLink=/, lines: /^\.metadata\.selfLink=/ },
@@ -53,7 +53,7 @@ const knownDifferences = {
   ],
   'the generation is incremented for a value that is not stored': [
     /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"\$patch"|caBundle="")/,
-    /^(NetworkPolicy|\w+WebhookConfiguration) (merge|strategic) .*\.matchLabels\.app=null/,
+    /^(NetworkPolicy|\w+WebhookConfiguration) (merge|strategic) .*\.matchLabels\.app=(null|"<remove>")/,
     /^ResourceSlice .*(sharedCounters|perDeviceNodeSelection)/,
     /^EndpointSlice .*deprecatedTopology/,
     /^CustomResourceDefinition .*\.items=(true|"|\[\])/,
@@ -78,6 +78,8 @@ const knownDifferences = {
       name: / apply.*\.0\.(name|type|protocol|ip|uid|shareID)=null/,
       lines: /^\w+\/\w*\.f:.*\.k:\{/,
     },
+    // A ServiceCIDR's status also owns the spec, as listed above.
+    { name: /^ServiceCIDR apply\S* status .*\.0\.type=null/, lines: /\.f:spec|\.k:\{/ },
     // The item is added again, beside the one with the default protocol.
     {
       name: /^Service\S* apply-(as-other|with-force) spec\.ports\.0\.protocol=null/,
