@@ -53,7 +53,9 @@ const knownDifferences = {
   ],
   'the generation is incremented for a value that is not stored': [
     /^(NetworkPolicy|\w+WebhookConfiguration) .*(=\[\]|=\{\}|"\$patch"|caBundle="")/,
-    /^(NetworkPolicy|\w+WebhookConfiguration) (merge|strategic) .*\.matchLabels\.app=(null|"<remove>")/,
+    // A request that removes the only key of a generated map leaves the map empty.
+    /^(NetworkPolicy|\w+WebhookConfiguration) .*\.matchLabels\.app="<remove>"/,
+    /^(NetworkPolicy|\w+WebhookConfiguration) (merge|strategic) .*\.matchLabels\.app=null/,
     /^ResourceSlice .*(sharedCounters|perDeviceNodeSelection)/,
     /^EndpointSlice .*deprecatedTopology/,
     /^CustomResourceDefinition .*\.items=(true|"|\[\])/,
