@@ -22,6 +22,15 @@ export const skippedFiles: Record<string, string> = {
 };
 
 /**
+ * This test must not start. Its failure leaves a command running in the Jest worker, and the end
+ * of that command stops the capture of stdout and stderr for whichever test runs at that time.
+ */
+export const skippedTest = {
+  title: 'delete waits for finalizers only with --wait',
+  reason: 'it counts requests with a spy on an internal class',
+};
+
+/**
  * These tests depend on a module that no release has exported, so their failure does not show a
  * change that a user can observe. The entries apply to each release.
  */
@@ -35,17 +44,6 @@ export const testsOfInternals: KnownFailure[] = [
     title: /^keeps an item that another client adds/,
     message: /"value": "other"/,
     reason: 'the other client writes from a spy on an internal class, which is never called',
-  },
-  {
-    title: /waits for finalizers only with --wait/,
-    message: /timed out waiting for .*reads\.mock/,
-    reason: 'it counts requests with a spy on an internal class',
-  },
-  {
-    title: /^delete --all warns that -n does not limit/,
-    message: /Received: ""/,
-    reason:
-      'the test with that spy leaves a command running, whose end stops the capture of stderr',
   },
   {
     title: /shows the description and flags of each command/,

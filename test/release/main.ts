@@ -23,7 +23,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { recordedCommits } from '../store/upgrade/server.js';
 import { hasHistory } from '../support/earlier-build.js';
-import { exceptions, skippedFiles, testsOfInternals } from './exceptions.js';
+import { exceptions, skippedFiles, skippedTest, testsOfInternals } from './exceptions.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -96,6 +96,7 @@ function runJest(files, directory) {
     roots: ['<rootDir>/dist/test'],
     testRegex: `/dist/(${files.map((file) => file.replace(/ts$/, 'js')).join('|')})$`,
     testRunner: '<rootDir>/test/support/jest/native-runner.mjs',
+    testNamePattern: `^(?!${skippedTest.title}$)`,
     transform: {},
     testTimeout: 120_000,
     maxWorkers: Math.min(availableParallelism() + 1, 8),
@@ -130,6 +131,8 @@ function report(results, known) {
     title.test(failure.title) && message.test(failure.message);
   const covers = (exception, failure) =>
     failure.file === exception.file && matches(exception, failure);
+  if (results.some(({ title }) => title === skippedTest.title))
+    console.log(`Not run: ${skippedTest.title}: ${skippedTest.reason}`);
   const allFailures = results.filter(({ status }) => status === 'failed');
   const failures = allFailures.filter((failure) => {
     const internal = testsOfInternals.find((each) => matches(each, failure));
