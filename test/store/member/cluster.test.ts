@@ -317,12 +317,16 @@ describe('a lost leader', () => {
       ['a', 'b', 'c'].map((name) => [name, new FaultInjector(fastClock)]),
     );
     const initialCluster = nodes.cluster('a', 'b', 'c');
-    await Promise.all(
-      [...faultInjectors].map(([name, own]) =>
-        nodes.start(name, { initialCluster, faultInjector: own }),
+    // With equal election timeouts, a split vote can outlast the request's deadline. The deadline
+    // grows with the timeout of c, which leaves b the time for a second election.
+    const electionMs = { a: 5_000, b: 5_000, c: 25_000 };
+    const [leader, , other] = await Promise.all(
+      [...faultInjectors].map(([name, faultInjector]) =>
+        nodes.start(name, { initialCluster, faultInjector, electionMs: electionMs[name] }),
       ),
     );
-    const [leader, other] = [await nodes.leader(), await nodes.follower()];
+    await (await nodes.leader()).cluster.moveLeader(leader.header().memberId);
+    await until(() => leader.isLeader);
     const { id } = await other.store.grantLease(600);
     // The leader stops receiving requests, as if it had just died.
     faultInjectors.get(leader.name)!.isPartitioned = true;
