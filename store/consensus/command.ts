@@ -68,3 +68,11 @@ export function decodeCommands(data: Uint8Array): Command[] {
   }
   return commands;
 }
+
+/**
+ * Returns true if the followers must learn without delay that the command is committed. A client
+ * may use a new permission or lease on any member at once, whereas a read waits for a transaction.
+ */
+export function isCommitUrgent(command: Command): boolean {
+  return !('txn' in command);
+}

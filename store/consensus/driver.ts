@@ -240,10 +240,9 @@ export class Driver {
   #propose(): void {
     const { raft, proposals, confChanges, outbox } = this.#components;
     if (raft.role === 'leader') {
-      proposals.drain(raft.term, (payload, hasOnlyTxns) => {
+      proposals.drain(raft.term, (payload, isUrgent) => {
         const outcome = raft.propose(payload);
-        // A client may use a new permission or lease on a follower at once.
-        if (!hasOnlyTxns) raft.announceCommit(raft.lastIndex);
+        if (isUrgent) raft.announceCommit(raft.lastIndex);
         return outcome;
       });
     } else if (raft.leader !== noMember) {

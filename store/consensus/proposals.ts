@@ -12,7 +12,13 @@ import { abortSignalKey, requestIdKey } from '../kv.js';
 import type { FaultInjector } from '../fault-injection.js';
 import type { Tracer } from '../trace.js';
 import type { Command, CommandResult } from '../state/state-machine.js';
-import { decodeBatchId, decodeCommands, encodeBatch, encodeCommand } from './command.js';
+import {
+  decodeBatchId,
+  decodeCommands,
+  encodeBatch,
+  encodeCommand,
+  isCommitUrgent,
+} from './command.js';
 import type { ForwardOutcome } from './transport.js';
 import { scheduler, type Defer } from '../../runtime/scheduler/scheduler.js';
 
@@ -141,16 +147,13 @@ export class Proposals {
   /** On the leader, passes the queue to `propose` in batches. They stay queued on 'not-leader'. */
   drain(
     term: number,
-    propose: (
-      payload: Uint8Array,
-      hasOnlyTxns: boolean,
-    ) => 'accepted' | 'not-leader' | 'backlog-full',
+    propose: (payload: Uint8Array, isUrgent: boolean) => 'accepted' | 'not-leader' | 'backlog-full',
   ): void {
     this.#rejectOtherTerms(term);
     this.#submitBatches(({ sequence, payload, waiters }) => {
       const outcome = propose(
         payload,
-        waiters.every(({ command }) => 'txn' in command),
+        waiters.some(({ command }) => isCommitUrgent(command)),
       );
       if (outcome === 'accepted') this.#track(sequence, waiters, term);
       else if (outcome === 'backlog-full') this.#reject(waiters, 'too-many-requests');

@@ -6,6 +6,7 @@ import type { MemberInfo } from '../member-api.js';
 import type { Command, CommandResult } from '../state/command.js';
 import { hasStarted } from '../state/members.js';
 import type { StateMachine } from '../state/state-machine.js';
+import { decodeCommands, isCommitUrgent } from './command.js';
 import { dataLostError, differentHistoryError } from './fatal-errors.js';
 import { Driver } from './driver.js';
 import { HistoryConflicts } from './history-conflicts.js';
@@ -391,8 +392,10 @@ export class Replica {
     let outcome: ForwardOutcome = 'not-leader';
     this.#driver.withRaft((raft) => {
       if (term === undefined || term === raft.term) outcome = raft.propose(payload);
+      if (outcome !== 'accepted') return;
       // The follower responds to its clients once it has applied the batch.
-      if (outcome === 'accepted') raft.announceCommit(raft.lastIndex, from);
+      raft.announceCommit(raft.lastIndex, from);
+      if (decodeCommands(payload).some(isCommitUrgent)) raft.announceCommit(raft.lastIndex);
     });
     return outcome;
   }

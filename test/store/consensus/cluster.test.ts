@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { systemClock } from '../../../runtime/clock.js';
 import {
   bytes,
   put,
@@ -19,6 +20,27 @@ const startThree = async (options: TestClusterOptions = {}): Promise<TestCluster
   await cluster.startAll();
   return cluster;
 };
+
+it.each(['leader', 'follower'] as const)(
+  'every member applies a lease that is granted through a %s without waiting for a timer',
+  async (role) => {
+    let isStopped = false;
+    const after = (delayMs: number, task: () => void) =>
+      systemClock.after(delayMs, () => {
+        if (!isStopped) task();
+      });
+    const c = await startThree({ clock: { ...systemClock, after } });
+    const members = [...c.members.values()];
+    await Promise.all(members.map((member) => put(member, 'connected')));
+    const { replica } = await c[role]();
+    isStopped = true;
+    await replica.propose({ type: 'lease-grant', id: 1n, ttlSeconds: 60 });
+    for (const member of members) {
+      await c.caughtUp(member.id);
+      expect(member.replica.appliedIndex).toBe(replica.appliedIndex);
+    }
+  },
+);
 
 describe('a three-member cluster', () => {
   it('elects one leader and replicates writes made through any member', async () => {

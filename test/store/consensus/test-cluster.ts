@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '../../../runtime/clock.js';
+import { systemClock, type Clock } from '../../../runtime/clock.js';
 import type { Command, CommandResult } from '../../../store/state/command.js';
 import type { ConfChange } from '../../../store/consensus/raft/message.js';
 import { lmdbBackendStorage } from '../../../store/consensus/lmdb-backend-storage.js';
@@ -32,6 +32,7 @@ export interface TestMember {
 
 export interface TestClusterOptions {
   readonly limits?: Partial<ReplicaLimits>;
+  readonly clock?: Clock;
   readonly createStorage?: (dir: string, id: bigint) => BackendStorage;
   readonly wrapDisk?: (disk: WalDisk) => WalDisk;
   readonly answer?: (id: bigint, request: PeerRequest) => Promise<PeerReply>;
@@ -66,7 +67,7 @@ export class TestCluster {
       disk: this.#options.wrapDisk?.(disk) ?? disk,
       backendStorage: this.#options.createStorage?.(snap, id) ?? lmdbBackendStorage(snap),
       transport: this.#withActualUrls(cuttable(peers, network)),
-      clock: systemClock,
+      clock: this.#options.clock ?? systemClock,
       random: Math.random, // oxlint-disable-line frontdesk/deterministic -- the composition of a test
       scheduler,
       fatal: (error) => fatal.push(error),
