@@ -29,6 +29,8 @@ export interface Input {
   readonly root?: string;
   /** Identifies an object in its file, so that it counts once however many roots build it. */
   readonly objectId?: string;
+  /** Whether the object is written outside the repository, so that no position identifies it. */
+  readonly isExternal?: boolean;
   /** A failed build is not reported if one of these files has an error that makes builds fail. */
   readonly explainedBy?: ReadonlySet<string>;
   /** It runs again if a schema is loaded later. @throws Error if the file cannot be read. */

@@ -96,7 +96,7 @@ export function listDiagnostics(results: Results, { selectedNames }: Inputs): Di
     const countsOfInput = counts.get(input) ?? new Map<string, number>();
     const count = (countsOfInput.get(key) ?? 0) + 1;
     counts.set(input, countsOfInput.set(key, count));
-    return `${count} ${key}`;
+    return [count, key, input.isExternal === true ? input.objectId : ''].join('\n');
   };
   const ranks = new Map([...new Set(selectedNames)].map((name, index) => [name, index]));
   const rankOf = ({ file }: Diagnostic): number => ranks.get(file) ?? ranks.size;

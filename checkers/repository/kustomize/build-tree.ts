@@ -1,4 +1,4 @@
-// Builds a kustomization whose paths have been checked, and finds where each object is written.
+// Builds a kustomization, and finds where each object is written.
 import { realpathSync } from 'node:fs';
 import { isAbsolute, relative } from 'node:path';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -21,8 +21,10 @@ export interface BuiltObject {
   /** The document in kustomize's output. */
   readonly document: ParsedDocument;
   readonly object: JsonObject;
-  /** The object in its own file, the entry that generates it, or else the top kustomization. */
+  /** The object in its own file, the entry that generates or includes it, or the top kustomization. */
   readonly origin: SourceField;
+  /** Whether its file is remote or outside the repository. Such objects share their origin. */
+  readonly isExternal: boolean;
 }
 
 export type Build =
@@ -36,7 +38,7 @@ export interface BuildOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The tree must have no mistakes and no obstacles, so that kustomize stays in the repository. */
+/** The tree must have no mistakes. Kustomize stays in the repository only if it has no obstacles. */
 export async function buildTree(tree: Tree, options: BuildOptions): Promise<Build> {
   const { sources, temporaryDirectory } = options;
   const { directory, isComponent } = tree.top;
@@ -58,22 +60,26 @@ export async function buildTree(tree: Tree, options: BuildOptions): Promise<Buil
     const file = tree.roles.has(named)
       ? named
       : fallBackOnError('', () => realpathSync.native(named));
-    const origin = findOrigin(object, listCandidates(object, file, tree, sources));
-    return { document, object, origin: origin ?? tree.top.content };
+    const isExternal = tree.obstacles.length > 0 && !tree.roles.has(file);
+    const origin = isExternal
+      ? findExternalEntry(tree)
+      : findOrigin(object, listCandidates(object, file, tree, sources));
+    return { document, object, origin: origin ?? tree.top.content, isExternal };
   });
   return { type: 'built', objects };
 }
 
 async function build(
   directory: string,
-  { restricted }: Tree,
+  { restricted, obstacles }: Tree,
   { timeoutMs, signal }: BuildOptions,
 ): Promise<RunResult> {
   const timeout = AbortSignal.timeout(timeoutMs);
-  const readsAnyFile = restricted.length > 0;
+  const hasOnlyCheckedPaths = obstacles.length === 0;
+  const readsAnyFile = hasOnlyCheckedPaths && restricted.length > 0;
   try {
     return await withAnySignal([timeout, signal ?? timeout], (either) =>
-      runKustomize(directory, { signal: either, readsAnyFile, isOffline: true }),
+      runKustomize(directory, { signal: either, readsAnyFile, isOffline: hasOnlyCheckedPaths }),
     );
   } catch (error) {
     if (error !== timeout.reason) throw error;
@@ -90,6 +96,10 @@ const patchesAnnotations = ({ roles }: Tree, sources: SourceFiles): boolean =>
       sources.documentsOf(file).some(({ document }) => annotationPointer.test(document.text)),
   );
 const annotationPointer = /[\s"']\/metadata\/annotations\//;
+
+/** Returns the entry that leads out of the repository, unless there are several. */
+const findExternalEntry = ({ obstacles }: Tree): SourceField | undefined =>
+  obstacles.length === 1 ? obstacles[0]?.at : undefined;
 
 /** An annotation can be overwritten, so a file is used only if the tree has it. */
 function listCandidates(

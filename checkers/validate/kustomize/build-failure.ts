@@ -3,6 +3,7 @@
 import { sep } from 'node:path';
 import { jsonKind } from '../../../apiserver/apimachinery/kube-object.js';
 import { shorten } from '../../../client/diagnostics/wording.js';
+import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
@@ -74,7 +75,7 @@ export function explainBuildFailure(error: string, tree: Tree, sources: SourceFi
   return {
     at: (layer && findPlace(text, layer, sources)) ?? (layer?.kustomization ?? tree.top).content,
     code: 'build-failed',
-    message: `kustomize fails: ${shorten(reword(reason), maxReasonLength)}`,
+    message: `kustomize fails: ${shorten(hideUrlSecrets(reword(reason)), maxReasonLength)}`,
   };
 }
 

@@ -120,7 +120,7 @@ export class TreeInputs {
   }
 
   #builtInput(built: BuiltObject, checked: CheckedTree): Input {
-    const { origin, document } = built;
+    const { origin, document, isExternal } = built;
     const locate: FileOptions['locate'] = (problem, fixes) =>
       checked.placement.atBuiltField(problem, fixes, built);
     const name = this.#nameOf(origin.file, checked);
@@ -128,7 +128,10 @@ export class TreeInputs {
       name,
       role: 'complete',
       root: checked.name,
-      objectId: [contentLineOf(origin.document), ...origin.path].join(),
+      objectId: isExternal
+        ? document.text
+        : [contentLineOf(origin.document), ...origin.path].join(),
+      isExternal,
       check: (catalog, options) => {
         const known = this.#validObjects.get(document.text);
         if (known !== undefined) return known;
@@ -241,7 +244,7 @@ function listFindings({ tree, index, outcome }: CheckedTree): Finding[] {
   if (outcome.type === 'untrusted')
     return [notBuilt(tree.top.content, 'the workspace is not trusted')];
   if (outcome.type === 'failed') return [explainBuildFailure(outcome.reason, tree, index.sources)];
-  const obstacles = outcome.type === 'unused-component' ? [] : tree.obstacles;
+  const obstacles = outcome.type === 'unbuildable' ? tree.obstacles : [];
   return [...tree.mistakes, ...obstacles.map(({ at, reason }) => notBuilt(at, reason))];
 }
 

@@ -78,13 +78,19 @@ export function findOutcomeWithoutBuild(selected: SelectedTree): TreeOutcome | u
       (role === 'kustomization' || role === 'plugin') &&
       index.sources.documentsOf(file).some(({ document }) => document.error !== undefined),
   );
-  if (hasSyntaxError || tree.mistakes.length + tree.obstacles.length > 0)
-    return { type: 'unbuildable' };
+  if (hasSyntaxError || tree.mistakes.length > 0) return { type: 'unbuildable' };
+  if (tree.obstacles.length > 0)
+    return mayLeaveRepository(selected) ? undefined : { type: 'unbuildable' };
   const onlyLists = tree.layers.every(({ kustomization }) =>
     hasOnlyFields(kustomization, 'needsNoBuild'),
   );
   return onlyLists && isUnambiguous(tree, index.sources) ? { type: 'listed' } : undefined;
 }
+
+/** With `-k`, the user asks for the build of `kubectl apply -k`, which also fetches remote bases. */
+const mayLeaveRepository = ({ tree, requestedAs }: SelectedTree): boolean =>
+  requestedAs !== undefined &&
+  !tree.obstacles.some(({ failsPlainBuild }) => failsPlainBuild === true);
 
 /** Whether the objects of a tree have all their fields in their own files. */
 export const addsNoFields = ({ layers }: Tree): boolean =>

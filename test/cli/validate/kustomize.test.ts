@@ -1,8 +1,10 @@
 import { once } from 'node:events';
 import { chmodSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:net';
 import { basename, delimiter, dirname, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { validateManifests } from '../../../checkers/index.js';
 import { buildTree } from '../../../checkers/repository/kustomize/build-tree.js';
@@ -620,7 +622,7 @@ vars: [{name: ACCOUNT, objref: {apiVersion: apps/v1, kind: Deployment, name: web
     onTestFinished(() => server.close());
     const url = `http://127.0.0.1:${server.address().port}/a/b`;
     useFiles({ 'kustomization.yaml': text.replace('URL', url) });
-    expect(await check({ kustomize: '.' })).toEqual(['kustomization.yaml:1 not-built warning']);
+    expect(await check()).toEqual(['kustomization.yaml:1 not-built warning']);
     expect(connections).toBe(0);
   });
 
@@ -643,6 +645,84 @@ vars: [{name: ACCOUNT, objref: {apiVersion: apps/v1, kind: Deployment, name: web
     expect(await check({ paths: 'kustomization.yaml' })).toEqual([
       'kustomization.yaml:1 not-built warning',
     ]);
+  });
+});
+
+describe('-k with a base outside the repository', () => {
+  const checkRoot = () => check({ paths: [], kustomize: '.' });
+  const objects = [deployment, configMap('Bad'), configMap('Worse')].join('---\n');
+
+  beforeEach(() => {
+    useFiles({
+      'inside/.git/HEAD': '',
+      'inside/own.yaml': configMap('own'),
+      'inside/patch.yaml': patchOf('- name: wbe'),
+      'outside/kustomization.yaml': 'resources: [all.yaml]',
+      'outside/all.yaml': objects,
+    });
+    process.chdir('inside');
+  });
+
+  async function serveFile(status = 200) {
+    const server = createHttpServer((_, response) => response.writeHead(status).end(objects));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => server.close());
+    return `http://127.0.0.1:${server.address().port}/all.yaml`;
+  }
+
+  function commitBase() {
+    const settings = ['user.name=test', 'user.email=test@example.com', 'commit.gpgsign=false'];
+    const flags = ['-C', '../outside', ...settings.flatMap((setting) => ['-c', setting])];
+    for (const command of [
+      ['init', '--quiet'],
+      ['add', '.'],
+      ['commit', '-m', 'Add the base'],
+    ])
+      execFileSync('git', [...flags, ...command]);
+    return pathToFileURL('../outside').href;
+  }
+
+  it.each([
+    ['a directory', () => '../outside'],
+    ['the URL of a file', serveFile],
+    ['the URL of a git repository', commitBase],
+  ])('reports each mistake in %s at its entry or its patch', async (_, provideBase) => {
+    const resources = `resources:\n- own.yaml\n- ${await provideBase()}\n`;
+    writeFileSync('kustomization.yaml', `${resources}patches: [{path: patch.yaml}]`);
+    expect(await checkRoot()).toEqual([
+      'kustomization.yaml:3 invalid-value',
+      'kustomization.yaml:3 invalid-value',
+      'patch.yaml:9 missing-field',
+    ]);
+  });
+
+  it('passes without a warning if the objects are valid, and counts each', async () => {
+    writeFileSync('../outside/all.yaml', `${configMap('a')}---\n${configMap('b')}`);
+    writeFileSync('kustomization.yaml', 'resources: [own.yaml, ../outside]');
+    expect(await validateManifests({ kustomize: '.' })).toMatchObject({
+      diagnostics: [],
+      counts: { objects: 3 },
+    });
+  });
+
+  it('keeps the load restrictor, so that it reads no single file from there', async () => {
+    useFiles({
+      'inside/.git/HEAD': '',
+      'inside/own.yaml': configMap('own'),
+      'inside/app/kustomization.yaml': 'resources: [../own.yaml, ../../private.yaml]',
+      'private.yaml': configMap('Private'),
+    });
+    process.chdir('inside/app');
+    expect(await checkRoot()).toEqual(['kustomization.yaml:1 load-restriction']);
+  });
+
+  it('fails if the base cannot be fetched, without the password in its message', async () => {
+    const url = (await serveFile(404)).replace('//', '//user:hunter2@');
+    writeFileSync('kustomization.yaml', `resources: ['${url}']`);
+    expect(await validateManifests({ kustomize: '.' })).toMatchObject({
+      ok: false,
+      diagnostics: [{ code: 'build-failed', message: expect.not.stringContaining('hunter2') }],
+    });
   });
 });
 
