@@ -22,7 +22,7 @@ const onOrOff = (help: string): Option => ({
 
 const kustomize = repeatable(
   'DIR',
-  'Build and check this kustomization, even if another one includes it.',
+  'Build and check this kustomization, even a base, and fetch its remote bases.',
 );
 
 export const validateOptionTable = {

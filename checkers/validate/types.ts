@@ -16,7 +16,7 @@ type Strings = string | readonly string[] | undefined;
 export interface ValidateOptions {
   /** Files, directories or globs, or `-` for standard input. Directories are searched recursively. */
   readonly paths?: Strings;
-  /** Kustomizations to build and check, even if another one includes them. */
+  /** Kustomizations to build and check, even bases. Their remote bases are fetched. */
   readonly kustomize?: Strings;
   /** A release such as `1.32`. Default: the one that the server has by default. */
   readonly kubernetesVersion?: string | undefined;

@@ -15,10 +15,10 @@ import { tuneCompiler } from './tune-compiler.js';
 
 /**
  * pre-commit appends file names to the hook's arguments without `--`, so the name of an existing
- * manifest such as `-a.yaml` is a path, and not a flag.
+ * file such as `-a.yaml` is a path, and not a flag. It takes many extensions for YAML or JSON.
  */
 const protectPath = (argument: string): string =>
-  /^-.*\.(?:ya?ml|json)$/is.test(argument) && existsSync(argument) ? `./${argument}` : argument;
+  /^-.*\.[\w-]+$/s.test(argument) && existsSync(argument) ? `./${argument}` : argument;
 
 /** A flag that is not given must stay undefined, or its default would replace a setting. */
 const withoutDefaults = <Table extends FlagTable>(table: Table): Table =>

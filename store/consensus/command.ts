@@ -71,7 +71,8 @@ export function decodeCommands(data: Uint8Array): Command[] {
 
 /**
  * Returns true if the followers must learn without delay that the command is committed. A client
- * may use a new permission or lease on any member at once, whereas a read waits for a transaction.
+ * may use a new permission or lease on any member at once. A transaction can wait, because a
+ * linearizable read requests the commit index.
  */
 export function isCommitUrgent(command: Command): boolean {
   return !('txn' in command);

@@ -97,7 +97,7 @@ const patchesAnnotations = ({ roles }: Tree, sources: SourceFiles): boolean =>
   );
 const annotationPointer = /[\s"']\/metadata\/annotations\//;
 
-/** Returns the entry that leads out of the repository, unless there are several. */
+/** If a tree has only one obstacle, its external objects must come from that entry. */
 const findExternalEntry = ({ obstacles }: Tree): SourceField | undefined =>
   obstacles.length === 1 ? obstacles[0]?.at : undefined;
 

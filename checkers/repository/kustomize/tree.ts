@@ -44,7 +44,7 @@ export interface Layer {
   readonly scope: ReadonlySet<string>;
 }
 
-/** The reason why kustomize may not run, such as a remote base. */
+/** The reason why kustomize does not run by default, such as a remote base. */
 export interface Obstacle {
   readonly at: SourceField;
   readonly reason: string;

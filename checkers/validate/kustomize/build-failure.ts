@@ -39,8 +39,9 @@ const noise: readonly RegExp[] = [
   /\s+goroutine \d+ .*/s,
 ];
 
-/** Replaces the messages that name Go's types. The first pattern that matches is used. */
+/** Replaces the messages that name Go's types or hide the cause. The first match is used. */
 const rewordings: readonly (readonly [RegExp, string])[] = [
+  [/^.*failed to run '[^']* fetch [^']*': (?:fatal: )?/, 'git fetch: '],
   [/^.*unsupported type: map\[interface.*/, 'a key must be a string; put it in quotes'],
   [
     /^.*unmarshal (?:number|bool) into Go struct field \S*\.(\w+) of type string.*/,

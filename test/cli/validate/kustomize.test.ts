@@ -716,6 +716,21 @@ describe('-k with a base outside the repository', () => {
     expect(await checkRoot()).toEqual(['kustomization.yaml:1 load-restriction']);
   });
 
+  it("gives git's reason for a missing ref", async () => {
+    writeFileSync('kustomization.yaml', `resources: ['${commitBase()}?ref=v9']`);
+    expect((await validateManifests({ kustomize: '.' })).diagnostics).toMatchObject([
+      { message: expect.stringMatching(/^kustomize fails: git fetch: .*v9/) },
+    ]);
+  });
+
+  it('is not turned on by the name of a file that pre-commit passes', async () => {
+    useFiles({ '-ka.geojson': configMap('Bad') });
+    expect(await runCli(['validate', '-ka.geojson'])).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('-ka.geojson:4:'),
+    });
+  });
+
   it('fails if the base cannot be fetched, without the password in its message', async () => {
     const url = (await serveFile(404)).replace('//', '//user:hunter2@');
     writeFileSync('kustomization.yaml', `resources: ['${url}']`);
