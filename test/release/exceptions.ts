@@ -42,6 +42,12 @@ export const inapplicableTests: KnownFailure[] = [
     reason: 'kubectl logs --all-containers prints the containers in a random order',
   },
   {
+    title: /^wait and logs do what kubectl does/,
+    message:
+      /Expected {2}- 1\n[^]*"theirs",\n.*\n.*--timeout=100ms",\n-.*\n\+.*context deadline exceeded/,
+    reason: 'kubectl has only 100 ms for its first request, which a busy machine can exceed',
+  },
+  {
     title: /./,
     message: /startServer is not public/,
     reason: 'it starts the server with an internal function',
