@@ -14,6 +14,7 @@ import {
   type RequestRecord,
   type RevisionRecord,
 } from './records.js';
+import { lastIndexAtMost } from './monotonic-series.js';
 import { KeyHistoryIndex, revisionsOf } from './key-history.js';
 import type { ListedKey } from '../../api-types.js';
 import { isBackgroundChange } from '../captions/format.js';
@@ -172,9 +173,12 @@ export class EventStore {
         this.hasLog = true;
         recordMemberStatus(this.member(event.member), event);
         return;
-      case 'state':
-        this.member(event.member).states.push(event);
+      case 'state': {
+        // A state that is derived from a peer's late report can be older than the last one.
+        const { states } = this.member(event.member);
+        states.splice(lastIndexAtMost(states, event.at, ({ at }) => at) + 1, 0, event);
         return;
+      }
       case 'written':
         this.authors.add(event.revision, event);
         return;

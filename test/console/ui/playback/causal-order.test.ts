@@ -6,6 +6,7 @@ import { Recorder } from '../../../../console/recorder.js';
 import type { Flight } from '../../../../console/ui/playback/schedule.js';
 import { PlaybackScheduler } from '../../../../console/ui/playback/scheduler.js';
 import { EventStore } from '../../../../console/ui/state/event-store.js';
+import { membersAt } from '../../../../console/ui/view-model/members.js';
 import { FaultInjector, Trace } from '../../../../store/index.js';
 import { faultInjectingTransport } from '../../../../store/member/fault-injecting-transport.js';
 import { Cluster } from '../../../store-simulation/cluster.js';
@@ -156,6 +157,19 @@ async function expectCompleteHistory(seed: number, maxDelayMs: number): Promise<
   for (const kind of ['vote-reply', 'append', 'append-reply', 'commit'])
     expect(countOf(kind)).toBeGreaterThanOrEqual(countOf('elected'));
 }
+
+it("a starting member is up from its first message, although a peer's report of it is late", () => {
+  const scheduler = new PlaybackScheduler(new EventStore());
+  const vote = { kind: 'vote-reply', term: 2, index: 0, isRefusal: false };
+  scheduler.handleEvents([
+    { type: 'state', member: 'a', state: 'starting', at: 100 },
+    { type: 'state', member: 'a', state: 'running', at: 300 },
+    { type: 'state', member: 'a', state: 'down', at: 400 },
+    { type: 'received', member: 'b', from: 'a', ...vote, at: 200 },
+  ]);
+  const states = [150, 250, 450].map((at) => membersAt(scheduler.eventStore, at)[0].state);
+  expect(states).toEqual(['starting', 'running', 'down']);
+});
 
 it('the message history shows each cause before its effect, although reports are late', async () => {
   await expectCompleteHistory(1, 1000);
