@@ -9,7 +9,7 @@ export const etcdFlags = {
     value: 'URL[,URL]',
     isRepeated: true,
     default: undefined,
-    help: 'Client URLs of an external etcd cluster (3.4 to 3.6) to use instead of the embedded store.',
+    help: 'Client URLs of an external etcd cluster (3.4 to 3.7) to use instead of the embedded store.',
     parse: etcdServers,
   },
   'etcd-cafile': fileFlag(

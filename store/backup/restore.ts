@@ -1,4 +1,4 @@
-// Restores a snapshot or a database file from frontdesk or etcd 3.4 to 3.6 into the data directory
+// Restores a snapshot or a database file from frontdesk or etcd 3.4 to 3.7 into the data directory
 // of a member of a new cluster. Every member is restored from the same file with the same member
 // list. The result looks like a newly bootstrapped member: the state at index 1 holds the data and
 // the membership, and the log starts after it.
