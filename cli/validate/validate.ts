@@ -15,7 +15,8 @@ import { tuneCompiler } from './tune-compiler.js';
 
 /**
  * pre-commit appends file names to the hook's arguments without `--`, so the name of an existing
- * file such as `-a.yaml` is a path, and not a flag. It takes many extensions for YAML or JSON.
+ * file such as `-a.yaml` is a path, and not a flag. Any extension counts, because pre-commit also
+ * passes files such as `.geojson`.
  */
 const protectPath = (argument: string): string =>
   /^-.*\.[\w-]+$/s.test(argument) && existsSync(argument) ? `./${argument}` : argument;

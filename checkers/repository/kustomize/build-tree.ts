@@ -38,7 +38,7 @@ export interface BuildOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The tree must have no mistakes. Kustomize stays in the repository only if it has no obstacles. */
+/** The tree must have no mistakes. If it has obstacles, kustomize may leave the repository. */
 export async function buildTree(tree: Tree, options: BuildOptions): Promise<Build> {
   const { sources, temporaryDirectory } = options;
   const { directory, isComponent } = tree.top;
