@@ -33,7 +33,7 @@ import { RepeatedObjects } from './repeated-objects.js';
 import { resolveKind } from './resolve-kind.js';
 import type { Completeness } from './root-causes.js';
 import { mentionsSecret } from './secrets.js';
-import { Locator, type PlacedObject } from './locator.js';
+import { Locator, type KeptValue, type PlacedObject } from './locator.js';
 import { explainSyntax } from './syntax.js';
 import { checkTypeFields, resemblesManifest, resemblesManifestText } from './type-fields.js';
 import { describeType, Subject } from './wording.js';
@@ -78,13 +78,17 @@ export const checkDocument = (
 ): FileResult => new FileCheck(file, document.text, catalog, options).run([document]);
 
 /** Finds the syntax errors and the repeated keys of any YAML. */
-export const checkText = (file: string, documents: readonly ParsedDocument[]): Diagnostic[] =>
+export const checkText = (
+  file: string,
+  documents: readonly ParsedDocument[],
+  keptValue: KeptValue,
+): Diagnostic[] =>
   documents.flatMap((parsed) => {
     const locator = new Locator(file, parsed, () =>
       documents.some(({ text }) => mentionsSecret(text)),
     );
     if (parsed.error !== undefined) return explainSyntax(parsed, locator, () => 0).diagnostics;
-    return parsed.overwritesKeys ? locator.findRepeatedKeys().diagnostics : [];
+    return parsed.overwritesKeys ? locator.findRepeatedKeys(keptValue).diagnostics : [];
   });
 
 const byPosition = ({ range: a }: Diagnostic, { range: b }: Diagnostic): number =>

@@ -26,6 +26,9 @@ export interface PlacedObject {
   readonly path: FieldPath;
 }
 
+/** Which value of a repeated key the file's reader keeps, in the words of the hint. */
+export type KeptValue = 'the last' | 'one';
+
 type Finding = Pick<Problem, 'code' | 'message' | 'hint' | 'severity'> & Pick<Diagnostic, 'fixes'>;
 
 export class Locator {
@@ -114,7 +117,10 @@ export class Locator {
    * If `kind` is repeated, the document holds several objects. Each later one gets one diagnostic,
    * and `objectStarts` has its line.
    */
-  findRepeatedKeys(): { diagnostics: Diagnostic[]; objectStarts: number[] } {
+  findRepeatedKeys(keptValue: KeptValue = 'the last'): {
+    diagnostics: Diagnostic[];
+    objectStarts: number[];
+  } {
     const repeatedKeys = this.#sourceMap.repeatedKeys.slice(0, maxProblems);
     // Every object is separated, so that the rest is not parsed again for each group of them.
     const atRoot = this.#sourceMap.repeatedKeys.filter(({ path }) => path.length === 1);
@@ -143,7 +149,7 @@ export class Locator {
       const range = this.#rangeOf(repeated);
       const key = quote(this.fieldName(path.slice(-1)) ?? '');
       const message = `repeated key ${key}, which line ${firstRange.line} already sets`;
-      let hint = 'only the last value counts; remove or merge one of them';
+      let hint = `only ${keptValue} value counts; remove or merge one of them`;
       if (joinsObjects)
         hint = 'is a "---" missing before this line? Without it, the object above is lost';
       else if (startsItem(path)) hint = 'is a "-" missing, to start a new list item?';

@@ -6,7 +6,7 @@ import type { Problem } from '../../../client/diagnostics/problem.js';
 import { describeType, findMisspelled, quote } from '../../../client/diagnostics/wording.js';
 import { fallBackOnError } from '../../command.js';
 import { isIgnoredByGit } from '../find-files.js';
-import { isInside, mayRead, type Repository } from '../root.js';
+import { isInside, isInWorkTree, mayRead, type Repository } from '../root.js';
 import { keyOf, membersOf, selectFields, selectString, type SourceField } from '../source-files.js';
 import {
   findKustomizationField,
@@ -112,6 +112,15 @@ function explainAbsence(path: string, repository: Repository): Target {
   // The report must not tell which files exist outside the repository.
   if (!repository.trustsBases && !isInside(repository.root, path)) return { type: 'outside' };
   return isIgnoredByGit(path) ? { type: 'ignored' } : { type: 'missing', reason: 'does not exist' };
+}
+
+/** Returns the path with fewer leading `../`, if that exists in the repository. */
+export function findIntendedPath(name: string, context: PathContext): string | undefined {
+  if (!name.startsWith('../')) return undefined;
+  const shorter = name.slice('../'.length);
+  const path = fallBackOnError('', () => realpathSync.native(resolve(context.directory, shorter)));
+  const isInRepository = path !== '' && isInWorkTree(context.repository.root, path);
+  return isInRepository && shorter !== '' ? shorter : findIntendedPath(shorter, context);
 }
 
 /** @param directory A real path. */

@@ -13,6 +13,7 @@ import {
 } from '../source-files.js';
 import { builtInPluginPaths, findKustomizationField } from './fields.js';
 import {
+  findIntendedPath,
   listReferences,
   type Finding,
   type Kustomization,
@@ -50,6 +51,8 @@ export interface Obstacle {
   readonly reason: string;
   /** Whether `kubectl apply -k` fails for the same reason. */
   readonly failsPlainBuild?: boolean;
+  /** The path that the entry probably means, if it looks like a mistake. */
+  readonly intended?: string | undefined;
 }
 
 export interface Tree {
@@ -164,7 +167,14 @@ class TreeReader {
     if (target.type === 'remote')
       this.#obstacles.push({ at, reason: `${hideUrlSecrets(name)} is remote` });
     if (target.type === 'outside')
-      this.#obstacles.push({ at, reason: `${quote(name)} leads out of the repository` });
+      this.#obstacles.push({
+        at,
+        reason: `${quote(name)} leads out of the repository`,
+        intended: findIntendedPath(name, {
+          directory: owner.directory,
+          repository: this.#deps.repository,
+        }),
+      });
     if (target.type === 'ignored')
       this.#obstacles.push({
         at,

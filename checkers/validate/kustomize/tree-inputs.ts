@@ -17,7 +17,7 @@ import { append } from '../../append.js';
 import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import { describeMissingProgram, noProgramReason } from '../../repository/kustomize/program.js';
-import type { TreeRole } from '../../repository/kustomize/tree.js';
+import type { Obstacle, TreeRole } from '../../repository/kustomize/tree.js';
 import { isInside } from '../../repository/root.js';
 import { selectString, stringAt } from '../../repository/source-files.js';
 import { fileInput, resultOf, skippedInput, type Input } from '../input.js';
@@ -231,21 +231,28 @@ function isUnresolvedSubject(
   return renames && name !== 'default' && name === stringAt(origin.value, ...namePath);
 }
 
+const checkedAloneHint = 'its files are checked alone, so a mistake may go unnoticed';
+
 function listFindings({ tree, index, outcome }: CheckedTree): Finding[] {
-  const notBuilt = (at: Finding['at'], reason: string): Finding => ({
+  const notBuilt = (at: Finding['at'], reason: string, hint = checkedAloneHint): Finding => ({
     at,
     isAtKey: true,
     severity: 'warning',
     code: 'not-built',
     message: `not built, because ${reason}`,
-    hint: 'its files are checked alone, so a mistake may go unnoticed',
+    hint,
   });
   if (outcome.type === 'no-program') return [notBuilt(tree.top.content, noProgramReason)];
   if (outcome.type === 'untrusted')
     return [notBuilt(tree.top.content, 'the workspace is not trusted')];
   if (outcome.type === 'failed') return [explainBuildFailure(outcome.reason, tree, index.sources)];
   const obstacles = outcome.type === 'unbuildable' ? tree.obstacles : [];
-  return [...tree.mistakes, ...obstacles.map(({ at, reason }) => notBuilt(at, reason))];
+  return [...tree.mistakes, ...obstacles.map((it) => notBuilt(it.at, it.reason, hintFor(it)))];
+}
+
+function hintFor({ intended, failsPlainBuild = false }: Obstacle): string {
+  if (intended !== undefined) return `did you mean ${quote(intended)}?`;
+  return failsPlainBuild ? checkedAloneHint : `${checkedAloneHint}; -k builds it`;
 }
 
 /** The tools of a repository may lift the restriction, but `-k` stands for a plain build. */
@@ -272,16 +279,20 @@ const findingInput = (diagnostic: Diagnostic, root: string): Input => ({
  * Checks the syntax and the repeated keys of a file whose content is checked in another way. If
  * kustomize has accepted the file, a repeated key is only a warning, and nothing else is reported.
  */
-function textInput(name: string, file: string, { checked }: Use, isUnbuilt: boolean): Input {
+function textInput(name: string, file: string, { role, checked }: Use, isUnbuilt: boolean): Input {
+  // Kustomize uses the first value in a strategic merge patch, and the last one in a JSON patch.
+  const keptValue = role === 'patch' ? 'one' : 'the last';
   return {
     name,
     role: 'kustomize',
     check: () => {
       const documents = checked.index.sources.documentsOf(file).map(({ document }) => document);
-      const diagnostics = checkText(name, documents).flatMap((diagnostic): Diagnostic[] => {
-        if (diagnostic.code === 'repeated-key') return [{ ...diagnostic, severity: 'warning' }];
-        return isUnbuilt ? [diagnostic] : [];
-      });
+      const diagnostics = checkText(name, documents, keptValue).flatMap(
+        (diagnostic): Diagnostic[] => {
+          if (diagnostic.code === 'repeated-key') return [{ ...diagnostic, severity: 'warning' }];
+          return isUnbuilt ? [diagnostic] : [];
+        },
+      );
       return resultOf(diagnostics);
     },
   };

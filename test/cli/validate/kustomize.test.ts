@@ -96,6 +96,16 @@ const withOverlay = (fields) => ({
 });
 
 describe('a built object', () => {
+  it('has the first value of a key that its patch repeats, so the hint names neither', async () => {
+    useFiles({
+      ...repository,
+      'prod/web.yaml': patchOf('- name: web', '  image: a', '  image: b'),
+    });
+    expect((await validateManifests({ paths: 'prod' })).diagnostics).toMatchObject([
+      { code: 'repeated-key', hint: 'only one value counts; remove or merge one of them' },
+    ]);
+  });
+
   it('is counted once, and its mistake is reported once with its roots', async () => {
     useFiles({ ...repository, 'base/web.yaml': withoutImage });
     expect(await runCli(['validate', '.'])).toMatchObject({
@@ -644,6 +654,26 @@ vars: [{name: ACCOUNT, objref: {apiVersion: apps/v1, kind: Deployment, name: web
     symlinkSync('../outside', 'link');
     expect(await check({ paths: 'kustomization.yaml' })).toEqual([
       'kustomization.yaml:1 not-built warning',
+    ]);
+  });
+
+  it.each([
+    ['../../base', 'did you mean "../base"?'],
+    ['../../../base/web.yaml', 'did you mean "../base/web.yaml"?'],
+    ['../../other', expect.stringMatching(/-k builds it$/)],
+    ['../../link', expect.stringMatching(/-k builds it$/)],
+  ])('has a hint for the base %s, outside the repository', async (path, hint) => {
+    useFiles({
+      'inside/.git/HEAD': '',
+      'inside/base/kustomization.yaml': 'resources: [web.yaml]',
+      'inside/base/web.yaml': deployment,
+      'inside/prod/kustomization.yaml': `resources: [${path}]`,
+      'outside/a.yaml': '',
+    });
+    process.chdir('inside');
+    symlinkSync('../outside', 'link');
+    expect((await validateManifests({ paths: 'prod' })).diagnostics).toMatchObject([
+      { code: 'not-built', hint },
     ]);
   });
 });
