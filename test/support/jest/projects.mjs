@@ -15,8 +15,21 @@ const processModules = /^node:child_process$|^playwright-core$/;
 const serverModules =
   /^node:(net|tls|https?|http2)$|^@grpc\/|^checkers\/(index|checked-cluster)\.ts$|^cluster\/(index|testing\/index|server\/server)\.ts$|^store\/start-store\.ts$/;
 
-/** Their tests with servers wait for rollouts and elections, which takes too long for `npm test`. */
-const slowDirectories = /^test\/(checkers\/try|store\/member)\//;
+/**
+ * The tests with servers in these directories would take `npm test` beyond three minutes. Most of
+ * them wait for rollouts, elections or timeouts, or run many commands.
+ */
+const slowDirectories = [
+  'test/apiserver/auth/authentication/oidc/',
+  'test/apiserver/releases/',
+  'test/checkers/try/',
+  'test/cli/',
+  'test/cluster/test-controls/',
+  'test/console/',
+  'test/controllers/',
+  'test/simulation/',
+  'test/store/member/',
+];
 
 /** Returns the test files of each project, relative to the repository root. */
 export function groupTestFiles() {
@@ -39,7 +52,7 @@ function projectOf(file) {
   const imports = (pattern) => [...modules].some((module) => pattern.test(module));
   if (imports(processModules)) return 'e2e';
   if (!imports(serverModules)) return 'unit';
-  return slowDirectories.test(file) ? 'e2e' : 'integration';
+  return slowDirectories.some((directory) => file.startsWith(directory)) ? 'e2e' : 'integration';
 }
 
 const importsByFile = new Map();
