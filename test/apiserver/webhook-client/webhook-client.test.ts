@@ -2,13 +2,15 @@ import { getEventListeners, once } from 'node:events';
 import { createSecureServer } from 'node:http2';
 import { createServer } from 'node:https';
 import { createServer as createTcpServer } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { createServer as createTlsServer } from 'node:tls';
 import { gzipSync } from 'node:zlib';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { resolveWebhookEndpoint } from '../../../apiserver/webhook-client/service-resolver.js';
 import { WebhookClient } from '../../../apiserver/webhook-client/webhook-client.js';
 import { yieldToEventLoop } from '../../../runtime/scheduler/yield.js';
 import { serverOf, sibling, team } from '../../support/ca-hierarchy.js';
+import { onTestFinished } from '../../support/cleanup.js';
 import { itSlow } from '../../support/slow.js';
 import { startWebhook, type WebhookServer } from '../../support/webhook-server.js';
 
@@ -172,16 +174,16 @@ describe('webhook client', () => {
 
   it('does not count event loop delay before connecting against the timeout', async () => {
     const cold = new WebhookClient(yieldToEventLoop);
-    const still = new Int32Array(new SharedArrayBuffer(4));
-    let turnsLeft = 4;
-    const beBusy = (): void => {
-      Atomics.wait(still, 0, 0, 500);
-      if (--turnsLeft > 0) setImmediate(beBusy);
-    };
+    const startTimer = jest.spyOn(AbortSignal, 'timeout');
+    onTestFinished(() => startTimer.mockRestore());
     const earlier = Array.from({ length: 20 }, () => call({ client: cold, timeoutMs: 60_000 }));
-    const last = call({ client: cold, timeoutMs: 1_800 });
-    beBusy();
+    const last = call({ client: cold, timeoutMs: 59_000 });
+    // Each iteration of the event loop opens only a few connections.
+    await setImmediate();
+    expect(startTimer).toHaveBeenCalledWith(60_000);
+    expect(startTimer).not.toHaveBeenCalledWith(59_000);
     expect(await last).toEqual({ a: 1 });
+    expect(startTimer).toHaveBeenCalledWith(59_000);
     await Promise.all(earlier);
     cold.close();
   });

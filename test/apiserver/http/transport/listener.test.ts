@@ -78,11 +78,9 @@ describe('connections', () => {
     const expected = Array.from({ length: rows }, (_, i) => `row-${String(i).padStart(3, '0')}`);
 
     beforeAll(async () => {
-      await Promise.all(
-        expected.map((name) =>
-          server.post(configmaps, configMap(name, { text: 'ä'.repeat(1000) })),
-        ),
-      );
+      // Concurrent requests would each need a TLS handshake, which is slow on a busy machine.
+      for (const name of expected)
+        await server.post(configmaps, configMap(name, { text: 'ä'.repeat(1000) }));
     });
 
     it('is streamed with all rows and no Content-Length', async () => {
