@@ -231,28 +231,25 @@ function isUnresolvedSubject(
   return renames && name !== 'default' && name === stringAt(origin.value, ...namePath);
 }
 
-const checkedAloneHint = 'its files are checked alone, so a mistake may go unnoticed';
-
 function listFindings({ tree, index, outcome }: CheckedTree): Finding[] {
-  const notBuilt = (at: Finding['at'], reason: string, hint = checkedAloneHint): Finding => ({
+  const notBuilt = ({ at, reason, intended }: Obstacle): Finding => ({
     at,
     isAtKey: true,
     severity: 'warning',
     code: 'not-built',
     message: `not built, because ${reason}`,
-    hint,
+    hint:
+      intended === undefined
+        ? 'its files are checked alone, so a mistake may go unnoticed'
+        : `did you mean ${quote(intended)}?`,
   });
-  if (outcome.type === 'no-program') return [notBuilt(tree.top.content, noProgramReason)];
+  if (outcome.type === 'no-program')
+    return [notBuilt({ at: tree.top.content, reason: noProgramReason })];
   if (outcome.type === 'untrusted')
-    return [notBuilt(tree.top.content, 'the workspace is not trusted')];
+    return [notBuilt({ at: tree.top.content, reason: 'the workspace is not trusted' })];
   if (outcome.type === 'failed') return [explainBuildFailure(outcome.reason, tree, index.sources)];
   const obstacles = outcome.type === 'unbuildable' ? tree.obstacles : [];
-  return [...tree.mistakes, ...obstacles.map((it) => notBuilt(it.at, it.reason, hintFor(it)))];
-}
-
-function hintFor({ intended, failsPlainBuild = false }: Obstacle): string {
-  if (intended !== undefined) return `did you mean ${quote(intended)}?`;
-  return failsPlainBuild ? checkedAloneHint : `${checkedAloneHint}; -k builds it`;
+  return [...tree.mistakes, ...obstacles.map(notBuilt)];
 }
 
 /** The tools of a repository may lift the restriction, but `-k` stands for a plain build. */
@@ -280,7 +277,7 @@ const findingInput = (diagnostic: Diagnostic, root: string): Input => ({
  * kustomize has accepted the file, a repeated key is only a warning, and nothing else is reported.
  */
 function textInput(name: string, file: string, { role, checked }: Use, isUnbuilt: boolean): Input {
-  // Kustomize uses the first value in a strategic merge patch, and the last one in a JSON patch.
+  // Kustomize uses the first value in a strategic merge patch, so the hint must not name the last.
   const keptValue = role === 'patch' ? 'one' : 'the last';
   return {
     name,

@@ -660,8 +660,8 @@ vars: [{name: ACCOUNT, objref: {apiVersion: apps/v1, kind: Deployment, name: web
   it.each([
     ['../../base', 'did you mean "../base"?'],
     ['../../../base/web.yaml', 'did you mean "../base/web.yaml"?'],
-    ['../../other', expect.stringMatching(/-k builds it$/)],
-    ['../../link', expect.stringMatching(/-k builds it$/)],
+    ['../../other', expect.stringMatching(/^its files are checked alone/)],
+    ['../../link', expect.stringMatching(/^its files are checked alone/)],
   ])('has a hint for the base %s, outside the repository', async (path, hint) => {
     useFiles({
       'inside/.git/HEAD': '',
