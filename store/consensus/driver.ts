@@ -189,6 +189,7 @@ export class Driver {
     for (;;) {
       const snapshot = snapshots.take();
       if (snapshot) raft.step(snapshot.message);
+      this.#checkForNewLeader();
       this.#propose();
       reads.submit(clock.monotonic(), (id) => {
         raft.requestRead(id);
@@ -198,7 +199,7 @@ export class Driver {
       if (snapshot && !ready?.save?.snapshot) snapshots.reject(snapshot);
       this.#limitCommitDelay();
       if (!ready) return;
-      if (ready.state) this.#onStateChange();
+      if (ready.state) this.#components.leadership.onStateChange();
       if (ready.save) entryTracer.appended(ready.save.entries);
       outbox.send(ready.send);
       const saving = ready.save ? log.save(ready.save) : undefined;
@@ -259,14 +260,16 @@ export class Driver {
     confChanges.propose(raft);
   }
 
-  #onStateChange(): void {
-    const { raft, proposals, reads, leadership } = this.#components;
-    if (raft.leader !== this.#leader) {
-      this.#leader = raft.leader;
-      proposals.leaderChanged();
-      if (raft.leader !== noMember) reads.leaderChanged();
-    }
-    leadership.onStateChange();
+  /**
+   * Gives up the requests that went to an earlier leader. This must precede the submission of new
+   * requests, because they go to the current leader.
+   */
+  #checkForNewLeader(): void {
+    const { raft, proposals, reads } = this.#components;
+    if (raft.leader === this.#leader) return;
+    this.#leader = raft.leader;
+    proposals.leaderChanged();
+    if (raft.leader !== noMember) reads.leaderChanged();
   }
 
   #applyCommitted(ready: Ready): void {

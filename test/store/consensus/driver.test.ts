@@ -24,6 +24,48 @@ it('a failed background commit is fatal even if no further write arrives', async
   }
 });
 
+/** Replaces each fsync of the disk with `replacement`, which receives the real one. */
+function interceptSyncs(disk: WalDisk, replacement): WalDisk {
+  const intercept = (file: WalFile): WalFile => {
+    const sync = file.sync.bind(file);
+    file.sync = () => replacement(sync);
+    return file;
+  };
+  const create = disk.create.bind(disk);
+  const open = disk.open.bind(disk);
+  disk.create = (name, sizeBytes) => intercept(create(name, sizeBytes));
+  disk.open = (name) => intercept(open(name));
+  return disk;
+}
+
+it('serves a read that starts after the member learned of a new leader during a save', async () => {
+  const pauses = new Map();
+  const cluster = new TestCluster([1n, 2n, 3n], {
+    wrapDisk: (disk, id) =>
+      interceptSyncs(disk, async (sync) => {
+        await pauses.get(id);
+        await sync();
+      }),
+  });
+  let resume = () => undefined;
+  try {
+    await cluster.startAll();
+    const first = await cluster.leader();
+    const second = await cluster.follower();
+    await cluster.caughtUp(second.id);
+    // The first leader now cannot finish saving its vote for the second.
+    pauses.set(first.id, new Promise((resolve) => (resume = resolve)));
+    const transfer = first.replica.transferLeader(second.id);
+    await cluster.until(() => first.replica.leader === second.id);
+    const read = first.replica.confirmRead();
+    resume();
+    await expect(Promise.all([read, transfer])).resolves.toEqual([undefined, undefined]);
+  } finally {
+    resume();
+    await cluster.stop();
+  }
+});
+
 // WAL batches are saved one at a time, so that the core sees them complete in the order issued.
 describe('saves', () => {
   const syncIterations = 5;
@@ -34,21 +76,12 @@ describe('saves', () => {
 
     of(disk: WalDisk): WalDisk {
       let running = 0;
-      const slow = (file: WalFile): WalFile => {
-        const sync = file.sync.bind(file);
-        file.sync = async () => {
-          this.maxConcurrent = Math.max(this.maxConcurrent, ++running);
-          for (let turn = 0; turn < syncIterations; turn++) await new Promise(setImmediate);
-          await sync();
-          running--;
-        };
-        return file;
-      };
-      const create = disk.create.bind(disk);
-      const open = disk.open.bind(disk);
-      disk.create = (name, sizeBytes) => slow(create(name, sizeBytes));
-      disk.open = (name) => slow(open(name));
-      return disk;
+      return interceptSyncs(disk, async (sync) => {
+        this.maxConcurrent = Math.max(this.maxConcurrent, ++running);
+        for (let turn = 0; turn < syncIterations; turn++) await new Promise(setImmediate);
+        await sync();
+        running--;
+      });
     }
   }
 

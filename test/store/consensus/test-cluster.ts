@@ -34,7 +34,7 @@ export interface TestClusterOptions {
   readonly limits?: Partial<ReplicaLimits>;
   readonly clock?: Clock;
   readonly createStorage?: (dir: string, id: bigint) => BackendStorage;
-  readonly wrapDisk?: (disk: WalDisk) => WalDisk;
+  readonly wrapDisk?: (disk: WalDisk, id: bigint) => WalDisk;
   readonly answer?: (id: bigint, request: PeerRequest) => Promise<PeerReply>;
 }
 
@@ -64,7 +64,7 @@ export class TestCluster {
     const snap = join(dir, 'snap');
     const disk = nodeDisk(join(dir, 'wal'));
     const deps: ReplicaDeps = {
-      disk: this.#options.wrapDisk?.(disk) ?? disk,
+      disk: this.#options.wrapDisk?.(disk, id) ?? disk,
       backendStorage: this.#options.createStorage?.(snap, id) ?? lmdbBackendStorage(snap),
       transport: this.#withActualUrls(cuttable(peers, network)),
       clock: this.#options.clock ?? systemClock,
