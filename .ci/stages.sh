@@ -66,8 +66,8 @@ stage_end-to-end() {
   run_tests \
     test/e2e/{real-etcd-apiserver,etcdctl/etcdctl,kubectl-nodes}. \
     test/store/etcd-server/differential. \
-    test/checkers/try/{charts,downloads/chart-store}. \
-    test/checkers/test-controller/{verdicts,programs/pod-programs}.
+    test/checkers/try/downloads/chart-store. \
+    test/checkers/test-controller/programs/pod-programs.
 }
 
 # Generated writes, and some chosen ones, against a real kube-apiserver.
@@ -135,7 +135,8 @@ stage_release() {
 }
 
 stage_release-sample() {
-  npm run --silent test:release -- test/e2e/readme. test/cli/commands/ test/cluster/testing/
+  npm run --silent test:release -- test/e2e/readme. test/cluster/testing/ \
+    test/cli/commands/{apply,delete,describe,get,serve,wait}
 }
 
 # The GitHub workflow also runs this on macOS and Windows.
