@@ -248,12 +248,6 @@ export const exceptions: Record<string, Exception[]> = {
     },
     {
       file: 'test/checkers/try/gitops.long.test.ts',
-      title: /gives Helm the value of a Secret with targetPath/,
-      message: /helm template shop chart --values INLINE-VALUES-1\.yaml --namespace/,
-      reason: 'the advised command lacked the values, so it did not reproduce the error',
-    },
-    {
-      file: 'test/checkers/try/gitops.long.test.ts',
       title: /fails for a rendered manifest without apiVersion/,
       message: /\+ +"Application default\/a, with plain/,
       reason: 'one invalid Application left the other unchecked; the run still fails',
