@@ -76,9 +76,10 @@ export class MemberHealth {
       if (signal.aborted) return;
       this.#update();
       if (!this.#problem || !this.#replica.isLeader || clock.monotonic() < nextTransferMs) continue;
+      // No voter counts as active between a quorum check and the next heartbeat response.
+      if (!this.#replica.transferToBestVoter()) continue;
       // A transfer holds up writes, and the next leader may have the same problem.
       nextTransferMs = clock.monotonic() + this.#timeoutMs;
-      this.#replica.transferToBestVoter();
     }
   }
 
