@@ -18,6 +18,7 @@ export const recordedCommits = [
   'e6d70b6f',
   'f2188568',
   '31766d5b',
+  '12faba05',
 ];
 
 export const fixturePath = (name) =>
