@@ -1,13 +1,17 @@
 // Writes the Events of reconcilers in the background. Like client-go's recorder, it counts repeats
-// in one Event, combines similar Events, limits the rate per object, and drops failed writes.
+// in one Event, combines similar Events, and limits the rate per object (EventCorrelator in
+// tools/record).
 import { ApiError } from '../../apiserver/apimachinery/api-error.js';
 import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
 import { formatTime } from '../../apiserver/apimachinery/time.js';
 
 const maxQueuedEvents = 10_000;
 const maxTrackedObjects = 4096;
+const maxSeriesPerObject = 64;
 /** From this many different messages with one reason, the Events of an object are combined. */
 const maxSimilarEvents = 10;
+/** After this long without an Event of a reason, its messages are no longer combined. */
+const combineWindowMs = 600_000;
 /** Each object has a token bucket per source and Event type. */
 const burst = 25;
 const refillMs = 300_000;
@@ -39,7 +43,7 @@ export interface Event {
 export interface EventRecorderDeps<Identity> {
   readonly clientFor: (identity: Identity) => Pick<LocalClient, 'create' | 'patch'>;
   readonly isBusy: () => boolean;
-  /** Runs one request, for example within the budget of the event loop or with a deadline. */
+  /** Runs one request, for example with a deadline and retries. If it rejects, the write is dropped. */
   readonly send: (request: (signal?: AbortSignal) => Promise<unknown>) => Promise<unknown>;
   readonly onIdle: () => void;
   readonly signal: AbortSignal;
@@ -53,17 +57,31 @@ interface Series<Identity> {
   readonly type: string;
   readonly reason: string;
   readonly firstMs: number;
-  message: string;
-  lastMs: number;
+  /** It includes the repeats that were over the rate limit. */
   count: number;
-  writtenCount: number;
-  isQueued: boolean;
+  /** The last repeat within the rate limit, until it is written. The series is queued meanwhile. */
+  unwritten: Repeat | undefined;
+  isCreated: boolean;
 }
 
+interface Repeat {
+  readonly message: string;
+  readonly count: number;
+  readonly lastTimestamp: string;
+}
+
+/** The recent messages with one reason. */
+interface SimilarEvents {
+  readonly messages: Set<string>;
+  lastMs: number;
+}
+
+/** The Events of one source, type and object. */
 interface History<Identity> {
   tokens: number;
   refilledMs: number;
-  readonly series: Series<Identity>[];
+  readonly similar: Map<string, SimilarEvents>;
+  readonly series: Map<string, Series<Identity>>;
 }
 
 export class EventRecorder<Identity extends EventSource> {
@@ -82,49 +100,36 @@ export class EventRecorder<Identity extends EventSource> {
   }
 
   record(identity: Identity, event: Event, nowMs: number): void {
-    if (this.#queue.length >= maxQueuedEvents) return;
     const history = this.#historyOf(identity, event, nowMs);
-    history.tokens = Math.min(burst, history.tokens + (nowMs - history.refilledMs) / refillMs);
-    history.refilledMs = nowMs;
-    if (history.tokens < 1) return;
-    history.tokens -= 1;
-    const similar = history.series.filter(
-      ({ reason, involvedObject }) =>
-        reason === event.reason && involvedObject['fieldPath'] === event.fieldPath,
-    );
-    let series = similar.find(({ message }) => message === event.message);
-    if (series === undefined) {
-      // The last allowed series collects all further messages with this reason.
-      series = similar[maxSimilarEvents - 1];
-      if (series === undefined) {
-        series = this.#begin(identity, event, nowMs);
-        history.series.push(series);
-      }
-      if (similar.length >= maxSimilarEvents - 1)
-        series.message = `(combined from similar events): ${event.message}`;
-    }
+    const isCombined = shouldCombine(history, event, nowMs);
+    const key = JSON.stringify([event.reason, event.fieldPath, isCombined ? null : event.message]);
+    const series = history.series.get(key) ?? this.#begin(identity, event, nowMs);
+    setMostRecent(history.series, key, series, maxSeriesPerObject);
     series.count += 1;
-    series.lastMs = nowMs;
-    if (!series.isQueued) this.#queue.push(series);
-    series.isQueued = true;
+    if (this.#queue.length >= maxQueuedEvents || !takeToken(history, nowMs)) return;
+    if (series.unwritten === undefined) this.#queue.push(series);
+    series.unwritten = {
+      message: isCombined ? `(combined from similar events): ${event.message}` : event.message,
+      count: series.count,
+      lastTimestamp: formatTime(nowMs),
+    };
     this.#addWriters();
   }
 
   #historyOf({ source }: Identity, { object, type }: Event, nowMs: number): History<Identity> {
     const key = `${source.component}/${type}/${object.metadata.uid}`;
-    const history = this.#histories.get(key) ?? { tokens: burst, refilledMs: nowMs, series: [] };
-    // Reinsertion keeps the map in least recently used order.
-    this.#histories.delete(key);
-    this.#histories.set(key, history);
-    if (this.#histories.size > maxTrackedObjects) {
-      const [oldest = ''] = this.#histories.keys();
-      this.#histories.delete(oldest);
-    }
+    const history = this.#histories.get(key) ?? {
+      tokens: burst,
+      refilledMs: nowMs,
+      similar: new Map(),
+      series: new Map(),
+    };
+    setMostRecent(this.#histories, key, history, maxTrackedObjects);
     return history;
   }
 
   #begin(identity: Identity, event: Event, nowMs: number): Series<Identity> {
-    const { object, type, reason, message, fieldPath } = event;
+    const { object, type, reason, fieldPath } = event;
     const { apiVersion, kind } = object;
     const { namespace, name, uid, resourceVersion } = object.metadata;
     // The suffix increases strictly, so that the Events of an object are listed in order.
@@ -137,12 +142,10 @@ export class EventRecorder<Identity extends EventSource> {
       involvedObject: { kind, namespace, name, uid, apiVersion, resourceVersion, fieldPath },
       type,
       reason,
-      message,
       firstMs: nowMs,
-      lastMs: nowMs,
       count: 0,
-      writtenCount: 0,
-      isQueued: false,
+      unwritten: undefined,
+      isCreated: false,
     };
   }
 
@@ -159,13 +162,12 @@ export class EventRecorder<Identity extends EventSource> {
     this.#writers += 1;
     while (this.#writers <= this.#maxWriters) {
       const series = this.#queue.shift();
-      if (series === undefined) break;
-      const { count } = series;
-      // An Event is not worth a retry. Its namespace may be terminating, for example.
-      await send((deadline) => this.#write(series, count, deadline)).catch(() => undefined);
+      if (series?.unwritten === undefined) break;
+      const repeat = series.unwritten;
+      await send((deadline) => this.#write(series, repeat, deadline)).catch(() => undefined);
       // Repeats that were recorded during the write need another one.
-      series.isQueued = series.count > count;
-      if (series.isQueued) this.#queue.push(series);
+      if (series.unwritten === repeat) series.unwritten = undefined;
+      else this.#queue.push(series);
       if (signal.aborted) this.#queue.length = 0;
       this.#addWriters();
     }
@@ -175,13 +177,12 @@ export class EventRecorder<Identity extends EventSource> {
 
   async #write(
     series: Series<Identity>,
-    count: number,
+    repeat: Repeat,
     signal: AbortSignal | undefined,
   ): Promise<void> {
-    const { identity, name, involvedObject, type, reason, message } = series;
+    const { identity, name, involvedObject, type, reason } = series;
     const { source } = identity;
     const client = this.#deps.clientFor(identity);
-    const changes = { message, count, lastTimestamp: formatTime(series.lastMs) };
     const event = {
       apiVersion: 'v1',
       kind: 'Event',
@@ -190,14 +191,14 @@ export class EventRecorder<Identity extends EventSource> {
       reason,
       source,
       firstTimestamp: formatTime(series.firstMs),
-      ...changes,
+      ...repeat,
       type,
       reportingComponent: source.component,
       reportingInstance: source.host,
     };
     const create = (): Promise<unknown> => client.create(event, { signal });
-    const patch = (): Promise<unknown> => client.patch(event, changes, { signal });
-    const isNew = series.writtenCount === 0;
+    const patch = (): Promise<unknown> => client.patch(event, repeat, { signal });
+    const isNew = !series.isCreated;
     try {
       await (isNew ? create() : patch());
     } catch (error) {
@@ -205,6 +206,34 @@ export class EventRecorder<Identity extends EventSource> {
       if (!(error instanceof ApiError && error.code === (isNew ? 409 : 404))) throw error;
       await (isNew ? patch() : create());
     }
-    series.writtenCount = count;
+    series.isCreated = true;
   }
+}
+
+/** Notes the Event's message, and returns whether its reason has too many others. */
+function shouldCombine({ similar }: History<unknown>, event: Event, nowMs: number): boolean {
+  const key = JSON.stringify([event.reason, event.fieldPath]);
+  const recent = similar.get(key) ?? { messages: new Set(), lastMs: nowMs };
+  setMostRecent(similar, key, recent, maxSeriesPerObject);
+  if (nowMs - recent.lastMs > combineWindowMs) recent.messages.clear();
+  recent.lastMs = nowMs;
+  if (recent.messages.size < maxSimilarEvents - 1) recent.messages.add(event.message);
+  return !recent.messages.has(event.message);
+}
+
+function takeToken(history: History<unknown>, nowMs: number): boolean {
+  history.tokens = Math.min(burst, history.tokens + (nowMs - history.refilledMs) / refillMs);
+  history.refilledMs = nowMs;
+  if (history.tokens < 1) return false;
+  history.tokens -= 1;
+  return true;
+}
+
+/** Keeps the map in least recently used order, and within `maxSize`. */
+function setMostRecent<T>(map: Map<string, T>, key: string, value: T, maxSize: number): void {
+  map.delete(key);
+  map.set(key, value);
+  if (map.size <= maxSize) return;
+  const [oldest = ''] = map.keys();
+  map.delete(oldest);
 }
