@@ -3,12 +3,19 @@
 // exponential backoff.
 import type { Timer } from './timer.js';
 
-const baseDelayMs = 50;
-const maxDelayMs = 30_000;
+/** The delay before a retry, which doubles with each consecutive failure. */
+export interface Backoff {
+  /** The delay after the first failure. Default: 100. */
+  readonly initialDelayMs?: number | undefined;
+  /** The longest delay. Default: 30,000. */
+  readonly maxDelayMs?: number | undefined;
+}
+
+export const defaultBackoff = { initialDelayMs: 100, maxDelayMs: 30_000 };
 /** A failure is reported on this consecutive attempt, about three seconds after the first. */
 const failuresBeforeReport = 6;
 /** The default number of keys processed concurrently. */
-const defaultConcurrency = 8;
+export const defaultConcurrency = 8;
 
 interface QueueContext {
   readonly clock: Timer;
@@ -20,6 +27,36 @@ interface QueueContext {
   readonly onIdle?: (() => void) | undefined;
   /** Waiting keys with a higher priority are processed first. Default: 0. */
   readonly priority?: (key: string) => number;
+  readonly backoff?: Backoff | undefined;
+  /** Called before each key. If it returns a promise, no key is started until that resolves. */
+  readonly pause?: () => Promise<void> | undefined;
+}
+
+/** A set whose oldest key can be removed in constant time. */
+export class KeyQueue {
+  readonly #keys = new Set<string>();
+  /** A new iterator for each key would pass over all removed ones, which takes quadratic time. */
+  readonly #oldest = this.#keys.values();
+
+  get size(): number {
+    return this.#keys.size;
+  }
+
+  add(key: string): this {
+    this.#keys.add(key);
+    return this;
+  }
+
+  delete(key: string): void {
+    this.#keys.delete(key);
+  }
+
+  shift(): string | undefined {
+    // An iterator that has reached the end would ignore later keys.
+    const key = this.#keys.size === 0 ? undefined : this.#oldest.next().value;
+    if (key !== undefined) this.#keys.delete(key);
+    return key;
+  }
 }
 
 export class WorkQueue<T> {
@@ -28,7 +65,7 @@ export class WorkQueue<T> {
   readonly #maxConcurrency: number;
   readonly #waiting = new Map<string, T>();
   /** The waiting keys by priority, each set in order of arrival. No set is empty. */
-  readonly #keysByPriority = new Map<number, Set<string>>();
+  readonly #keysByPriority = new Map<number, KeyQueue>();
   readonly #processing = new Set<string>();
   /** The keys in progress that were added again in the meantime. */
   readonly #requeued = new Map<string, { readonly item: T }>();
@@ -36,6 +73,7 @@ export class WorkQueue<T> {
   readonly #failures = new Map<string, number>();
   readonly #retryTimers = new Map<string, () => void>();
   #isStopped = false;
+  #isPaused = false;
 
   constructor(
     work: (item: T) => Promise<void>,
@@ -71,7 +109,7 @@ export class WorkQueue<T> {
     const priority = this.#context.priority?.(key) ?? 0;
     this.#keysByPriority.set(
       priority,
-      (this.#keysByPriority.get(priority) ?? new Set<string>()).add(key),
+      (this.#keysByPriority.get(priority) ?? new KeyQueue()).add(key),
     );
     // Work starts in a microtask, so that keys added together are deduplicated and ordered first.
     if (this.#processing.size < this.#maxConcurrency)
@@ -79,14 +117,15 @@ export class WorkQueue<T> {
   }
 
   async #processNext(): Promise<void> {
-    if (this.#processing.size >= this.#maxConcurrency) return;
+    if (this.#isPaused || this.#processing.size >= this.#maxConcurrency) return;
     const priority = Math.max(...this.#keysByPriority.keys());
     const keys = this.#keysByPriority.get(priority);
     if (keys === undefined) return;
-    const [key = ''] = keys;
+    const pause = this.#context.pause?.();
+    if (pause !== undefined) return this.#resumeAfter(pause);
+    const key = keys.shift() ?? '';
     // Safe because every key in `#keysByPriority` is also in `#waiting`.
     const item = this.#waiting.get(key) as T;
-    keys.delete(key);
     if (keys.size === 0) this.#keysByPriority.delete(priority);
     this.#waiting.delete(key);
     this.#processing.add(key);
@@ -106,12 +145,24 @@ export class WorkQueue<T> {
     void this.#processNext();
   }
 
+  async #resumeAfter(pause: Promise<void>): Promise<void> {
+    this.#isPaused = true;
+    await pause;
+    this.#isPaused = false;
+    const count = Math.min(this.#waiting.size, this.#maxConcurrency - this.#processing.size);
+    for (let started = 0; started < count; started++) void this.#processNext();
+  }
+
   #retryLater(key: string, item: T, error: unknown): void {
     if (this.#isStopped) return;
     const failures = (this.#failures.get(key) ?? 0) + 1;
     this.#failures.set(key, failures);
     if (failures === failuresBeforeReport) this.#context.report(error, key);
-    const delayMs = Math.min(baseDelayMs * 2 ** failures, maxDelayMs);
+    const {
+      initialDelayMs = defaultBackoff.initialDelayMs,
+      maxDelayMs = defaultBackoff.maxDelayMs,
+    } = this.#context.backoff ?? {};
+    const delayMs = Math.min(initialDelayMs * 2 ** (failures - 1), maxDelayMs);
     // Keeps one retry timer per key. A failing key that is added again runs at once, and would
     // otherwise gain another timer each time.
     this.#retryTimers.get(key)?.();

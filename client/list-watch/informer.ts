@@ -19,6 +19,7 @@ import {
   type OptionType,
 } from '../../runtime/option-validation.js';
 import { systemClock, type Clock } from '../../runtime/clock.js';
+import { forEachInSlices, yieldIfSliceEnded } from '../../runtime/scheduler/time-slice.js';
 import type { Client } from '../connect.js';
 import type { Result, TypedCollection } from '../typed-client.js';
 import { inContext, printError } from './errors.js';
@@ -137,8 +138,12 @@ export async function startInformer<T>(
 }
 
 /** Returns `namespace/name`, or the name of a cluster-scoped object. */
-export const keyOf = ({ metadata: { namespace, name } }: Stored<unknown>): string =>
-  namespace ? `${namespace}/${name}` : name;
+export function keyOf(object: {
+  readonly metadata: { readonly name: string; readonly namespace?: string | undefined };
+}): string {
+  const { namespace, name } = object.metadata;
+  return namespace ? `${namespace}/${name}` : name;
+}
 
 class CachingInformer<T> implements Informer<T> {
   readonly #kind: KindRef;
@@ -190,23 +195,24 @@ class CachingInformer<T> implements Informer<T> {
         if (advice !== undefined)
           throw inContext(`cannot list ${this.#kind.kind}`, update.error, advice);
       }
+      if (update.type === 'LISTED') return this.#replace(update.objects);
       this.#apply(update);
-      if (update.type === 'LISTED') return;
     }
   }
 
   async #follow(updates: AsyncGenerator<Update<T>>): Promise<void> {
     for await (const update of updates) {
+      // The events of one network read would otherwise be handled without a break.
+      await yieldIfSliceEnded();
       if (this.#stopping.signal.aborted) return;
-      this.#apply(update);
+      if (update.type === 'LISTED') await this.#replace(update.objects);
+      else this.#apply(update);
     }
   }
 
-  #apply(update: Update<T>): void {
+  #apply(update: Exclude<Update<T>, { type: 'LISTED' }>): void {
     if (update.type === 'FAILED') {
       this.#report(`cannot ${update.verb} ${this.#kind.kind}, and will try again`, update.error);
-    } else if (update.type === 'LISTED') {
-      this.#replace(update.objects);
     } else if (update.type === 'DELETED') {
       const { object } = update;
       if (this.#objects.delete(keyOf(object))) this.#emit({ type: 'DELETED', object });
@@ -218,13 +224,18 @@ class CachingInformer<T> implements Informer<T> {
     }
   }
 
-  /** Reports what happened while no watch was open. */
-  #replace(objects: readonly Stored<T>[]): void {
+  /** Reports what happened while no watch was open. Readers see the whole new list at once. */
+  async #replace(objects: readonly Stored<T>[]): Promise<void> {
     const before = this.#objects;
-    this.#objects = new Map(objects.map((object) => [keyOf(object), object]));
-    for (const [key, object] of before)
-      if (!this.#objects.has(key)) this.#emit({ type: 'DELETED', object });
-    for (const [key, object] of this.#objects) this.#emitDifference(before.get(key), object);
+    const after = new Map<string, Stored<T>>();
+    await forEachInSlices(objects, (object) => after.set(keyOf(object), object));
+    this.#objects = after;
+    await forEachInSlices(before, ([key, object]) => {
+      if (!after.has(key)) this.#emit({ type: 'DELETED', object });
+    });
+    await forEachInSlices(after, ([key, object]) => {
+      this.#emitDifference(before.get(key), object);
+    });
   }
 
   #emitDifference(previous: Stored<T> | undefined, object: Stored<T>): void {

@@ -102,6 +102,12 @@ export const statusCodeOf = (error: unknown): number | undefined =>
     ? error.code
     : undefined;
 
+/** Returns whether the same request may succeed later. */
+export function isOutage(error: unknown): boolean {
+  const code = statusCodeOf(error);
+  return code === undefined || code === 429 || code >= 500;
+}
+
 /**
  * A lost connection or a busy server says nothing about the resourceVersion. Any other response can,
  * for example if it is too old (410), or is followed by an event that cannot be converted (500).

@@ -3,7 +3,7 @@
 import type { Stored } from '../../apiserver/apimachinery/local-client-types.js';
 import { systemClock } from '../../runtime/clock.js';
 import { DeadConnectionError } from './deadline.js';
-import { listAndWatch, statusCodeOf, type WatchedCollection } from './list-and-watch.js';
+import { isOutage, listAndWatch, statusCodeOf, type WatchedCollection } from './list-and-watch.js';
 
 /**
  * Yields the object's current state, even if the signal has aborted, and every later one until it
@@ -39,8 +39,3 @@ export async function* watchStates<T>(
 
 const isRoutine = (error: unknown): boolean =>
   statusCodeOf(error) === 410 || error instanceof DeadConnectionError;
-
-function isOutage(error: unknown): boolean {
-  const code = statusCodeOf(error);
-  return code === undefined || code === 429 || code >= 500;
-}
