@@ -1,6 +1,5 @@
 // Builds the library as one CommonJS file, whose compiled code V8 can cache. Each module in it is
 // evaluated on first use. The entry points for `import` and `require` only load that file.
-// `frontdesk/client` is a file of its own, so that a controller does not load the server.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { nodeOptions, writeBundle } from './esbuild.mjs';
@@ -55,7 +54,8 @@ const validateOptions = {
 
 /** Returns the metafiles of the cached bundles. */
 export function buildCommonJs() {
-  const { client, ...libraries } = entryPoints;
+  const { index, store, testing } = entryPoints;
+  const libraries = { index, store, testing };
   // The server commands also start from this file, because V8 can cache its compiled code.
   const programs = { program: 'cli/program.ts', worker: 'checkers/try/repository/case-worker.ts' };
   const metafiles = [
@@ -68,12 +68,9 @@ export function buildCommonJs() {
   writeBundle({ ...nodeOptions, ...loader, format: 'cjs', sourcemap: false });
   const all = require(fromRoot(outdir, 'all.js'));
   for (const name of Object.keys(libraries)) {
-    const entryPoint = `module.exports = require('./load.js').library.${name};\n`;
-    writeFileSync(fromRoot(outdir, `${name}.js`), entryPoint);
+    writeCommonJsModule(name);
     writeEsModule(name, all[name] ?? {});
   }
-  writeBundle({ ...commonJsOptions, entryPoints: [client], outfile: `${outdir}/client.js` });
-  writeEsModule('client', require(fromRoot(outdir, 'client.js')));
   // worker-pool.ts starts this file. Reading the property runs the worker's module.
   writeFileSync(fromRoot(outdir, 'case-worker.js'), "require('./load.js').library.worker;\n");
   // A bundler cannot follow load.js, which reads all.js from its own directory. The store needs no
@@ -140,16 +137,52 @@ function unifyModuleKeys(code) {
 }
 
 /**
+ * Returns the source of the error for an entry point that a user's bundler has moved away from the
+ * package's other files.
+ *
+ * @param {string} name
+ */
+function formatBundledError(name) {
+  const specifier = name === 'index' ? 'frontdesk' : `frontdesk/${name}`;
+  const message = `${specifier} cannot run from this bundle, because it reads other files of its package. Mark it as external in the bundler, and install frontdesk beside the bundle. A controller needs only frontdesk/client, which can be bundled.`;
+  return `new Error('${message}', { cause })`;
+}
+
+/**
+ * Writes the entry point for `require`.
+ *
+ * @param {string} name
+ */
+function writeCommonJsModule(name) {
+  writeFileSync(
+    fromRoot(outdir, `${name}.js`),
+    `try {
+  module.exports = require('./load.js').library.${name};
+} catch (cause) {
+  if (typeof __dirname === 'string' && require('node:fs').existsSync(__dirname + '/all.js')) throw cause;
+  throw ${formatBundledError(name)};
+}\n`,
+  );
+}
+
+/**
  * Writes the entry point for `import`, which exports what the one for `require` does.
  *
  * @param {string} name
  * @param {object} exports
  */
 function writeEsModule(name, exports) {
-  const exported = Object.keys(exports);
   writeFileSync(
     fromRoot('dist/bundle/frontdesk', `${name}.js`),
     `import { createRequire } from 'node:module';
-export const { ${exported.join(', ')} } = createRequire(import.meta.url)('../commonjs/${name}.js');\n`,
+function load() {
+  try {
+    createRequire(import.meta.url).resolve('../commonjs/${name}.js');
+  } catch (cause) {
+    throw ${formatBundledError(name)};
+  }
+  return createRequire(import.meta.url)('../commonjs/${name}.js');
+}
+export const { ${Object.keys(exports).join(', ')} } = load();\n`,
   );
 }

@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { buildCommonJs } from './build-cjs.mjs';
+import { buildClient } from './build-client.mjs';
 import { buildConsole } from './build-console.mjs';
 import { buildFieldDescriptions, descriptionPackages } from './build-field-descriptions.mjs';
 import { buildLicenses } from './build-licenses.mjs';
@@ -63,7 +64,10 @@ if (!process.argv.includes('--assets-only')) {
   const batchFile = '@node "%~dp0..\\bundle\\frontdesk\\main.js" %*\r\n';
   writeFileSync(fromRoot('dist/bin/frontdesk.cmd'), batchFile);
 
-  buildLicenses([esModules, yamlWorker, ...buildCommonJs(), consolePage], descriptionPackages);
+  buildLicenses(
+    [esModules, yamlWorker, ...buildCommonJs(), ...buildClient(), consolePage],
+    descriptionPackages,
+  );
 }
 
 /** Names the commit for `frontdesk version`. A copy inside another repository has none. */

@@ -457,6 +457,7 @@ export const packageImporters = {
     'apiserver/apimachinery/yaml/source-map',
     'cli/validate-program',
     'playground/node/module',
+    'scripts/client-require',
   ],
   re2js: ['apiserver/schema/regex/re2', 'playground/node/module'],
   '@peculiar/asn1-csr': ['apiserver/pki/'],
