@@ -18,21 +18,25 @@ export type * from '../apiserver/apimachinery/local-client-types.js';
 export type * from '../schemas/built-in-types.js';
 export { connect, type Client, type ConnectOptions } from './connect.js';
 export { setCondition, type ConditionUpdate } from './controller/conditions.js';
-export { runController } from './controller/controller.js';
 export type { LeaderElectionOptions } from './controller/leader-election.js';
 export {
   generationChanged,
   type Cache,
   type ControllerContext,
+  type ControllerDefinition,
   type ControllerOptions,
   type EventOptions,
+  type IndexedCache,
   type MappedKind,
   type ReconcileResult,
   type RunControllerOptions,
+  type RunControllersOptions,
   type WatchedKind,
 } from './controller/options.js';
+export { defineController, runController, runControllers } from './controller/run-controllers.js';
 export { defineKind, kinds } from './kinds.js';
 export {
+  keyOf,
   startInformer,
   type Informer,
   type InformerEvent,

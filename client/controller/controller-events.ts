@@ -1,13 +1,20 @@
-// The `recordEvent` of a controller: the recorder, with deadlines and reports for a remote server.
+// The `recordEvent` of a controller: the recorder, with deadlines and retries for a remote server.
 import { hostname } from 'node:os';
-import type { Clock } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/clock.js';
+import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
 import type { Client } from '../connect.js';
+import { withJitter } from '../jitter.js';
 import { withDeadline } from '../list-watch/deadline.js';
 import { inContext } from '../list-watch/errors.js';
+import { isOutage } from '../list-watch/list-and-watch.js';
 import { EventRecorder, type EventSource } from './event-recorder.js';
 import { checkEventOptions, type ControllerContext } from './options.js';
 
 const writeTimeoutSeconds = 30;
+/** The limits of client-go's recordToSink. The first delays are shorter here. */
+const maxAttempts = 12;
+const maxRetryDelayMs = 10_000;
+const firstRetryDelayMs = 1000;
 /** A controller that stops waits this long for its last Events. */
 const flushTimeoutMs = 2000;
 
@@ -20,43 +27,60 @@ interface ControllerEventsDeps {
 }
 
 export class ControllerEvents {
-  readonly #clock: Clock;
+  readonly #deps: ControllerEventsDeps;
   readonly #identity: EventSource;
   readonly #recorder: EventRecorder<EventSource>;
   #onIdle = (): void => undefined;
 
   constructor(component: string, deps: ControllerEventsDeps) {
-    const { client, clock, onError, signal } = deps;
-    this.#clock = clock;
+    this.#deps = deps;
     this.#identity = { source: { component, host: hostname() } };
     this.#recorder = new EventRecorder({
-      clientFor: () => client,
+      clientFor: () => deps.client,
       isBusy: () => false,
-      send: (request) =>
-        withDeadline(writeTimeoutSeconds, deps, request).catch((error: unknown) => {
-          if (!signal.aborted) onError(inContext('cannot record an Event', error));
-        }),
+      send: (request) => this.#send(request),
       onIdle: () => {
         this.#onIdle();
       },
-      signal,
+      signal: deps.signal,
     });
   }
 
   readonly record: ControllerContext['recordEvent'] = (object, event) => {
     checkEventOptions(event);
     const { type = 'Normal', reason, message } = event;
-    this.#recorder.record(this.#identity, { object, type, reason, message }, this.#clock.now());
+    const nowMs = this.#deps.clock.now();
+    this.#recorder.record(this.#identity, { object, type, reason, message }, nowMs);
   };
 
-  readonly flush = async (): Promise<void> => {
+  async flush(): Promise<void> {
     if (this.#recorder.isIdle) return;
-    await new Promise<void>((resolve) => {
-      const cancel = this.#clock.after(flushTimeoutMs, resolve);
+    const flushed = new Promise<void>((resolve) => {
+      const cancel = this.#deps.clock.after(flushTimeoutMs, resolve);
       this.#onIdle = () => {
         cancel();
         resolve();
       };
     });
-  };
+    await keepProcessAlive(flushed);
+  }
+
+  /** An Event that the server rejects is not sent again. Its namespace may be terminating. */
+  async #send(request: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+    const { clock, onError, signal } = this.#deps;
+    for (let attempt = 1; !signal.aborted; attempt++) {
+      try {
+        await withDeadline(writeTimeoutSeconds, this.#deps, request);
+        return;
+      } catch (error) {
+        if (error === signal.reason) return;
+        if (attempt === maxAttempts || !isOutage(error)) {
+          onError(inContext('cannot record an Event', error));
+          return;
+        }
+      }
+      const delayMs = Math.min(firstRetryDelayMs * 2 ** (attempt - 1), maxRetryDelayMs);
+      await sleep(clock, withJitter(delayMs), signal);
+    }
+  }
 }

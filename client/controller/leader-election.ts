@@ -14,8 +14,9 @@ import { withJitter } from '../jitter.js';
 import { withDeadline } from '../list-watch/deadline.js';
 import { inContext } from '../list-watch/errors.js';
 import { statusCodeOf } from '../list-watch/list-and-watch.js';
+import { LocalCandidate, SharedLeaseError } from './local-candidate.js';
 
-/** The `leaderElection` option of {@link runController}. */
+/** The `leaderElection` option of {@link runController} and {@link runControllers}. */
 export interface LeaderElectionOptions {
   /** The name of the Lease. */
   readonly name: string;
@@ -38,9 +39,13 @@ interface LeaderElectionDeps {
   readonly onError: (error: Error) => void;
   /** Called when the leader must stop its work. */
   readonly onLost: (error: Error) => void;
+  /** Called once, when this replica first finds that another holds the Lease. */
+  readonly onStandby: (holder: string) => void;
+  /** Describes the controllers. It is equal for the replicas of one program. */
+  readonly work: string;
 }
 
-const aDuration: OptionType = {
+export const aDuration: OptionType = {
   description: 'a positive number',
   accepts: (value) => Number.isFinite(value) && Number(value) > 0,
 };
@@ -71,6 +76,7 @@ export class LeaderElection {
     metadata: { name: string; namespace: string | undefined };
   };
   readonly #identity: string;
+  readonly #local: LocalCandidate;
   readonly #leaseDurationMs: number;
   readonly #renewDeadlineMs: number;
   readonly #retryPeriodMs: number;
@@ -98,6 +104,8 @@ export class LeaderElection {
       metadata: { name, namespace },
     };
     this.#identity = identity;
+    const { client, work } = deps;
+    this.#local = new LocalCandidate({ name, identity: options.identity, client, work });
     this.#leaseDurationMs = leaseDurationMs;
     this.#renewDeadlineMs = renewDeadlineMs;
     this.#retryPeriodMs = retryPeriodMs;
@@ -105,13 +113,25 @@ export class LeaderElection {
 
   /** Resolves when this replica leads. Rejects with the signal's reason if it aborts first. */
   async acquire(signal: AbortSignal): Promise<void> {
-    const { clock, onError } = this.#deps;
+    const { clock, onError, onStandby } = this.#deps;
+    const tryToHold = (): Promise<boolean> => this.#tryToHold(signal);
+    let isStandby = false;
     for (let isFirst = true; ; isFirst = false) {
       let retryAfterMs = 0;
       try {
-        if ((await this.#tryToHold(signal)) && this.#remainingMs > 0) return;
+        const isHeld = await (isFirst ? this.#local.join(tryToHold, signal) : tryToHold());
+        if (isHeld && this.#remainingMs > 0) return;
+        if (!isStandby && this.#rival.identity !== '') {
+          isStandby = true;
+          onStandby(this.#rival.identity);
+        }
       } catch (error) {
         signal.throwIfAborted();
+        if (error instanceof SharedLeaseError) {
+          // The other call may hold the Lease under the same identity.
+          this.#mayHold &&= !error.sharesIdentity;
+          throw error;
+        }
         const advice = isFirst ? startFailures.get(statusCodeOf(error)) : undefined;
         if (advice !== undefined) throw inContext(`cannot acquire ${this.#title}`, error, advice);
         onError(inContext(`cannot acquire ${this.#title}, and will try again`, error));
@@ -177,6 +197,11 @@ export class LeaderElection {
     });
   }
 
+  /** Lets a later call in this process use the Lease. */
+  close(): void {
+    this.#local.leave();
+  }
+
   get #title(): string {
     return `the Lease ${this.#lease.metadata.name}`;
   }
@@ -213,7 +238,10 @@ export class LeaderElection {
     try {
       const { spec } = await client.change<CoordinationV1.Lease>(
         this.#lease,
-        (lease) => !this.#isHeldByRival(lease.spec) && { ...lease, spec: this.#claim(lease.spec) },
+        (lease) => {
+          this.#local.observe(lease.metadata.uid);
+          return !this.#isHeldByRival(lease.spec) && { ...lease, spec: this.#claim(lease.spec) };
+        },
         { signal },
       );
       return spec?.holderIdentity === this.#identity;
@@ -223,7 +251,8 @@ export class LeaderElection {
     // The leader does not know yet that its Lease was deleted, and is still working.
     if (clock.monotonic() < this.#rival.expiresAtMs) return false;
     try {
-      await client.create({ ...this.#lease, spec: this.#claim(undefined) }, { signal });
+      const lease = { ...this.#lease, spec: this.#claim(undefined) };
+      this.#local.observe((await client.create(lease, { signal })).metadata.uid);
       return true;
     } catch (error) {
       if (error instanceof ApiError && error.reason === 'AlreadyExists') return false;

@@ -1,5 +1,5 @@
-// The public types of `runController`, and the check of its options. The names and the behavior are
-// those of controller-runtime.
+// The public types of `runController` and `runControllers`, and the checks of their options. The
+// names and the behavior are those of controller-runtime.
 import type {
   KindRef,
   ObjectRef,
@@ -18,9 +18,10 @@ import {
   hasMethods,
   type OptionType,
 } from '../../runtime/option-validation.js';
+import { defaultBackoff, type Backoff } from '../../runtime/work-queue.js';
 import { kindTypes, type InformerEvent } from '../list-watch/informer.js';
 import type { Kind, Named, OptionallyTyped, Result, TypedCollection } from '../typed-client.js';
-import type { LeaderElectionOptions } from './leader-election.js';
+import { aDuration, type LeaderElectionOptions } from './leader-election.js';
 
 /** The objects of a kind that a controller watches. `O` is the type of such an object. */
 export interface WatchedKind<O = Stored<UntypedObject>> extends KindRef, Selectors {
@@ -29,18 +30,18 @@ export interface WatchedKind<O = Stored<UntypedObject>> extends KindRef, Selecto
 }
 
 /** A kind whose objects the reconciled ones refer to. */
-export interface MappedKind<O = Stored<UntypedObject>> extends WatchedKind<O> {
+export interface MappedKind<O = Stored<UntypedObject>, C = Cache> extends WatchedKind<O> {
   /**
    * Returns the objects to reconcile. It is called for the old and the new state of a changed object.
    * A missing namespace is that of `object`. If it throws, all objects are reconciled.
    */
-  map(object: O, context: { readonly cache: Cache }): Iterable<Named>;
+  map(object: O, context: { readonly cache: C }): Iterable<Named>;
 }
 
 /**
  * Reads the objects of `for`, `owns` and `watches`, and throws for any others. They belong to the
  * cache, so copy one before you change it. If a kind is watched with different selectors, a read
- * covers all of them, unless it names the selectors of one.
+ * covers all of them, unless it names the selectors of one. A read may have narrower selectors.
  */
 export interface Cache {
   get<T = UntypedObject>(ref: Kind<T> & Named & Selectors): Result<T> | undefined;
@@ -48,6 +49,12 @@ export interface Cache {
   /** Without a namespace, it covers all that are watched. */
   list<T = UntypedObject>(kind: TypedCollection<T>): Result<T>[];
   list<T = UntypedObject>(kind: KindRef & Selectors): Stored<T>[];
+}
+
+/** The cache of a running controller. `O` is the type of the objects of `for`. */
+export interface IndexedCache<O = Stored<UntypedObject>> extends Cache {
+  /** Returns the objects of `for` that have this value in one of the controller's `indexes`. */
+  byIndex(index: string, value: string): O[];
 }
 
 /** The contents of an Event. */
@@ -59,9 +66,12 @@ export interface EventOptions {
   readonly message: string;
 }
 
-/** The second argument of `reconcile`, and the argument of `onStarted`. */
-export interface ControllerContext {
-  readonly cache: Cache;
+/**
+ * The second argument of `reconcile`, and the argument of `onStarted`. A function that calls
+ * `byIndex` declares it as `ControllerContext<IndexedCache<O>>`.
+ */
+export interface ControllerContext<C = Cache> {
+  readonly cache: C;
   /** Reconciles an object of `for`, for example after a change outside the cluster. */
   readonly enqueue: (object: Named) => void;
   /** Writes an Event in the background. Repeats are counted, and the rate per object is limited. */
@@ -89,30 +99,30 @@ type OptionalResult = ReconcileResult | void;
 /** The compiler infers `unknown` for a kind without a type. */
 type ObjectOf<T> = unknown extends T ? Stored<UntypedObject> : Result<T>;
 
-/** The options of {@link runController}. The type arguments after the first are inferred. */
-export interface RunControllerOptions<
-  T,
-  O = Stored<T>,
+/** The options of one controller. The type arguments after the first are inferred. */
+export interface ControllerDefinition<
+  O = Stored<UntypedObject>,
   Owned extends readonly unknown[] = readonly unknown[],
   Watched extends readonly unknown[] = readonly unknown[],
+  C = IndexedCache<O>,
 > {
   /** The objects to reconcile. */
   readonly for: WatchedKind<O>;
   /**
    * A change to one of these objects reconciles the owners in its `ownerReferences`. The namespace
-   * defaults to that of `for`.
+   * defaults to that of `for`, and `''` stands for all.
    */
   readonly owns?:
     | { readonly [I in keyof Owned]: OptionallyTyped<Owned[I]> & WatchedKind<ObjectOf<Owned[I]>> }
     | undefined;
   /**
    * A change to one of these objects reconciles the objects that its `map` returns. The namespace
-   * defaults to that of `for`.
+   * defaults to that of `for`, and `''` stands for all.
    */
   readonly watches?:
     | {
         readonly [I in keyof Watched]: OptionallyTyped<Watched[I]> &
-          MappedKind<ObjectOf<Watched[I]>>;
+          MappedKind<ObjectOf<Watched[I]>, C>;
       }
     | undefined;
   /**
@@ -122,23 +132,61 @@ export interface RunControllerOptions<
    */
   readonly reconcile: (
     object: O,
-    context: ControllerContext,
+    context: ControllerContext<C>,
   ) => Promise<OptionalResult> | OptionalResult;
-  /** Lets only one replica work at a time. The others start no informers until they lead. */
-  readonly leaderElection?: LeaderElectionOptions | undefined;
-  /** Called when the caches are filled. If it fails, the controller ends with its error. */
-  readonly onStarted?: ((context: ControllerContext) => unknown) | undefined;
+  /** Each function returns the values under which `cache.byIndex` finds an object of `for`. */
+  readonly indexes?: Readonly<Record<string, (object: O) => readonly string[]>> | undefined;
+  /**
+   * Called with the {@link keyOf} an object that was deleted or has left the selectors of `for`. If
+   * it throws, it is called again with backoff. It misses what happens while no replica leads.
+   */
+  readonly onGone?:
+    | ((key: string, context: ControllerContext<C> & { readonly lastState: O }) => unknown)
+    | undefined;
+  /** Called when the caches are filled. If it fails, all controllers end with its error. */
+  readonly onStarted?: ((context: ControllerContext<C>) => unknown) | undefined;
   /** The source of the controller's Events. Default: such as `website-controller` for a Website. */
   readonly name?: string | undefined;
   /** How many different objects may be reconciled at a time. Default: 8. */
   readonly concurrency?: number | undefined;
+  /** The delay before `reconcile` or `onGone` is called again after a failure. */
+  readonly backoff?: Backoff | undefined;
   /** Receives each failure that does not end the controller. Default: it is printed to stderr. */
   readonly onError?: ((error: Error) => void) | undefined;
-  /** Stops the controller. */
+}
+
+/** The options that the controllers of a process share. */
+export interface ManagerOptions {
+  /** Lets only one replica work at a time. The others start no informers until they lead. */
+  readonly leaderElection?: LeaderElectionOptions | undefined;
+  /**
+   * Serves `/healthz` and `/readyz` on this port of all addresses. A replica is ready while it waits
+   * for another's Lease, and when its caches are filled.
+   */
+  readonly healthPort?: number | undefined;
+  /** Receives each failure that ends no controller. Default: it is printed to stderr. */
+  readonly onError?: ((error: Error) => void) | undefined;
+  /** Stops the controllers. */
   readonly signal?: AbortSignal | undefined;
   /** The clock for backoff, `requeueAfterMs` and the Lease, for tests. Default: the system clock. */
   readonly clock?: Clock | undefined;
 }
+
+/** The options of {@link runControllers}. */
+export interface RunControllersOptions extends ManagerOptions {
+  /** A controller with an `onError` of its own gets its failures there instead. */
+  readonly controllers: readonly ControllerDefinition[];
+}
+
+/** The options of {@link runController}. The type arguments after the first are inferred. */
+export interface RunControllerOptions<
+  T,
+  O = Stored<T>,
+  Owned extends readonly unknown[] = readonly unknown[],
+  Watched extends readonly unknown[] = readonly unknown[],
+  C = Cache,
+>
+  extends ControllerDefinition<O, Owned, Watched, C>, ManagerOptions {}
 
 /** The options of {@link runController}, with a `reconcile` that a test can call without a context. */
 export interface ControllerOptions<T> extends Omit<RunControllerOptions<T>, 'reconcile'> {
@@ -158,10 +206,13 @@ export function generationChanged({ object, previous }: InformerEvent<unknown>):
   return generation !== previous?.metadata.generation;
 }
 
-const isKind = (value: unknown): boolean =>
-  typeof value === 'object' && value !== null && 'apiVersion' in value && 'kind' in value;
+const isObject = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const optionTypes: Readonly<Record<keyof ControllerOptions<unknown>, OptionType>> = {
+const isKind = (value: unknown): boolean =>
+  isObject(value) && 'apiVersion' in value && 'kind' in value;
+
+const controllerTypes: Readonly<Record<keyof ControllerDefinition, OptionType>> = {
   for: { description: '{ apiVersion, kind }', accepts: isKind },
   owns: {
     description: 'an array of { apiVersion, kind }',
@@ -173,15 +224,29 @@ const optionTypes: Readonly<Record<keyof ControllerOptions<unknown>, OptionType>
       Array.isArray(value) && value.every((it) => isKind(it) && hasMethods(it, 'map')),
   },
   reconcile: aFunction,
-  leaderElection: {
-    description: '{ name }',
-    accepts: (value) => typeof value === 'object' && value !== null && 'name' in value,
+  indexes: {
+    description: 'an object of functions',
+    accepts: (value) => isObject(value) && Object.values(value).every(aFunction.accepts),
   },
+  onGone: aFunction,
   onStarted: aFunction,
   name: aString,
   concurrency: {
     description: 'a positive integer',
     accepts: (value) => Number.isInteger(value) && Number(value) > 0,
+  },
+  backoff: { description: '{ initialDelayMs, maxDelayMs }', accepts: isObject },
+  onError: aFunction,
+};
+
+const managerTypes: Readonly<Record<keyof ManagerOptions, OptionType>> = {
+  leaderElection: {
+    description: '{ name }',
+    accepts: (value) => isObject(value) && 'name' in value,
+  },
+  healthPort: {
+    description: 'a port from 1 to 65535',
+    accepts: (value) => Number.isInteger(value) && Number(value) > 0 && Number(value) <= 65_535,
   },
   onError: aFunction,
   signal: aSignal,
@@ -189,16 +254,55 @@ const optionTypes: Readonly<Record<keyof ControllerOptions<unknown>, OptionType>
 };
 
 /** @throws UsageError for an option that is missing, unknown or of the wrong type. */
-export function checkControllerOptions(
-  options: Partial<RunControllerOptions<UntypedObject>>,
-): void {
-  checkOptionTypes(options, optionTypes);
+export function checkRunControllerOptions(options: Partial<ControllerDefinition>): void {
+  checkOptionTypes(options, { ...controllerTypes, ...managerTypes });
+  checkNestedOptions(options, 'runController(client, { for, reconcile })');
+}
+
+/** @throws UsageError for an option that is missing, unknown or of the wrong type. */
+export function checkRunControllersOptions(options: Partial<RunControllersOptions>): void {
+  const controllers: OptionType = {
+    description: 'an array of { for, reconcile }',
+    accepts: (value) => Array.isArray(value) && value.length > 0 && value.every(isObject),
+  };
+  checkOptionTypes(options, { controllers, ...managerTypes });
+  if (options.controllers === undefined)
+    throw new UsageError('expected runControllers(client, { controllers })');
+  for (const controller of options.controllers) checkControllerDefinition(controller);
+  if (new Set(options.controllers).size < options.controllers.length)
+    throw new UsageError('controllers has the same controller twice');
+}
+
+/** @throws UsageError for an option that is missing, unknown or of the wrong type. */
+export function checkControllerDefinition(options: Partial<ControllerDefinition>): void {
+  const shared = Object.keys(managerTypes).find(
+    (name) => name in options && !(name in controllerTypes),
+  );
+  if (shared !== undefined)
+    throw new UsageError(`${shared} applies to all controllers, so pass it to runControllers`);
+  checkOptionTypes(options, controllerTypes);
+  checkNestedOptions(options, 'a controller with { for, reconcile }');
+}
+
+function checkNestedOptions(options: Partial<ControllerDefinition>, usage: string): void {
   if (options.for === undefined || options.reconcile === undefined)
-    throw new UsageError('expected runController(client, { for, reconcile })');
-  const { owns = [], watches = [] } = options;
+    throw new UsageError(`expected ${usage}`);
+  const { owns = [], watches = [], backoff = {} } = options;
   const watchedTypes = { ...kindTypes, filter: aFunction };
   for (const kind of [options.for, ...owns]) checkOptionTypes(kind, watchedTypes);
   for (const kind of watches) checkOptionTypes(kind, { ...watchedTypes, map: aFunction });
+  checkOptionTypes(backoff, { initialDelayMs: aDuration, maxDelayMs: aDuration });
+  const { initialDelayMs = 0, maxDelayMs = defaultBackoff.maxDelayMs } = backoff;
+  if (initialDelayMs > maxDelayMs)
+    throw new UsageError(`backoff needs initialDelayMs <= maxDelayMs, which is ${maxDelayMs}`);
+}
+
+/** @throws UsageError if a callback that must be synchronous has returned a promise. */
+export function checkNotAsync(result: unknown, name: string): void {
+  if (!(result instanceof Promise)) return;
+  // An unhandled rejection would end the process.
+  result.catch(() => undefined);
+  throw new UsageError(`${name} may not be async`);
 }
 
 const eventTypes: Readonly<Record<keyof EventOptions, OptionType>> = {

@@ -114,6 +114,14 @@ describe('runController', () => {
     expect(errors).toEqual(Array(2).fill('cannot reconcile Website default/a: not yet'));
   });
 
+  it('takes its backoff from the options', async () => {
+    await applyWebsite('a');
+    void run(() => Promise.reject(new Error('never')), {
+      backoff: { initialDelayMs: 1000, maxDelayMs: 3000 },
+    });
+    for (const delayMs of [1000, 2000, 3000, 3000]) expect(await clock.skipBackoff()).toBe(delayMs);
+  });
+
   it('honors the last requeueAfterMs, until the object is deleted', async () => {
     await applyWebsite('a');
     void run(({ spec }) => ({ requeueAfterMs: spec.version * 1000 }));
@@ -179,8 +187,49 @@ describe('runController', () => {
     [{ for: undefined }, 'expected runController(client, { for, reconcile })'],
     [{ owns: secrets }, 'for owns: expected an array'],
     [{ concurrency: 0 }, 'expected a positive integer'],
+    [{ indexes: { a: 'spec.a' } }, 'for indexes: expected an object of functions'],
+    [{ backoff: { maxMs: 1 } }, 'unknown option: maxMs'],
+    [{ backoff: { initialDelayMs: 60_000 } }, 'needs initialDelayMs <= maxDelayMs'],
+    [{ healthPort: '8081' }, 'expected a port from 1 to 65535'],
   ])('rejects the options %o', async (options, message) => {
     await expect(run(undefined, options)).rejects.toThrow(message);
+  });
+});
+
+describe('onGone', () => {
+  const selected = { ...websites, labelSelector: 'managed' };
+  const label = (website, managed) => client.patch(website, { metadata: { labels: { managed } } });
+
+  it('lets a controller remove its finalizer from an object that left the selector', async () => {
+    const website = await label(await applyWebsite('a'), 'yes');
+    await client.patch(website, { metadata: { finalizers: ['example.com/x'] } });
+    async function onGone(key, { lastState }) {
+      calls.push(key);
+      if (errors.length === 0) throw new Error('not yet');
+      await client.patch(lastState, { metadata: { finalizers: [] } });
+    }
+    void run(undefined, { for: selected, onGone });
+    await expectCalls('a1');
+    await label(website, null);
+    await client.delete(website);
+    await clock.skipBackoff();
+    await cluster.untilGone(website);
+    await expectCalls('default/a', 'default/a');
+    expect(errors).toEqual(['onGone failed for Website default/a: not yet']);
+  });
+
+  it('waits for the running call, and comes before the call for a new object of the name', async () => {
+    const finishers = [];
+    const website = await applyWebsite('a');
+    const onGone = (_, { lastState }) => calls.push(`gone ${lastState.spec.version}`);
+    void run(() => new Promise((resolve) => finishers.push(resolve)), { onGone });
+    await expectCalls('a1');
+    await client.delete(website);
+    await applyWebsite('a', 2);
+    await applyWebsite('b');
+    await expectCalls('b1');
+    finishers[0]();
+    await expectCalls('gone 1', 'a2');
   });
 });
 
@@ -248,6 +297,17 @@ describe('watches and filters', () => {
     await expectCalls('a1');
     expect(errors).toEqual([expect.stringContaining(`${name} may not be async`)]);
     expect(handle).toHaveBeenCalled();
+  });
+
+  it('reconcile at the start an object that the filter skips, if map returns it', async () => {
+    for (const name of ['a', 'b']) await applyWebsite(name);
+    await label('b');
+    const map = ({ metadata }) => [{ name: metadata.labels.owner }];
+    void run(undefined, {
+      for: { ...websites, filter: () => false },
+      watches: [{ ...secrets, map }],
+    });
+    await expectCalls('b1');
   });
 
   it('generationChanged ignores a label, and passes a deletion', async () => {

@@ -22,6 +22,10 @@ export class ManualClock {
     return () => void this.#tasks.delete(task);
   }
 
+  has(matches) {
+    return [...this.#tasks].some(({ delayMs }) => matches(delayMs));
+  }
+
   /** Fires the timers whose delay matches, and returns their delays. */
   fire(matches) {
     const due = [...this.#tasks].filter(({ delayMs }) => matches(delayMs));

@@ -1,0 +1,270 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import {
+  connect,
+  defineController,
+  keyOf,
+  kinds,
+  runController,
+  runControllers,
+} from '../../../client/index.js';
+import { startCluster } from '../../../cluster/index.js';
+import { onTestFinished } from '../../support/cleanup.js';
+import { freePorts } from '../../support/free-ports.js';
+import { until } from '../../support/until.js';
+
+let cluster, client, stop, calls, errors;
+beforeAll(async () => {
+  cluster = await startCluster();
+  client = await connect({ kubeconfig: cluster.kubeconfig });
+});
+afterAll(() => cluster.stop());
+beforeEach(async () => {
+  await cluster.reset();
+  [stop, calls, errors] = [new AbortController(), [], []];
+});
+
+const create = (kind, name, { labels, namespace, ...fields } = {}) =>
+  client.create({ ...kind, metadata: { name, namespace, labels }, ...fields });
+const namesOf = (objects) => objects.map(({ metadata }) => metadata.name).sort();
+const reconcile = ({ kind, metadata }) => void calls.push(`${kind} ${metadata.name}`);
+const configMaps = { ...kinds.ConfigMap, labelSelector: 'app' };
+
+function stopAfterTest(running) {
+  onTestFinished(() => {
+    stop.abort();
+    return running.catch(() => undefined);
+  });
+  return running;
+}
+
+function run(controllers, options = {}, usedClient = client) {
+  const onError = ({ message }) => errors.push(message);
+  const { signal } = stop;
+  return stopAfterTest(runControllers(usedClient, { controllers, onError, signal, ...options }));
+}
+
+/** Resolves to the cache of the first controller. */
+const startCache = (first, ...others) =>
+  new Promise((resolve) => {
+    const onStarted = ({ cache }) => resolve(cache);
+    void run([{ reconcile, onStarted, ...first }, ...others]);
+  });
+
+describe('runControllers', () => {
+  it('runs all controllers under one Lease, with one watch for each collection', async () => {
+    const watch = jest.fn(client.watch);
+    await create(kinds.Secret, 'a');
+    await create(kinds.ConfigMap, 'b', { labels: { app: 'b' } });
+    const running = run(
+      [
+        defineController({ for: kinds.Secret, owns: [configMaps], reconcile }),
+        defineController({
+          for: configMaps,
+          owns: [{ ...kinds.Secret, namespace: '' }],
+          reconcile,
+        }),
+        defineController({ for: kinds.Secret, reconcile }),
+      ],
+      { leaderElection: { name: 'test' } },
+      Object.create(client, { watch: { value: watch } }),
+    );
+    await until(() => calls.length === 3 && watch.mock.calls.length >= 2);
+    expect(calls.sort()).toEqual(['ConfigMap b', 'Secret a', 'Secret a']);
+    expect(watch.mock.calls.map(([{ kind }]) => kind)).toEqual(['Secret', 'ConfigMap']);
+    stop.abort();
+    await running;
+    expect((await client.get({ ...kinds.Lease, name: 'test' })).spec.holderIdentity).toBe('');
+  });
+
+  it('stops all controllers if one fails to start', async () => {
+    const onStarted = () => Promise.reject(new Error('no license'));
+    const controllers = [
+      { for: kinds.Secret, reconcile },
+      { for: configMaps, reconcile, onStarted },
+    ];
+    await expect(run(controllers)).rejects.toThrow('no license');
+  });
+
+  it("gives a failure to the controller's own onError", async () => {
+    await create(kinds.Secret, 'a');
+    const onError = ({ message }) => calls.push(message);
+    void run([{ for: kinds.Secret, reconcile: () => Promise.reject(new Error('no')), onError }]);
+    await until(() => calls.length > 0);
+    expect([calls[0], errors]).toEqual(['cannot reconcile Secret default/a: no', []]);
+  });
+
+  it.each([
+    [undefined, 'expected runControllers(client, { controllers })'],
+    [[], 'expected an array of { for, reconcile }'],
+    [[{ for: kinds.Pod }], 'expected a controller with { for, reconcile }'],
+    [[{ for: kinds.Pod, reconcile, healthPort: 1 }], 'healthPort applies to all controllers'],
+    [Array(2).fill({ for: kinds.Pod, reconcile }), 'the same controller twice'],
+  ])('rejects invalid controllers, case %#', async (controllers, message) => {
+    await expect(run(controllers)).rejects.toThrow(message);
+  });
+});
+
+describe('healthPort', () => {
+  const probe = (port, path) =>
+    fetch(`http://127.0.0.1:${port}${path}`).then(
+      ({ status }) => status,
+      () => 'closed',
+    );
+
+  it('is ready only when the caches are filled, and closes at the stop', async () => {
+    const [healthPort] = await freePorts(1);
+    let allowList;
+    const allowed = new Promise((resolve) => (allowList = resolve));
+    const list = (...args) => allowed.then(() => client.list(...args));
+    const running = run(
+      [{ for: kinds.Secret, reconcile }],
+      { healthPort },
+      { list, watch: client.watch },
+    );
+    await until(async () => (await probe(healthPort, '/healthz')) === 200);
+    expect([await probe(healthPort, '/readyz'), await probe(healthPort, '/')]).toEqual([503, 404]);
+    await expect(run([{ for: kinds.Pod, reconcile }], { healthPort })).rejects.toThrow(
+      /^cannot listen on healthPort: .* is in use/,
+    );
+    allowList();
+    await until(async () => (await probe(healthPort, '/readyz')) === 200);
+    stop.abort();
+    await running;
+    expect(await probe(healthPort, '/healthz')).toBe('closed');
+  });
+
+  it('is ready in a standby, which says that it waits', async () => {
+    const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    onTestFinished(() => print.mockRestore());
+    const [healthPort] = await freePorts(1);
+    const spec = { holderIdentity: 'other', leaseDurationSeconds: 3600 };
+    await create(kinds.Lease, 'test', { spec });
+    void run([{ for: kinds.Secret, reconcile }], { healthPort, leaderElection: { name: 'test' } });
+    await until(async () => (await probe(healthPort, '/readyz')) === 200);
+    expect(print.mock.calls).toEqual([['waiting for the Lease test, which other holds']]);
+  });
+});
+
+describe('two calls of runController with one Lease name', () => {
+  const start = (kind, options = {}, usedClient = client) =>
+    stopAfterTest(
+      runController(usedClient, {
+        for: kind,
+        leaderElection: { name: 'test', ...options },
+        reconcile,
+        signal: stop.signal,
+      }),
+    );
+
+  it.each([undefined, 'pod-1'])(
+    'reject the second, and leave the Lease to the first, with the identity %s',
+    async (identity) => {
+      await create(kinds.Secret, 'a');
+      void start(kinds.Secret, { identity });
+      await expect(start(configMaps, { identity }, cluster.client())).rejects.toThrow(
+        'already uses the Lease test; pass all controllers to one runControllers(',
+      );
+      await until(() => calls.length === 1);
+      expect((await client.get({ ...kinds.Lease, name: 'test' })).spec.holderIdentity).not.toBe('');
+    },
+  );
+
+  it('both run if the Leases are in different namespaces', async () => {
+    await create(kinds.Secret, 'a');
+    void start(kinds.Secret);
+    void start(kinds.Secret, { namespace: 'kube-system' });
+    await until(() => calls.length === 2);
+    expect(calls).toEqual(['Secret a', 'Secret a']);
+  });
+
+  it('are replicas if they run the same controller with different identities', async () => {
+    const print = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    onTestFinished(() => print.mockRestore());
+    for (const identity of ['a', 'b']) void start(kinds.Secret, { identity });
+    await until(() => print.mock.calls.length > 0);
+    expect(print.mock.calls).toEqual([['waiting for the Lease test, which a holds']]);
+  });
+});
+
+describe('the cache', () => {
+  it('follows the changes of an index, and maps a related object through it', async () => {
+    const a = await create(kinds.ConfigMap, 'a', { labels: { app: 'a' }, data: { secret: 'x' } });
+    const b = await create(kinds.ConfigMap, 'b', { labels: { app: 'b' }, data: { secret: 'x' } });
+    const cache = await startCache({
+      for: configMaps,
+      indexes: { bySecret: ({ metadata, data }) => [`${metadata.namespace}/${data.secret}`] },
+      watches: [{ ...kinds.Secret, map: (it, { cache }) => cache.byIndex('bySecret', keyOf(it)) }],
+    });
+    expect(namesOf(cache.byIndex('bySecret', 'default/x'))).toEqual(['a', 'b']);
+    await until(() => calls.length === 2);
+    await client.delete(b);
+    await client.patch(a, { data: { secret: 'y' } });
+    await until(() => calls.length === 3);
+    expect(cache.byIndex('bySecret', 'default/x')).toEqual([]);
+    await create(kinds.Secret, 'y');
+    await until(() => calls.length === 4);
+    expect(calls.slice(2)).toEqual(['ConfigMap a', 'ConfigMap a']);
+    expect(() => cache.byIndex('bySecrets', '')).toThrow(/no index bySecrets.*bySecret/);
+  });
+
+  it('reports an index that returns no array, and still reconciles the object', async () => {
+    await create(kinds.Secret, 'a');
+    await startCache({ for: kinds.Secret, indexes: { byType: ({ type }) => type } });
+    await until(() => calls.length === 1);
+    expect(errors).toEqual([
+      "index byType failed for Secret default/a: it must return an array of strings, not 'Opaque'",
+    ]);
+  });
+
+  it('lists what the server lists, for each namespace and selector', async () => {
+    await create(kinds.Secret, 'a', { labels: { app: 'a', tier: '1' } });
+    await create(kinds.Secret, 'b', { labels: { app: 'b' }, type: 'example.com/b' });
+    await create(kinds.Secret, 'c', { labels: { app: 'a' }, namespace: 'kube-public' });
+    await create(kinds.Node, 'a');
+    await create(kinds.Node, 'b', { spec: { unschedulable: true } });
+    const cache = await startCache({ for: kinds.Secret, owns: [kinds.Node] });
+    const reads = [undefined, 'default', 'kube-system'].flatMap((namespace) =>
+      [undefined, 'app=a', 'app in (a,b),!tier', 'tier!=1'].flatMap((labelSelector) =>
+        [undefined, 'type=Opaque', 'metadata.name!=a'].map((fieldSelector) => ({
+          ...kinds.Secret,
+          namespace,
+          labelSelector,
+          fieldSelector,
+        })),
+      ),
+    );
+    reads.push({ ...kinds.Node, fieldSelector: 'spec.unschedulable=false' });
+    for (const read of reads) {
+      const { labelSelector, fieldSelector, ...kind } = read;
+      const { items } = await client.list(kind, { labelSelector, fieldSelector });
+      expect([read, namesOf(cache.list(read))]).toEqual([read, namesOf(items)]);
+    }
+    expect(() => cache.list({ ...kinds.Secret, labelSelector: 'a b' })).toThrow("found 'b'");
+  });
+
+  it('answers a narrower selector than that of the watch, and refuses a wider one', async () => {
+    await create(kinds.ConfigMap, 'a', { labels: { app: 'a' } });
+    const cache = await startCache({ for: configMaps });
+    expect(namesOf(cache.list({ ...configMaps, labelSelector: 'app=a' }))).toEqual(['a']);
+    expect(() => cache.list({ ...configMaps, labelSelector: 'app!=b' })).toThrow(
+      'with these selectors; add app to them',
+    );
+  });
+
+  it("reads another controller's informer only if that has every object of the read", async () => {
+    await create(kinds.Secret, 'a');
+    const others = [kinds.Secret, configMaps].map((kind) => ({ for: kind, reconcile }));
+    const cache = await startCache({ for: kinds.Pod }, ...others);
+    expect(namesOf(cache.list(kinds.Secret))).toEqual(['a']);
+    expect(() => cache.list(kinds.ConfigMap)).toThrow('does not watch v1 ConfigMap');
+  });
+
+  it('watches all namespaces for an empty one', async () => {
+    await create(kinds.ConfigMap, 'a', { labels: { app: 'a' }, namespace: 'kube-public' });
+    const cache = await startCache({
+      for: { ...kinds.Secret, namespace: 'default' },
+      owns: [{ ...configMaps, namespace: '' }],
+    });
+    expect(namesOf(cache.list(configMaps))).toEqual(['a']);
+  });
+});
