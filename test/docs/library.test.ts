@@ -96,6 +96,32 @@ await runController<Site>(client, { for: kind, reconcile });
 const wrap = <T,>(given: ControllerOptions<T>) => runController(client, given);
 await wrap(options);`;
 
+/** This compiled when the cache had no indexes, and must keep compiling. */
+const mockedContext = `import { connect, kinds, runController, type ControllerContext, type MappedKind, type RunControllerOptions } from 'frontdesk/client';
+const client = await connect();
+const cache = { get: () => undefined, list: () => [] };
+const context: ControllerContext = { cache, enqueue() {}, recordEvent() {}, signal: AbortSignal.abort() };
+const pods: MappedKind = { ...kinds.Pod, map: (pod) => [pod] };
+const options: RunControllerOptions<{ spec: object }> = { for: kinds.Pod, watches: [pods], reconcile() {} };
+await options.reconcile(await client.get<{ spec: object }>({ apiVersion: 'v1', kind: 'Pod', name: 'a' }), context);
+pods.map(await client.get({ apiVersion: 'v1', kind: 'Pod', name: 'a' }), { cache });
+await runController(client, options);`;
+
+const severalControllers = `import { connect, defineController, kinds, runController, runControllers } from 'frontdesk/client';
+const client = await connect();
+const pods = defineController({
+  for: kinds.Pod,
+  // @ts-expect-error -- The field is nodeName.
+  indexes: { byNode: ({ spec }) => [spec?.nodName] },
+  watches: [{ ...kinds.Node, map: (node, { cache }) => cache.byIndex('byNode', node.metadata.name).filter((pod) => pod.spec?.hostPID) }],
+  onGone: (key, { lastState }) => console.log(key.length, lastState.spec?.containers),
+  reconcile() {},
+});
+const plain = { apiVersion: 'v1', kind: 'Secret' };
+await runControllers(client, { controllers: [pods, { for: plain, reconcile: (secret) => console.log(secret.any) }] });
+await runController(client, { ...pods, healthPort: 8081 });
+await runController(client, { for: plain, reconcile: (_, { cache }) => console.log(cache.byIndex('a', 'b')[0].any) });`;
+
 it("the JavaScript examples, `await using` and a typed client compile with the package's types", async () => {
   const disposal = `import { startCluster } from 'frontdesk';
 import { startStore } from 'frontdesk/store';
@@ -113,6 +139,8 @@ console.log(cluster.url, store.url);`;
     typedClient,
     typedKinds,
     plainController,
+    mockedContext,
+    severalControllers,
     webApp,
   ].entries()) {
     files.push(`program-${index}.mts`);

@@ -3,15 +3,18 @@ import { createHash } from 'node:crypto';
 import {
   ApiError,
   connect,
+  defineController,
   defineKind,
   generationChanged,
+  keyOf,
   kinds,
-  runController,
+  runControllers,
   setCondition,
   type ConditionUpdate,
   type ControllerContext,
   type MetaV1,
   type Typed,
+  type TypedClient,
 } from 'frontdesk/client';
 
 interface WebApp {
@@ -21,11 +24,11 @@ interface WebApp {
 const WebApp = defineKind<WebApp>({ apiVersion: 'example.com/v1', kind: 'WebApp' });
 const finalizer = 'example.com/route';
 
-const stop = new AbortController();
-for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => stop.abort());
-const client = await connect({ fieldManager: 'webapp-controller', maxRetries: 10 });
-
-async function reconcile(app: Typed<WebApp>, context: ControllerContext): Promise<void> {
+async function reconcile(
+  client: TypedClient,
+  app: Typed<WebApp>,
+  context: ControllerContext,
+): Promise<void> {
   const { signal, recordEvent } = context;
   const { name, namespace, uid, resourceVersion, generation, finalizers = [] } = app.metadata;
   // The route is in the controller's namespace, where the WebApp cannot be its owner.
@@ -49,7 +52,11 @@ async function reconcile(app: Typed<WebApp>, context: ControllerContext): Promis
     { force: true, signal },
   );
 
-  const ready = { ...(await deploy(app, context)), type: 'Ready', observedGeneration: generation };
+  const ready = {
+    ...(await deploy(client, app, context)),
+    type: 'Ready',
+    observedGeneration: generation,
+  };
   // The UID keeps this status from reaching a new WebApp with the same name.
   await client.change(app, (it) => it.metadata.uid === uid && setCondition(it, ready), {
     subresource: 'status',
@@ -64,6 +71,7 @@ async function reconcile(app: Typed<WebApp>, context: ControllerContext): Promis
 }
 
 async function deploy(
+  client: TypedClient,
   app: Typed<WebApp>,
   { cache, signal }: ControllerContext,
 ): Promise<Omit<ConditionUpdate, 'type'>> {
@@ -111,22 +119,37 @@ async function deploy(
     : { status: 'False', reason: 'Progressing' };
 }
 
-await runController(client, {
-  for: { ...WebApp, filter: generationChanged },
-  owns: [kinds.Deployment, kinds.Service],
-  watches: [
-    {
-      ...kinds.Secret,
-      map: ({ metadata: { name, namespace } }, { cache }) =>
-        cache.list({ ...WebApp, namespace }).filter(({ spec }) => spec.secretName === name),
+// CommonJS has no top-level await, so this function lets a bundler write either format.
+async function main(): Promise<void> {
+  const stop = new AbortController();
+  for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => stop.abort());
+  const client = await connect({ fieldManager: 'webapp-controller', maxRetries: 10 });
+  const { HEALTH_PORT } = process.env;
+
+  const webApps = defineController({
+    for: { ...WebApp, filter: generationChanged },
+    owns: [kinds.Deployment, kinds.Service],
+    indexes: {
+      bySecret: ({ metadata, spec }) => [`${metadata.namespace}/${spec.secretName}`],
+      byRoute: ({ metadata }) => [`route-${metadata.uid}`],
     },
-    {
-      ...kinds.ConfigMap,
-      map: ({ metadata: { name } }, { cache }) =>
-        cache.list(WebApp).filter(({ metadata }) => name === `route-${metadata.uid}`),
-    },
-  ],
-  leaderElection: { name: 'webapp-controller' },
-  reconcile,
-  signal: stop.signal,
-});
+    watches: [
+      { ...kinds.Secret, map: (secret, { cache }) => cache.byIndex('bySecret', keyOf(secret)) },
+      {
+        ...kinds.ConfigMap,
+        map: (route, { cache }) => cache.byIndex('byRoute', route.metadata.name),
+      },
+    ],
+    reconcile: (app, context) => reconcile(client, app, context),
+  });
+
+  await runControllers(client, {
+    controllers: [webApps],
+    leaderElection: { name: 'webapp-controller' },
+    healthPort: HEALTH_PORT ? Number(HEALTH_PORT) : undefined,
+    signal: stop.signal,
+  });
+}
+
+// A rejection ends the process, which it must after the loss of the Lease.
+void main();

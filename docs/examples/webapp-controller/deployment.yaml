@@ -42,4 +42,11 @@ spec:
     spec:
       serviceAccountName: webapp-controller
       containers:
-        - { name: controller, image: 'example.com/webapp-controller:1' }
+        - name: controller
+          image: example.com/webapp-controller:1
+          env:
+            - { name: HEALTH_PORT, value: '8081' }
+          livenessProbe:
+            httpGet: { path: /healthz, port: 8081 }
+          readinessProbe:
+            httpGet: { path: /readyz, port: 8081 }

@@ -2,7 +2,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { transform } from 'esbuild';
+import { build } from 'esbuild';
 import { kinds } from '../../../client/index.js';
 import { root } from '../../docs/pages.js';
 import { createProject } from '../../docs/run-page.js';
@@ -17,8 +17,17 @@ const inProject = (name) => join(project, name);
 let project;
 beforeAll(async () => {
   project = await createProject();
-  const source = await readFile(example('controller.ts'), 'utf8');
-  await writeFile(inProject('webapp.mjs'), (await transform(source, { loader: 'ts' })).code);
+  await build({
+    stdin: {
+      contents: await readFile(example('controller.ts')),
+      loader: 'ts',
+      resolveDir: project,
+    },
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    outfile: inProject('webapp.mjs'),
+  });
   await writeFile(inProject('copier.mjs'), secretCopier);
   await writeFile(inProject('copier.yaml'), secretCopierManifests);
   await writeFile(inProject('sample.json'), JSON.stringify(secretCopierSample));
