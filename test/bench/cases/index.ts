@@ -5,6 +5,7 @@ import { controllers } from './controllers.js';
 import { informer } from './informer.js';
 import { lsp } from './lsp.js';
 import { cold, crdMemory, firstPods, memory, start } from './new-server.js';
+import { operator } from './operator.js';
 import { firstCluster, tryObjects, tryPhases } from './new-process.js';
 import { list, watch } from './reads.js';
 import { replicatedCases } from './replicated.js';
@@ -28,6 +29,7 @@ export const cases: readonly Case[] = [
   list,
   watch,
   informer,
+  operator,
   controllers,
   simulation,
   simulationScaling,
