@@ -14,8 +14,8 @@ export interface HeapState {
   /** True once a container is so full that fragmentation could take it past its limit. */
   avoidsFragmentation?: boolean;
   /**
-   * Set in a container. Call it for each copy of a cached object, because a list can copy more
-   * than the free memory between two polls. It may collect garbage.
+   * Call it for each copy of a cached object, because a list can copy more than a container's free
+   * memory between two polls. It may collect garbage.
    */
   onCopy?: (bytes: number) => void;
 }
