@@ -91,6 +91,8 @@ export interface MemberInfo {
    * state/members.ts.
    */
   readonly isStarted?: true;
+  /** A random ID that the member published when it first started. See state/history-id.ts. */
+  readonly firstStartId?: string;
 }
 
 /**

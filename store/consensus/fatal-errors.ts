@@ -4,6 +4,12 @@ import { UnsupportedCommandError } from '../state/command.js';
 import { CommittedEntryMissing, CommittedEntryReplaced } from './raft/log.js';
 import type { MemberId } from './raft/message.js';
 
+/** The procedure for two sides with different data, each of which may have the only copy of a write. */
+const chooseData =
+  'The data directory is intact. Each side may have the only copy of some writes, so first copy this directory and save a snapshot of the others. ' +
+  'To keep its data, stop the other members and run frontdesk etcd --force-new-cluster on it. ' +
+  'To keep their data, remove this member from the cluster, move its data directory aside and add it again';
+
 /**
  * Rewrites an error that stops the member. Operational errors lose their stack trace. Assertion
  * failures are bugs, so they are attached as `cause`.
@@ -13,13 +19,12 @@ export function explainFatalError(error: unknown): unknown {
   if (error instanceof CommittedEntryMissing) {
     return errorWithoutStack(
       `${error.message}: the data directory is missing entries that this member already acknowledged (stale copy or deleted files). ` +
-        'Remove this member from the cluster, empty its data directory and add it again',
+        'Remove this member from the cluster, move its data directory aside and add it again',
     );
   }
   if (error instanceof CommittedEntryReplaced) {
     return errorWithoutStack(
-      `${error.message}: most members have lost data, and this one has writes that the cluster lacks. ` +
-        'Keep a copy of its data directory, then remove it from the cluster, empty the directory and add it again',
+      `${error.message}: most members have lost data, and this one has writes that the cluster lacks. ${chooseData}`,
     );
   }
   // A WireError here comes from a stored value that cannot be decoded.
@@ -27,7 +32,7 @@ export function explainFatalError(error: unknown): unknown {
     return error;
   return new Error(
     `store invariant violated (${error.message}); acknowledged writes are on disk: restart the member, ` +
-      'and if this happens again, remove it from the cluster, empty its data directory and add it again',
+      'and if this happens again, remove it from the cluster, move its data directory aside and add it again',
     { cause: error },
   );
 }
@@ -46,9 +51,7 @@ export function dataLostError(member: MemberId): Error {
 export function differentHistoryError(peers: readonly string[]): Error {
   return errorWithoutStack(
     `this member's data has a different history than that of ${peers.join(' and ')}: ` +
-      'one side was created again from empty data directories or from a snapshot. The data directory is intact. ' +
-      'To keep its data, stop the other members and run frontdesk etcd --force-new-cluster on it. ' +
-      'To keep their data, remove this member from the cluster, move its data directory aside and add it again',
+      `members on one side were started again from an empty data directory or from a snapshot. ${chooseData}`,
   );
 }
 

@@ -374,7 +374,7 @@ export class Replica {
         // A slow peer may reject a call that this member made before it first started.
         if (isEmpty()) this.#driver.fail(dataLostError(this.identity.memberId));
       },
-      historyId: () => this.machine.members.historyId,
+      historyId: () => this.machine.members.announcedHistory,
       historyConflict: (member) => {
         conflicts.record(member);
         if (!conflicts.isOutnumbered(this.membership.voters)) return;

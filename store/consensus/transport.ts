@@ -75,7 +75,7 @@ export interface TransportHandlers {
   isEmpty(): boolean;
   /** Called when a peer knows that this member has run before, although it is empty now. */
   lostData(): void;
-  /** Returns this member's history ID, which is announced to peers. See state/history-id.ts. */
+  /** Returns the history that this member announces to peers. See state/history-id.ts. */
   historyId(): string | undefined;
   /** Called whenever a call to or from `member` is rejected because its history differs. */
   historyConflict(member: MemberId): void;

@@ -2,6 +2,7 @@
 // started and ready only after that.
 import { sleep } from '../../runtime/clock.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
+import { randomId } from '../state/history-id.js';
 import { hasStarted } from '../state/members.js';
 import type { BaseMemberDeps } from './member-deps.js';
 import { isDialable, sameUrls } from './peer-urls.js';
@@ -22,7 +23,7 @@ const retryMs = 100;
  * @throws StoreError 'stopped'.
  */
 export async function publishAttributes(
-  { machine, replica, options, clock }: BaseMemberDeps,
+  { machine, replica, options, clock, random }: BaseMemberDeps,
   clientUrls = options.clientUrls,
 ): Promise<void> {
   const { name, peerUrls } = options;
@@ -30,6 +31,8 @@ export async function publishAttributes(
   // Like etcd, a multi-member cluster publishes at every start, because earlier versions did not
   // record that the member had started.
   let mustPropose = replica.membership.voters.length !== 1;
+  // A member that is alone has no peer from which its history could fork.
+  const firstStart = replica.otherMembers.length > 0 && { firstStartId: randomId(random) };
   for (;;) {
     const known = machine.members.get(id);
     const isPublished =
@@ -40,7 +43,14 @@ export async function publishAttributes(
       machine.members.clusterVersion !== undefined;
     if (isPublished) return;
     try {
-      await replica.propose({ type: 'member-publish', id, name, clientUrls, peerUrls });
+      await replica.propose({
+        type: 'member-publish',
+        id,
+        name,
+        clientUrls,
+        peerUrls,
+        ...firstStart,
+      });
       mustPropose = false;
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;

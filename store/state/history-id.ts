@@ -3,8 +3,15 @@
 //
 // The format is `REVISION.RANDOM`. A bootstrap or a restore stores only `REVISION.`, the revision
 // at which the log starts. The members then agree on the rest: see consensus/assign-history-id.ts.
+//
+// A history can also fork. If a member loses its disk, and starts again among members that never
+// saw it run, it votes a second time, and one term can have two leaders with different logs. Each
+// side then records another first start of that member. So a member announces the first starts that
+// it knows, as `ID MEMBER=START MEMBER=START`. Versions up to 0.6.0 announce only the ID, and accept
+// any announcement that begins with theirs.
 import { Buffer } from 'node:buffer';
 import type { BackendWrite } from '../backend/backend.js';
+import type { MemberInfo } from '../member-api.js';
 
 /** The key in the `cluster` bucket. Backups omit it, because a restore starts a new history. */
 export const historyIdKey = Buffer.from('historyId');
@@ -13,14 +20,39 @@ export const partialHistoryId = (startRevision: number): string => `${startRevis
 
 export const isCompleteHistoryId = (id: string | undefined): boolean => id?.endsWith('.') === false;
 
-export function completeHistoryId(partialId: string, random: () => number): string {
-  const digits = Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16));
-  return partialId + digits.join('');
+export const randomId = (random: () => number): string =>
+  Array.from({ length: 16 }, () => Math.floor(random() * 16).toString(16)).join('');
+
+export const completeHistoryId = (partialId: string, random: () => number): string =>
+  partialId + randomId(random);
+
+export function formatAnnouncement(historyId: string, members: readonly MemberInfo[]): string {
+  const starts = members.flatMap(({ id, firstStartId }) =>
+    firstStartId === undefined ? [] : [`${id.toString(16)}=${firstStartId}`],
+  );
+  return [historyId, ...starts].join(' ');
 }
 
-/** Only two known IDs can conflict. A member that 0.4.0 or earlier has run may have none. */
-export const historiesConflict = (a: string | undefined, b: string | undefined): boolean =>
-  a !== undefined && b !== undefined && !a.startsWith(b) && !b.startsWith(a);
+function parseAnnouncement(text: string): { id: string; starts: ReadonlyMap<string, string> } {
+  const [id = '', ...starts] = text.split(' ');
+  const entries = starts.map((entry): [string, string] => {
+    const [member = '', start = ''] = entry.split('=');
+    return [member, start];
+  });
+  return { id, starts: new Map(entries) };
+}
+
+/**
+ * Compares two announcements. Only what both sides know can conflict: a member that 0.4.0 or
+ * earlier has run may have no ID, and one that lags or that 0.6.0 has run lacks first starts.
+ */
+export function historiesConflict(one: string | undefined, other: string | undefined): boolean {
+  if (one === undefined || other === undefined || one === other) return false;
+  const a = parseAnnouncement(one);
+  const b = parseAnnouncement(other);
+  if (!a.id.startsWith(b.id) && !b.id.startsWith(a.id)) return true;
+  return [...a.starts].some(([member, start]) => (b.starts.get(member) ?? start) !== start);
+}
 
 export const historyIdWrite = (id: string): BackendWrite => ({
   bucket: 'cluster',

@@ -1,11 +1,16 @@
-// The cluster's members with their names and URLs, stored as exactly the JSON that etcd writes. The
+// The cluster's members with their names and URLs, stored as the JSON that etcd writes. The
 // Raft core knows only IDs: its configuration changes arrive here as a membership, and other
 // changes as commands. Each change returns the backend writes to commit with its log entry.
 import { Buffer } from 'node:buffer';
 import { StoreError } from '../errors.js';
 import type { Caller, MemberInfo } from '../member-api.js';
 import type { Backend, BackendWrite } from '../backend/backend.js';
-import { historyIdKey, historyIdWrite, isCompleteHistoryId } from './history-id.js';
+import {
+  formatAnnouncement,
+  historyIdKey,
+  historyIdWrite,
+  isCompleteHistoryId,
+} from './history-id.js';
 
 /** The cluster version reported to etcd's tools. */
 export const clusterVersion = '3.6.0';
@@ -28,6 +33,8 @@ export type MemberCommand =
       readonly name: string;
       readonly clientUrls: readonly string[];
       readonly peerUrls: readonly string[];
+      /** Recorded unless the member has started before. Versions up to 0.6.0 ignore it. */
+      readonly firstStartId?: string;
     }
   | {
       readonly type: 'member-update';
@@ -47,6 +54,8 @@ export class Members {
   readonly #removed = new Set<bigint>();
   #clusterVersion: string | undefined;
   #historyId: string | undefined;
+  /** Cached, because the transport compares it for every frame that it receives. */
+  #announcement: string | undefined;
 
   constructor(backend: Pick<Backend, 'get' | 'scan'>) {
     for (const { key, value } of backend.scan('members')) {
@@ -96,6 +105,14 @@ export class Members {
     return isCompleteHistoryId(this.#historyId) || this.isHistoryNew ? this.#historyId : undefined;
   }
 
+  /** The history ID and the members' first starts, which peers compare with their own. */
+  get announcedHistory(): string | undefined {
+    const { historyId } = this;
+    if (historyId === undefined) return undefined;
+    this.#announcement ??= formatAnnouncement(historyId, this.list());
+    return this.#announcement;
+  }
+
   /**
    * Applies the addition, promotion or removal of `id`, as determined from the new membership
    * `ids`. `context` is the encoded member if it is new.
@@ -114,9 +131,10 @@ export class Members {
     const member = this.#byId.get(id);
     if (command.type === 'member-publish') {
       if (!member && this.#byId.size > 0) throw new StoreError('member-not-found');
-      const { name, clientUrls } = command;
+      const { name, clientUrls, firstStartId } = command;
       const known = member ?? { peerUrls, isLearner: false };
-      const published = { ...known, id, name, clientUrls };
+      const isFirst = firstStartId !== undefined && member !== undefined && !hasStarted(member);
+      const published = { ...known, id, name, clientUrls, ...(isFirst && { firstStartId }) };
       const writes = this.#put(
         clientUrls.length > 0 ? published : { ...published, isStarted: true },
       );
@@ -137,11 +155,13 @@ export class Members {
 
   #put(member: MemberInfo): readonly BackendWrite[] {
     this.#byId.set(member.id, member);
+    this.#announcement = undefined;
     return [memberWrite(member)];
   }
 
   #remove(id: bigint): readonly BackendWrite[] {
     this.#byId.delete(id);
+    this.#announcement = undefined;
     this.#removed.add(id);
     const key = encodeMemberKey(id);
     return [
@@ -153,6 +173,7 @@ export class Members {
   #setHistoryId(id: string): readonly BackendWrite[] {
     if (isCompleteHistoryId(this.#historyId)) return [];
     this.#historyId = id;
+    this.#announcement = undefined;
     return [historyIdWrite(id)];
   }
 
@@ -182,12 +203,13 @@ export function memberWrite(member: MemberInfo): BackendWrite {
  * Writes the fields in etcd's order and omits empty ones. JSON.stringify cannot write a 64-bit ID.
  */
 export function encodeMember(member: MemberInfo): Uint8Array {
-  const { id, peerUrls, isLearner, name, clientUrls, isStarted } = member;
+  const { id, peerUrls, isLearner, name, clientUrls, isStarted, firstStartId } = member;
   const fields = [`"id":${id.toString()}`, `"peerURLs":${json(peerUrls)}`];
   if (isLearner) fields.push('"isLearner":true');
   if (name !== '') fields.push(`"name":${json(name)}`);
   if (clientUrls.length > 0) fields.push(`"clientURLs":${json(clientUrls)}`);
   if (isStarted) fields.push('"started":true');
+  if (firstStartId !== undefined) fields.push(`"firstStartID":${json(firstStartId)}`);
   return Buffer.from(`{${fields.join(',')}}`);
 }
 
@@ -206,6 +228,7 @@ export function decodeMember(id: bigint, bytes: Uint8Array): MemberInfo {
     readonly name?: string;
     readonly clientURLs?: readonly string[] | null;
     readonly started?: boolean;
+    readonly firstStartID?: string;
   };
   return {
     id,
@@ -214,6 +237,7 @@ export function decodeMember(id: bigint, bytes: Uint8Array): MemberInfo {
     clientUrls: stored.clientURLs ?? [],
     isLearner: stored.isLearner ?? false,
     ...(stored.started === true && { isStarted: true }),
+    ...(stored.firstStartID !== undefined && { firstStartId: stored.firstStartID }),
   };
 }
 
