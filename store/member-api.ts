@@ -262,7 +262,7 @@ export interface MemberRaftStatus {
 
 /** The reason that a member cannot serve, although it runs and may know a leader. */
 export interface HealthProblem {
-  readonly cause: 'wal' | 'backend' | 'apply' | 'corruption';
+  readonly cause: 'wal' | 'backend' | 'apply' | 'corruption' | 'read';
   /** A description for the operator. */
   readonly reason: string;
 }

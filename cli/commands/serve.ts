@@ -95,7 +95,7 @@ export async function run(
     await server.stop();
     // An unresponsive trace collector must not delay shutdown.
     await Promise.race([spans?.close(), sleep(systemClock, spanFlushTimeoutMs)]);
-  });
+  }, config.store.electionMs);
   return 0;
 }
 

@@ -102,7 +102,7 @@ async function run(settings: EtcdSettings, log: EtcdLog): Promise<number> {
     await api.close();
     await node.close();
     log.write('info', 'closed etcd server', memberLogFields(settings));
-  });
+  }, settings.member.electionMs);
   return 0;
 }
 

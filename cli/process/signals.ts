@@ -83,9 +83,13 @@ function openStdinPipe(): Socket {
   return stdin;
 }
 
-/** Runs the shutdown steps, and exits with code 1 if they time out. */
-export async function stopWithTimeout(stop: () => Promise<void>): Promise<void> {
-  const killTimer = setTimeout(() => process.exit(1), shutdownTimeoutMs);
+/**
+ * Runs the shutdown steps, and exits with code 1 if they time out.
+ * @param electionMs the election timeout of a cluster member. A leader may wait for two of them
+ * while it transfers its leadership.
+ */
+export async function stopWithTimeout(stop: () => Promise<void>, electionMs = 0): Promise<void> {
+  const killTimer = setTimeout(() => process.exit(1), Math.max(shutdownTimeoutMs, 3 * electionMs));
   await stop();
   clearTimeout(killTimer);
 }

@@ -45,6 +45,7 @@ export const logMessages = {
   'this member was removed from its cluster': 'warn',
   'NOSPACE alarm is active': 'warn',
   'NOSPACE alarm has ended': 'warn',
+  'slow fdatasync': 'warn',
   'this member cannot serve': 'error',
   'this member can serve again': 'info',
   'this cluster member cannot become ready without its peer flags': 'warn',

@@ -18,7 +18,6 @@ export interface HistoryIdDeps {
 
 const retryMs = 100;
 const backfillIntervalMs = 1_000;
-const requestTimeoutMs = 5_000;
 /** The revision at which an upgraded cluster's log started is not known. */
 const unknownRevision = 0;
 
@@ -73,7 +72,7 @@ async function proposeAgreedId({ replica, transport, random }: HistoryIdDeps): P
   await replica.confirmRead();
   const replies = await Promise.all(
     replica.otherMembers.map(({ id }) =>
-      transport.request(id, { type: 'history-id' }, requestTimeoutMs),
+      transport.request(id, { type: 'history-id' }, replica.requestTimeoutMs),
     ),
   );
   const ids = new Set(replies.flatMap((it) => (it.type === 'history-id' ? [it.historyId] : [])));

@@ -5,6 +5,9 @@
 // 2. Start the save (one write and one fdatasync).
 // 3. Apply the committed entries, which earlier saves have already made durable.
 // 4. Wait for the save, report it to the core, and send the votes and acknowledgements.
+//
+// The loop waits for the disk in step 4. Heartbeats, reads and forwarded writes do not depend on
+// that save, so they go on meanwhile: see #sendUrgent and #tickDuringSave.
 import assert from 'node:assert/strict';
 import type { Clock } from '../../runtime/clock.js';
 import type { Timer } from '../../runtime/timer.js';
@@ -161,8 +164,25 @@ export class Driver {
     this.withRaft((raft) => {
       // Applying an entry also reports a failed commit, but an idle member applies none.
       machine.throwIfFailed();
-      raft.tick();
+      if (this.#savingSinceMs === undefined) raft.tick();
+      else this.#tickDuringSave();
     });
+  }
+
+  /**
+   * Passes on the requests that have arrived during a WAL write. Each step of a request would
+   * otherwise wait for another write, which adds up to a timeout on a slow disk.
+   */
+  #tickDuringSave(): void {
+    const { raft, reads, leadership } = this.#components;
+    // Votes and vote requests are sent after the save. If the election timer ran meanwhile, an
+    // election on slow disks would time out before its first response.
+    if (raft.leader !== noMember) raft.tick();
+    const hasLeaderChanged = raft.leader !== this.#leader;
+    this.#submitRequests();
+    if (hasLeaderChanged) leadership.onStateChange();
+    for (const read of raft.takeReads()) reads.confirm(read);
+    this.#releaseApplied();
   }
 
   /**
@@ -184,16 +204,12 @@ export class Driver {
   }
 
   async #processReadies(): Promise<void> {
-    const { raft, log, walRetention, outbox, reads, snapshots, entryTracer } = this.#components;
+    const { raft, log, walRetention, outbox, snapshots, entryTracer } = this.#components;
     const { clock } = this.#options;
     for (;;) {
       const snapshot = snapshots.take();
       if (snapshot) raft.step(snapshot.message);
-      this.#checkForNewLeader();
-      this.#propose();
-      reads.submit(clock.monotonic(), (id) => {
-        raft.requestRead(id);
-      });
+      this.#submitRequests();
       const ready = raft.takeReady();
       // A received snapshot that the core did not restore is not needed.
       if (snapshot && !ready?.save?.snapshot) snapshots.reject(snapshot);
@@ -238,6 +254,15 @@ export class Driver {
     });
   }
 
+  #submitRequests(): void {
+    const { raft, reads } = this.#components;
+    this.#checkForNewLeader();
+    this.#propose();
+    reads.submit((id) => {
+      raft.requestRead(id);
+    });
+  }
+
   #propose(): void {
     const { raft, proposals, confChanges, outbox } = this.#components;
     if (raft.role === 'leader') {
@@ -277,7 +302,7 @@ export class Driver {
     entryTracer.committed(ready.apply);
     applier.apply(ready.apply);
     for (const read of ready.reads) reads.confirm(read);
-    // Reads in `droppedReads` found no leader. LinearizableReads retries them on a timer.
+    for (const id of ready.droppedReads) reads.drop(id);
     this.#releaseApplied();
   }
 

@@ -1,6 +1,7 @@
 // Decides which side stops when members with different histories meet. The transport keeps the two
 // sides apart in any case, so if neither has a majority, both keep waiting.
 import type { Clock } from '../../runtime/clock.js';
+import { scaleToElection } from './limits.js';
 import type { MemberId } from './raft/message.js';
 
 /** A running peer redials much sooner, so an older conflict is with a peer that has stopped. */
@@ -8,15 +9,17 @@ const conflictTtlMs = 2_000;
 
 export class HistoryConflicts {
   readonly #clock: Clock;
+  readonly #ttlMs: number;
   readonly #lastSeenMs = new Map<MemberId, number>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, electionMs: number) {
     this.#clock = clock;
+    this.#ttlMs = scaleToElection(conflictTtlMs, electionMs);
   }
 
   /** The running peers whose history differs from this member's. */
   get peers(): readonly MemberId[] {
-    const oldestMs = this.#clock.monotonic() - conflictTtlMs;
+    const oldestMs = this.#clock.monotonic() - this.#ttlMs;
     return [...this.#lastSeenMs].filter(([, seenMs]) => seenMs >= oldestMs).map(([id]) => id);
   }
 

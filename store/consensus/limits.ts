@@ -29,6 +29,16 @@ export const computeRequestTimeoutMs = (
   baseMs = defaultReplicaLimits.timeoutBaseMs,
 ): number => baseMs + 2 * electionMs;
 
+/** The default of --election-timeout, as in etcd. */
+export const defaultElectionMs = 1_000;
+
+/**
+ * Extends a time limit that suits the default election timeout in proportion to a longer one. The
+ * election timeout is all that a member knows about the distance to its peers.
+ */
+export const scaleToElection = (limitMs: number, electionMs: number): number =>
+  limitMs * Math.max(1, electionMs / defaultElectionMs);
+
 export const batchLimits: Omit<ProposalLimits, 'maxRequestBytes' | 'timeoutMs'> = {
   maxBatchBytes: 1 << 20,
   maxBatchCommands: 1024,

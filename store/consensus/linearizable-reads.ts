@@ -1,7 +1,8 @@
 // Makes linearizable reads wait until the local state includes every write acknowledged before they
-// started. Reads from one event-loop iteration share a ReadIndex request, which is retried with a
-// new ID every 500 ms. As in etcd, a leader change fails in-flight reads with 'leader-changed'.
-// Reads that were not sent yet go to the new leader.
+// started. Reads from one event-loop iteration share a ReadIndex request. The Raft core resends it
+// if a message is lost, so it is submitted again only if the core has dropped it, and a response
+// counts however late it is. As in etcd, a leader change fails in-flight reads with
+// 'leader-changed'. Reads that were not sent yet go to the new leader.
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import type { ReadState } from './raft/message.js';
 
@@ -12,9 +13,9 @@ interface Waiter {
 }
 
 interface ReadIndexRequest {
-  readonly waiters: readonly Waiter[];
-  /** When to retry. A request that the Raft core dropped also waits until then. */
-  readonly retryAtMs: number;
+  waiters: readonly Waiter[];
+  /** True if the Raft core will not respond, for example because it knows no leader. */
+  isDropped: boolean;
 }
 
 interface Confirmed {
@@ -22,13 +23,13 @@ interface Confirmed {
   readonly waiters: readonly Waiter[];
 }
 
-const retryIntervalMs = 500;
 const maxWaiters = 100_000;
 
 export class LinearizableReads {
   readonly #timeoutMs: number;
   #nextId = 1n;
   #count = 0;
+  #servedCount = 0;
   #queued: Waiter[] = [];
   readonly #inflight = new Map<bigint, ReadIndexRequest>();
   #confirmed: Confirmed[] = [];
@@ -42,6 +43,11 @@ export class LinearizableReads {
     return this.#isClosed;
   }
 
+  /** The number of reads that have succeeded, or undefined if no read is waiting. */
+  get progress(): number | undefined {
+    return this.#count > 0 ? this.#servedCount : undefined;
+  }
+
   /** @throws StoreError 'timeout', 'leader-changed', 'too-many-requests' or 'stopped'. */
   add(nowMs: number): Promise<void> {
     if (this.#isClosed) return Promise.reject(new StoreError('stopped'));
@@ -53,21 +59,27 @@ export class LinearizableReads {
   }
 
   /** Submits all new reads to the Raft core as one ReadIndex request. */
-  submit(nowMs: number, requestRead: (id: bigint) => void): void {
+  submit(requestRead: (id: bigint) => void): void {
     if (this.#queued.length === 0) return;
     const waiters = this.#queued;
     this.#queued = [];
     const id = this.#nextId++;
-    this.#inflight.set(id, { waiters, retryAtMs: nowMs + retryIntervalMs });
+    this.#inflight.set(id, { waiters, isDropped: false });
     requestRead(id);
   }
 
   confirm({ id, index }: ReadState): void {
     const request = this.#inflight.get(id);
-    // The request has been retried under another ID.
+    // The request has timed out, or the leader has changed.
     if (!request) return;
     this.#inflight.delete(id);
     this.#confirmed.push({ index, waiters: request.waiters });
+  }
+
+  /** Records that the Raft core has dropped a request. The next tick queues its reads again. */
+  drop(id: bigint): void {
+    const request = this.#inflight.get(id);
+    if (request) request.isDropped = true;
   }
 
   leaderChanged(): void {
@@ -82,17 +94,18 @@ export class LinearizableReads {
     this.#confirmed = this.#confirmed.filter(({ index }) => index > appliedIndex);
     for (const { waiters } of ready) {
       this.#count -= waiters.length;
+      this.#servedCount += waiters.length;
       for (const waiter of waiters) waiter.resolve();
     }
   }
 
-  /** Expires reads that are past their deadline and requeues requests that are due for a retry. */
+  /** Expires reads that are past their deadline and queues those of dropped requests again. */
   tick(nowMs: number): void {
     this.#queued = this.#expire(this.#queued, nowMs);
     for (const [id, request] of this.#inflight) {
-      if (request.retryAtMs > nowMs) continue;
-      this.#inflight.delete(id);
-      this.#queued.push(...this.#expire(request.waiters, nowMs));
+      request.waiters = this.#expire(request.waiters, nowMs);
+      if (request.isDropped) this.#queued.push(...request.waiters);
+      if (request.isDropped || request.waiters.length === 0) this.#inflight.delete(id);
     }
     if (this.#confirmed.length === 0) return;
     this.#confirmed = this.#confirmed.map(({ index, waiters }) => ({

@@ -6,6 +6,7 @@ import type { MemberId, Message } from './raft/message.js';
 import type { Raft } from './raft/raft.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { Applier } from './applier.js';
+import { scaleToElection } from './limits.js';
 import type { WalRetention } from './wal-retention.js';
 import { SnapshotRetries } from './snapshot/retries.js';
 import { snapshotChunks } from './snapshot/stream.js';
@@ -18,6 +19,7 @@ export interface OutboxDeps {
   readonly walRetention: WalRetention;
   readonly clock: Clock;
   readonly chunkBytes: number;
+  readonly electionMs: number;
   readonly driver: () => { withRaft(action: (raft: Raft) => void): void };
   readonly fatal: (error: unknown) => void;
 }
@@ -62,7 +64,7 @@ export class Outbox {
       .sendSnapshot({ ...message, snapshot }, snapshotChunks(view, chunkBytes))
       .then(
         () => {
-          clock.after(catchUpMs, release);
+          clock.after(scaleToElection(catchUpMs, this.#deps.electionMs), release);
           this.#retries.succeeded(message.to);
           this.#report(message.to);
         },

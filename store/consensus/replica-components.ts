@@ -96,7 +96,7 @@ export function createReplicaComponents(
     walRetention,
     leadership: new Leadership(raft, () => applier.appliedIndex, clock),
     reads: new LinearizableReads(timeoutMs),
-    outbox: new Outbox({ ...deps, machine, applier, walRetention, chunkBytes, driver }),
+    outbox: new Outbox({ ...deps, machine, applier, walRetention, chunkBytes, electionMs, driver }),
     snapshots: new SnapshotReceiver(deps.backendStorage, machine, () => {
       driver().wake();
     }),

@@ -34,11 +34,12 @@ export class Replica {
    * Resolves when this member has been removed and is not the leader. The process should then stop.
    */
   readonly removed: Promise<void>;
+  /** The time within which a read, a write or a request to a peer succeeds or fails. */
+  readonly requestTimeoutMs: number;
   readonly #deps: ReplicaDeps;
   readonly #options: ReplicaOptions;
   readonly #components: ReplicaComponents;
   readonly #driver: Driver;
-  readonly #timeoutMs: number;
   #seedMembers: readonly MemberInfo[] = [];
   #resolveRemoved: () => void = () => undefined;
   #cancelTickAdvance: () => void = () => undefined;
@@ -54,7 +55,10 @@ export class Replica {
     this.removed = new Promise((resolve) => {
       this.#resolveRemoved = resolve;
     });
-    this.#timeoutMs = computeRequestTimeoutMs(options.electionMs, options.limits?.timeoutBaseMs);
+    this.requestTimeoutMs = computeRequestTimeoutMs(
+      options.electionMs,
+      options.limits?.timeoutBaseMs,
+    );
     this.#components = createReplicaComponents(deps, options, opened, {
       driver: () => this.#driver,
       onMembers: () => {
@@ -162,6 +166,11 @@ export class Replica {
     return this.#driver.runningSave;
   }
 
+  /** Changes whenever a linearizable read succeeds. It is undefined while none is waiting. */
+  get readProgress(): number | undefined {
+    return this.#components.reads.progress;
+  }
+
   /** The first index in the log. A follower that needs earlier entries gets a snapshot. */
   get logFirstIndex(): number {
     return this.#components.log.firstIndex;
@@ -257,18 +266,23 @@ export class Replica {
     this.#driver.withRaft((raft) => {
       raft.transferLeader(target);
     });
-    return this.#components.leadership.until(() => this.leader === target, this.#timeoutMs);
+    return this.#components.leadership.until(() => this.leader === target, this.requestTimeoutMs);
   }
 
   /**
    * Starts a transfer of leadership to the most up-to-date voter. Returns false if this member is
-   * not the leader, or no other voter is active.
+   * not the leader, or no other voter is connected and has responded within an election timeout.
    */
   transferToBestVoter(): boolean {
     const { voters } = this.membership;
+    const { heartbeatMs, electionMs } = this.#options;
+    const isAvailable = ({ member, silentTicks }: MemberProgress): boolean =>
+      voters.includes(member) &&
+      silentTicks * heartbeatMs <= electionMs &&
+      this.#deps.transport.activeSince(member) !== undefined;
     const [best] = this.progress()
-      .filter(({ member, recentActive }) => recentActive && voters.includes(member))
-      .sort((a, b) => b.match - a.match);
+      .filter(isAvailable)
+      .sort((a, b) => b.match - a.match || a.silentTicks - b.silentTicks);
     if (!best) return false;
     this.#driver.withRaft((raft) => {
       raft.transferLeader(best.member);
@@ -346,7 +360,7 @@ export class Replica {
 
   #handlers(handleRequest: PeerRequestHandler): TransportHandlers {
     const { snapshots, entryTracer } = this.#components;
-    const conflicts = new HistoryConflicts(this.#deps.clock);
+    const conflicts = new HistoryConflicts(this.#deps.clock, this.#options.electionMs);
     // Initial members start at index 1. One that has published its name has a longer log, and has
     // the history ID on disk.
     const isEmpty = (): boolean => this.lastIndex <= 1 || this.machine.members.isHistoryNew;

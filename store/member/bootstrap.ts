@@ -8,6 +8,7 @@ import { historyIdWrite, partialHistoryId } from '../state/history-id.js';
 import { hasStarted, memberWrite } from '../state/members.js';
 import type { MemberInfo } from '../member-api.js';
 import { computeClusterId, computeMemberId } from '../consensus/identity.js';
+import { scaleToElection } from '../consensus/limits.js';
 import type { ReplicaStart } from '../consensus/replica-deps.js';
 import type { Transport } from '../consensus/transport.js';
 import type { MemberSettings } from './options.js';
@@ -28,7 +29,7 @@ const alreadyBootstrapped = ({ id }: MemberInfo): BootstrapError =>
   );
 
 export type BootstrapPlan = Required<
-  Pick<MemberSettings, 'name' | 'peerUrls' | 'initialCluster' | 'clusterToken'>
+  Pick<MemberSettings, 'name' | 'peerUrls' | 'initialCluster' | 'clusterToken' | 'electionMs'>
 >;
 
 /** The same as in etcd. A peer that does not complete the handshake times out much sooner. */
@@ -53,7 +54,7 @@ export async function bootstrapNewCluster(
   if (!self) throw new BootstrapError(`there is no ${plan.name} in the initial cluster`);
   const others = members.filter((member) => member !== self);
   const known = await Promise.allSettled(
-    others.flatMap(({ peerUrls }) => peerUrls).map((url) => fetchMembers(transport, url)),
+    others.flatMap(({ peerUrls }) => peerUrls).map((url) => fetchMembers(plan, transport, url)),
   );
   for (const response of known) {
     if (response.status === 'rejected') continue; // That peer has not started yet.
@@ -99,7 +100,7 @@ export async function fetchMembersFromPeers(
   const reasons: string[] = [];
   for (const url of otherUrls) {
     try {
-      const response = await fetchMembers(transport, url);
+      const response = await fetchMembers(plan, transport, url);
       // A peer that is still joining has an empty member list.
       if (response.members.length > 0) return response;
     } catch (error) {
@@ -143,10 +144,12 @@ export function checkDataDirOwner(
 }
 
 async function fetchMembers(
+  { electionMs }: BootstrapPlan,
   transport: Transport,
   url: string,
 ): Promise<{ readonly clusterId: bigint; readonly members: readonly MemberInfo[] }> {
-  const response = await transport.requestUrl(url, { type: 'members' }, requestTimeoutMs);
+  const timeoutMs = scaleToElection(requestTimeoutMs, electionMs);
+  const response = await transport.requestUrl(url, { type: 'members' }, timeoutMs);
   if (response.type !== 'members') throw new StoreError('unhealthy');
   return response;
 }

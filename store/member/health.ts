@@ -7,6 +7,7 @@ import { sleep, type Clock } from '../../runtime/clock.js';
 import { metric, type MetricFamily } from '../../runtime/metrics.js';
 import { computeRequestTimeoutMs } from '../consensus/limits.js';
 import type { Replica } from '../consensus/replica.js';
+import { StoreError } from '../errors.js';
 import type { HealthProblem } from '../member-api.js';
 import type { MemberSettings } from './options.js';
 
@@ -23,6 +24,7 @@ const reasons = {
   backend: 'the disk has stalled: a commit to the database has not finished',
   apply: 'a committed log entry has not been applied',
   corruption: "this member's data differs from the majority's",
+  read: 'linearizable reads time out: the disk or the connection to the leader is too slow',
 } as const satisfies Record<HealthProblem['cause'], string>;
 
 /** Detects that the same task is in progress at every poll for `limitMs`. */
@@ -33,6 +35,11 @@ class StallDetector {
 
   constructor(limitMs: number) {
     this.#limitMs = limitMs;
+  }
+
+  /** True if the task has used half of its time. */
+  get isSuspected(): boolean {
+    return 2 * this.#elapsedMs >= this.#limitMs;
   }
 
   /** @param task identifies the task in progress, and is undefined if there is none. */
@@ -53,6 +60,8 @@ export class MemberHealth {
   readonly #wal: StallDetector;
   readonly #backend: StallDetector;
   readonly #apply: StallDetector;
+  readonly #read: StallDetector;
+  #isProbing = false;
   #problem: HealthProblem | undefined;
 
   constructor(replica: Replica, options: MemberSettings) {
@@ -62,6 +71,7 @@ export class MemberHealth {
     this.#wal = new StallDetector(this.#timeoutMs);
     this.#backend = new StallDetector(largeTaskTimeouts * this.#timeoutMs);
     this.#apply = new StallDetector(largeTaskTimeouts * this.#timeoutMs);
+    this.#read = new StallDetector(this.#timeoutMs);
   }
 
   get problem(): HealthProblem | undefined {
@@ -75,8 +85,10 @@ export class MemberHealth {
       await sleep(clock, pollIntervalMs, signal);
       if (signal.aborted) return;
       this.#update();
-      if (!this.#problem || !this.#replica.isLeader || clock.monotonic() < nextTransferMs) continue;
-      // No voter counts as active between a quorum check and the next heartbeat response.
+      if (this.#read.isSuspected && !this.#isProbing) void this.#probeReads();
+      // Reads that fail on a leader with a working disk would fail on the next leader too.
+      if (!this.#problem || this.#problem.cause === 'read') continue;
+      if (!this.#replica.isLeader || clock.monotonic() < nextTransferMs) continue;
       if (!this.#replica.transferToBestVoter()) continue;
       // A transfer holds up writes, and the next leader may have the same problem.
       nextTransferMs = clock.monotonic() + this.#timeoutMs;
@@ -95,6 +107,21 @@ export class MemberHealth {
     );
   }
 
+  /**
+   * Keeps a read waiting until one succeeds. A member that is not ready gets no reads from clients,
+   * and would otherwise count as recovered when the last one has timed out.
+   */
+  async #probeReads(): Promise<void> {
+    this.#isProbing = true;
+    for (let isTimedOut = true; isTimedOut && this.#replica.hasLeader;) {
+      isTimedOut = await this.#replica.confirmReadByQuorum().then(
+        () => false,
+        (error: unknown) => error instanceof StoreError && error.code === 'timeout',
+      );
+    }
+    this.#isProbing = false;
+  }
+
   #update(): void {
     const cause = this.#findCause();
     if (cause === this.#problem?.cause) return;
@@ -106,18 +133,22 @@ export class MemberHealth {
 
   #findCause(): HealthProblem['cause'] | undefined {
     const { machine, runningSave, appliedIndex, commitIndex, identity } = this.#replica;
+    const { hasLeader, readProgress } = this.#replica;
     // Each detector must see every poll.
     const isWalStalled = this.#wal.isStalled(runningSave);
     const isBackendStalled = this.#backend.isStalled(machine.runningCommit);
     const isApplyStalled = this.#apply.isStalled(
       appliedIndex < commitIndex ? appliedIndex : undefined,
     );
+    // The probes report a missing leader by themselves.
+    const areReadsStalled = this.#read.isStalled(hasLeader ? readProgress : undefined);
     if (isWalStalled) return 'wal';
     if (isBackendStalled) return 'backend';
     if (isApplyStalled) return 'apply';
     const hasOwnAlarm = machine.memberAlarms.some(
       ({ alarm, member }) => alarm === 'corrupt' && member === identity.memberId,
     );
-    return this.hasDifferentData || hasOwnAlarm ? 'corruption' : undefined;
+    if (this.hasDifferentData || hasOwnAlarm) return 'corruption';
+    return areReadsStalled ? 'read' : undefined;
   }
 }

@@ -1,8 +1,40 @@
 // Warnings for the operator that, unlike cluster events, also concern a member without peers.
-import { sleep } from '../../runtime/clock.js';
+import { sleep, type Clock } from '../../runtime/clock.js';
 import type { BaseMemberDeps } from './member-deps.js';
+import type { MemberOptions } from './options.js';
 
 const pollIntervalMs = 1_000;
+
+/** A write waits for several fsyncs, so clients notice this long before the disk counts as stalled. */
+const slowSyncMs = 500;
+const slowSyncReportIntervalMs = 60_000;
+
+/** Reports slow fsyncs of the WAL with etcd's message, at most once a minute. */
+export class SlowSyncReporter {
+  readonly #clock: Clock;
+  readonly #onNotice: MemberOptions['onNotice'];
+  #nextReportMs = -Infinity;
+  /** The slow fsyncs since the last report. */
+  #count = 0;
+
+  constructor(clock: Clock, onNotice: MemberOptions['onNotice']) {
+    this.#clock = clock;
+    this.#onNotice = onNotice;
+  }
+
+  async measure(sync: () => Promise<void>): Promise<void> {
+    const startedMs = this.#clock.monotonic();
+    await sync();
+    const nowMs = this.#clock.monotonic();
+    if (nowMs - startedMs < slowSyncMs) return;
+    this.#count++;
+    if (nowMs < this.#nextReportMs) return;
+    const tookMs = (nowMs - startedMs).toFixed();
+    this.#onNotice?.('slow fdatasync', { tookMs, count: String(this.#count) });
+    this.#count = 0;
+    this.#nextReportMs = nowMs + slowSyncReportIntervalMs;
+  }
+}
 
 /** Reports each change of the NOSPACE alarm, and one that is active at the start. */
 export async function reportNoSpaceAlarm(

@@ -25,6 +25,7 @@ import { MemberCounters } from './counters.js';
 import { MemberHealth } from './health.js';
 import { Member } from './member.js';
 import { dataDirStorage, type MemberStorage } from './member-storage.js';
+import { SlowSyncReporter } from './notices.js';
 import { observedTransport } from './observed-transport.js';
 import { faultInjectingTransport } from './fault-injecting-transport.js';
 import { resolveMemberSettings, type MemberOptions, type MemberSettings } from './options.js';
@@ -144,9 +145,16 @@ function toBootstrapPlan({
   peerUrls,
   clusterToken,
   initialCluster,
+  electionMs,
 }: MemberSettings): BootstrapPlan {
   const singleMember = new Map([[name, peerUrls]]);
-  return { name, peerUrls, clusterToken, initialCluster: initialCluster ?? singleMember };
+  return {
+    name,
+    peerUrls,
+    clusterToken,
+    initialCluster: initialCluster ?? singleMember,
+    electionMs,
+  };
 }
 
 /** Returns undefined if nothing is stored. */
@@ -173,7 +181,7 @@ async function determineStart(
 }
 
 async function openStorage(
-  { faultInjector, waitsForDisk, initialRevision }: MemberSettings,
+  { faultInjector, waitsForDisk, initialRevision, onNotice }: MemberSettings,
   storage: MemberStorage | undefined,
   counters: MemberCounters,
   clock: Clock,
@@ -186,11 +194,13 @@ async function openStorage(
     }
     return { disk: undefined, backendStorage: memoryBackendStorage(backend) };
   }
+  // Tests move `clock` ahead, which must not look like a slow disk.
+  const slowSyncs = new SlowSyncReporter(systemClock, onNotice);
   return {
     disk: storage.openWalDisk(async (sync) => {
       if (faultInjector && faultInjector.syncDelayMs > 0)
         await sleep(clock, faultInjector.syncDelayMs);
-      await counters.sync(waitsForDisk ? sync : () => Promise.resolve());
+      await counters.sync(waitsForDisk ? () => slowSyncs.measure(sync) : () => Promise.resolve());
     }),
     backendStorage: storage.backendStorage,
   };

@@ -3,6 +3,7 @@ import type { SnapshotSchedule } from '../backup/schedule.js';
 import type { Clock } from '../../runtime/clock.js';
 import type { HeapState } from '../../runtime/heap.js';
 import type { AutoCompactionPolicy } from './leader/auto-compaction.js';
+import { defaultElectionMs } from '../consensus/limits.js';
 import type { Transport } from '../consensus/transport.js';
 import type { FaultInjector } from '../fault-injection.js';
 import { resolveQuotaBytes } from '../state/quota.js';
@@ -13,6 +14,7 @@ import type { MemberStorage } from './member-storage.js';
 type MemberNotice =
   | 'NOSPACE alarm is active'
   | 'NOSPACE alarm has ended'
+  | 'slow fdatasync'
   | 'this member cannot serve'
   | 'this member can serve again'
   | 'this cluster member cannot become ready without its peer flags'
@@ -134,7 +136,7 @@ const defaults = {
   waitsForDisk: true,
   strictReconfigCheck: true,
   heartbeatMs: 100,
-  electionMs: 1_000,
+  electionMs: defaultElectionMs,
   autoDisarmNoSpace: true,
   maxRequestBytes: 1.5 * 2 ** 20,
   maxTxnOps: 128,

@@ -33,6 +33,8 @@ interface LeaseState {
    * True if a checkpoint was proposed and has not been cleared, so it is or may get into the log.
    */
   isCheckpointing: boolean;
+  /** The renewals that arrived before the deadline, and wait for proof of leadership. */
+  pendingRenewals: number;
   readonly keys: Set<string>;
 }
 
@@ -141,6 +143,19 @@ export class Leases implements LeaseAttachments {
   }
 
   /**
+   * Keeps a lease from expiring until the returned function is called. It has no effect on a lease
+   * that is unknown or has expired.
+   */
+  hold(id: bigint): () => void {
+    const state = this.#states.get(id);
+    if (!state || hasExpired(state, this.#clock.monotonic())) return () => undefined;
+    state.pendingRenewals++;
+    return () => {
+      state.pendingRenewals--;
+    };
+  }
+
+  /**
    * Restarts the lease's TTL on the primary.
    * @throws StoreError 'not-leader', or 'lease-not-found' if it is unknown or has expired.
    */
@@ -148,7 +163,7 @@ export class Leases implements LeaseAttachments {
     if (!this.#isPrimary) throw new StoreError('not-leader');
     const state = this.#states.get(id);
     const nowMs = this.#clock.monotonic();
-    if (!state || state.deadlineMs <= nowMs) throw new StoreError('lease-not-found');
+    if (!state || hasExpired(state, nowMs)) throw new StoreError('lease-not-found');
     this.#setDeadline(state, nowMs + state.ttlSeconds * 1000);
     // The checkpoint is now stale. The next checkpoints() call clears it if the caller does not.
     if (state.remainingSeconds > 0) state.checkpointAtMs = nowMs;
@@ -189,7 +204,7 @@ export class Leases implements LeaseAttachments {
     const found: LeaseState[] = [];
     let earliest = Infinity;
     for (const state of this.#states.values()) {
-      if (state.deadlineMs <= nowMs) found.push(state);
+      if (hasExpired(state, nowMs)) found.push(state);
       earliest = Math.min(earliest, state.deadlineMs);
     }
     this.#earliestDeadlineMs = earliest;
@@ -236,6 +251,9 @@ export class Leases implements LeaseAttachments {
   }
 }
 
+const hasExpired = ({ deadlineMs, pendingRenewals }: LeaseState, nowMs: number): boolean =>
+  deadlineMs <= nowMs && pendingRenewals === 0;
+
 function newState(
   id: bigint,
   ttlSeconds: number,
@@ -249,6 +267,7 @@ function newState(
     deadlineMs: Infinity,
     checkpointAtMs: Infinity,
     isCheckpointing: false,
+    pendingRenewals: 0,
     keys,
   };
 }

@@ -1,6 +1,7 @@
-// Lets requests wait through a leader election, which takes a second or two. If there is no leader
-// for longer, pending and new requests fail immediately with the names of the unreachable members.
-// A pending write that has reached a log may still be committed. Any other is dropped.
+// Lets requests wait through a leader election, which takes one or two election timeouts. If there
+// is no leader for longer, pending and new requests fail immediately with the names of the
+// unreachable members. A pending write that has reached a log may still be committed. Any other is
+// dropped.
 import { NoQuorumError } from '../../../apiserver/storage/store-errors.js';
 import { StoreError, type MemberApi } from '../../../store/index.js';
 import type { Clock } from '../../../runtime/clock.js';
@@ -8,20 +9,23 @@ import { formatMembers } from '../raft-event-messages.js';
 
 type Cluster = Pick<MemberApi, 'hasLeader' | 'onLeaderChange' | 'unreachable'>;
 
-const timeoutMs = 3_000;
+const minTimeoutMs = 3_000;
+const maxElectionTimeouts = 3;
 
 export class NoLeaderTimeout {
   readonly #cluster: Cluster;
   readonly #clock: Clock;
+  readonly #timeoutMs: number;
   readonly #waiting = new Set<(error: StoreError) => void>();
   /** Aborts when the calls in `#waiting` are rejected. */
   #expiry = new AbortController();
   #cancel: (() => void) | undefined;
   #hasExpired = false;
 
-  constructor(cluster: Cluster, clock: Clock) {
+  constructor(cluster: Cluster, clock: Clock, electionMs: number) {
     this.#cluster = cluster;
     this.#clock = clock;
+    this.#timeoutMs = Math.max(minTimeoutMs, maxElectionTimeouts * electionMs);
     cluster.onLeaderChange(() => {
       this.#update();
     });
@@ -50,7 +54,7 @@ export class NoLeaderTimeout {
       this.#hasExpired = false;
       return;
     }
-    this.#cancel ??= this.#clock.after(timeoutMs, () => {
+    this.#cancel ??= this.#clock.after(this.#timeoutMs, () => {
       this.#hasExpired = true;
       this.#expiry.abort();
       this.#expiry = new AbortController();

@@ -54,7 +54,10 @@ export async function openStore(config: Config, deps: OpenStoreDeps): Promise<Op
   return {
     // A single member has no leader changes.
     store: transport
-      ? new ReadRetryStore(member.store, new NoLeaderTimeout(member, clock))
+      ? new ReadRetryStore(
+          member.store,
+          new NoLeaderTimeout(member, clock, config.store.electionMs),
+        )
       : member.store,
     node: member,
     inMemory: config.inMemory ? member : undefined,

@@ -32,8 +32,11 @@ export interface ConnectionOptions {
   readonly url: string;
   readonly tls: PeerTls | undefined;
   readonly clock: Clock;
-  /** The time allowed for the handshake. An open connection may be silent for twice as long. */
-  readonly livenessTimeoutMs: number;
+  /**
+   * The handshake, which takes up to three round trips, may last two election timeouts. An open
+   * connection may be silent for as long.
+   */
+  readonly electionMs: number;
 }
 
 /** A failed gRPC call. The status is 14 (UNAVAILABLE) if the connection broke. */
@@ -55,7 +58,6 @@ const deadlineExceeded = 4;
  * as only one missed check.
  */
 const checksPerTimeout = 2;
-const maxHandshakeChecks = checksPerTimeout;
 const maxSilentChecks = 2 * checksPerTimeout;
 
 const sessionMemoryMb = 4096;
@@ -158,10 +160,10 @@ export class Connection {
   }
 
   #scheduleCheck(): void {
-    const { clock, livenessTimeoutMs } = this.#options;
-    this.#cancelCheck = clock.after(livenessTimeoutMs / checksPerTimeout, () => {
+    const { clock, electionMs } = this.#options;
+    this.#cancelCheck = clock.after(electionMs / checksPerTimeout, () => {
       this.#missedChecks++;
-      if (this.#missedChecks >= (this.#isOpen ? maxSilentChecks : maxHandshakeChecks)) {
+      if (this.#missedChecks >= maxSilentChecks) {
         this.#failure ??= 'the peer does not respond';
         this.destroy();
         return;

@@ -47,6 +47,7 @@ import { packr } from '../msgpack.js';
 export interface PeerListenerDeps extends KnownMembers {
   readonly self: LogIdentity;
   readonly handlers: TransportHandlers;
+  readonly electionMs: number;
   /** Called when a member connects and advertises its peer URLs. */
   readonly onPeerConnected: (member: MemberId, urls: readonly string[]) => void;
 }
@@ -70,7 +71,7 @@ export function listen(
 }
 
 export function buildServer(deps: PeerListenerDeps): Server {
-  const server = new Server(serverOptions);
+  const server = new Server(serverOptions(deps.electionMs));
   const implementation: UntypedServiceImplementation = {
     messages: (call: Incoming, done: Done) => {
       receiveMessages(deps, call, done);

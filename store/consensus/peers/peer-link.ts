@@ -5,6 +5,7 @@
 import type { Buffer } from 'node:buffer';
 import type { ClientHttp2Stream } from 'node:http2';
 import type { Clock } from '../../../runtime/clock.js';
+import { computeRequestTimeoutMs } from '../limits.js';
 import type { MemberId, Message } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';
 import type { SnapshotMessage } from '../transport.js';
@@ -39,8 +40,7 @@ export interface PeerLinkDeps {
   readonly ownUrls: readonly string[];
   readonly tls: PeerTls | undefined;
   readonly clock: Clock;
-  /** See ConnectionOptions. */
-  readonly livenessTimeoutMs: number;
+  readonly electionMs: number;
   readonly unreachable: (reason?: string) => void;
   readonly onRemoved: () => void;
   /** See TransportHandlers.isEmpty. The peer uses it to detect that this member lost its data. */
@@ -53,7 +53,6 @@ export interface PeerLinkDeps {
 
 const maxQueueBytes = 16 << 20;
 const redialAfterMs = 100;
-const forwardTimeoutMs = 7_000;
 
 /** A connection and its Raft message stream. */
 interface Session {
@@ -145,9 +144,8 @@ export class PeerLink {
     const identity = (): Readonly<Record<string, string>> => identityHeaders(self, to, isEmpty());
     if (session.version < 3) {
       const headers = { ...identity(), ...termHeader(term) };
-      return this.#track(
-        connection.unaryCall(methods.forward.path, headers, payload, forwardTimeoutMs),
-      );
+      const timeoutMs = computeRequestTimeoutMs(this.#deps.electionMs);
+      return this.#track(connection.unaryCall(methods.forward.path, headers, payload, timeoutMs));
     }
     if (!session.forwards || session.forwards.isEnded)
       session.forwards = new ForwardStream(connection, identity());
@@ -197,9 +195,9 @@ export class PeerLink {
   }
 
   #dial(): void {
-    const { urls, tls, clock, livenessTimeoutMs } = this.#deps;
+    const { urls, tls, clock, electionMs } = this.#deps;
     const url = urls[this.#urlIndex % Math.max(1, urls.length)] ?? 'http://invalid:1';
-    this.#openStream(new Connection({ url, tls, clock, livenessTimeoutMs }));
+    this.#openStream(new Connection({ url, tls, clock, electionMs }));
   }
 
   #openStream(connection: Connection, previous?: Session): Session {

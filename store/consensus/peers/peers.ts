@@ -7,6 +7,7 @@ import type { Buffer } from 'node:buffer';
 import type { Clock } from '../../../runtime/clock.js';
 import { StoreError, storeErrorCodes } from '../../errors.js';
 import type { ListenerTls, Listeners } from '../../../runtime/net/listen.js';
+import { defaultElectionMs } from '../limits.js';
 import type { MemberId, Message } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';
 import type { PeerReply, PeerRequest } from '../peer-request.js';
@@ -43,7 +44,6 @@ export interface PeersOptions {
   readonly electionMs?: number;
 }
 
-const defaultElectionMs = 1_000;
 /** Limits the number of members whose advertised URLs are cached. */
 const maxAdvertisedPeers = 64;
 
@@ -84,6 +84,7 @@ export class Peers implements Transport {
     const server = buildServer({
       self,
       handlers,
+      electionMs: this.#electionMs,
       isRemoved: (member) => this.#removed.has(member),
       isStarted: (member) => this.#started.has(member),
       onPeerConnected: (member, urls) => {
@@ -158,7 +159,7 @@ export class Peers implements Transport {
       url,
       tls,
       clock,
-      livenessTimeoutMs: this.#livenessTimeoutMs,
+      electionMs: this.#electionMs,
     });
     try {
       return await decodeResponse(
@@ -185,7 +186,7 @@ export class Peers implements Transport {
     await stopped;
   }
 
-  get #livenessTimeoutMs(): number {
+  get #electionMs(): number {
     return this.#options.electionMs ?? defaultElectionMs;
   }
 
@@ -226,7 +227,7 @@ export class Peers implements Transport {
       ownUrls: this.#options.advertiseUrls ?? this.urls,
       tls,
       clock,
-      livenessTimeoutMs: this.#livenessTimeoutMs,
+      electionMs: this.#electionMs,
       unreachable: (reason) => {
         if (!this.#isStopped) this.#handlers?.unreachable(to, reason);
       },

@@ -5,9 +5,16 @@
 //   Forward        a batch of commands -> one byte, the outcome
 //   ForwardStream  the same for many batches, without the cost of a call for each (forward-stream.ts)
 //   Ask            a PeerRequest -> a PeerResponse, both as MessagePack
-import { status, Metadata, type MethodDefinition, type StatusObject } from '@grpc/grpc-js';
+import {
+  status,
+  Metadata,
+  type MethodDefinition,
+  type ServerOptions,
+  type StatusObject,
+} from '@grpc/grpc-js';
 import type { Buffer } from 'node:buffer';
 import type { StoreErrorCode } from '../../errors.js';
+import { scaleToElection } from '../limits.js';
 import type { MemberId } from '../raft/message.js';
 import type { LogIdentity } from '../wal/record.js';
 import type { PeerReply } from '../peer-request.js';
@@ -43,13 +50,13 @@ export const methods = {
 export const maxFrameBytes = 1 << 20;
 
 /** Keepalive pings detect broken connections in seconds; TCP would take minutes. */
-export const serverOptions = {
+export const serverOptions = (electionMs: number): ServerOptions => ({
   'grpc.max_receive_message_length': -1,
   'grpc.max_send_message_length': -1,
   'grpc.keepalive_time_ms': 2_000,
-  'grpc.keepalive_timeout_ms': 2_000,
+  'grpc.keepalive_timeout_ms': scaleToElection(2_000, electionMs),
   'grpc-node.flow_control_window': 4 << 20,
-} as const;
+});
 
 const key = {
   cluster: 'cluster-id',

@@ -80,8 +80,8 @@ export class Candidate implements RoleBehavior {
     this.#core.droppedReads.push(id);
   }
 
-  flush(): void {
-    // The vote requests were sent when the campaign started.
+  flushReads(): void {
+    // A candidate drops every read.
   }
 
   onEntriesEmitted(): void {

@@ -42,8 +42,8 @@ export interface RoleBehavior {
    */
   step(message: Message): void;
   requestRead(id: bigint): void;
-  /** Called before a Ready is built, to turn all queued work into messages at once. */
-  flush(): void;
+  /** Turns all queued reads into messages at once. */
+  flushReads(): void;
   /** Called with the committed entries that are being emitted for applying. */
   onEntriesEmitted(entries: readonly Entry[]): void;
   /** Called when this member's log or vote has been persisted. */

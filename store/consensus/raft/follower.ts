@@ -71,7 +71,7 @@ export class Follower implements RoleBehavior {
     this.#reads.add(id);
   }
 
-  flush(): void {
+  flushReads(): void {
     this.#reads.flush();
   }
 

@@ -137,12 +137,10 @@ export class Leader implements RoleBehavior {
     this.#reads.add(this.#core.id, id);
   }
 
-  flush(): void {
-    if (this.#reads.startRound()) {
-      if (this.#core.isOnlyVoter) this.#confirmReads();
-      else this.#sendHeartbeats();
-    }
-    this.replication.sendAppends();
+  flushReads(): void {
+    if (!this.#reads.startRound()) return;
+    if (this.#core.isOnlyVoter) this.#confirmReads();
+    else this.#sendHeartbeats();
   }
 
   saved(): void {

@@ -18,6 +18,8 @@ const initialWindow = 8;
 export class Progress {
   /** True if the follower has responded since the last CheckQuorum. */
   isRecentlyActive = false;
+  /** The ticks since the follower's last response. CheckQuorum does not reset it. */
+  silentTicks = 0;
   /** The latest heartbeat round that the follower has acknowledged. See read-index.ts. */
   readRound = 0;
   readonly #maxWindow: number;
@@ -160,7 +162,13 @@ export class Progress {
     if (this.#current === 'replicate') this.probe(this.#nextIndex - 1);
   }
 
+  responded(): void {
+    this.isRecentlyActive = true;
+    this.silentTicks = 0;
+  }
+
   tick(): void {
+    this.silentTicks++;
     this.#isQuiet = true;
   }
 

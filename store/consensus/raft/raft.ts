@@ -31,6 +31,7 @@ import type {
   Membership,
   Message,
   RaftConfig,
+  ReadState,
   Ready,
   Role,
   StableLog,
@@ -43,6 +44,8 @@ export interface MemberProgress {
   readonly next: number;
   readonly state: ReplicationState;
   readonly recentActive: boolean;
+  /** The ticks since the follower's last response, or since this member became the leader. */
+  readonly silentTicks: number;
   readonly paused: boolean;
   readonly inflight: number;
 }
@@ -112,6 +115,7 @@ export class Raft {
       next: progress.next,
       state: progress.state,
       recentActive: progress.isRecentlyActive,
+      silentTicks: progress.silentTicks,
       paused: progress.isPaused,
       inflight: progress.inflight,
     }));
@@ -232,8 +236,18 @@ export class Raft {
     return send;
   }
 
+  /**
+   * Starts the queued reads and takes the confirmed ones, so that the driver can serve reads while
+   * the previous Ready is being saved.
+   */
+  takeReads(): readonly ReadState[] {
+    this.#current.flushReads();
+    return this.core.reads.splice(0);
+  }
+
   takeReady(): Ready | undefined {
-    this.#current.flush();
+    this.#current.flushReads();
+    if (this.#current instanceof Leader) this.#current.replication.sendAppends();
     return this.#readyBuilder.take(this.#current);
   }
 

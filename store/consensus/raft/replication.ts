@@ -72,7 +72,7 @@ export class Replication {
   handleHeartbeatReply(from: MemberId): void {
     const member = this.progress.get(from);
     if (!member) return;
-    member.isRecentlyActive = true;
+    member.responded();
     if (member.shouldResend()) this.#sendAppend(from, member, 0);
   }
 
@@ -80,7 +80,7 @@ export class Replication {
     const { log } = this.core;
     const member = this.progress.get(reply.from);
     if (!member) return;
-    member.isRecentlyActive = true;
+    member.responded();
     if (!reply.rejected) {
       // The acknowledged entries came from this leader or are committed, so the leader must have
       // them (§5.4.3).

@@ -22,7 +22,6 @@ const minDefaultIntervalMs = 60_000;
 /** A hash reads the whole store, so by default it may take only this share of the time. */
 const maxDefaultTimeShare = 0.002;
 const requestTimeoutMs = 300_000;
-const verdictTimeoutMs = 5_000;
 const verdictRepeatMs = 500;
 
 /** A member that has applied the leader's log and still lacks the revision has different data. */
@@ -121,7 +120,7 @@ export class HashCheck {
     if (member === replica.identity.memberId) health.hasDifferentData = isDifferent;
     else
       transport
-        .request(member, { type: 'hash-verdict', isDifferent }, verdictTimeoutMs)
+        .request(member, { type: 'hash-verdict', isDifferent }, replica.requestTimeoutMs)
         .catch(() => undefined);
   }
 

@@ -82,10 +82,17 @@ export class LeaseExpiry {
   async renew(id: bigint): Promise<Lease> {
     const { machine } = this.#replica;
     this.#requireLeading();
-    // Make a lease visible whose grant another member acknowledged.
-    await this.#replica.confirmRead();
-    this.#requireLeading();
-    const lease = machine.leases.renew(id);
+    // The confirmation can take longer than the lease has left, if the disk is slow.
+    const release = machine.leases.hold(id);
+    let lease: Lease;
+    try {
+      // Make a lease visible whose grant another member acknowledged.
+      await this.#replica.confirmRead();
+      this.#requireLeading();
+      lease = machine.leases.renew(id);
+    } finally {
+      release();
+    }
     if (machine.leases.hasCheckpoint(id)) {
       await this.#replica.propose({ type: 'lease-checkpoint', id, remainingSeconds: 0 });
       this.#requireLeading();

@@ -52,7 +52,7 @@ itSlow(
 
     await until(() => leader.healthProblem !== undefined, 40_000);
     expect(leader.healthProblem.cause).toBe('backend');
-    expect(metricValues(leader, 'frontdesk_store_unhealthy')).toEqual([0, 1, 0, 0]);
+    expect(metricValues(leader, 'frontdesk_store_unhealthy')).toEqual([0, 1, 0, 0, 0]);
     expect((await leader.maintenance.status()).errors).toContain(leader.healthProblem.reason);
     await until(() => !leader.isLeader);
 

@@ -50,22 +50,29 @@ describe('a cluster without a leader', () => {
     details: undefined,
   };
 
-  it('lets requests wait through a short election', async () => {
-    const [elections, clock] = [new FakeElections(), new SteppedClock(0)];
-    const leaderTimeout = new NoLeaderTimeout(elections, clock);
-    elections.change(false);
-    let answer: (text: string) => void = () => undefined;
-    const pending = leaderTimeout.run(() => new Promise<string>((resolve) => (answer = resolve)));
-    clock.advance(2_900);
-    elections.change(true);
-    clock.advance(10_000);
-    answer('done');
-    expect(await pending).toBe('done');
-  });
+  it.each([
+    [100, 2_900],
+    [1_000, 2_900],
+    [5_000, 14_900],
+  ])(
+    'with an election timeout of %d ms lets requests wait for %d ms',
+    async (electionMs, waitMs) => {
+      const [elections, clock] = [new FakeElections(), new SteppedClock(0)];
+      const leaderTimeout = new NoLeaderTimeout(elections, clock, electionMs);
+      elections.change(false);
+      let answer: (text: string) => void = () => undefined;
+      const pending = leaderTimeout.run(() => new Promise<string>((resolve) => (answer = resolve)));
+      clock.advance(waitMs);
+      elections.change(true);
+      clock.advance(10_000);
+      answer('done');
+      expect(await pending).toBe('done');
+    },
+  );
 
   it('fails pending and new requests after three seconds, without a retry hint', async () => {
     const [elections, clock] = [new FakeElections(), new SteppedClock(0)];
-    const leaderTimeout = new NoLeaderTimeout(elections, clock);
+    const leaderTimeout = new NoLeaderTimeout(elections, clock, 1_000);
     elections.unreachable = [b];
     const waiting = toClientResult(leaderTimeout.run(() => new Promise(() => undefined)));
     elections.change(false);
@@ -99,7 +106,7 @@ itSlow(
     await nodes.stop('c');
     await until(() => !a.hasLeader);
     const clock = new SteppedClock(0);
-    const store = new ReadRetryStore(a.store, new NoLeaderTimeout(a, clock));
+    const store = new ReadRetryStore(a.store, new NoLeaderTimeout(a, clock, 1_000));
     const success = [{ type: 'put', key: bytes('late'), value: bytes('v') }];
     const failed = expect(store.txn({ compare: [], success, failure: [] })).rejects.toMatchObject({
       code: 'no-leader',
