@@ -1,6 +1,6 @@
 // The machines of a simulation run, and access to them for clients, watchers and fault injection.
 import type { ConfChange, MemberId, Membership } from '../../store/consensus/raft/message.js';
-import type { ReplicaStart } from '../../store/consensus/replica-deps.js';
+import type { ReplicaOptions, ReplicaStart } from '../../store/consensus/replica-deps.js';
 import type { MemberAccess } from './client.js';
 import { Machine } from './machine.js';
 import { initialMemberWrites } from './members.js';
@@ -16,6 +16,8 @@ export interface ClusterOptions {
   /** Clock rates are drawn from 1 ± this value. */
   readonly maxDrift: number;
   readonly syncMs: number;
+  /** Replaces the short timeouts and small limits of node.ts. */
+  readonly replica?: Partial<ReplicaOptions>;
 }
 
 const clusterId = 0xc1n;
@@ -162,12 +164,12 @@ export class Cluster implements MemberAccess, WatchAccess {
             voters: this.initialMembers,
             writes: initialMemberWrites(this.initialMembers),
           };
-    const { maxDrift, syncMs } = this.#options;
+    const { maxDrift, syncMs, replica } = this.#options;
     const clock = {
       rate: 1 + this.#random.between(-maxDrift, maxDrift),
       wallOffsetMs: this.#random.between(-60_000, 60_000),
     };
-    const machine = new Machine(this.#world, this.network, { id, clock, start, syncMs });
+    const machine = new Machine(this.#world, this.network, { id, clock, start, syncMs, replica });
     this.machines.set(id, machine);
     return machine;
   }

@@ -79,6 +79,8 @@ export class SimulatedDisk {
   #planned: { readonly fault: DiskFault; operationsLeft: number } | undefined;
   /** Multiplier for fsync latency. */
   slowness = 1;
+  /** Added to every fsync. */
+  extraSyncMs = 0;
   /** While this is true, no fsync finishes. */
   isHung = false;
 
@@ -220,7 +222,7 @@ export class SimulatedDisk {
         inode.settle(sectors);
         resolve();
       };
-      process.later(random.delayMs(syncMs * this.slowness), finish);
+      process.later(random.delayMs(syncMs * this.slowness) + this.extraSyncMs, finish);
     });
   }
 

@@ -2,7 +2,7 @@
 // process runs the production member code on simulated dependencies.
 import type { BackendStorage } from '../../store/consensus/backend-storage.js';
 import type { MemberId } from '../../store/consensus/raft/message.js';
-import type { ReplicaStart } from '../../store/consensus/replica-deps.js';
+import type { ReplicaOptions, ReplicaStart } from '../../store/consensus/replica-deps.js';
 import { SimulatedDisk } from './disk.js';
 import type { Network } from './network.js';
 import { openNode, type SimulatedNode } from './node.js';
@@ -26,6 +26,7 @@ export interface MachineOptions {
   readonly clock: ClockFault;
   readonly start: ReplicaStart;
   readonly syncMs: number;
+  readonly replica?: Partial<ReplicaOptions>;
 }
 
 /** The error codes of injected disk faults. */
@@ -171,6 +172,7 @@ export class Machine {
       },
       this.#options.start,
       life.died.signal,
+      this.#options.replica,
     );
     if (!process.isAlive) return;
     life.node = node;

@@ -54,6 +54,8 @@ export class Network {
   /** Called when a member rejects another because their history IDs conflict. */
   onHistoryConflict: (from: MemberId, to: MemberId) => void = () => undefined;
   faults = noFaults;
+  /** Added to every delivery, as the distance between members is. */
+  extraDelayMs = 0;
   readonly #world: World;
   readonly #random: Random;
   readonly #endpoints = new Map<MemberId, Endpoint>();
@@ -344,7 +346,8 @@ export class Network {
   }
 
   #delayMs(from: MemberId, to: MemberId): number {
-    return this.#random.delayMs(this.faults.usualMs * (this.#slow.get(linkName(from, to)) ?? 1));
+    const usualMs = this.faults.usualMs * (this.#slow.get(linkName(from, to)) ?? 1);
+    return this.#random.delayMs(usualMs) + this.extraDelayMs;
   }
 }
 

@@ -3,6 +3,7 @@
 import { StoreError } from '../../store/errors.js';
 import { isReadOnly, type KeyValue, type KeyValueStore } from '../../store/kv.js';
 import type { Command, CommandResult } from '../../store/state/command.js';
+import { randomId } from '../../store/state/history-id.js';
 import type { StateMachine } from '../../store/state/state-machine.js';
 import type { MemberId } from '../../store/consensus/raft/message.js';
 import type {
@@ -14,6 +15,7 @@ import type { PeerReply, PeerRequest } from '../../store/consensus/peer-request.
 import { openReplica } from '../../store/consensus/open-replica.js';
 import type { Replica } from '../../store/consensus/replica.js';
 import { assignHistoryId } from '../../store/consensus/assign-history-id.js';
+import { forwardToLeader } from '../../store/member/leader/forward-to-leader.js';
 import { HashCheck, readHashKv } from '../../store/member/leader/hash-check.js';
 import { LeaseExpiry } from '../../store/member/leader/lease-expiry.js';
 import { simulatedMachines } from './taps.js';
@@ -26,17 +28,15 @@ export interface SimulatedNode {
   readonly store: ClientStore;
 }
 
-const leaseCheckpointMs = 700;
-
 /** Short timeouts and frequent log compaction, so that short runs cover many code paths. */
-const options: ReplicaOptions = {
+const defaultOptions: ReplicaOptions = {
   heartbeatMs: 50,
   electionMs: 300,
   initialTickAdvance: true,
   maxRequestBytes: 1 << 20,
   machine: {
     quotaBytes: 0,
-    leaseCheckpointMs,
+    leaseCheckpointMs: 700,
     // Makes every range of two or more keys yield at least once.
     sliceBudget: 1,
     flush: { intervalMs: 40, maxOps: 30, maxChunkOps: 8 },
@@ -53,17 +53,19 @@ const options: ReplicaOptions = {
 };
 
 const hashCheckMs = 400;
-const peerTimeoutMs = 2_000;
 
 /** Rejects if the data on disk is inconsistent. */
 export async function openNode(
   deps: ReplicaDeps,
   start: ReplicaStart,
   died = new AbortController().signal,
+  overrides: Partial<ReplicaOptions> = {},
 ): Promise<SimulatedNode> {
+  const options = { ...defaultOptions, ...overrides };
   const replica = await openReplica(deps, options, start);
   simulatedMachines.add(replica.machine);
-  const leases = new LeaseExpiry(replica, deps.clock, options.electionMs, leaseCheckpointMs);
+  const { electionMs, machine } = options;
+  const leases = new LeaseExpiry(replica, deps.clock, electionMs, machine.leaseCheckpointMs);
   await replica.start((request) =>
     request.type === 'hash-kv'
       ? readHashKv(replica, request.revision)
@@ -79,7 +81,13 @@ export async function openNode(
   const health = { hasDifferentData: false };
   const hashCheck = new HashCheck({ ...deps, replica, health, onEvent }, hashCheckMs);
   void hashCheck.run(died, deps.fatal);
-  return { replica, machine: replica.machine, store: storeOf(replica, leases, deps) };
+  const askLeader = (request: PeerRequest): Promise<PeerReply> =>
+    forwardToLeader(
+      { ...deps, replica, options },
+      (own) => handlePeerRequest(leases, own),
+      request,
+    );
+  return { replica, machine: replica.machine, store: storeOf(replica, askLeader) };
 }
 
 /** Takes the steps by which a real member becomes started. */
@@ -88,10 +96,21 @@ async function publish(replica: Replica, deps: ReplicaDeps): Promise<void> {
   await assignHistoryId({ ...deps, replica });
   const id = replica.identity.memberId;
   const name = `m${String(id)}`;
-  await replica.propose({ type: 'member-publish', id, name, clientUrls: [], peerUrls: [] });
+  const firstStartId = randomId(deps.random);
+  await replica.propose({
+    type: 'member-publish',
+    id,
+    name,
+    clientUrls: [],
+    peerUrls: [],
+    firstStartId,
+  });
 }
 
-function storeOf(replica: Replica, leases: LeaseExpiry, { transport }: ReplicaDeps): ClientStore {
+function storeOf(
+  replica: Replica,
+  askLeader: (request: PeerRequest) => Promise<PeerReply>,
+): ClientStore {
   const { machine } = replica;
   return {
     async range(query) {
@@ -117,9 +136,7 @@ function storeOf(replica: Replica, leases: LeaseExpiry, { transport }: ReplicaDe
       return { ...lease, revision };
     },
     async keepLeaseAlive(id) {
-      if (replica.isLeader) return leases.renew(id);
-      const request = { type: 'lease-renew', id } as const;
-      const reply = await transport.request(replica.leader, request, peerTimeoutMs);
+      const reply = await askLeader({ type: 'lease-renew', id });
       if (reply.type !== 'lease') throw new Error(`unexpected answer ${reply.type}`);
       return reply;
     },

@@ -3,6 +3,7 @@
 // Usage: node dist/test/store-simulation/soak.js [--seconds=N] [--seed=N] [--runs=N] [--trace]
 import { parseArgs } from 'node:util';
 import { longRun, runSimulation, shortRun, type RunResult } from './run.js';
+import { conditions, runLastingCondition } from './lasting-conditions.js';
 import { runMajorityWipe } from './majority-wipe.js';
 
 const { values } = parseArgs({
@@ -31,6 +32,7 @@ async function main(): Promise<void> {
     const result = await runSimulation(seed, { ...options, ...(print && { print }) });
     if (result.failure) fail(result);
     await runMajorityWipe(seed, print);
+    await runLastingCondition(conditions[seed % conditions.length]!, seed, print);
     total.runs++;
     total.events += result.events;
     total.answered += result.answered;

@@ -1,0 +1,28 @@
+// The transfer of leadership before a graceful stop.
+import { expect, it } from '@jest/globals';
+import { startedCluster } from './started-cluster.js';
+
+// The leader checks its quorum once per election timeout, and hears nothing for a while afterwards.
+it('a leader with distant followers hands over at any moment of its quorum check', async () => {
+  const { cluster, runFor, settle, start } = await startedCluster();
+  cluster.network.extraDelayMs = 170;
+  for (let ticks = 0; ticks < 10; ticks++) {
+    const replica = cluster.leader!;
+    const leader = cluster.machines.get(replica.identity.memberId)!;
+    await runFor(1_000, () => replica.electionTimer.elapsedMs === ticks * 100);
+    await settle(leader.stop());
+    expect({ ticks, isHandedOver: cluster.leader !== undefined }).toEqual({
+      ticks,
+      isHandedOver: true,
+    });
+    await start(leader);
+  }
+});
+
+it.each([0, 1])('a leader does not hand over to follower %d, which has crashed', async (index) => {
+  const { cluster, leader, followers, runFor, settle } = await startedCluster();
+  await runFor(500);
+  followers[index].kill();
+  await settle(leader.stop());
+  expect(cluster.leader?.identity.memberId).toBe(followers[1 - index].id);
+});

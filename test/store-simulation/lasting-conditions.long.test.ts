@@ -1,0 +1,7 @@
+import { expect, it } from '@jest/globals';
+import { conditions, runLastingCondition } from './lasting-conditions.js';
+
+it.each(conditions)('a cluster keeps serving while $name', async (condition) => {
+  for (let seed = 2; seed <= 4; seed++)
+    expect(await runLastingCondition(condition, seed)).toBeGreaterThan(50);
+});

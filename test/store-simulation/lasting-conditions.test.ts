@@ -1,0 +1,13 @@
+// One condition of each kind. lasting-conditions.long.test.ts runs them all, with more seeds.
+import { expect, it } from '@jest/globals';
+import { conditions, runLastingCondition } from './lasting-conditions.js';
+
+it.each([
+  "a follower's fsync takes 700 ms",
+  'every fsync takes 1200 ms, and the leader has crashed',
+  'a round trip takes 600 ms of an election timeout of 3000 ms, and the leader is cut off',
+  "the leader's disk hangs",
+])('a cluster keeps serving while %s', async (name) => {
+  const condition = conditions.find((each) => each.name === name)!;
+  expect(await runLastingCondition(condition, 1)).toBeGreaterThan(50);
+});
