@@ -81,6 +81,6 @@ export async function retryUntilStoreAvailable<T>(
 
 /** Accepts a StoreError, or an API error that wraps one. */
 export function isTransientStoreError(error: unknown): boolean {
-  const found = error instanceof Error && error.cause !== undefined ? error.cause : error;
+  const found = error instanceof Error && !(error instanceof StoreError) ? error.cause : error;
   return found instanceof StoreError && transientCodes.includes(found.code);
 }

@@ -79,7 +79,8 @@ describe('a startup step', () => {
 
   it('waits for the quorum', async () => {
     const clock = new SteppedClock(0);
-    const failures = [new StoreError('timeout'), asApi('leader-changed')];
+    const noLeader = new StoreError('no-leader', { cause: new Error('cannot reach b') });
+    const failures = [new StoreError('timeout'), asApi('leader-changed'), noLeader];
     const done = retryUntilStoreAvailable(step(failures), clock, new AbortController().signal);
     for (let i = 0; i < failures.length; i++) {
       await turn();
