@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { kinds, startInformer } from '../../../client/index.js';
 import { systemTimeMs } from '../../../runtime/clock.js';
 import { onTestFinished } from '../../support/cleanup.js';
+import { program } from '../../support/program.js';
 import { Relay } from '../../support/relay.js';
 import { until } from '../../support/until.js';
 import {
@@ -16,18 +17,27 @@ import {
 
 const leaseDurationMs = 15_000;
 
-/** Prints the time at which each reconciliation starts. */
-const candidate = `import { connect, kinds, runController } from 'frontdesk/client';
+/** Runs three controllers, and prints the time at which each reconciliation starts. */
+const candidate = `import { connect, kinds, runControllers } from 'frontdesk/client';
   const { CONFIG: kubeconfig, LEASE: name, IDENTITY: identity } = process.env;
   const stop = new AbortController();
   process.once('SIGTERM', () => stop.abort());
-  await runController(await connect({ kubeconfig }), {
+  const controller = (...owns) => ({
     for: { ...kinds.Namespace, fieldSelector: 'metadata.name=default' },
-    leaderElection: { name, namespace: 'kube-system', identity },
+    owns,
     reconcile() {
       console.log(Date.now());
       return { requeueAfterMs: 50 };
     },
+  });
+  const { ControllerRevision, PodTemplate } = kinds;
+  await runControllers(await connect({ kubeconfig }), {
+    controllers: [
+      controller(PodTemplate),
+      controller(ControllerRevision),
+      controller(PodTemplate, ControllerRevision),
+    ],
+    leaderElection: { name, namespace: 'kube-system', identity },
     signal: stop.signal,
   });`;
 
@@ -66,6 +76,36 @@ describeWithRealCluster('leader election', () => {
         startMs >= Date.parse(lease.renewTime) + leaseDurationMs
       );
     });
+
+  /** Returns the numbers of open watches, as kube-apiserver counts them. */
+  async function countWatches(...resources) {
+    const args = ['get', '--raw=/metrics', `--kubeconfig=${cluster.kubeconfigPath}`];
+    const command = startProcess(process.execPath, [program, ...args]);
+    await command.exited;
+    const watches = command.lines.filter((line) =>
+      /^apiserver_longrunning_requests.*verb="WATCH"/.test(line),
+    );
+    return resources.map((resource) =>
+      watches
+        .filter((line) => line.includes(`,resource="${resource}"`))
+        .reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0),
+    );
+  }
+
+  it('two replicas of three controllers have one watch for each kind', async () => {
+    const resources = ['namespaces', 'podtemplates', 'controllerrevisions'];
+    const expected = (await countWatches(...resources)).map((count) => count + 1);
+    const leader = await startCandidate('watches', 'leader');
+    await until(() => leader.lines.length > 0, 60_000);
+    const standby = await startCandidate('watches', 'standby');
+    await until(() => standby.stderr !== '', 60_000);
+    expect(await countWatches(...resources)).toEqual(expected);
+
+    leader.child.kill('SIGKILL');
+    await until(() => standby.lines.length > 0, 60_000);
+    expect(await countWatches(...resources)).toEqual(expected);
+    expect(standby.stderr).toBe('waiting for the Lease watches, which leader holds\n');
+  }, 200_000);
 
   it('only the holder of three replicas works, after a kill, a pause, a stall and cuts', async () => {
     const states = await recordLease('replicas');
