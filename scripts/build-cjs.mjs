@@ -73,11 +73,30 @@ export function buildCommonJs() {
   }
   // worker-pool.ts starts this file. Reading the property runs the worker's module.
   writeFileSync(fromRoot(outdir, 'case-worker.js'), "require('./load.js').library.worker;\n");
-  // A bundler cannot follow load.js, which reads all.js from its own directory. The store needs no
-  // other file of the package, so package.json gives bundlers this one under the condition "module".
-  const storeForBundlers = "module.exports = require('./all.js').store;\n";
-  writeFileSync(fromRoot(outdir, 'store-for-bundlers.js'), storeForBundlers);
+  writeStoreForBundlers();
   return metafiles;
+}
+
+/**
+ * A bundler cannot follow load.js, which reads all.js from its own directory. The store needs no
+ * other file of the package, so package.json gives bundlers these under the condition "module".
+ */
+function writeStoreForBundlers() {
+  // The store's CommonJS dependencies call require(), which esbuild does not define in an ES module.
+  const requireCheck = `try {
+  require('node:os');
+} catch (cause) {
+  throw new Error('frontdesk/store cannot run from this bundle, because it has no require(). Bundle it as CommonJS, or mark frontdesk as external in the bundler.', { cause });
+}\n`;
+  writeFileSync(fromRoot(outdir, 'check-require.js'), requireCheck);
+  writeFileSync(
+    fromRoot(outdir, 'store-for-bundlers.js'),
+    "require('./check-require.js');\nmodule.exports = require('./all.js').store;\n",
+  );
+  writeFileSync(
+    fromRoot('dist/bundle/frontdesk/store-for-bundlers.js'),
+    "import '../commonjs/check-require.js';\nexport * from './store-module.js';\n",
+  );
 }
 
 /**

@@ -50,7 +50,7 @@ if (!process.argv.includes('--assets-only')) {
   const esModules = writeBundle({
     ...nodeOptions,
     // build-cjs.mjs explains the second entry point.
-    entryPoints: { main: 'cli/main.ts', 'store-for-bundlers': entryPoints.store },
+    entryPoints: { main: 'cli/main.ts', 'store-module': entryPoints.store },
     outdir: 'dist/bundle/frontdesk',
     splitting: true,
     format: 'esm',

@@ -45,7 +45,12 @@ export async function lmdbOpener(
   bucketNames: readonly string[],
   { waitsForDisk, isTemporary }: LmdbFileOptions,
 ): Promise<(path: string) => LmdbFile> {
-  const { open } = await import('lmdb');
+  const { open } = await import('lmdb').catch((cause: unknown) => {
+    throw new Error(
+      `cannot load the native package lmdb, which must be installed, and external to any bundle: ${describeError(cause)}`,
+      { cause },
+    );
+  });
   return (path) => {
     reserveSpace(path);
     // LMDB would create the file world-readable. It treats an empty file as a new database.
