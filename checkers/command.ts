@@ -7,6 +7,7 @@ import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { isWindows, killProgram, shellExample, toInvocation } from '../runtime/programs.js';
+import { fallBackOnError } from './fall-back-on-error.js';
 
 export type CommandOutput =
   /** The command shares this process's terminal. */
@@ -290,13 +291,4 @@ function isTreeRunnable(pid: number): boolean {
   // The state follows the command name, which is in parentheses: see proc_pid_stat(5).
   const isRunnable = (stat: string): boolean => /\) [RD] [^)]*$/.test(stat);
   return readThreads(pid, 'stat').some(isRunnable) || listChildren(pid).some(isTreeRunnable);
-}
-
-/** Returns `fallback` if `use` throws, as when a process exits while its files are being read. */
-export function fallBackOnError<T>(fallback: T, use: () => T): T {
-  try {
-    return use();
-  } catch {
-    return fallback;
-  }
 }

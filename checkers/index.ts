@@ -1,7 +1,7 @@
 // The checkers' part of the library. The code of a checker is loaded at its first call.
 import { asClusterError } from '../cluster/cluster-error.js';
 import type { TestControllerOptions, TestControllerReport } from './test-controller/model/types.js';
-import type { TryRepositoryOptions, TryRepositoryReport } from './try/repository/types.js';
+import type { TryRepositoryOptions, TryRepositoryReport } from './try/cases/types.js';
 import type { TryOptions, TryReport } from './try/types.js';
 import type { ValidateOptions, ValidateReport } from './validate/types.js';
 
@@ -15,7 +15,7 @@ export type {
   Source,
 } from './report.js';
 export type * from './test-controller/model/types.js';
-export type * from './try/repository/types.js';
+export type * from './try/cases/types.js';
 export type * from './try/types.js';
 export type * from './validate/types.js';
 
@@ -59,7 +59,7 @@ export async function tryInstall(options: TryOptions): Promise<TryReport> {
 export async function tryRepository(
   options: TryRepositoryOptions = {},
 ): Promise<TryRepositoryReport> {
-  return (await import('./try/repository/run-repository.js')).tryRepository(options);
+  return (await import('./try/cases/run-repository.js')).tryRepository(options);
 }
 
 /**

@@ -57,7 +57,7 @@ export function buildCommonJs() {
   const { index, store, testing } = entryPoints;
   const libraries = { index, store, testing };
   // The server commands also start from this file, because V8 can cache its compiled code.
-  const programs = { program: 'cli/program.ts', worker: 'checkers/try/repository/case-worker.ts' };
+  const programs = { program: 'cli/program.ts', worker: 'checkers/try/cases/case-worker.ts' };
   const metafiles = [
     writeCachedBundle('all.js', { ...libraries, ...programs }),
     writeCachedBundle('validate.js', { program: 'cli/validate-program.ts' }, validateOptions),

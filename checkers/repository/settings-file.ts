@@ -17,7 +17,7 @@ import { describeFailure } from '../../client/describe-failure.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { UsageError, withUsageError } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
-import { fallBackOnError } from '../command.js';
+import { fallBackOnError } from '../fall-back-on-error.js';
 import { findRepositoryRoot, isInside, isInWorkTree } from './root.js';
 
 export const settingsFileName = '.frontdesk.yaml';

@@ -12,7 +12,7 @@ import {
 import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
 import { maxDocumentLength } from '../../client/diagnostics/check-file.js';
 import { memberAt, type FieldPath } from '../../client/diagnostics/problem.js';
-import { fallBackOnError } from '../command.js';
+import { fallBackOnError } from '../fall-back-on-error.js';
 import { foldKey } from './kustomize/fields.js';
 
 export const maxFileBytes = 128 << 20;

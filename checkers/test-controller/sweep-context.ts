@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../../runtime/clock.js';
 import { errorMessage } from '../../runtime/error-message.js';
-import { KnownSecrets } from '../known-secrets.js';
+import { KnownSecrets } from '../live/known-secrets.js';
 import { CleanRuns } from './clean-runs/clean-runs.js';
 import type { ResolvedOptions } from './input/options.js';
 import { chooseParallelism } from './input/read-inputs.js';

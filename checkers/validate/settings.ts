@@ -2,7 +2,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { findMisspelled } from '../../client/diagnostics/wording.js';
-import { fallBackOnError } from '../command.js';
+import { fallBackOnError } from '../fall-back-on-error.js';
 import type { Option } from '../option-table.js';
 import { findRepositoryRoot, isInside, isInWorkTree } from '../repository/root.js';
 import { SettingsFile, settingsFileName } from '../repository/settings-file.js';

@@ -19,7 +19,7 @@ import {
   type InitializeResult,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { fallBackOnError } from '../../checkers/command.js';
+import { fallBackOnError } from '../../checkers/fall-back-on-error.js';
 import { realPathOf } from '../../checkers/validate/kustomize/select-trees.js';
 import {
   Workspace,

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { flagOf, optionsFromFlags, type OptionNamer } from '../../checkers/option-table.js';
 import { repositoryOptionTable, tryOptionTable } from '../../checkers/try/input/option-table.js';
-import { isGlob } from '../../checkers/try/repository/projects.js';
-import type { RepositoryRequest } from '../../checkers/try/repository/select-cases.js';
-import type { TryRepositoryOptions } from '../../checkers/try/repository/types.js';
+import { isGlob } from '../../checkers/try/cases/projects.js';
+import type { RepositoryRequest } from '../../checkers/try/cases/select-cases.js';
+import type { TryRepositoryOptions } from '../../checkers/try/cases/types.js';
 import type { TryOptions } from '../../checkers/try/types.js';
 import { quoteArgument } from '../../runtime/shell/terminal-shell.js';
 import { parseArguments, UsageError, type FlagValues } from '../../runtime/flag-parser.js';

@@ -1,8 +1,8 @@
 // The HTML form of the report of `frontdesk try`: its phases, its findings and its requests.
-import type { CheckedCluster } from '../../checkers/checked-cluster.js';
+import type { CheckedCluster } from '../../checkers/live/checked-cluster.js';
 import { describeObject } from '../../checkers/report.js';
 import { allPhases, defaultPhases } from '../../checkers/try/input/option-table.js';
-import type { TryRepositoryReport } from '../../checkers/try/repository/types.js';
+import type { TryRepositoryReport } from '../../checkers/try/cases/types.js';
 import type { TryFinding, TryPhase, TryReport } from '../../checkers/try/types.js';
 import type { ReportFinding, ReportSummary } from '../../console/report/report-types.js';
 import { findingsOfNotes, formatCommand, writeHtmlReport } from '../output/html-report.js';

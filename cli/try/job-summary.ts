@@ -3,7 +3,7 @@
 // https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands#adding-a-job-summary
 import { append } from '../../checkers/append.js';
 import { describeObject, type Severity } from '../../checkers/report.js';
-import type { SkippedProject } from '../../checkers/try/repository/types.js';
+import type { SkippedProject } from '../../checkers/try/cases/types.js';
 import { shorten } from '../../checkers/try/rules/shared/shorten.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';

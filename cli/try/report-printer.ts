@@ -1,10 +1,10 @@
 // Writes the progress and the one report of `frontdesk try`, in the formats that the flags ask for.
 import { appendFile } from 'node:fs/promises';
-import type { CheckedCluster } from '../../checkers/checked-cluster.js';
+import type { CheckedCluster } from '../../checkers/live/checked-cluster.js';
 import type { FailOptions } from '../../checkers/report.js';
 import { listOf } from '../../checkers/try/input/values-files.js';
 import { reportOfRefusal } from '../../checkers/try/report/build-report.js';
-import type { SkippedProject, TryRepositoryReport } from '../../checkers/try/repository/types.js';
+import type { SkippedProject, TryRepositoryReport } from '../../checkers/try/cases/types.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { errorMessage } from '../../runtime/error-message.js';
 import { printable } from '../../runtime/sanitize.js';

@@ -4,7 +4,7 @@ import { append } from '../../checkers/append.js';
 import { formatJUnit, type JUnitSuite } from '../../checkers/junit.js';
 import { pluralize, type FailOptions } from '../../checkers/report.js';
 import { reportOfRefusal } from '../../checkers/try/report/build-report.js';
-import type { TryCase, TryRepositoryReport } from '../../checkers/try/repository/types.js';
+import type { TryCase, TryRepositoryReport } from '../../checkers/try/cases/types.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { printable } from '../../runtime/sanitize.js';
 import { formatCoverage, formatJson, joinSections } from '../output/checker-report.js';

@@ -1,13 +1,9 @@
 // `frontdesk try` runs the cases that its arguments select, and prints the report. A single case runs
 // in this process, and several run in child processes.
 import { resolveOptions, type TrySettings } from '../../checkers/try/input/options.js';
-import { runCase } from '../../checkers/try/repository/run-case.js';
-import {
-  runCases,
-  withSchedule,
-  type Schedule,
-} from '../../checkers/try/repository/run-repository.js';
-import { asksForSeveral, selectCases } from '../../checkers/try/repository/select-cases.js';
+import { runCase } from '../../checkers/try/cases/run-case.js';
+import { runCases, withSchedule, type Schedule } from '../../checkers/try/cases/run-repository.js';
+import { asksForSeveral, selectCases } from '../../checkers/try/cases/select-cases.js';
 import type { TryReport } from '../../checkers/try/types.js';
 import { describeFailure } from '../../client/describe-failure.js';
 import { keepOnFailure, readKeepOnFailureMs } from '../../cluster/server/keep-on-failure.js';

@@ -46,11 +46,12 @@ const tryStages = [
   'side-installations',
   'report',
 ];
-const tryPublicTypes = ['types', 'rule-names', 'repository/types'].map(
-  (it) => `checkers/try/${it}`,
-);
+const tryPublicTypes = ['types', 'rule-names', 'cases/types'].map((it) => `checkers/try/${it}`);
 
-const tryBase = [...checkerBase, ...checkerCores, ...tryPublicTypes];
+/** `try` and `test-controller` also have a cluster. */
+const liveBase = [...checkerBase, ...checkerCores, 'checkers/live'];
+
+const tryBase = [...liveBase, ...tryPublicTypes];
 const installerBase = [
   ...tryBase,
   ...tryStages.slice(0, tryStages.indexOf('installers')).map((it) => `checkers/try/${it}`),
@@ -367,9 +368,10 @@ export const mayImport = {
   ...inStages('checkers/try', tryStages, tryBase),
   ...inStages('checkers/try/installers/gitops', gitOpsStages, installerBase),
   'checkers/try/installers/plan': [...installerBase, 'checkers/try/installers/gitops'],
+  'checkers/live': [...checkerBase, ...checkerCores],
   'checkers/repository': [...checkerBase, ...checkerCores],
   'checkers/validate': [...checkerBase, ...checkerCores],
-  ...inStages('checkers/test-controller', controllerStages, [...checkerBase, ...checkerCores]),
+  ...inStages('checkers/test-controller', controllerStages, liveBase),
   cli: [
     ...apiBase,
     'checkers',

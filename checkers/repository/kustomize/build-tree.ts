@@ -4,7 +4,7 @@ import { isAbsolute, relative } from 'node:path';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { withAnySignal } from '../../../runtime/any-signal.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isInside } from '../root.js';
 import {
   parseFields,

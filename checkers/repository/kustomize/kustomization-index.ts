@@ -3,7 +3,7 @@ import { readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { uniqueBy } from '../../append.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isInWorkTree, type Repository } from '../root.js';
 import { readText, SourceFiles, stringAt, type SourceField } from '../source-files.js';
 import { findBase, toKustomization, type Kustomization } from './kustomization.js';

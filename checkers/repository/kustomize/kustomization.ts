@@ -4,7 +4,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import type { Problem } from '../../../client/diagnostics/problem.js';
 import { describeType, findMisspelled, quote } from '../../../client/diagnostics/wording.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isIgnoredByGit } from '../find-files.js';
 import { isInside, isInWorkTree, mayRead, type Repository } from '../root.js';
 import { keyOf, membersOf, selectFields, selectString, type SourceField } from '../source-files.js';

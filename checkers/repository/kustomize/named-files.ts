@@ -8,7 +8,7 @@ import {
   type JsonObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { ManifestError, readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { portablePath } from '../root.js';
 import {
   builtInPluginPaths,

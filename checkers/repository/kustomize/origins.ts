@@ -15,7 +15,7 @@ import {
   type SourceDocument,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { findKustomization, findKustomizationFile, renderKustomization } from './program.js';
 import { portablePath } from '../root.js';
 

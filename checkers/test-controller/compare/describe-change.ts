@@ -6,7 +6,7 @@
 //                      `the view held App default/shop with spec.replicas: 1 (now 3)`.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { ClusterRecorder, ObjectRecord } from '../../recorder.js';
+import type { ClusterRecorder, ObjectRecord } from '../../live/recorder.js';
 import { isMetadataPath, isStatusPath, type FieldPath } from '../model/field-path.js';
 import { formatKey } from '../model/object-key.js';
 import { valueAt } from '../model/state.js';

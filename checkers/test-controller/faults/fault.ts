@@ -2,7 +2,7 @@
 // planned, what it does, and how its runs are judged. No other file knows its name. README.md has
 // the recipe for a new one.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import type { Assumption } from '../../assumptions.js';
+import type { Assumption } from '../../live/assumptions.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { Difference } from '../model/difference.js';
 import type { Step } from '../model/scenario.js';

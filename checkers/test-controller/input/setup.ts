@@ -12,7 +12,7 @@ import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findProgram, isWindows } from '../../../runtime/programs.js';
 import { findKustomization, renderKustomization } from '../../repository/kustomize/program.js';
-import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
+import { findUnknownKinds, standInCrd, type UnknownKind } from '../../live/unknown-kinds.js';
 import type { SweepNote } from '../model/remark-types.js';
 import { inNamespace } from '../model/scenario.js';
 import { clientConfigsOf, serviceOf } from '../model/webhooks.js';

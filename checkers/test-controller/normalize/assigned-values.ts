@@ -3,7 +3,7 @@
 // runs are compared. For example, `primary: 10.244.0.7` becomes `primary: <address>`.
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ClusterRecorder } from '../../recorder.js';
+import type { ClusterRecorder } from '../../live/recorder.js';
 import { masks } from '../model/masks.js';
 
 const zoneLabel = 'topology.kubernetes.io/zone';

@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { ObjectRecord } from '../../recorder.js';
+import type { ObjectRecord } from '../../live/recorder.js';
 import { isMetadataPath, isOwnLabel, isStatusPath, type FieldPath } from '../model/field-path.js';
 import type { VersionTarget } from '../model/snapshot.js';
 import { changedPaths, flatten } from './flatten.js';

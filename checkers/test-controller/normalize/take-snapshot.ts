@@ -7,7 +7,7 @@ import {
   type GroupKind,
   type ObjectRecord,
   type ObjectWrite,
-} from '../../recorder.js';
+} from '../../live/recorder.js';
 import { wholeObject, type FieldPath } from '../model/field-path.js';
 import type { ObjectKey } from '../model/object-key.js';
 import { isIgnored, stepUser, type IgnoreRule } from '../model/scenario.js';

@@ -8,7 +8,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import type { CheckedCluster } from '../../checked-cluster.js';
+import type { CheckedCluster } from '../../live/checked-cluster.js';
 import {
   createDataReader,
   findPod,

@@ -10,7 +10,8 @@ import { existsSync, readdirSync, readlinkSync, realpathSync, type Dirent } from
 import { homedir } from 'node:os';
 import { basename, delimiter, dirname, join, posix, resolve } from 'node:path';
 import { findProgram } from '../../../runtime/programs.js';
-import { Command, fallBackOnError } from '../../command.js';
+import { Command } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 
 export type Sandbox =
   | { readonly isAvailable: true }

@@ -6,7 +6,8 @@ import type {
   RunEvent,
   TimedLine,
 } from '../../../simulation/behaviors/container-plan.js';
-import { Command, fallBackOnError, listChildren } from '../../command.js';
+import { Command, listChildren } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { readNetworkCounter } from '../pod/network-counter.js';
 import type { ProgramLaunch } from './launch.js';
 import { runProbes, type ProbeKind, type ProberDeps } from './prober.js';

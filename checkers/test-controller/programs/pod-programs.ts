@@ -5,7 +5,7 @@ import type { Objects, Pod } from '../../../apiserver/kinds/objects.js';
 import type { Clock } from '../../../runtime/clock.js';
 import { errorMessage } from '../../../runtime/error-message.js';
 import type { RealContainer } from '../../../simulation/behaviors/container-plan.js';
-import type { CheckedCluster } from '../../checked-cluster.js';
+import type { CheckedCluster } from '../../live/checked-cluster.js';
 import { InconclusiveError } from '../model/errors.js';
 import type { PodProgramRule } from '../model/scenario.js';
 import type { PodPlan } from '../pod/plan.js';

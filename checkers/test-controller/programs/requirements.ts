@@ -2,7 +2,8 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { findProgram } from '../../../runtime/programs.js';
-import { Command, fallBackOnError } from '../../command.js';
+import { Command } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { OptionError } from '../model/errors.js';
 import type { PodProgramRule } from '../model/scenario.js';
 import { probeSandbox } from '../pod/sandbox.js';

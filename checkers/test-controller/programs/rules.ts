@@ -4,7 +4,7 @@ import { posix, resolve } from 'node:path';
 import { controllerOf, type Pod } from '../../../apiserver/kinds/objects.js';
 import { findProgram } from '../../../runtime/programs.js';
 import { matchesPattern } from '../../../runtime/wildcard.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { PodProgramRule } from '../model/scenario.js';
 import type { PodPlan } from '../pod/plan.js';
 import type { Container } from '../pod/pod-spec.js';

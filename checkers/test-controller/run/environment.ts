@@ -14,7 +14,7 @@ import type { RequestLog } from '../../../cluster/test-controls/request-log.js';
 import type { TestControls } from '../../../cluster/test-controls/test-controls.js';
 import { systemTimeMs } from '../../../runtime/clock.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { startCheckedCluster, type CheckedCluster } from '../../checked-cluster.js';
+import { startCheckedCluster, type CheckedCluster } from '../../live/checked-cluster.js';
 import { inNamespace, stepUser } from '../model/scenario.js';
 import type { ServiceAccountRef, Settings } from './settings.js';
 import { clientConfigsOf, serviceOf } from '../model/webhooks.js';

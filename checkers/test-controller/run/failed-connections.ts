@@ -1,7 +1,8 @@
 // Counts a sandboxed controller's attempts to reach the network. The kernel counts them for each
 // network namespace, so they are visible while the controller still waits and has logged nothing.
 import { readlinkSync } from 'node:fs';
-import { fallBackOnError, listChildren } from '../../command.js';
+import { listChildren } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { readNetworkCounter } from '../pod/network-counter.js';
 
 const networkOf = (pid: number): string | undefined =>

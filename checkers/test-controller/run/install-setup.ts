@@ -8,7 +8,7 @@ import { describeFailure } from '../../../client/describe-failure.js';
 import { inApplyOrder, isNamespace } from '../../../client/apply/apply-order.js';
 import { applyManifests } from '../../../cluster/server/initial-objects/initial-objects.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import type { CheckedCluster } from '../../checked-cluster.js';
+import type { CheckedCluster } from '../../live/checked-cluster.js';
 import { OptionError } from '../model/errors.js';
 import { isWebhookConfiguration } from '../model/webhooks.js';
 import { issueCertificates } from '../pod/certificates.js';

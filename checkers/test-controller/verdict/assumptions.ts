@@ -1,6 +1,6 @@
 // Rates each difference as an error, a warning or a note. It is an error unless an assumption
 // applies: one of those below, which hold under every fault, or one of the run's fault.
-import { findExcuse } from '../../assumptions.js';
+import { findExcuse } from '../../live/assumptions.js';
 import { allFaults } from '../faults/catalog.js';
 import type { Circumstances, DifferenceAssumption, Fault } from '../faults/fault.js';
 import { isEmptyAgainstUnset, type Difference } from '../model/difference.js';

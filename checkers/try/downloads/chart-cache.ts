@@ -13,7 +13,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import compareLoose from 'semver/functions/compare-loose.js';
 import { systemClock } from '../../../runtime/clock.js';
 import { isRecord } from '../../../runtime/fields.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { chartUrlOf, isInRange, type RemoteChart } from './remote-chart.js';
 
 const lockPollMs = 100;

@@ -10,7 +10,7 @@ import {
   type FilePosition,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isArchive } from './sources.js';
 
 /** A missing or invalid file counts as empty, because the run of the project reports it later. */

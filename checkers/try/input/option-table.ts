@@ -1,5 +1,5 @@
 // The options of `try`, from which its flags and the type checks of the library derive. types.ts
-// and repository/types.ts document them for the library. `--help` loads this file, so options.ts
+// and cases/types.ts document them for the library. `--help` loads this file, so options.ts
 // parses the values that need the engine.
 import { parseRelease } from '../../../apiserver/releases/release.js';
 import { listFlag, switchFlag, textFlag } from '../../../cluster/flags/parser/flag-builders.js';
@@ -19,7 +19,7 @@ import {
   strings,
 } from '../../../runtime/option-validation.js';
 import { aDuration, separateValues, type OptionTable } from '../../option-table.js';
-import type { TryRepositoryOptions } from '../repository/types.js';
+import type { TryRepositoryOptions } from '../cases/types.js';
 import type { TryOptions, TryPhase } from '../types.js';
 import { parseUrlPrefix } from './url-prefix.js';
 

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { realpath } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { findKustomization, findKustomizationFile } from '../../repository/kustomize/program.js';
 import { dependenciesOf, readYamlOrEmpty } from './chart-dependencies.js';
 import {

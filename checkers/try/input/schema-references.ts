@@ -4,7 +4,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { decodeText } from '../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { listSubcharts } from './chart-dependencies.js';
 import { unpackChart } from './chart-files.js';
 import { listStrings } from '../../repository/kustomize/named-files.js';

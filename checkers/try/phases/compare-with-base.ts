@@ -4,7 +4,7 @@ import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { append } from '../../append.js';
-import { groupKindOf } from '../../recorder.js';
+import { groupKindOf } from '../../live/recorder.js';
 import { describeObject, type ObjectName } from '../../report.js';
 import { gitOpsKindOf } from '../installers/gitops/reconcile/collect.js';
 import { generatedSuffix, isFluxSource } from '../installers/gitops/render/flux-sources.js';

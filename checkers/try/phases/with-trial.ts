@@ -2,7 +2,7 @@
 // and stops it again.
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { KubeconfigFile } from '../../../cluster/server/certs/kubeconfig-file.js';
-import { startCheckedCluster } from '../../checked-cluster.js';
+import { startCheckedCluster } from '../../live/checked-cluster.js';
 import type { TrySettings } from '../input/options.js';
 import { listOf } from '../input/values-files.js';
 import { providePlaceholders } from '../prerequisites/placeholders.js';

@@ -11,8 +11,8 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { provisionedByAnnotation } from '../../../controllers/volumes/matching.js';
-import { groupKindOf, isKind } from '../../recorder.js';
-import { standInAnnotation } from '../../unknown-kinds.js';
+import { groupKindOf, isKind } from '../../live/recorder.js';
+import { standInAnnotation } from '../../live/unknown-kinds.js';
 import { missingClassRule } from '../rules/installation/missing-objects.js';
 import { unknownValue } from '../rules/shared/absence.js';
 import { correctTypo, findSimilarName } from '../rules/shared/suggest.js';

@@ -7,7 +7,7 @@ import { valueAt } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../../apiserver/apimachinery/selectors/label-selector.js';
 import { buildNode } from '../../../simulation/nodes.js';
-import { standInAnnotation } from '../../unknown-kinds.js';
+import { standInAnnotation } from '../../live/unknown-kinds.js';
 import { missingTopologyKey, noMatchingNodeRule } from '../rules/installation/no-matching-node.js';
 import { correctLabelKey, type Labels } from '../rules/shared/labels.js';
 import type { Trial } from '../trial/trial.js';

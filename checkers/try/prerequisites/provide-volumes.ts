@@ -4,7 +4,7 @@
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { getObject, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { standInAnnotation } from '../../unknown-kinds.js';
+import { standInAnnotation } from '../../live/unknown-kinds.js';
 import { missingVolumeRule } from '../rules/installation/missing-objects.js';
 import { toEntry } from '../snapshot/snapshot.js';
 import type { Trial } from '../trial/trial.js';

@@ -12,8 +12,8 @@ import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kub
 import { isCrd, isNamespace } from '../../../client/apply/apply-order.js';
 import { sleep } from '../../../runtime/clock.js';
 import { keepProcessAlive } from '../../../runtime/keep-process-alive.js';
-import { groupKindOf, isKind, type GroupKind } from '../../recorder.js';
-import { findUnknownKinds, standInCrd, type UnknownKind } from '../../unknown-kinds.js';
+import { groupKindOf, isKind, type GroupKind } from '../../live/recorder.js';
+import { findUnknownKinds, standInCrd, type UnknownKind } from '../../live/unknown-kinds.js';
 import { formatApi, isCustomApi } from '../input/api-versions.js';
 import { unknownKindRule } from '../rules/installation/cluster-apis.js';
 import { missingNamespaceRule } from '../rules/installation/missing-objects.js';

@@ -1,6 +1,6 @@
 // Removes the values of Secrets from the report of `frontdesk try`.
 import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
-import { KnownSecrets } from '../../known-secrets.js';
+import { KnownSecrets } from '../../live/known-secrets.js';
 import type { Trial } from '../trial/trial.js';
 import type { TryReport } from '../types.js';
 

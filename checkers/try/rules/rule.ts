@@ -1,5 +1,5 @@
 // The types of a rule and of its problems. README.md has a complete example.
-import type { Assumption } from '../../assumptions.js';
+import type { Assumption } from '../../live/assumptions.js';
 import type { ObjectName, Source } from '../../report.js';
 import type { Subject } from '../snapshot/subject.js';
 import type { TryFinding, TryPhase } from '../types.js';

@@ -4,7 +4,7 @@
 // By default a release has its chart's name and goes into `default`. That hides mistakes such as a
 // hard-coded `namespace: default`, or `.Release.Name` in place of the full name. A name or
 // namespace that the user has chosen stays the same.
-import { applyAssumptions } from '../../assumptions.js';
+import { applyAssumptions } from '../../live/assumptions.js';
 import { describeObject } from '../../report.js';
 import type { TrySettings } from '../input/options.js';
 import type { Plan } from '../installers/plan.js';

@@ -1,7 +1,7 @@
 // Finds the writes of a step that the server has rejected, and never accepted later.
 import type { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
-import type { RecordedRequest } from '../../recorder.js';
+import type { RecordedRequest } from '../../live/recorder.js';
 import type { ObjectName } from '../../report.js';
 import { isRead, typeOf, type Entry, type Snapshot } from './snapshot.js';
 

@@ -6,7 +6,12 @@ import { getObjects, isSet } from '../../../apiserver/apimachinery/field-accesso
 import { controllerOf, isTerminating, keyFor } from '../../../apiserver/kinds/objects.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import { append } from '../../append.js';
-import type { ObjectRecord, ObjectWrite, RecordedObject, RecordedRequest } from '../../recorder.js';
+import type {
+  ObjectRecord,
+  ObjectWrite,
+  RecordedObject,
+  RecordedRequest,
+} from '../../live/recorder.js';
 import type { ObjectName } from '../../report.js';
 
 export type AnyObject = RecordedObject;

@@ -1,7 +1,7 @@
 // Decides whether a run passes. Each problem becomes a note if an assumption excuses it, and
 // otherwise a finding. Findings and notes that --ignore or an annotation accepts stay in the
 // report, but do not fail the run.
-import { findExcuse, type Excuse } from '../../assumptions.js';
+import { findExcuse, type Excuse } from '../../live/assumptions.js';
 import { causesFailure, type FailOptions, type Source } from '../../report.js';
 import type { Switches } from '../input/switches.js';
 import type { RuleName } from '../rule-names.js';

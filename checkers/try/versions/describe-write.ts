@@ -5,7 +5,7 @@
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { apiVersionOf } from '../../../apiserver/apimachinery/kube-object.js';
 import type { RestRequest } from '../../../apiserver/rest/rest-request.js';
-import { readSentFields } from '../../request-body.js';
+import { readSentFields } from '../../live/request-body.js';
 import type { Write } from './compare.js';
 import { findUses } from './find-uses.js';
 

@@ -15,7 +15,7 @@ import {
   type GateSettings,
 } from '../../../apiserver/releases/release.js';
 import type { RestRequest } from '../../../apiserver/rest/rest-request.js';
-import type { CheckedCluster } from '../../checked-cluster.js';
+import type { CheckedCluster } from '../../live/checked-cluster.js';
 import type { Problem } from '../rules/rule.js';
 import { isUserRequest } from '../snapshot/snapshot.js';
 import type { LowestRelease } from '../types.js';

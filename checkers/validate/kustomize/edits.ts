@@ -12,7 +12,7 @@ import { parseLabelSelector } from '../../../apiserver/apimachinery/selectors/la
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { goPattern } from '../../../apiserver/schema/regex/re2.js';
 import { isSamePath, memberAt, type FieldPath } from '../../../client/diagnostics/problem.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { Layer, Tree } from '../../repository/kustomize/tree.js';
 import {
   fieldAt,

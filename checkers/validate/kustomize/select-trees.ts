@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { describeFailure } from '../../../client/describe-failure.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { findKustomizationFiles } from '../../repository/find-files.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { findBase } from '../../repository/kustomize/kustomization.js';

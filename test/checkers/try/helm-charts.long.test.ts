@@ -11,7 +11,7 @@ import {
   enterRepository,
   git,
   writeFiles,
-} from './repository/test-repository.js';
+} from './cases/test-repository.js';
 import { runTry } from './run-try.js';
 
 putProgramsOnPath();

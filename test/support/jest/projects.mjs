@@ -13,7 +13,7 @@ import { fromRoot } from '../../../scripts/project.mjs';
 
 const processModules = /^node:child_process$|^playwright-core$/;
 const serverModules =
-  /^node:(net|tls|https?|http2)$|^@grpc\/|^checkers\/(index|checked-cluster)\.ts$|^cluster\/(index|testing\/index|server\/server)\.ts$|^store\/start-store\.ts$/;
+  /^node:(net|tls|https?|http2)$|^@grpc\/|^checkers\/(index|live\/checked-cluster)\.ts$|^cluster\/(index|testing\/index|server\/server)\.ts$|^store\/start-store\.ts$/;
 
 /**
  * The tests with servers in these directories would take `npm test` beyond three minutes. Most of

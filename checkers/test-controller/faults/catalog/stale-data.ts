@@ -12,7 +12,7 @@ import assert from 'node:assert/strict';
 import type { RequestMatch } from '../../../../apiserver/apimachinery/test-control-types.js';
 import type { Resource } from '../../../../apiserver/kinds/resource.js';
 import { matchesAny } from '../../../../cluster/test-controls/match.js';
-import { isKind, type ObjectRecord } from '../../../recorder.js';
+import { isKind, type ObjectRecord } from '../../../live/recorder.js';
 import { describeStaleView } from '../../compare/describe-change.js';
 import type { Difference } from '../../model/difference.js';
 import { isOwnAnnotation } from '../../model/field-path.js';

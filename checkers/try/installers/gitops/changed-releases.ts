@@ -9,7 +9,7 @@ import {
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
 import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
 import { append } from '../../../append.js';
-import { groupKindOf, isKind } from '../../../recorder.js';
+import { groupKindOf, isKind } from '../../../live/recorder.js';
 import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { Trial } from '../../trial/trial.js';
 import { digestOf } from '../render-cache.js';

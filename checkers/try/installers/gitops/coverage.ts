@@ -2,7 +2,7 @@
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { append } from '../../../append.js';
-import { groupKindOf } from '../../../recorder.js';
+import { groupKindOf } from '../../../live/recorder.js';
 import { describeObject } from '../../../report.js';
 import { hasStandInCrd } from '../../prerequisites/stand-ins.js';
 import { misspelledFieldRule } from '../../rules/installation/deliveries.js';

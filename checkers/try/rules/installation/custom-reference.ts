@@ -13,7 +13,7 @@ import {
   parseApiVersion,
   type JsonObject,
 } from '../../../../apiserver/apimachinery/kube-object.js';
-import { objectsInSpec, type CustomReference } from '../../../known-projects.js';
+import { objectsInSpec, type CustomReference } from '../../../live/known-projects.js';
 import { labelOf, type AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule, Target } from '../rule.js';

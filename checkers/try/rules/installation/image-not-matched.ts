@@ -8,7 +8,7 @@ import {
   type Json,
   type JsonObject,
 } from '../../../../apiserver/apimachinery/kube-object.js';
-import { fallBackOnError } from '../../../command.js';
+import { fallBackOnError } from '../../../fall-back-on-error.js';
 import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { KustomizationFile, RenderedKustomization } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';

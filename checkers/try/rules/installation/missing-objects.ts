@@ -7,7 +7,7 @@ import {
   getString,
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { knownProjects } from '../../../known-projects.js';
+import { knownProjects } from '../../../live/known-projects.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule } from '../rule.js';
 import { unknownValue, type AbsenceFacts } from '../shared/absence.js';

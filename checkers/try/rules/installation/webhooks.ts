@@ -21,8 +21,8 @@ import {
   parseLabelSelector,
 } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
 import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
-import { objectsInSpec } from '../../../known-projects.js';
-import type { RecordedRequest } from '../../../recorder.js';
+import { objectsInSpec } from '../../../live/known-projects.js';
+import type { RecordedRequest } from '../../../live/recorder.js';
 import { isRead, labelOf, nameOf, type Entry, type Snapshot } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { RunContext } from '../moments.js';

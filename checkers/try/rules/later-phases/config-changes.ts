@@ -3,7 +3,7 @@
 // https://helm.sh/docs/howto/charts_tips_and_tricks/#automatically-roll-deployments
 import { getString, getStringMap } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { claimNamesOf } from '../../../../simulation/kubelet/attachment.js';
-import { knownProjects } from '../../../known-projects.js';
+import { knownProjects } from '../../../live/known-projects.js';
 import { describeObject } from '../../../report.js';
 import { runningPods } from '../../snapshot/pods.js';
 import { readinessOf } from '../../snapshot/readiness.js';

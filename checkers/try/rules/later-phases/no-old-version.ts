@@ -1,4 +1,4 @@
-// The git ref to upgrade from does not have the project. repository/ reports it.
+// The git ref to upgrade from does not have the project. cases/ reports it.
 import type { Rule } from '../rule.js';
 
 export const noOldVersionRule: Rule = {

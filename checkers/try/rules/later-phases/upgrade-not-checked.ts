@@ -1,5 +1,5 @@
 // The user has asked for an upgrade from an old version, and all or a part of it could not run.
-// repository/ and installers/gitops/unchecked-changes.ts report it.
+// cases/ and installers/gitops/unchecked-changes.ts report it.
 import type { Rule } from '../rule.js';
 
 export const upgradeNotCheckedRule: Rule = {

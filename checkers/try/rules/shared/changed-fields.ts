@@ -14,7 +14,7 @@ import {
   type Json,
   type JsonObject,
 } from '../../../../apiserver/apimachinery/kube-object.js';
-import type { RecordedRequest } from '../../../recorder.js';
+import type { RecordedRequest } from '../../../live/recorder.js';
 import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
 
 /** The fields of `spec` that can change, for the kinds whose error does not name the field. */

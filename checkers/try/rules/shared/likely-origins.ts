@@ -4,7 +4,7 @@
 // possible origin for absence-assumptions.ts, so it must not accept a mere typing mistake.
 import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
-import { knownProjects } from '../../../known-projects.js';
+import { knownProjects } from '../../../live/known-projects.js';
 import type { MissingObject, MissingPods } from './absence.js';
 import { findOperatorInput } from './creators.js';
 import { candidateNames } from './explain-absence.js';

@@ -12,7 +12,11 @@ import {
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
 import { requiredReferences } from '../../../../simulation/kubelet/references.js';
-import { knownProjects, objectsInSpec, type CustomReference } from '../../../known-projects.js';
+import {
+  knownProjects,
+  objectsInSpec,
+  type CustomReference,
+} from '../../../live/known-projects.js';
 import { podOf } from '../../snapshot/pods.js';
 import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
 

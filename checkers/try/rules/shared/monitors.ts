@@ -11,7 +11,7 @@ import {
 } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
-import { objectsInSpec, type CustomReference } from '../../../known-projects.js';
+import { objectsInSpec, type CustomReference } from '../../../live/known-projects.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem } from '../rule.js';

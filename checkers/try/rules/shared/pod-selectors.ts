@@ -10,7 +10,7 @@ import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.
 import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
 import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
-import { objectsInSpec } from '../../../known-projects.js';
+import { objectsInSpec } from '../../../live/known-projects.js';
 import { affinityTermsOf } from '../../snapshot/pods.js';
 import { labelOf, type AnyObject, type Snapshot } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';

@@ -9,7 +9,7 @@ import {
 import { labelSelectorFrom } from '../../../../apiserver/apimachinery/selectors/label-selector.js';
 import { selectorOf } from '../../../../controllers/framework/reconcile/object-cache.js';
 import type { CoreV1 } from '../../../../schemas/built-in-types.js';
-import { objectsInSpec } from '../../../known-projects.js';
+import { objectsInSpec } from '../../../live/known-projects.js';
 import { allContainersOf, podOf, textsOf } from '../../snapshot/pods.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
 import type { Subject } from '../../snapshot/subject.js';

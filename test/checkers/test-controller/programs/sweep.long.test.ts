@@ -17,7 +17,7 @@ import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
-import { fallBackOnError } from '../../../../checkers/command.js';
+import { fallBackOnError } from '../../../../checkers/fall-back-on-error.js';
 import { onTestFinished } from '../../../support/cleanup.js';
 import { describeWithPodNetwork } from '../../../support/describe-with-pod-network.js';
 import { program } from '../../../support/program.js';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { KnownSecrets } from '../../../../checkers/known-secrets.js';
+import { KnownSecrets } from '../../../../checkers/live/known-secrets.js';
 import { shortenValues } from '../../../../checkers/test-controller/compare/shown-values.js';
 import { redactReport } from '../../../../checkers/test-controller/report/redact.js';
 

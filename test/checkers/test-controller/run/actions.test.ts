@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { startCheckedCluster } from '../../../../checkers/checked-cluster.js';
+import { startCheckedCluster } from '../../../../checkers/live/checked-cluster.js';
 import { performAction } from '../../../../checkers/test-controller/run/actions.js';
 import { sleep, systemClock } from '../../../../runtime/clock.js';
 import { onTestFinished } from '../../../support/cleanup.js';

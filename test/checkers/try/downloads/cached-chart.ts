@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { object } from '../objects.js';
-import { chart, enterRepository, writeFiles } from '../repository/test-repository.js';
+import { chart, enterRepository, writeFiles } from '../cases/test-repository.js';
 
 /** Nothing listens on this port. */
 export const refusingRepository = 'http://127.0.0.1:1';

@@ -5,7 +5,7 @@ import { dump } from 'js-yaml';
 import { runCli } from '../../../cli/in-process.js';
 import { deployment } from '../../../support/workloads.js';
 import { object } from '../objects.js';
-import { chart, commit, enterRepository, git, writeFiles } from '../repository/test-repository.js';
+import { chart, commit, enterRepository, git, writeFiles } from '../cases/test-repository.js';
 import { runTry } from '../run-try.js';
 import { describeWithRegistry, useHelmRepository, useRegistry } from './chart-servers.js';
 

@@ -5,7 +5,7 @@ import { runCli } from '../../../cli/in-process.js';
 import { claim, job } from '../../../support/workloads.js';
 import { account, app, configMap, crd, object, secret, usesSecret } from '../objects.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
-import { enterRepository, git, writeFiles } from '../repository/test-repository.js';
+import { enterRepository, git, writeFiles } from '../cases/test-repository.js';
 import { runTry } from '../run-try.js';
 import {
   application,

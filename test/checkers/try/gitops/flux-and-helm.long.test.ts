@@ -10,7 +10,7 @@ import {
   enterRepository,
   writeFiles,
   type Files,
-} from '../repository/test-repository.js';
+} from '../cases/test-repository.js';
 import { runTry } from '../run-try.js';
 import { helmRelease, kustomization, source, sourceRef, withSpec } from './flux-objects.js';
 

@@ -3,7 +3,7 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { putProgramsOnPath } from '../programs-on-path.js';
-import { commit, enterRepository, git } from '../repository/test-repository.js';
+import { commit, enterRepository, git } from '../cases/test-repository.js';
 import { fixture, runTry } from '../run-try.js';
 
 putProgramsOnPath();

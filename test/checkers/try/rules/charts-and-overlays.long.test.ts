@@ -14,7 +14,7 @@ import {
   usesSecret,
 } from '../objects.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
-import * as repository from '../repository/test-repository.js';
+import * as repository from '../cases/test-repository.js';
 import { fixture, runTry, write, writeFiles } from '../run-try.js';
 
 putProgramsOnPath();

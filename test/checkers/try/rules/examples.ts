@@ -25,7 +25,7 @@ import {
 } from '../objects.js';
 import { refusingRepository, remoteChart } from '../downloads/cached-chart.js';
 import { kustomization, source } from '../gitops/flux-objects.js';
-import * as repository from '../repository/test-repository.js';
+import * as repository from '../cases/test-repository.js';
 import { fixture, write, writeFiles } from '../run-try.js';
 
 const input = (path: string) => fixture(`inputs/${path}`);

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { startCheckedCluster } from '../../../../checkers/checked-cluster.js';
+import { startCheckedCluster } from '../../../../checkers/live/checked-cluster.js';
 import { reportedRelease, VersionCheck } from '../../../../checkers/try/versions/version-check.js';
 import { runCli } from '../../../cli/in-process.js';
 import { ApiClient } from '../../../support/api-client.js';

@@ -19,7 +19,7 @@ import type { SourceManifest } from '../../../../../apiserver/apimachinery/manif
 import { defaultRelease } from '../../../../../apiserver/releases/release.js';
 import { hideUrlSecrets } from '../../../../../runtime/sanitize.js';
 import { findKustomization } from '../../../../repository/kustomize/program.js';
-import { groupKindOf } from '../../../../recorder.js';
+import { groupKindOf } from '../../../../live/recorder.js';
 import { portablePath } from '../../../../repository/root.js';
 import { isUrl } from '../../../input/values-files.js';
 import { listCapabilities, recordPulledCharts } from '../../helm.js';

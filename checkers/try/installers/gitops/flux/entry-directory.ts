@@ -17,8 +17,8 @@ import {
 } from '../../../../../apiserver/apimachinery/manifest-reader.js';
 import { inApplyOrder } from '../../../../../client/apply/apply-order.js';
 import type { ManifestSet } from '../../../../../client/manifests/manifests.js';
-import { fallBackOnError } from '../../../../command.js';
-import { groupKindOf, isKind } from '../../../../recorder.js';
+import { fallBackOnError } from '../../../../fall-back-on-error.js';
+import { groupKindOf, isKind } from '../../../../live/recorder.js';
 import { locationOf } from '../../../input/project-inputs.js';
 import { isInside } from '../../../../repository/root.js';
 import { formatOf } from '../../../input/sources.js';

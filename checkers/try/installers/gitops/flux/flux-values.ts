@@ -15,7 +15,7 @@ import {
   type KubeObject,
 } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../../../command.js';
+import { fallBackOnError } from '../../../../fall-back-on-error.js';
 import { missingKeyRule } from '../../../rules/installation/missing-key.js';
 import { problemOf } from '../../../rules/rule.js';
 import { hiddenValueFor } from '../../../rules/shared/hidden-values.js';

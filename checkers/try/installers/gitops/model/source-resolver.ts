@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { hideUrlSecrets } from '../../../../../runtime/sanitize.js';
-import { fallBackOnError } from '../../../../command.js';
+import { fallBackOnError } from '../../../../fall-back-on-error.js';
 import type { PulledChart } from '../../../downloads/chart-store.js';
 import {
   findRepositoryRoot,

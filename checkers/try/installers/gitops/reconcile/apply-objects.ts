@@ -15,7 +15,7 @@ import { isTooLargeForClientSideApply } from '../../../../../client/apply/apply-
 import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
 import { errorMessage } from '../../../../../runtime/error-message.js';
 import { append } from '../../../../append.js';
-import { groupKindOf, isKind } from '../../../../recorder.js';
+import { groupKindOf, isKind } from '../../../../live/recorder.js';
 import { describeObject } from '../../../../report.js';
 import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.js';
 import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.js';

@@ -8,7 +8,7 @@ import { getObject, getObjects } from '../../../../../apiserver/apimachinery/fie
 import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { inParallel } from '../../../../../runtime/in-parallel.js';
-import { groupKindOf, isKind } from '../../../../recorder.js';
+import { groupKindOf, isKind } from '../../../../live/recorder.js';
 import { describeObject } from '../../../../report.js';
 import { digestOf } from '../../render-cache.js';
 import { argoApplication, argoApplicationSet } from '../argo/argo-application.js';

@@ -5,7 +5,7 @@ import { getString } from '../../../../../apiserver/apimachinery/field-accessors
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
 import { append } from '../../../../append.js';
-import { groupKindOf, type GroupKind } from '../../../../recorder.js';
+import { groupKindOf, type GroupKind } from '../../../../live/recorder.js';
 import type { Target } from '../../../rules/rule.js';
 import type { Delivery } from '../model/delivery.js';
 

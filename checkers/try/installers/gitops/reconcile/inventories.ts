@@ -3,7 +3,7 @@
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#prune
 import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { groupKindOf } from '../../../../recorder.js';
+import { groupKindOf } from '../../../../live/recorder.js';
 import type { Trial } from '../../../trial/trial.js';
 import type { StepError } from '../../step.js';
 import { deleteObject, findLive } from './apply-objects.js';

@@ -15,7 +15,7 @@ import {
   type KubeObject,
 } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { hideUrlSecrets } from '../../../../../runtime/sanitize.js';
-import { fallBackOnError } from '../../../../command.js';
+import { fallBackOnError } from '../../../../fall-back-on-error.js';
 import { findKustomizationFile } from '../../../../repository/kustomize/program.js';
 import { readYamlOrEmpty } from '../../../input/chart-dependencies.js';
 import { listHelmCharts } from '../../../input/helm-charts.js';

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.js';
 import { findProgram } from '../../../../../runtime/programs.js';
-import { fallBackOnError } from '../../../../command.js';
+import { fallBackOnError } from '../../../../fall-back-on-error.js';
 import type { PulledChart } from '../../../downloads/chart-store.js';
 import { addDependencies, unchanged, type CompleteChart } from '../../../downloads/dependencies.js';
 import { findAskedApis } from '../../../input/asked-apis.js';

@@ -11,7 +11,7 @@ import {
 } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../../../apiserver/apimachinery/manifest-reader.js';
 import { UsageError } from '../../../../../runtime/flag-parser.js';
-import { fallBackOnError } from '../../../../command.js';
+import { fallBackOnError } from '../../../../fall-back-on-error.js';
 import { listNamedFiles } from '../../../../repository/kustomize/named-files.js';
 import { digestOf } from '../../render-cache.js';
 import { isFile } from './build-inputs.js';

@@ -25,14 +25,14 @@ import { localInputs } from '../../../../../client/manifests/local-manifests.js'
 import { readManifestSet, type ManifestInputs } from '../../../../../client/manifests/manifests.js';
 import { UsageError } from '../../../../../runtime/flag-parser.js';
 import { findProgram } from '../../../../../runtime/programs.js';
-import { fallBackOnError } from '../../../../command.js';
+import { fallBackOnError } from '../../../../fall-back-on-error.js';
 import {
   findKustomizationFile,
   findUnsafeFlags,
   renderKustomization,
 } from '../../../../repository/kustomize/program.js';
 import { findKustomizationField } from '../../../../repository/kustomize/fields.js';
-import { groupKindOf } from '../../../../recorder.js';
+import { groupKindOf } from '../../../../live/recorder.js';
 import { readKustomization } from '../../../../repository/kustomize/named-files.js';
 import { portablePath } from '../../../../repository/root.js';
 import { toSource } from '../../../trial/origins.js';

@@ -16,7 +16,7 @@ import { stringifyJson } from '../../../../../apiserver/apimachinery/json/json.j
 import type { JsonObject, KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../../../apiserver/apimachinery/yaml/writer.js';
 import { hideUrlSecrets } from '../../../../../runtime/sanitize.js';
-import { groupKindOf } from '../../../../recorder.js';
+import { groupKindOf } from '../../../../live/recorder.js';
 import {
   missingConfigMapRule,
   missingSecretRule,

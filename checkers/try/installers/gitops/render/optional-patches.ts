@@ -14,7 +14,7 @@ import {
   type KubeObject,
 } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../../../apiserver/apimachinery/manifest-reader.js';
-import { fallBackOnError } from '../../../../command.js';
+import { fallBackOnError } from '../../../../fall-back-on-error.js';
 import { readObjects } from '../../../../repository/kustomize/named-files.js';
 import { isInside } from '../../../../repository/root.js';
 import { digestOf } from '../../render-cache.js';

@@ -4,7 +4,7 @@ import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.
 import { parseRelease } from '../../../apiserver/releases/release.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { expandGlob } from '../../../runtime/glob.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { escapeLeadingDash, SettingsFile } from '../../repository/settings-file.js';
 import { parseApi } from '../input/api-versions.js';
 import { parseTimeout } from '../input/option-table.js';

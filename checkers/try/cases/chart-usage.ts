@@ -3,7 +3,7 @@
 // rendered template mentions them. The branches within a template are not tracked.
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { isInside, portablePath } from '../../repository/root.js';
 import { readYamlOrEmpty } from '../input/chart-dependencies.js';
 import type { Reading } from '../input/readings.js';

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { tryRepository } from '../../../../checkers/try/repository/run-repository.js';
+import { tryRepository } from '../../../../checkers/try/cases/run-repository.js';
 import { helmRelease, source, url } from '../gitops/flux-objects.js';
 import { putProgramsOnPath } from '../programs-on-path.js';
 import { runTry } from '../run-try.js';

@@ -1,12 +1,12 @@
 // Starts the temporary cluster in which `try` and `test-controller` run the user's manifests and
 // programs. It is an API server in this process, with simulated Nodes and a recorder of all
 // requests. The checkers reach the server only through this interface.
-import type { LocalClient } from '../apiserver/apimachinery/local-client-types.js';
-import { authenticatedGroup, mastersGroup } from '../apiserver/apimachinery/user-info.js';
-import { configFromOptions, type FlagOptions } from '../cluster/flags/library-options.js';
-import { keepProcessAlive } from '../runtime/keep-process-alive.js';
-import { startServer, type RunningServer } from '../cluster/server/server.js';
-import type { ServerDeps } from '../cluster/server/server-context.js';
+import type { LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import { authenticatedGroup, mastersGroup } from '../../apiserver/apimachinery/user-info.js';
+import { configFromOptions, type FlagOptions } from '../../cluster/flags/library-options.js';
+import { keepProcessAlive } from '../../runtime/keep-process-alive.js';
+import { startServer, type RunningServer } from '../../cluster/server/server.js';
+import type { ServerDeps } from '../../cluster/server/server-context.js';
 import { ClusterRecorder } from './recorder.js';
 
 export interface CheckedCluster extends Pick<

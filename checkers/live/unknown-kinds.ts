@@ -2,11 +2,11 @@
 // Certificate, and expects the user's cluster to have them. The test cluster would reject those
 // objects. This file finds such kinds, and makes up a "stand-in" CRD for each, which accepts any
 // object, so that a check can go on.
-import { getString } from '../apiserver/apimachinery/field-accessors.js';
-import type { KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import { listBuiltInKinds } from '../apiserver/kinds/built-in-resources.js';
-import { isCrd } from '../client/apply/apply-order.js';
-import { closestTo } from '../runtime/suggest.js';
+import { getString } from '../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { listBuiltInKinds } from '../../apiserver/kinds/built-in-resources.js';
+import { isCrd } from '../../client/apply/apply-order.js';
+import { closestTo } from '../../runtime/suggest.js';
 import { knownProjects } from './known-projects.js';
 import { groupKindOf, type GroupKind } from './recorder.js';
 

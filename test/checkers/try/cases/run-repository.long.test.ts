@@ -5,7 +5,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } f
 import { delimiter, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
-import { fallBackOnError } from '../../../../checkers/command.js';
+import { fallBackOnError } from '../../../../checkers/fall-back-on-error.js';
 import { tryRepository } from '../../../../checkers/index.js';
 import { runCli } from '../../../cli/in-process.js';
 import { until } from '../../../support/until.js';

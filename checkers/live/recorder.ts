@@ -3,20 +3,20 @@
 // size limit, and also sees the built-in controllers. It learns of objects from the responses to
 // writes, and knows that one is gone only after `refresh()`. Times are those of
 // `performance.now()`.
-import { ApiError } from '../apiserver/apimachinery/api-error.js';
-import { parseTrustedJson } from '../apiserver/apimachinery/json/json.js';
+import { ApiError } from '../../apiserver/apimachinery/api-error.js';
+import { parseTrustedJson } from '../../apiserver/apimachinery/json/json.js';
 import {
   apiVersionOf,
   type JsonObject,
   type KubeObject,
-} from '../apiserver/apimachinery/kube-object.js';
-import type { KindRef, LocalClient } from '../apiserver/apimachinery/local-client-types.js';
-import type { Observed } from '../apiserver/kinds/objects.js';
-import type { Resource, Verb } from '../apiserver/kinds/resource.js';
-import type { RestReply, RestRequest } from '../apiserver/rest/rest-request.js';
-import type { RunningServer } from '../cluster/server/server.js';
-import { decodeUtf8 } from '../runtime/utf8.js';
-import { append } from './append.js';
+} from '../../apiserver/apimachinery/kube-object.js';
+import type { KindRef, LocalClient } from '../../apiserver/apimachinery/local-client-types.js';
+import type { Observed } from '../../apiserver/kinds/objects.js';
+import type { Resource, Verb } from '../../apiserver/kinds/resource.js';
+import type { RestReply, RestRequest } from '../../apiserver/rest/rest-request.js';
+import type { RunningServer } from '../../cluster/server/server.js';
+import { decodeUtf8 } from '../../runtime/utf8.js';
+import { append } from '../append.js';
 import { readSentFields } from './request-body.js';
 
 export type RecordedObject = Observed & KubeObject & JsonObject;

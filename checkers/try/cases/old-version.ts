@@ -6,7 +6,7 @@ import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isWindows } from '../../../runtime/programs.js';
 import { append } from '../../append.js';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { provides } from '../downloads/dependencies.js';
 import { dependenciesOf, listSubcharts } from '../input/chart-dependencies.js';
 import { listInputs, locationOf, overlaps } from '../input/project-inputs.js';

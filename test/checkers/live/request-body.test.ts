@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { readSentFields } from '../../checkers/request-body.js';
+import { readSentFields } from '../../../checkers/live/request-body.js';
 
 it('readSentFields unescapes the path of a JSON patch', () => {
   const value = [{ op: 'add', path: '/metadata/labels/app.kubernetes.io~1name', value: 'web' }];

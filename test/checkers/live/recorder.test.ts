@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { startCheckedCluster } from '../../checkers/checked-cluster.js';
-import { standInCrd } from '../../checkers/unknown-kinds.js';
-import { until } from '../support/until.js';
-import { deployment, service } from '../support/workloads.js';
+import { startCheckedCluster } from '../../../checkers/live/checked-cluster.js';
+import { standInCrd } from '../../../checkers/live/unknown-kinds.js';
+import { until } from '../../support/until.js';
+import { deployment, service } from '../../support/workloads.js';
 
 let cluster, client, recorder;
 beforeAll(async () => {

@@ -2,7 +2,7 @@
 // overlay that is built from it. In doubt, a project counts as changed.
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { fallBackOnError } from '../../command.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
 import { dependenciesOf, listSubcharts } from '../input/chart-dependencies.js';
 import { listInputs, locationOf, overlaps } from '../input/project-inputs.js';
 import { expandFilename, isArchive } from '../input/sources.js';

@@ -1,9 +1,13 @@
 // Collects the Secrets of a checker's clusters, so that one `Redactor` can remove their values from
 // its output. A message may quote any field of any object, a chart may repeat a password in a
 // command, and a controller may log one.
-import { getObject, getObjects, getStringMap } from '../apiserver/apimachinery/field-accessors.js';
-import type { JsonObject, KubeObject } from '../apiserver/apimachinery/kube-object.js';
-import { Redactor } from '../console/report/redactor.js';
+import {
+  getObject,
+  getObjects,
+  getStringMap,
+} from '../../apiserver/apimachinery/field-accessors.js';
+import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import { Redactor } from '../../console/report/redactor.js';
 import type { ClusterRecorder } from './recorder.js';
 
 export class KnownSecrets {

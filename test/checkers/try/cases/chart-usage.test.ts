@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { ChartUsage, isAuxiliary } from '../../../../checkers/try/repository/chart-usage.js';
+import { ChartUsage, isAuxiliary } from '../../../../checkers/try/cases/chart-usage.js';
 import { chartFile, enterRepository } from '../repository-files.js';
 
 const files = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { findUnknownKinds, standInCrd } from '../../checkers/unknown-kinds.js';
+import { findUnknownKinds, standInCrd } from '../../../checkers/live/unknown-kinds.js';
 
 const served = [
   { group: '', kind: 'Service' },
