@@ -17,16 +17,10 @@ import type { RestReply, RestRequest } from '../../apiserver/rest/rest-request.j
 import type { RunningServer } from '../../cluster/server/server.js';
 import { decodeUtf8 } from '../../runtime/utf8.js';
 import { append } from '../append.js';
+import { groupKindOf, type GroupKind } from '../group-kind.js';
 import { readSentFields } from './request-body.js';
 
 export type RecordedObject = Observed & KubeObject & JsonObject;
-
-/** A kind's name alone does not identify it: a custom resource may be named Service or Lease. */
-export interface GroupKind {
-  /** The core group is `''`. */
-  readonly group: string;
-  readonly kind: string;
-}
 
 /** A request that was authorized, and has been answered. */
 export interface RecordedRequest {
@@ -86,14 +80,6 @@ type WriteListener = (record: ObjectRecord, write: ObjectWrite) => void;
 /** Returns a key such as `apps/Deployment/shop/web`. The namespace and the name are optional. */
 const keyOf = ({ group, kind }: GroupKind, ...rest: string[]): string =>
   [group, kind, ...rest].join('/');
-
-export const groupKindOf = ({ apiVersion, kind }: KindRef): GroupKind => ({
-  group: apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '',
-  kind,
-});
-
-export const isKind = (a: GroupKind, b: GroupKind): boolean =>
-  a.kind === b.kind && a.group === b.group;
 
 export class ClusterRecorder {
   /** All reads and writes, in the order of their responses. A watch is answered when it starts. */

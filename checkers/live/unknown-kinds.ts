@@ -7,8 +7,8 @@ import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { listBuiltInKinds } from '../../apiserver/kinds/built-in-resources.js';
 import { isCrd } from '../../client/apply/apply-order.js';
 import { closestTo } from '../../runtime/suggest.js';
+import { groupKindOf, type GroupKind } from '../group-kind.js';
 import { knownProjects } from './known-projects.js';
-import { groupKindOf, type GroupKind } from './recorder.js';
 
 export interface UnknownKind extends GroupKind {
   readonly versions: readonly string[];

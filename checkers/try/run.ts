@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asClusterError } from '../../cluster/cluster-error.js';
 import { requireOldVersion, resolveOptions, type TrySettings } from './input/options.js';
-import { listUnusedSources } from './installers/gitops/render/flux-sources.js';
+import { listUnusedSources } from '../repository/flux/flux-sources.js';
 import { loadPlan } from './installers/plan.js';
 import { runPhases } from './phases/run-phases.js';
 import { selectReleases } from './phases/select-releases.js';
@@ -49,7 +49,7 @@ export async function runTry(given: TrySettings, hooks: TryHooks = {}): Promise<
       const verdict = trial.judge(results.problems, results.sideTrials);
       for (const { text } of verdict.unusedPatterns)
         settings.log(`frontdesk: --ignore ${text} matches no finding`);
-      for (const name of listUnusedSources(trial))
+      for (const name of listUnusedSources(trial.settings.localSources, trial.origins))
         settings.log(
           `frontdesk: --source ${name} matches no GitRepository or OCIRepository of the project`,
         );

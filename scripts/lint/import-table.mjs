@@ -57,7 +57,13 @@ const installerBase = [
   ...tryStages.slice(0, tryStages.indexOf('installers')).map((it) => `checkers/try/${it}`),
   ...filesIn('checkers/try/installers'),
 ];
-const gitOpsStages = ['model', 'render', 'flux', 'argo', 'reconcile'];
+const rendererStages = ['model', 'helm', 'overlay', 'flux', 'argo'];
+const repositoryBase = [
+  ...checkerBase,
+  ...filesIn('checkers'),
+  ...filesIn('checkers/repository').filter((it) => it !== 'checkers/repository/collect-deliveries'),
+  'checkers/repository/kustomize',
+];
 
 const controllerStages = [
   'model',
@@ -366,10 +372,15 @@ export const mayImport = {
   checkers: checkerBase,
   'checkers/index': [...checkerBase, 'checkers'],
   ...inStages('checkers/try', tryStages, tryBase),
-  ...inStages('checkers/try/installers/gitops', gitOpsStages, installerBase),
+  'checkers/try/installers/gitops/trial-context': installerBase,
+  'checkers/try/installers/gitops/reconcile': [
+    ...installerBase,
+    'checkers/try/installers/gitops/trial-context',
+  ],
+  'checkers/try/installers/gitops': [...installerBase, 'checkers/try/installers/gitops'],
   'checkers/try/installers/plan': [...installerBase, 'checkers/try/installers/gitops'],
   'checkers/live': [...checkerBase, ...checkerCores],
-  'checkers/repository': [...checkerBase, ...checkerCores],
+  ...inStages('checkers/repository', rendererStages, repositoryBase),
   'checkers/validate': [...checkerBase, ...checkerCores],
   ...inStages('checkers/test-controller', controllerStages, liveBase),
   cli: [
@@ -477,7 +488,7 @@ export const packageImporters = {
   bcryptjs: ['store/auth/'],
   '@noble/ciphers/salsa.js': ['apiserver/encryption/ciphers'],
   'semver/functions/compare-loose.js': ['checkers/try/downloads/'],
-  'semver/functions/satisfies.js': ['checkers/try/downloads/'],
+  'semver/functions/satisfies.js': ['checkers/repository/helm/remote-chart'],
   jose: ['runtime/jose', 'apiserver/auth/authentication/oidc/jwks-cache'],
   preact: ['console/ui/', 'playground/page/'],
   '@preact/signals': ['console/ui/', 'playground/page/'],

@@ -2,7 +2,7 @@
 // watched kinds that the scenario never creates, and steps that ended before a polling controller
 // had seen them.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { isKind } from '../../live/recorder.js';
+import { isKind } from '../../group-kind.js';
 import type { Baseline } from '../compare/baseline.js';
 import type { Checkpoint } from '../compare/checkpoint.js';
 import type { SweepNote, WarningType } from '../model/remark-types.js';

@@ -4,7 +4,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
-import { isKind } from '../../live/recorder.js';
+import { isKind } from '../../group-kind.js';
 import type { ObjectHistory, Snapshot } from '../model/snapshot.js';
 import { isLive, keyOf, listLive } from './sign.js';
 

@@ -2,7 +2,7 @@
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { writeVerbs } from '../../../cluster/test-controls/match.js';
 import { groupBy } from '../../append.js';
-import { isKind } from '../../live/recorder.js';
+import { isKind } from '../../group-kind.js';
 import type { StepObservation } from '../compare/checkpoint.js';
 import { formatKey, type ObjectKey } from '../model/object-key.js';
 import type { Scenario, Step } from '../model/scenario.js';

@@ -1,6 +1,6 @@
 // The objects of a cluster at the end of a step, before they are normalized.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { GroupKind } from '../../live/recorder.js';
+import type { GroupKind } from '../../group-kind.js';
 import { wholeObject, type FieldPath } from './field-path.js';
 import type { ObjectKey } from './object-key.js';
 

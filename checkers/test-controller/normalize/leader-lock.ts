@@ -2,7 +2,8 @@
 import { ApiError } from '../../../apiserver/apimachinery/api-error.js';
 import { isJsonObject, type KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import type { LocalClient } from '../../../apiserver/apimachinery/local-client-types.js';
-import { isKind, type ObjectRecord } from '../../live/recorder.js';
+import { isKind } from '../../group-kind.js';
+import type { ObjectRecord } from '../../live/recorder.js';
 
 export const leaseKind = { group: 'coordination.k8s.io', kind: 'Lease' };
 /** Before Leases, leader election kept its record in this annotation of a ConfigMap or Endpoints. */

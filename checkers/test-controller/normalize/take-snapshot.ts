@@ -1,13 +1,8 @@
 // Takes a snapshot from the recorded writes. Objects that the user ignores and the locks of leader
 // election are left out.
 import type { Resource } from '../../../apiserver/kinds/resource.js';
-import {
-  isKind,
-  type ClusterRecorder,
-  type GroupKind,
-  type ObjectRecord,
-  type ObjectWrite,
-} from '../../live/recorder.js';
+import { isKind, type GroupKind } from '../../group-kind.js';
+import type { ClusterRecorder, ObjectRecord, ObjectWrite } from '../../live/recorder.js';
 import { wholeObject, type FieldPath } from '../model/field-path.js';
 import type { ObjectKey } from '../model/object-key.js';
 import { isIgnored, stepUser, type IgnoreRule } from '../model/scenario.js';

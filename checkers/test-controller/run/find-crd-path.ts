@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import type { GroupKind } from '../../live/recorder.js';
+import type { GroupKind } from '../../group-kind.js';
 
 /** The places where kubebuilder, the Operator SDK and Helm keep CRDs. */
 const usualPaths = ['config/crd/bases', 'config/crd', 'config/crds', 'deploy/crds', 'crds'];

@@ -4,7 +4,7 @@
 // requests, which most of the counts leave out.
 import type { RequestRecord } from '../../../apiserver/apimachinery/test-control-types.js';
 import { isRejected, writeVerbs } from '../../../cluster/test-controls/match.js';
-import { isKind } from '../../live/recorder.js';
+import { isKind } from '../../group-kind.js';
 import type { Environment } from './environment.js';
 import { isLock, leaseKind } from '../normalize/leader-lock.js';
 import { isWatch, resourceNameOf } from '../model/request-records.js';

@@ -3,9 +3,10 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { dependenciesOf, listSubcharts } from '../input/chart-dependencies.js';
-import { listInputs, locationOf, overlaps } from '../input/project-inputs.js';
-import { expandFilename, isArchive } from '../input/sources.js';
+import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
+import { isArchive } from '../../repository/project-format.js';
+import { listInputs, locationOf, overlaps } from '../../repository/project-inputs.js';
+import { expandFilename } from '../input/sources.js';
 import { valuesFilesOf } from '../input/values-files.js';
 import type { Config } from './config-file.js';
 import type { GitRepository } from '../../repository/git.js';

@@ -4,10 +4,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { isFile } from '../../repository/project-format.js';
 import { isInside, portablePath } from '../../repository/root.js';
-import { readYamlOrEmpty } from '../input/chart-dependencies.js';
-import type { Reading } from '../input/readings.js';
-import { isFile, listEntries } from '../installers/gitops/render/build-inputs.js';
+import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
+import type { Reading } from '../../repository/readings.js';
+import { listEntries } from '../../repository/overlay/build-inputs.js';
 
 /** Why a file is unchecked. `reason` completes "has changed, but". */
 export interface Gap {

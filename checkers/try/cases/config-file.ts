@@ -6,7 +6,7 @@ import { UsageError } from '../../../runtime/flag-parser.js';
 import { expandGlob } from '../../../runtime/glob.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { escapeLeadingDash, SettingsFile } from '../../repository/settings-file.js';
-import { parseApi } from '../input/api-versions.js';
+import { parseApi } from '../../repository/helm/api-versions.js';
 import { parseTimeout } from '../input/option-table.js';
 import { parseGates } from '../input/options.js';
 import { isInside } from '../../repository/root.js';

@@ -4,7 +4,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { append } from '../../append.js';
-import { hasFileUrlBase, listInputs, locationOf } from '../input/project-inputs.js';
+import { hasFileUrlBase, listInputs, locationOf } from '../../repository/project-inputs.js';
 import { findRepositoryRoot, isInside, isInWorkTree } from '../../repository/root.js';
 import { expandFilename } from '../input/sources.js';
 import { valuesFilesOf } from '../input/values-files.js';

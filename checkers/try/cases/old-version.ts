@@ -7,12 +7,12 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isWindows } from '../../../runtime/programs.js';
 import { append } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
-import { provides } from '../downloads/dependencies.js';
-import { dependenciesOf, listSubcharts } from '../input/chart-dependencies.js';
-import { listInputs, locationOf, overlaps } from '../input/project-inputs.js';
+import { provides } from '../../repository/helm/dependencies.js';
+import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
+import { formatOf, isUrl } from '../../repository/project-format.js';
+import { listInputs, locationOf, overlaps } from '../../repository/project-inputs.js';
 import { isInside } from '../../repository/root.js';
-import { formatOf } from '../input/sources.js';
-import { isUrl, valuesFilesOf } from '../input/values-files.js';
+import { valuesFilesOf } from '../input/values-files.js';
 import type { TryOptions } from '../types.js';
 import { GitFailure, GitRepository, type TreeEntry } from '../../repository/git.js';
 

@@ -5,25 +5,19 @@ import { join, resolve } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.js';
 import { isRecord } from '../../../runtime/fields.js';
 import { userCacheDir } from '../../../runtime/user-cache-dir.js';
-import { readChartMetadata, unpackChart, UnsafeArchive } from '../input/chart-files.js';
+import {
+  readChartMetadata,
+  unpackChart,
+  UnsafeArchive,
+} from '../../repository/helm/chart-files.js';
+import type { ChartProvider, PulledChart, RemoteChart } from '../../repository/model/chart.js';
 import type { TrySettings } from '../input/options.js';
 import { ChartCache } from './chart-cache.js';
 import { ChartNotFound, HelmPuller, PullFailure } from './helm-puller.js';
 import { findPermission } from './permission.js';
-import { ChartUnavailable, chartUrlOf, describeChart, type RemoteChart } from './remote-chart.js';
+import { ChartUnavailable, chartUrlOf, describeChart } from '../../repository/helm/remote-chart.js';
 
-export interface PulledChart {
-  /** The archive in the cache. */
-  readonly archive: string;
-  /** A temporary directory with the archive's files. */
-  readonly directory: string;
-  /** For "Checked", such as `web 1.4.0 from https://charts.example.com`. */
-  readonly description: string;
-  /** Set if the repository could not be asked whether a range or a tag has moved. It says why. */
-  readonly refreshFailure?: string;
-}
-
-export class ChartStore {
+export class ChartStore implements ChartProvider {
   readonly #settings: TrySettings;
   readonly #directory: string;
   readonly #cacheRoot: string;
@@ -47,7 +41,6 @@ export class ChartStore {
     return result;
   }
 
-  /** Resolves to the URL that `helm repo add` has given this alias. */
   async findRepositoryUrl(alias: string): Promise<string | undefined> {
     return (await this.#helm.listUserRepositories()).find((it) => it.alias === alias)?.url;
   }

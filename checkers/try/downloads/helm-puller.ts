@@ -6,10 +6,11 @@ import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type Json } from '../../../apiserver/apimachinery/kube-object.js';
 import { Command } from '../../command.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import type { RemoteChart } from '../../repository/model/chart.js';
 import type { TrySettings } from '../input/options.js';
 import { parseUrlPrefix } from '../input/url-prefix.js';
 import { shorten } from '../rules/shared/shorten.js';
-import { chartUrlOf, isInRange, repositoryUrlOf, type RemoteChart } from './remote-chart.js';
+import { chartUrlOf, isInRange, repositoryUrlOf } from '../../repository/helm/remote-chart.js';
 import compareLoose from 'semver/functions/compare-loose.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 

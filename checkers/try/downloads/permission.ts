@@ -1,9 +1,14 @@
 // Decides whether --download or --download-from allows a chart to be pulled.
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import type { RemoteChart } from '../../repository/model/chart.js';
 import type { TrySettings } from '../input/options.js';
 import { covers, parseUrlPrefix, type UrlPrefix } from '../input/url-prefix.js';
-import { ChartUnavailable, chartUrlOf, repositoryUrlOf, type RemoteChart } from './remote-chart.js';
+import {
+  ChartUnavailable,
+  chartUrlOf,
+  repositoryUrlOf,
+} from '../../repository/helm/remote-chart.js';
 
 export type Permission =
   | { readonly type: 'allowed'; readonly usesPlainHttp: boolean }

@@ -5,7 +5,7 @@ import { readObjects } from '../../repository/kustomize/named-files.js';
 import { findKustomization, findKustomizationFile } from '../../repository/kustomize/program.js';
 import { portablePath } from '../../repository/root.js';
 import type { KustomizationFile } from '../rules/moments.js';
-import { readYamlOrEmpty } from './chart-dependencies.js';
+import { readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
 
 /** The rules compare these files with what was rendered. An invalid one counts as empty. */
 export function readKustomizationFiles(path: string): KustomizationFile[] {

@@ -8,16 +8,17 @@ import { systemClock } from '../../../runtime/clock.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { formatOptionValue } from '../../../runtime/option-validation.js';
 import { parseOptions, parseOptionValue, type OptionNamer } from '../../option-table.js';
+import { formatOf, isUrl } from '../../repository/project-format.js';
 import { ignorableNames } from '../rules/all-rules.js';
 import { parseIgnorePattern, type IgnorePattern } from '../rules/shared/ignore-pattern.js';
-import type { Reading } from './readings.js';
+import type { Reading } from '../../repository/readings.js';
 import type { TryOptions, TryPhase } from '../types.js';
-import { parseApi, type Api } from './api-versions.js';
+import { parseApi, type Api } from '../../repository/helm/api-versions.js';
 import { allPhases, defaultPhases, tryOptionTable } from './option-table.js';
-import { formatOf, requireLocalProject } from './sources.js';
+import { requireLocalProject } from './sources.js';
 import { chooseSwitches, type Switches } from './switches.js';
 import type { UrlPrefix } from './url-prefix.js';
-import { isStandardInput, isUrl, listOf, valuesFilesOf } from './values-files.js';
+import { isStandardInput, listOf, valuesFilesOf } from './values-files.js';
 
 /** The settings that a run over a repository adds to the options of a case. */
 export interface CaseSettings {

@@ -1,27 +1,15 @@
-// Tells whether a path that `frontdesk try` was given is a chart, a kustomization or plain
-// manifests. The `require…` and `reject…` functions catch common mistakes, such as a chart's
-// directory after -f, and name the command that would work.
+// Catches common mistakes in the paths that `frontdesk try` was given, such as a chart's directory
+// after -f, and names the command that would work.
 import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { ManifestError } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { expandGlob, findManifestFiles } from '../../../runtime/glob.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findKustomization } from '../../repository/kustomize/program.js';
-import { isUrl } from './values-files.js';
+import { chartPathOf, formatOf, isArchive, isUrl } from '../../repository/project-format.js';
 
 const maxListedProjects = 10;
-
-export const isArchive = (path: string): boolean => /\.(tgz|tar\.gz)$/.test(path);
-
-/** A chart may also be named by its Chart.yaml. */
-export const chartPathOf = (path: string): string =>
-  basename(path) === 'Chart.yaml' ? dirname(path) : path;
-
-export function formatOf(path: string): 'chart' | 'kustomization' | 'manifests' {
-  if (isArchive(path) || existsSync(join(chartPathOf(path), 'Chart.yaml'))) return 'chart';
-  return findKustomization(path) === undefined ? 'manifests' : 'kustomization';
-}
 
 /** @throws UsageError if the path does not exist. For a remote project, it says how to download it. */
 export function requireLocalProject(path: string): void {

@@ -3,6 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { isUrl } from '../../repository/project-format.js';
 import type { TryOptions } from '../types.js';
 
 /** Returns the values of an option that takes one string or several. */
@@ -11,9 +12,6 @@ export const listOf = (value: string | readonly string[] = []): string[] => [val
 /** Returns the files that options name. Helm splits each value at commas. */
 export const valuesFilesOf = (...options: TryOptions['values'][]): string[] =>
   options.flatMap((option) => listOf(option)).flatMap((value) => value.split(','));
-
-/** Helm downloads a URL, or hands it to a plugin. */
-export const isUrl = (file: string): boolean => file.includes('://');
 
 export const isStandardInput = (file: string): boolean => file === '-' || file === '/dev/stdin';
 

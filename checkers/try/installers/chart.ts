@@ -10,27 +10,30 @@ import {
   addDependencies,
   copyChart,
   MissingDependency,
-  type CompleteChart,
-} from '../downloads/dependencies.js';
-import { ChartUnavailable } from '../downloads/remote-chart.js';
-import { findAskedApis } from '../input/asked-apis.js';
+} from '../../repository/helm/dependencies.js';
+import { ChartUnavailable } from '../../repository/helm/remote-chart.js';
+import { findAskedApis } from '../../repository/helm/asked-apis.js';
 import {
   hasSubcharts,
   nextVersion,
   raiseSubchartVersions,
   readChartMetadata,
   unpackChart,
-} from '../input/chart-files.js';
+} from '../../repository/helm/chart-files.js';
+import type { ChartValues, CompleteChart } from '../../repository/model/chart.js';
+import { toSource } from '../../repository/model/rendering.js';
+import { chartPathOf, isArchive } from '../../repository/project-format.js';
 import type { TrySettings } from '../input/options.js';
 import { isInside } from '../../repository/root.js';
-import { describeFileReference, findFileReference } from '../input/schema-references.js';
-import { chartPathOf, isArchive } from '../input/sources.js';
+import {
+  describeFileReference,
+  findFileReference,
+} from '../../repository/helm/schema-references.js';
 import { listOf, valuesFilesOf } from '../input/values-files.js';
 import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.js';
 import { isRead, isUserRequest } from '../snapshot/snapshot.js';
-import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
-import { HelmRelease, type ChartValues, type Workspace } from './helm.js';
+import { HelmRelease, type Workspace } from './helm.js';
 import type { Project, ProjectStep, StepResult } from './step.js';
 import { findUnappliedCrds } from './unapplied-crds.js';
 

@@ -11,13 +11,23 @@ import type {
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { openClient } from '../../../client/transport/http-transport.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
-import type { ChartStore, PulledChart } from '../downloads/chart-store.js';
-import type { CompleteChart } from '../downloads/dependencies.js';
-import { capabilitiesOf, isCustomApi } from '../input/api-versions.js';
-import type { AskedApis } from '../input/asked-apis.js';
+import type {
+  AskedApis,
+  ChartValues,
+  Downloads,
+  PulledChart,
+} from '../../repository/model/chart.js';
+import type { ReleaseWorkspace } from '../../repository/model/delivery.js';
+import { toSource, type RenderError } from '../../repository/model/rendering.js';
+import type { ChartStore } from '../downloads/chart-store.js';
+import {
+  capabilitiesOf,
+  capabilitiesOfCrd,
+  isCustomApi,
+} from '../../repository/helm/api-versions.js';
 import type { TrySettings } from '../input/options.js';
-import { reportReading } from '../input/readings.js';
-import { capabilitiesOfCrd, servedCapabilities } from '../prerequisites/capabilities.js';
+import { reportReading } from '../../repository/readings.js';
+import { servedCapabilities } from '../prerequisites/capabilities.js';
 import { provideDeclaredApis, provideStandIns } from '../prerequisites/stand-ins.js';
 import {
   chartNotRefreshedRule,
@@ -25,37 +35,22 @@ import {
 } from '../rules/installation/source-not-rendered.js';
 import type { ToolError } from '../rules/moments.js';
 import { shorten } from '../rules/shared/shorten.js';
-import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
 import { commandEnvironment, drive } from './drive.js';
-import { errorOf, parseTemplateOutput, type TemplateOutput } from './helm-output.js';
-import { digestOf, type RenderCache } from './render-cache.js';
-import type { StepError, StepResult } from './step.js';
-import { TemplateFiles } from './template-files.js';
+import {
+  errorOf,
+  parseTemplateOutput,
+  type TemplateOutput,
+} from '../../repository/helm/helm-output.js';
+import { digestOf } from '../../repository/model/render-cache.js';
+import type { StepResult } from './step.js';
+import { TemplateFiles } from '../../repository/helm/template-files.js';
 
 const maxErrorLength = 1500;
 
 /** The temporary files of a run. */
-export interface Workspace {
-  readonly directory: string;
-  /** The copy of each local values file, by the name that the user has given. */
-  readonly valuesCopies: ReadonlyMap<string, string>;
+export interface Workspace extends ReleaseWorkspace {
   readonly charts: ChartStore;
-  readonly cache: RenderCache;
-}
-
-/** The parts of a release that come from a repository or a registry. */
-export interface Downloads extends Omit<CompleteChart, 'path'> {
-  /** The chart itself, with the position of the HelmRelease or the Application that names it. */
-  readonly chart?: PulledChart | undefined;
-  readonly declaration?: FilePosition | undefined;
-}
-
-/** The values of an installation or an upgrade, as the user has given them. */
-export interface ChartValues {
-  readonly files: readonly string[];
-  readonly set: readonly string[];
-  readonly setString: readonly string[];
 }
 
 /** One `helm install` or `helm upgrade`. */
@@ -131,7 +126,7 @@ export class HelmRelease {
   readonly #name: string;
   /** The chart as the user has named it, for messages. An operation's `chart` may be a copy of it. */
   readonly #userChartPath: string;
-  readonly #workspace: Workspace;
+  readonly #workspace: ReleaseWorkspace;
   /** Finds the user's file for a template that Helm names. */
   readonly #templates: TemplateFiles;
   /** The APIs that the templates look up in `.Capabilities.APIVersions`. */
@@ -143,7 +138,7 @@ export class HelmRelease {
   constructor(
     name: string,
     userChartPath: string,
-    workspace: Workspace,
+    workspace: ReleaseWorkspace,
     askedApis: AskedApis,
     { namespace, downloads }: { readonly namespace?: string; readonly downloads: Downloads },
   ) {
@@ -199,7 +194,7 @@ export class HelmRelease {
     trial: Trial,
     operation: HelmOperation,
     capabilities: ReadonlySet<string> = listCapabilities(trial),
-  ): Promise<Pick<TemplateOutput, 'manifests' | 'directoryCrds'> & { errors: StepError[] }> {
+  ): Promise<Pick<TemplateOutput, 'manifests' | 'directoryCrds'> & { errors: RenderError[] }> {
     const { manifests, directoryCrds, readErrors, exitCode, stderr } = await this.#render(
       trial,
       operation,
@@ -216,7 +211,7 @@ export class HelmRelease {
     headline: string,
     stderr: string,
     values: ChartValues | undefined,
-  ): StepError {
+  ): RenderError {
     let text = errorOf(stderr);
     for (const [file, copy] of this.#workspace.valuesCopies) text = text.replaceAll(copy, file);
     const advice = this.#advise(text, trial.settings, values);

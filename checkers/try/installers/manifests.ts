@@ -17,11 +17,11 @@ import { describeManifestError } from '../../../client/manifests/manifest-errors
 import type { ManifestSet } from '../../../client/manifests/manifests.js';
 import { describeFailure } from '../../../client/describe-failure.js';
 import { findManifestFiles } from '../../../runtime/glob.js';
+import { toSource } from '../../repository/model/rendering.js';
 import { expandFilename } from '../input/sources.js';
 import { provideStandIns } from '../prerequisites/stand-ins.js';
 import { withoutUnservedApis } from '../prerequisites/unserved-apis.js';
 import { labelOf, nameOf } from '../snapshot/snapshot.js';
-import { toSource } from '../trial/origins.js';
 import type { Trial } from '../trial/trial.js';
 import { localEndpoint } from './local-endpoint.js';
 import type { Project, StepError, StepInput, StepResult } from './step.js';

@@ -17,7 +17,7 @@ import { meetsRequirement } from '../../../controllers/framework/reconcile/node-
 import { closestTo } from '../../../runtime/suggest.js';
 import { otherPlatforms } from '../rules/installation/no-matching-node.js';
 import { correctLabelKey, type Labels } from '../rules/shared/labels.js';
-import { correctTypo } from '../rules/shared/suggest.js';
+import { correctTypo } from '../../suggest-name.js';
 import { podSpecOfManifest } from '../snapshot/pods.js';
 
 interface Requirement {

@@ -11,11 +11,11 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { provisionedByAnnotation } from '../../../controllers/volumes/matching.js';
-import { groupKindOf, isKind } from '../../live/recorder.js';
+import { groupKindOf, isKind } from '../../group-kind.js';
 import { standInAnnotation } from '../../live/unknown-kinds.js';
 import { missingClassRule } from '../rules/installation/missing-objects.js';
 import { unknownValue } from '../rules/shared/absence.js';
-import { correctTypo, findSimilarName } from '../rules/shared/suggest.js';
+import { correctTypo, findSimilarName } from '../../suggest-name.js';
 import { podSpecOfManifest } from '../snapshot/pods.js';
 import type { Trial } from '../trial/trial.js';
 

@@ -6,7 +6,7 @@ import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-re
 import type { Pod } from '../../../apiserver/kinds/objects.js';
 import type { Resource } from '../../../apiserver/kinds/resource.js';
 import type { BehaviorSources } from '../../../simulation/behaviors/plan.js';
-import type { GroupKind } from '../../live/recorder.js';
+import type { GroupKind } from '../../group-kind.js';
 import type { ObjectName, Source } from '../../report.js';
 import type { ClusterState } from '../snapshot/readiness.js';
 import type { RejectedWrite } from '../snapshot/rejected-writes.js';

@@ -12,7 +12,7 @@ import {
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
-import { listSubcharts } from '../../../checkers/try/input/chart-dependencies.js';
+import { listSubcharts } from '../../../checkers/repository/helm/chart-dependencies.js';
 import { withSchedule } from '../../../checkers/try/cases/run-repository.js';
 import { selectCases } from '../../../checkers/try/cases/select-cases.js';
 import {

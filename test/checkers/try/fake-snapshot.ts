@@ -1,5 +1,5 @@
 // Builds a Snapshot without a server, so that the verdicts can be tested as pure functions.
-import { groupKindOf } from '../../../checkers/live/recorder.js';
+import { groupKindOf } from '../../../checkers/group-kind.js';
 import { Snapshot } from '../../../checkers/try/snapshot/snapshot.js';
 
 const clusterScoped = /^(Cluster[A-Z]|Node$|Namespace$|PersistentVolume$)|(Class|Configuration)$/;

@@ -5,7 +5,7 @@ import { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { joinPath } from '../../../../apiserver/apimachinery/json/diff.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
-import { isKind } from '../../../live/recorder.js';
+import { isKind } from '../../../group-kind.js';
 import { variesIn } from '../../compare/compare.js';
 import { isCorrectable } from '../../model/difference.js';
 import { InconclusiveError } from '../../model/errors.js';

@@ -9,18 +9,19 @@ import {
 import { stringifyYaml } from '../../../../apiserver/apimachinery/yaml/writer.js';
 import { isCrd, isNamespace } from '../../../../client/apply/apply-order.js';
 import { append } from '../../../append.js';
-import { groupKindOf, isKind } from '../../../live/recorder.js';
+import { groupKindOf, isKind } from '../../../group-kind.js';
 import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { Trial } from '../../trial/trial.js';
-import { digestOf } from '../render-cache.js';
-import { fluxHelmRelease } from './flux/flux-helm-release.js';
-import { fluxKustomization } from './flux/flux-kustomization.js';
+import { digestOf } from '../../../repository/model/render-cache.js';
+import { fluxHelmRelease } from '../../../repository/flux/flux-helm-release.js';
+import { fluxKustomization } from '../../../repository/flux/flux-kustomization.js';
 import { applyEntrypoint, gitOpsContextOf, type ProjectVersion } from './follow.js';
-import { ancestryOf, type Delivery, type GitOpsContext } from './model/delivery.js';
-import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
+import { ancestryOf, type Delivery } from '../../../repository/model/delivery.js';
+import { collectDeliveries, gitOpsKindOf } from '../../../repository/collect-deliveries.js';
 import { closureOf, definedKindOf, DeliveryGraph } from './reconcile/delivery-graph.js';
 import { previewRelease } from './reconcile/releases.js';
-import { isFluxSource } from './render/flux-sources.js';
+import { isFluxSource } from '../../../repository/flux/flux-sources.js';
+import { recordDelivery, type GitOpsContext } from './trial-context.js';
 
 /** One version of a project, with its deliveries, of which none has been applied. */
 export interface Survey {
@@ -33,7 +34,12 @@ export async function survey(version: ProjectVersion, trial: Trial): Promise<Sur
   const entrypoint = await applyEntrypoint(version.project.install, version, trial);
   const { firstIndex, objects: projectObjects } = entrypoint;
   const context = gitOpsContextOf(entrypoint);
-  const deliveries = await collectDeliveries(context, { firstIndex, previewsReleases: false });
+  const deliveries = await collectDeliveries(context, {
+    firstIndex,
+    onDelivery: (it) => {
+      recordDelivery(it, trial);
+    },
+  });
   return { context, projectObjects, deliveries };
 }
 
@@ -131,7 +137,7 @@ async function listChartObjects({ deliveries, context }: Survey, keys: ReadonlyS
     const apis =
       context.trial.settings.base === undefined
         ? []
-        : release.askedApis.filter((api) => findProviders([api], deliveries).length > 0);
+        : release.askedApis.names.filter((api) => findProviders([api], deliveries).length > 0);
     for (const { object } of await previewRelease(release, context, apis))
       objects.push({ object: sharedPartOf(object, release.namespace) });
   }
@@ -188,8 +194,9 @@ async function listRequiredApis(
 ): Promise<string[]> {
   const apis: string[] = [];
   for (const { key, release } of deliveries) {
-    if (release === undefined || !keys.has(key) || release.askedApis.length === 0) continue;
-    if ((await previewRelease(release, context)).length === 0) apis.push(...release.askedApis);
+    if (release === undefined || !keys.has(key) || release.askedApis.names.length === 0) continue;
+    if ((await previewRelease(release, context)).length === 0)
+      apis.push(...release.askedApis.names);
   }
   return apis;
 }

@@ -2,20 +2,37 @@
 import { getString } from '../../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { append } from '../../../append.js';
-import { groupKindOf } from '../../../live/recorder.js';
+import { groupKindOf } from '../../../group-kind.js';
 import { describeObject } from '../../../report.js';
+import type { LikelyMistake } from '../../../repository/model/rendering.js';
 import { hasStandInCrd } from '../../prerequisites/stand-ins.js';
 import { misspelledFieldRule } from '../../rules/installation/deliveries.js';
+import { missingPathRule } from '../../rules/installation/inputs.js';
+import { missingKeyRule } from '../../rules/installation/missing-key.js';
+import {
+  missingConfigMapRule,
+  missingSecretRule,
+} from '../../rules/installation/missing-objects.js';
+import { variableNotExpandedRule } from '../../rules/installation/variable-not-expanded.js';
 import { objectRejectedRule } from '../../rules/later-phases/rejections.js';
 import type { Omission } from '../../rules/moments.js';
-import { problemOf, type RuleProblem } from '../../rules/rule.js';
+import { problemOf, type AnyRule, type RuleProblem } from '../../rules/rule.js';
 import type { Trial } from '../../trial/trial.js';
-import type { Delivery, GitOpsContext } from './model/delivery.js';
-import type { SourceResolver } from './model/source-resolver.js';
-import { listInvalidFields, listUncheckedFields } from './model/spec-fields.js';
+import type { Delivery } from '../../../repository/model/delivery.js';
+import type { SourceResolver } from '../../../repository/model/source-resolver.js';
+import { listInvalidFields, listUncheckedFields } from '../../../repository/model/spec-fields.js';
 import { notAppliedReason } from './reconcile/next-action.js';
 import type { Reconciled } from './reconcile/reconciliation.js';
-import { describeRemoteBase } from './render/build-inputs.js';
+import { describeRemoteBase } from '../../../repository/overlay/build-inputs.js';
+import type { GitOpsContext } from './trial-context.js';
+
+const rulesByMistake: Readonly<Record<LikelyMistake['type'], AnyRule>> = {
+  'missing-path': missingPathRule,
+  'missing-key': missingKeyRule,
+  'missing-configmap': missingConfigMapRule,
+  'missing-secret': missingSecretRule,
+  'variable-not-expanded': variableNotExpandedRule,
+};
 
 export function listProblems(
   all: readonly Delivery[],
@@ -23,11 +40,11 @@ export function listProblems(
   trial: Trial,
 ): RuleProblem[] {
   const ofSources = all.flatMap((delivery) => {
-    const { object, problems = [], omissions = [] } = delivery;
-    // A source that was not rendered has a `problem` if a mistake is likely.
-    const own = [...problems, ...omissions.flatMap(({ problem }) => problem ?? [])];
+    const { object, mistakes = [], omissions = [] } = delivery;
+    // A source that was not rendered has a `mistake` if one is likely.
+    const own = [...mistakes, ...omissions.flatMap(({ mistake }) => mistake ?? [])];
     return [
-      ...own,
+      ...own.map(({ type, ...problem }) => problemOf(rulesByMistake[type], problem)),
       ...findMisspelledFields(delivery, trial),
       ...findInvalidFields(delivery, trial),
     ].map((it) => ({ ...it, object }));

@@ -1,7 +1,7 @@
 // Does the work of Flux and Argo CD after each step of a project. For example, after a HelmRelease
 // with `chart: ./charts/shop` has been applied, it installs that chart with the release's values.
-// collect.ts finds and renders the deliveries, reconciliation.ts applies them, and this file reports
-// the results. README.md defines the terms.
+// `collectDeliveries` finds and renders the deliveries, reconciliation.ts applies them, and this file
+// reports the results. README.md defines the terms.
 import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.js';
 import { describeObject } from '../../../report.js';
@@ -20,22 +20,22 @@ import {
   type StepResult,
 } from '../step.js';
 import { listProblems, recordCoverage } from './coverage.js';
-import { listUnsubstituted } from './flux/flux-variables.js';
-import type { Delivery, GitOpsContext, ProjectContext } from './model/delivery.js';
-import { findFluxInstallation } from './model/flux-installation.js';
+import type { Delivery, ProjectContext } from '../../../repository/model/delivery.js';
 import type { Outcome } from './reconcile/apply-objects.js';
-import { collectDeliveries, gitOpsKindOf } from './reconcile/collect.js';
+import { collectDeliveries, gitOpsKindOf } from '../../../repository/collect-deliveries.js';
 import { targetOfObject } from './reconcile/delivery-graph.js';
 import type { Attempted } from './reconcile/delivery-state.js';
 import { Inventories } from './reconcile/inventories.js';
 import { Reconciliation, type Reconciled } from './reconcile/reconciliation.js';
-import { errorsOf, uninstallReleases } from './reconcile/releases.js';
+import { errorsOf, previewRelease, uninstallReleases } from './reconcile/releases.js';
+import { createGitOpsContext, recordDelivery, type GitOpsContext } from './trial-context.js';
 import {
   hasSameDigest,
   isUntouched,
   listUncheckedChanges,
   type DeliveredVersion,
 } from './unchecked-changes.js';
+import { listUnsubstituted, requireSameSubstitutes } from './variable-changes.js';
 
 /** One version of a project, without what its Flux and Argo CD objects deliver. */
 export interface ProjectVersion {
@@ -131,11 +131,8 @@ export async function applyEntrypoint(
 const isApplied = (result: StepResult): boolean =>
   result.ok || (result.errors.length > 0 && result.errors.every(({ type }) => type === 'object'));
 
-export const gitOpsContextOf = ({ context, trial }: Entrypoint): GitOpsContext => ({
-  ...context,
-  trial,
-  flux: findFluxInstallation(trial.origins.listCurrentManifests()),
-});
+export const gitOpsContextOf = ({ context, trial }: Entrypoint): GitOpsContext =>
+  createGitOpsContext(context, trial);
 
 const deliverOld: Transition = async (entrypoint) => {
   const old = await deliver(entrypoint, {});
@@ -187,11 +184,17 @@ async function deliver(entrypoint: Entrypoint, { old, current }: History): Promi
   const installed = current ?? old;
   if (installed !== undefined) trial.origins.supersede(installed.entrypoint.firstIndex, firstIndex);
   const context = gitOpsContextOf(entrypoint);
-  const leftOut = trial.settings.leftOutReleases;
   const all = await collectDeliveries(context, {
     firstIndex,
-    old: old?.byKey,
-    ...(leftOut && { leftOut }),
+    isLeftOut: ({ key }) => trial.settings.leftOutReleases?.has(key) === true,
+    verify: (key, content) => {
+      const earlier = old?.byKey.get(key);
+      if (earlier !== undefined) requireSameSubstitutes(content, earlier);
+    },
+    previewRelease: (release) => previewRelease(release, context),
+    onDelivery: (delivery) => {
+      recordDelivery(delivery, trial);
+    },
   });
   const inventories = installed?.inventories ?? new Inventories(trial);
   const { assumesBaseWorks = false } = trial.settings;

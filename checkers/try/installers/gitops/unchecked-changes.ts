@@ -3,13 +3,13 @@
 import { getObject } from '../../../../apiserver/apimachinery/field-accessors.js';
 import { equalJson } from '../../../../apiserver/apimachinery/json/json.js';
 import { hideUrlSecrets } from '../../../../runtime/sanitize.js';
+import { hasHiddenValue } from '../../../repository/model/hidden-values.js';
 import { upgradeNotCheckedRule } from '../../rules/later-phases/upgrade-not-checked.js';
 import { problemOf, type RuleProblem } from '../../rules/rule.js';
 import { splitComplaints } from '../../rules/shared/complaints.js';
-import { hasHiddenValue } from '../../rules/shared/hidden-values.js';
-import { describeAbsence } from './flux/flux-variables.js';
-import type { Delivery } from './model/delivery.js';
-import { Suspended, type NotRendered } from './model/not-rendered.js';
+import { describeAbsence } from '../../../repository/flux/flux-variables.js';
+import type { Delivery } from '../../../repository/model/delivery.js';
+import { Suspended, type NotRendered } from '../../../repository/model/not-rendered.js';
 import type { Reconciled } from './reconcile/reconciliation.js';
 
 /** The deliveries of one version, and what has become of them. */
@@ -85,8 +85,8 @@ function explainOmission(delivery: Delivery, earlier: Delivery | undefined): str
   if (omissions.length === 0) return earlier && explainOldOmission(earlier);
   const hasOldOmissions = (earlier?.omissions ?? []).length > 0;
   // These have a finding of their own, unless it quotes a substitute or is in the old version too.
-  const isReported = ({ needsDownload, problem, message }: NotRendered): boolean =>
-    !hasHiddenValue(message) && (needsDownload || (problem !== undefined && !hasOldOmissions));
+  const isReported = ({ needsDownload, mistake, message }: NotRendered): boolean =>
+    !hasHiddenValue(message) && (needsDownload || (mistake !== undefined && !hasOldOmissions));
   const omission = omissions.find((it) => !isReported(it));
   if (omission === undefined) return undefined;
   // Flux applies nothing of a delivery that the change merely suspends.

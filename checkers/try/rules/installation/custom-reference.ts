@@ -22,7 +22,7 @@ import { unknownValue, type AbsenceFacts, type Diagnosis } from '../shared/absen
 import { customReferencesOf } from '../shared/list-references.js';
 import { checkMonitor } from '../shared/monitors.js';
 import { checkKeys, checkTarget, resolveReferences } from '../shared/references.js';
-import { correctTypo, findNameToSuggest, suggest } from '../shared/suggest.js';
+import { correctTypo, findNameToSuggest, suggest } from '../../../suggest-name.js';
 
 export const customReferenceRule: Rule<AbsenceFacts> = {
   name: 'custom-reference',

@@ -12,7 +12,7 @@ import { fallBackOnError } from '../../../fall-back-on-error.js';
 import { podSpecOfManifest } from '../../snapshot/pods.js';
 import type { KustomizationFile, RenderedKustomization } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';
-import { suggest } from '../shared/suggest.js';
+import { suggest } from '../../../suggest-name.js';
 
 interface Facts {
   /** Whether the entry is in a base or a component, which other overlays may use. */

@@ -14,7 +14,7 @@ import type { Problem, Rule } from '../rule.js';
 import { dataKeysOf, isInSubPath } from '../shared/config-uses.js';
 import { predictKeys } from '../shared/creators.js';
 import { checkKeys, resolveReferences } from '../shared/references.js';
-import { suggest } from '../shared/suggest.js';
+import { suggest } from '../../../suggest-name.js';
 
 export const missingKeyRule: Rule = {
   name: 'missing-key',

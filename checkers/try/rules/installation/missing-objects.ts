@@ -21,7 +21,7 @@ import { candidateNames } from '../shared/explain-absence.js';
 import { listReferences, type Reference } from '../shared/list-references.js';
 import { checkTarget, resolveReferences } from '../shared/references.js';
 import { isGoverningServiceUsed } from '../shared/signs-of-use.js';
-import { correctTypo, findNameToSuggest } from '../shared/suggest.js';
+import { correctTypo, findNameToSuggest } from '../../../suggest-name.js';
 
 export const missingSecretRule: Rule<AbsenceFacts> = {
   name: 'missing-secret',

@@ -7,7 +7,7 @@ import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule } from '../rule.js';
 import { selectPods } from '../shared/pod-selectors.js';
 import { checkServicePort, resolveReferences } from '../shared/references.js';
-import { suggest } from '../shared/suggest.js';
+import { suggest } from '../../../suggest-name.js';
 
 export const missingPortRule: Rule = {
   name: 'missing-port',

@@ -9,7 +9,7 @@ import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule } from '../rule.js';
 import { unrenderedSourceProvides } from '../shared/absence-assumptions.js';
 import type { AbsenceFacts } from '../shared/absence.js';
-import { suggest } from '../shared/suggest.js';
+import { suggest } from '../../../suggest-name.js';
 
 export const missingScaleTargetRule: Rule<AbsenceFacts> = {
   name: 'missing-scale-target',

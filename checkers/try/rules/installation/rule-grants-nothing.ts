@@ -7,7 +7,7 @@ import type { Resource } from '../../../../apiserver/kinds/resource.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { RunContext } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';
-import { correctTypo } from '../shared/suggest.js';
+import { correctTypo } from '../../../suggest-name.js';
 
 interface Facts {
   /** Whether the RBAC rule was right in an old release of Kubernetes. */

@@ -19,7 +19,7 @@ import { unknownValue, type AbsenceFacts, type Diagnosis } from '../shared/absen
 import { absenceAssumptions } from '../shared/absence-assumptions.js';
 import { findNearMiss, labelKeysOf } from '../shared/labels.js';
 import { describeOwnerOf, peersOf, selectPods, type PodSelector } from '../shared/pod-selectors.js';
-import { correctTypo } from '../shared/suggest.js';
+import { correctTypo } from '../../../suggest-name.js';
 
 export const selectorMatchesNothingRule: Rule<AbsenceFacts> = {
   name: 'selector-matches-nothing',

@@ -10,7 +10,7 @@ import type { Snapshot } from '../../snapshot/snapshot.js';
 import type { RunContext } from '../moments.js';
 import type { Problem, Rule } from '../rule.js';
 import { formatLabels } from '../shared/labels.js';
-import { suggest } from '../shared/suggest.js';
+import { suggest } from '../../../suggest-name.js';
 
 export const unusedBehaviorRule: Rule = {
   name: 'unused-behavior-rule',

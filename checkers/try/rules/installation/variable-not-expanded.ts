@@ -7,7 +7,7 @@ import { allContainersOf } from '../../snapshot/pods.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Problem, Rule } from '../rule.js';
 import { dataKeysOf } from '../shared/config-uses.js';
-import { correctTypo } from '../shared/suggest.js';
+import { correctTypo } from '../../../suggest-name.js';
 
 interface Facts {
   /** Whether nothing suggests a mistake, or a missing source of `envFrom` may define the variable. */

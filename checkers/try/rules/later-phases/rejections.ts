@@ -3,8 +3,8 @@
 // cannot change`. Exactly one of them reports each write.
 import type { ApiError } from '../../../../apiserver/apimachinery/api-error.js';
 import { getObjects } from '../../../../apiserver/apimachinery/field-accessors.js';
+import { isKind } from '../../../group-kind.js';
 import { knownProjects } from '../../../live/known-projects.js';
-import { isKind } from '../../../live/recorder.js';
 import type { RejectedWrite } from '../../snapshot/rejected-writes.js';
 import type { AnyObject, Entry } from '../../snapshot/snapshot.js';
 import type { Moments } from '../moments.js';

@@ -25,7 +25,7 @@ import {
   isSystemObject,
   selectsSystemPods,
 } from './likely-origins.js';
-import { findSimilarName } from './suggest.js';
+import { findSimilarName } from '../../../suggest-name.js';
 
 export const clusterProvides: RuleAssumption<AbsenceFacts> = {
   name: 'cluster-provides',

@@ -10,8 +10,8 @@ import type { KubeObject } from '../../../../apiserver/apimachinery/kube-object.
 import type { Pod } from '../../../../apiserver/kinds/objects.js';
 import type { Container } from '../../../../simulation/behaviors/container-plan.js';
 import { requiredReferences } from '../../../../simulation/kubelet/references.js';
+import { groupKindOf } from '../../../group-kind.js';
 import { knownProjects } from '../../../live/known-projects.js';
-import { groupKindOf } from '../../../live/recorder.js';
 import {
   allContainersOf,
   hasPodTemplate,

@@ -7,7 +7,7 @@ import { closestTo } from '../../../../runtime/suggest.js';
 import type { Subject } from '../../snapshot/subject.js';
 import type { Target } from '../rule.js';
 import { findCreatingWorkloads, predictObjects } from './creators.js';
-import { findNameToSuggest, findSimilarName, suggest } from './suggest.js';
+import { findNameToSuggest, findSimilarName, suggest } from '../../../suggest-name.js';
 
 /** Returns the first reason that fits, or an empty string if none does. */
 export function explainAbsence(subject: Subject, target: Target): string {

@@ -5,7 +5,7 @@
 import { ownValue } from '../../../../apiserver/apimachinery/json/json.js';
 import { closestTo } from '../../../../runtime/suggest.js';
 import type { AnyObject } from '../../snapshot/snapshot.js';
-import { correctTypo, isWithinTypoDistance } from './suggest.js';
+import { correctTypo, isWithinTypoDistance } from '../../../suggest-name.js';
 
 export type Labels = Readonly<Record<string, string>>;
 

@@ -10,7 +10,7 @@ import { findOperatorInput } from './creators.js';
 import { candidateNames } from './explain-absence.js';
 import { compareLabels, type Labels } from './labels.js';
 import { findWorkloadThatManagesPods } from './permissions.js';
-import { correctTypo, findSimilarName } from './suggest.js';
+import { correctTypo, findSimilarName } from '../../../suggest-name.js';
 
 const systemObjects = knownProjects.flatMap((project) => project.systemObjects ?? []);
 const systemPods = knownProjects.flatMap((project) => project.systemPods ?? []);

@@ -18,7 +18,7 @@ import type { Problem } from '../rule.js';
 import type { AbsenceFacts, Diagnosis } from './absence.js';
 import { findNearMiss } from './labels.js';
 import { describeOwnerOf } from './pod-selectors.js';
-import { suggest } from './suggest.js';
+import { suggest } from '../../../suggest-name.js';
 
 /** Returns the namespaces in which the monitor looks. The default is its own. */
 function namespacesOf(monitor: AnyObject): 'any' | readonly string[] {

@@ -16,7 +16,7 @@ import { dataKeysOf } from './config-uses.js';
 import { predictKeys } from './creators.js';
 import { explainAbsence } from './explain-absence.js';
 import { listReferences, type Reference } from './list-references.js';
-import { suggest } from './suggest.js';
+import { suggest } from '../../../suggest-name.js';
 
 const namespacedKinds: readonly Reference['kind'][] = [
   'ConfigMap',

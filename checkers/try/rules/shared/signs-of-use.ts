@@ -16,7 +16,7 @@ import type { Subject } from '../../snapshot/subject.js';
 import { customReferencesOf, listReferences } from './list-references.js';
 import { isInScope } from './monitors.js';
 import { targetOf } from './ports.js';
-import { findSimilarName } from './suggest.js';
+import { findSimilarName } from '../../../suggest-name.js';
 
 const escapeRegExp = (text: string): string => text.replace(/\W/g, '\\$&');
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { findPermission } from '../../../../checkers/try/downloads/permission.js';
-import { isInRange, parseVersion } from '../../../../checkers/try/downloads/remote-chart.js';
+import { isInRange, parseVersion } from '../../../../checkers/repository/helm/remote-chart.js';
 import { resolveOptions } from '../../../../checkers/try/input/options.js';
 
 function decide(downloadFrom: string, repository: string, fields = {}) {

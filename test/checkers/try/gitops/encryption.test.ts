@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { isAboutHiddenValue } from '../../../../checkers/try/installers/gitops/model/encryption.js';
+import { isAboutHiddenValue } from '../../../../checkers/try/installers/gitops/reconcile/hidden-fields.js';
 
 const hiddenFields = [
   ['database', 'port'],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { passivePolicy } from '../../../../checkers/try/installers/gitops/model/delivery.js';
+import { passivePolicy } from '../../../../checkers/repository/model/delivery.js';
 import { DeliveryGraph } from '../../../../checkers/try/installers/gitops/reconcile/delivery-graph.js';
 import { chooseNextAction } from '../../../../checkers/try/installers/gitops/reconcile/next-action.js';
 

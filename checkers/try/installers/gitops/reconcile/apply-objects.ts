@@ -15,8 +15,9 @@ import { isTooLargeForClientSideApply } from '../../../../../client/apply/apply-
 import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
 import { errorMessage } from '../../../../../runtime/error-message.js';
 import { append } from '../../../../append.js';
-import { groupKindOf, isKind } from '../../../../live/recorder.js';
+import { groupKindOf, isKind } from '../../../../group-kind.js';
 import { describeObject } from '../../../../report.js';
+import { hiddenValuePrefix } from '../../../../repository/model/hidden-values.js';
 import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.js';
 import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.js';
 import { hookFailedRule } from '../../../rules/installation/hook-failed.js';
@@ -24,13 +25,13 @@ import { tooLargeForApplyRule } from '../../../rules/installation/inputs.js';
 import { immutableText } from '../../../rules/later-phases/rejections.js';
 import { problemOf, type RuleProblem } from '../../../rules/rule.js';
 import { splitComplaints, withoutObject } from '../../../rules/shared/complaints.js';
-import { hiddenValuePrefix } from '../../../rules/shared/hidden-values.js';
 import type { Trial } from '../../../trial/trial.js';
 import { applyManifests, type ApplyFunction } from '../../manifests.js';
 import type { StepError } from '../../step.js';
-import type { ApplyOptions, Delivery, SyncPolicy } from '../model/delivery.js';
-import { isAboutHiddenValue, listHiddenFields, withoutHiddenFields } from '../model/encryption.js';
+import type { ApplyOptions, Delivery, SyncPolicy } from '../../../../repository/model/delivery.js';
+import { listHiddenFields } from '../../../../repository/model/encryption.js';
 import { definedKindOf } from './delivery-graph.js';
+import { isAboutHiddenValue, withoutHiddenFields } from './hidden-fields.js';
 import { waitForDeletions, waitForHealth, type UnreadyWorkload } from './waits.js';
 
 export interface Outcome {

@@ -5,9 +5,9 @@ import { getString } from '../../../../../apiserver/apimachinery/field-accessors
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import { isCrd, isNamespace } from '../../../../../client/apply/apply-order.js';
 import { append } from '../../../../append.js';
-import { groupKindOf, type GroupKind } from '../../../../live/recorder.js';
+import { groupKindOf, type GroupKind } from '../../../../group-kind.js';
 import type { Target } from '../../../rules/rule.js';
-import type { Delivery } from '../model/delivery.js';
+import type { Delivery } from '../../../../repository/model/delivery.js';
 
 /** A CRD or a Namespace that one delivery needs, and another one has. */
 export interface Need {

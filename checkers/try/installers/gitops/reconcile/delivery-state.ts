@@ -1,6 +1,6 @@
 // The states that a delivery goes through in one reconciliation.
 import type { UnappliedCrd } from '../../../rules/moments.js';
-import type { Delivery } from '../model/delivery.js';
+import type { Delivery } from '../../../../repository/model/delivery.js';
 import type { Outcome } from './apply-objects.js';
 import type { UnreadyWorkload } from './waits.js';
 

@@ -3,13 +3,13 @@
 // https://fluxcd.io/flux/components/kustomize/kustomizations/#prune
 import { ApiError } from '../../../../../apiserver/apimachinery/api-error.js';
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
-import { groupKindOf } from '../../../../live/recorder.js';
+import { groupKindOf } from '../../../../group-kind.js';
 import type { Trial } from '../../../trial/trial.js';
 import type { StepError } from '../../step.js';
 import { deleteObject, findLive } from './apply-objects.js';
-import { gitOpsKindOf } from './collect.js';
+import { gitOpsKindOf } from '../../../../repository/collect-deliveries.js';
 import { targetOfObject } from './delivery-graph.js';
-import type { FluxRelease, Delivery } from '../model/delivery.js';
+import type { FluxRelease, Delivery } from '../../../../repository/model/delivery.js';
 import { uninstallReleases } from './releases.js';
 import { waitForDeletions } from './waits.js';
 

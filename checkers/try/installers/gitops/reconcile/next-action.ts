@@ -4,7 +4,7 @@
 // with few attempts, a delivery also waits for those that have its CRDs and Namespaces, if it can.
 import { describeObject } from '../../../../report.js';
 import type { StepError } from '../../step.js';
-import type { Delivery } from '../model/delivery.js';
+import type { Delivery } from '../../../../repository/model/delivery.js';
 import type { DeliveryGraph, Need } from './delivery-graph.js';
 import { isAttempted, isBlocking, type Attempted, type StateLookup } from './delivery-state.js';
 

@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-obje
 import { append } from '../../../../append.js';
 import { pluralize } from '../../../../report.js';
 import type { Trial } from '../../../trial/trial.js';
-import type { Delivery } from '../model/delivery.js';
+import type { Delivery } from '../../../../repository/model/delivery.js';
 import type { DeliveryGraph } from './delivery-graph.js';
 import type { AdoptionCheck, Deletions, Inventories } from './inventories.js';
 

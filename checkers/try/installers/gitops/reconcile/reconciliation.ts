@@ -5,18 +5,18 @@ import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-obje
 import { adminName } from '../../../../../apiserver/pki/pki.js';
 import { isCrd } from '../../../../../client/apply/apply-order.js';
 import { inParallel } from '../../../../../runtime/in-parallel.js';
+import { hiddenValuePrefix } from '../../../../repository/model/hidden-values.js';
 import { hasStandInCrd, waitUntilServed } from '../../../prerequisites/stand-ins.js';
 import { deliveryFailedRule, impossibleOrderRule } from '../../../rules/installation/deliveries.js';
 import { problemOf, type RuleProblem } from '../../../rules/rule.js';
-import { hiddenValuePrefix } from '../../../rules/shared/hidden-values.js';
 import type { Trial } from '../../../trial/trial.js';
 import type { StepError } from '../../step.js';
 import {
   maxParallelPrograms,
   type Delivery,
   type FluxRelease,
-  type GitOpsContext,
-} from '../model/delivery.js';
+} from '../../../../repository/model/delivery.js';
+import type { GitOpsContext } from '../trial-context.js';
 import { applyDelivery, findLive, listRecovered, type Outcome } from './apply-objects.js';
 import { definedKindOf, DeliveryGraph, namespaceObject, type Need } from './delivery-graph.js';
 import {

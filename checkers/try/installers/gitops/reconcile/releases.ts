@@ -3,7 +3,7 @@
 import type { KubeObject } from '../../../../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../../../../apiserver/apimachinery/manifest-reader.js';
 import { append } from '../../../../append.js';
-import { capabilitiesOfCrd } from '../../../prerequisites/capabilities.js';
+import { capabilitiesOfCrd } from '../../../../repository/helm/api-versions.js';
 import { provideStandIns } from '../../../prerequisites/stand-ins.js';
 import { isUnservedApi } from '../../../prerequisites/unserved-apis.js';
 import type { UnappliedCrd } from '../../../rules/moments.js';
@@ -13,9 +13,11 @@ import { listCapabilities, type HelmOperation } from '../../helm.js';
 import { applyManifests } from '../../manifests.js';
 import { toolTextOf, type StepError, type StepResult } from '../../step.js';
 import { findUnappliedCrds } from '../../unapplied-crds.js';
-import type { Delivery, FluxRelease, GitOpsContext } from '../model/delivery.js';
-import { isAboutHiddenValue, listHiddenFields } from '../model/encryption.js';
-import { deployPostRendered } from '../render/post-render.js';
+import type { Delivery, FluxRelease } from '../../../../repository/model/delivery.js';
+import { listHiddenFields } from '../../../../repository/model/encryption.js';
+import { helmOf, type GitOpsContext } from '../trial-context.js';
+import { isAboutHiddenValue } from './hidden-fields.js';
+import { deployPostRendered } from './post-render.js';
 import { findLive } from './apply-objects.js';
 
 type Verb = HelmOperation['verb'];
@@ -44,8 +46,9 @@ export async function previewRelease(
     ...listCapabilities(trial, { includesCrds: false }),
     ...furtherApis,
   ]);
-  return (await release.helm.template(trial, operationOf(release, 'install'), capabilities))
-    .manifests;
+  return (
+    await helmOf(release, trial).template(trial, operationOf(release, 'install'), capabilities)
+  ).manifests;
 }
 
 const helm3Caveat =
@@ -54,7 +57,7 @@ const helm3Caveat =
 /** Flux forces conflicts in a server-side apply, and ignores `force`. Helm 3 has no such apply. */
 async function listDeployFlags(release: FluxRelease, verb: Verb, context: GitOpsContext) {
   const { isServerSide, isForced, keepsValues } = release[verb];
-  const isHelm3 = (await release.helm.readMajorVersion(context.trial)) === 3;
+  const isHelm3 = (await helmOf(release, context.trial).readMajorVersion(context.trial)) === 3;
   const flags = keepsValues ? ['--reset-then-reuse-values'] : [];
   // Without any values, Helm would reuse those of the last revision.
   if (verb === 'upgrade' && !keepsValues) flags.push('--reset-values');
@@ -78,7 +81,8 @@ export async function deployRelease(
   context: GitOpsContext,
 ): Promise<Deployed> {
   const { trial } = context;
-  const { name, namespace, helm, postRender } = release;
+  const { name, namespace, postRender } = release;
+  const helm = helmOf(release, trial);
   // Helm will store the release in a Secret. Passing a Secret like it to `provideStandIns` creates a
   // stand-in for the release's Namespace, if that is missing.
   await provideStandIns(trial, [
@@ -106,7 +110,7 @@ async function applyCrds(
 ): Promise<readonly StepError[]> {
   const { crds: policy } = release[operation.verb];
   if (policy === 'Skip' || (policy === 'Create' && operation.verb === 'install')) return [];
-  const { manifests, directoryCrds } = await release.helm.template(trial, operation);
+  const { manifests, directoryCrds } = await helmOf(release, trial).template(trial, operation);
   const wanted = [];
   for (const manifest of manifests.filter(({ object }) => directoryCrds.includes(object)))
     if (policy === 'CreateReplace' || (await findLive(trial, manifest.object)) === undefined)
@@ -155,7 +159,7 @@ export async function uninstallReleases(
     const names = [first, ...others].map(({ name }) => name);
     // A release is gone if its Namespace has been deleted.
     const args = ['uninstall', ...names, '--ignore-not-found', ...first.uninstallFlags];
-    errors.push(...errorsOf(await first.helm.run(trial, args)));
+    errors.push(...errorsOf(await helmOf(first, trial).run(trial, args)));
   }
   return errors;
 }

@@ -1,0 +1,111 @@
+// Builds a project's own directory as Flux does, if it is the one from which Flux starts a cluster.
+// Flux reads subdirectories, and lets a kustomization name any file of the repository.
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import {
+  getObject,
+  getString,
+  getStringMap,
+  isSet,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  ManifestError,
+  readManifests,
+  type SourceManifest,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { inApplyOrder } from '../../../client/apply/apply-order.js';
+import type { ManifestSet } from '../../../client/manifests/manifests.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
+import { groupKindOf, isKind } from '../../group-kind.js';
+import { formatOf } from '../project-format.js';
+import { locationOf } from '../project-inputs.js';
+import { isInside } from '../root.js';
+import type { RenderContext } from '../model/delivery.js';
+import { withoutEncryption } from '../model/encryption.js';
+import { NotRendered } from '../model/not-rendered.js';
+import type { SourceResolver } from '../model/source-resolver.js';
+import { listLocalFiles } from '../overlay/build-inputs.js';
+import { fluxKustomization, renderDirectory } from './flux-kustomization.js';
+import { substituteVariables } from './flux-variables.js';
+
+/** Returns the path that a Kustomization or a FluxInstance reconciles. */
+function syncedPathOf(object: KubeObject): string | undefined {
+  if (isKind(fluxKustomization, groupKindOf(object))) return getString(object, 'spec', 'path');
+  return object.kind === 'FluxInstance' && isSet(object, 'spec', 'sync')
+    ? getString(object, 'spec', 'sync', 'path')
+    : undefined;
+}
+
+/** Reads the files with Flux objects as they are. The build reports one that is invalid. */
+const readFluxObjects = (directory: string, repository: SourceResolver): KubeObject[] =>
+  fallBackOnError([], () => listLocalFiles(directory, repository))
+    .map((file) => ({ file, content: fallBackOnError(Buffer.alloc(0), () => readFileSync(file)) }))
+    .filter(({ content }) => content.includes('fluxcd.'))
+    .flatMap(({ file, content }) => fallBackOnError([], () => readManifests(content, file)))
+    .map(({ object }) => object);
+
+/**
+ * Resolves to undefined if the project is to be read as an ordinary kustomization or as manifests.
+ * @param hasBase With --base, Flux Kustomizations for other directories suffice as evidence.
+ */
+export async function readEntryDirectory(
+  project: string,
+  hasBase: boolean,
+  context: RenderContext,
+): Promise<ManifestSet | undefined> {
+  const { repository } = context;
+  if (!statSync(locationOf(project)).isDirectory()) return undefined;
+  const directory = await realpath(locationOf(project));
+  const isOwn = (path: string | undefined): boolean =>
+    path !== undefined && path !== '' && relative(directory, join(repository.root, path)) === '';
+  const objects = readFluxObjects(directory, repository);
+  const paths = objects.flatMap((it) => syncedPathOf(it) ?? []);
+  const syncsItself =
+    paths.some(isOwn) || existsSync(join(directory, 'flux-system', 'gotk-sync.yaml'));
+  const syncsOthers =
+    paths.length > 0 && !paths.some((it) => isInside(directory, join(repository.root, it)));
+  if (!syncsItself && !(syncsOthers && (hasBase || formatOf(project) === 'kustomization')))
+    return undefined;
+  try {
+    const source = objects.find(
+      ({ kind, metadata }) => kind === 'GitRepository' && metadata.name === 'flux-system',
+    );
+    const built = await renderDirectory(directory, context, getString(source, 'spec', 'ignore'));
+    const own = built.manifests.find(
+      ({ object }) => object.kind === 'Kustomization' && isOwn(syncedPathOf(object)),
+    );
+    // Only the directory's own Kustomization would report that a remote base is missing.
+    if (built.remoteBases !== undefined && own === undefined) return undefined;
+    return {
+      manifests: inApplyOrder(
+        withInlineVariables(built.manifests.map(withoutEncryption), own?.object),
+      ),
+      errors: built.errors.map(({ message }) => new ManifestError(message)),
+    };
+  } catch (error) {
+    if (!(error instanceof NotRendered)) throw error;
+    if (error.mistake !== undefined && syncsItself)
+      return { manifests: [], errors: [new ManifestError(error.message)] };
+    // The caller then reads the directory in the ordinary way, and a finding names what that omits.
+    return undefined;
+  }
+}
+
+/** The directory's own Kustomization applies it again, and then reports the mistakes in its variables. */
+function withInlineVariables(
+  manifests: readonly SourceManifest[],
+  own: KubeObject | undefined,
+): readonly SourceManifest[] {
+  const postBuild = getObject(own, 'spec', 'postBuild');
+  if (isSet(postBuild, 'substituteFrom')) return manifests;
+  const values = new Map(Object.entries(getStringMap(postBuild, 'substitute')));
+  const substituted = substituteVariables(manifests, {
+    values,
+    absentSources: [],
+    isStrict: false,
+    isAlways: false,
+  });
+  return substituted.errors.length === 0 ? substituted.manifests : manifests;
+}

@@ -1,0 +1,299 @@
+// Resolves the references of Flux objects. For example, a `sourceRef` to a GitRepository becomes a
+// directory of the user's repository, and an entry of `valuesFrom` becomes the data of a ConfigMap
+// or a Secret. The referenced objects are looked up in the manifests that are
+// known. A reference that cannot be resolved throws `NotRendered`.
+// https://fluxcd.io/flux/components/source/
+import { posix } from 'node:path';
+import {
+  getBool,
+  getObject,
+  getObjects,
+  getString,
+  getStringMap,
+  isSet,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
+import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { groupKindOf } from '../../group-kind.js';
+import { correctTypo } from '../../suggest-name.js';
+import type { DeliveryContext } from '../model/delivery.js';
+import type { KnownManifests } from '../model/known-manifests.js';
+import { NotRendered } from '../model/not-rendered.js';
+import type { Target } from '../model/rendering.js';
+import {
+  isSameUrl,
+  ownerAndName,
+  type GitSource,
+  type Location,
+  type SourceResolver,
+} from '../model/source-resolver.js';
+import { digestOfFiles } from '../overlay/build-inputs.js';
+
+/** Returns the object that a reference names. Its namespace defaults to that of the referrer. */
+export function targetOf(reference: JsonObject | undefined, referrer: KubeObject) {
+  const namespace = getString(reference, 'namespace') || referrer.metadata.namespace;
+  return { kind: getString(reference, 'kind'), namespace, name: getString(reference, 'name') };
+}
+
+export const isFluxSource = (object: KubeObject): boolean =>
+  groupKindOf(object).group === 'source.toolkit.fluxcd.io';
+
+/** `dependsOn` names objects of the same kind. */
+export const dependenciesOf = (object: KubeObject): Target[] =>
+  getObjects(object, 'spec', 'dependsOn').map((it) =>
+    targetOf({ ...it, kind: object.kind }, object),
+  );
+
+/** Returns the branch that a GitRepository tracks, or `''` if it does not name one. */
+const branchOf = (source: KubeObject | undefined): string =>
+  getString(source, 'spec', 'ref', 'name').replace(/^refs\/heads\//, '') ||
+  getString(source, 'spec', 'ref', 'branch');
+
+/** Flux calls the files that a source provides its artifact. Here, it is a directory in Git. */
+interface Artifact extends Pick<Location, 'revision'> {
+  /** The user's repository, or the directory of --source. */
+  readonly repository: SourceResolver;
+  readonly git: GitSource;
+  /** The directory, relative to the root of the repository. */
+  readonly prefix: string;
+  /** The GitRepository's `spec.ignore`, which lists files to leave out. */
+  readonly ignore: string;
+}
+
+const mappableKinds = ['GitRepository', 'OCIRepository'];
+
+/** Returns the directory that --source gives for a source. */
+export const findLocalSource = (
+  { kind, namespace = '', name }: Target,
+  { localSources }: DeliveryContext,
+): string | undefined =>
+  mappableKinds.includes(kind) ? localSources.get(`${namespace}/${name}`) : undefined;
+
+/** Returns the names of --source that no source of the project has. Flux creates `flux-system` itself. */
+export function listUnusedSources(
+  localSources: DeliveryContext['localSources'],
+  manifests: KnownManifests,
+): string[] {
+  const names = manifests
+    .listManifests()
+    .filter(({ kind }) => mappableKinds.includes(kind))
+    .map(({ metadata: { namespace = '', name = '' } }) => `${namespace}/${name}`);
+  return [...localSources.keys()].filter(
+    (it) => !names.includes(it) && !it.endsWith('/flux-system'),
+  );
+}
+
+/** Returns a text that changes with what a source fetches, but not with its protocol. */
+function revisionOf(source: KubeObject | undefined): string | undefined {
+  if (source === undefined) return undefined;
+  const ref = { ...getObject(source, 'spec', 'ref'), name: '', branch: branchOf(source) };
+  return stringifyYaml([ownerAndName(getString(source, 'spec', 'url')), ref]);
+}
+
+function toLocalArtifact(
+  directory: string,
+  source: KubeObject | undefined,
+  { repository }: DeliveryContext,
+): Artifact {
+  return {
+    repository: repository.openLocalSource(directory),
+    git: { url: '', isMapped: true, isPinned: false, branch: '', isOtherBranch: false },
+    revision: revisionOf(source),
+    prefix: '',
+    ignore: getString(source, 'spec', 'ignore'),
+  };
+}
+
+function findArtifact(
+  reference: JsonObject | undefined,
+  referrer: KubeObject,
+  context: DeliveryContext,
+): Artifact {
+  const target = targetOf(reference, referrer);
+  const { kind, name } = target;
+  if (kind === 'ExternalArtifact') return findGeneratedArtifact(name, target.namespace, context);
+  const source = context.manifests.findManifest(target);
+  const directory = findLocalSource(target, context);
+  if (directory !== undefined) return toLocalArtifact(directory, source, context);
+  // `flux bootstrap` creates this source in the cluster, so the project need not define it.
+  const isBootstrap = kind === 'GitRepository' && name === 'flux-system';
+  if (source === undefined && !isBootstrap)
+    throw new NotRendered(`its source, ${kind} "${name}", is not in the project`);
+  const url = getString(source, 'spec', 'url');
+  if (kind !== 'GitRepository')
+    throw new NotRendered(`its source ${hideUrlSecrets(url) || name} is remote`);
+  if (isSet(source, 'spec', 'include'))
+    throw new NotRendered('its source includes other repositories');
+  const isPinned = ['tag', 'semver', 'commit'].some((field) => isSet(source, 'spec', 'ref', field));
+  const bootstrap = context.manifests.findManifest({
+    kind,
+    namespace: undefined,
+    name: 'flux-system',
+  });
+  const isSameRepository = isSameUrl(url, getString(bootstrap, 'spec', 'url'));
+  const deployedBranch = isSameRepository ? branchOf(bootstrap) : '';
+  const branch = isPinned ? '' : branchOf(source);
+  const isOtherBranch = branch !== '' && deployedBranch !== '' && branch !== deployedBranch;
+  const sync = context.manifests.findManifest({
+    kind: 'Kustomization',
+    namespace: undefined,
+    name: 'flux-system',
+  });
+  return {
+    repository: context.repository,
+    revision: context.comparesRevisions ? revisionOf(source) : undefined,
+    git: {
+      url,
+      isBootstrap,
+      clusterPath: getString(sync, 'spec', 'path'),
+      isPinned,
+      isOtherBranch,
+      branch: branch === deployedBranch ? '' : branch,
+    },
+    prefix: '',
+    ignore: getString(source, 'spec', 'ignore'),
+  };
+}
+
+/**
+ * An ArtifactGenerator builds an artifact by copying files. It is supported only if all copies keep
+ * the layout of one source directory, as `@repo/apps/base/**` to `@artifact/base/` does. That
+ * directory, here `apps`, is the artifact's root, and can be read in place of the artifact.
+ */
+function findGeneratedArtifact(
+  name: string,
+  namespace: string | undefined,
+  context: DeliveryContext,
+): Artifact {
+  const artifactOf = (generator: KubeObject): JsonObject | undefined =>
+    getObjects(generator, 'spec', 'artifacts').find((it) => it['name'] === name);
+  const generator = context.manifests
+    .listCurrentManifests()
+    .findLast(
+      (it) =>
+        it.kind === 'ArtifactGenerator' && it.metadata.namespace === namespace && artifactOf(it),
+    );
+  if (generator === undefined)
+    throw new NotRendered(`its source, ExternalArtifact "${name}", is not in the project`);
+  const root = findCommonRoot(getObjects(artifactOf(generator), 'copy'));
+  const source = getObjects(generator, 'spec', 'sources').find((it) => it['alias'] === root?.alias);
+  if (root === undefined || source === undefined || source['kind'] === 'ExternalArtifact')
+    throw new NotRendered(
+      `ArtifactGenerator ${generator.metadata.name ?? ''} rearranges its files`,
+    );
+  return { ...findArtifact(source, generator, context), prefix: root.directory };
+}
+
+/**
+ * Returns the root on which all copies agree, if there is one. The root `repo/apps` means the
+ * directory `apps` in the source that has the alias `repo`.
+ */
+function findCommonRoot(copies: readonly JsonObject[]) {
+  const [root, ...otherRoots] = copies.map(rootOfCopy);
+  if (root === undefined || otherRoots.some((other) => other !== root)) return undefined;
+  const [alias, ...segments] = root.split('/');
+  return { alias, directory: segments.join('/') };
+}
+
+/**
+ * Returns the directory that a `copy` operation turns into the artifact's root. There is none if it
+ * moves or excludes files.
+ */
+function rootOfCopy(copy: JsonObject): string | undefined {
+  if (isSet(copy, 'exclude')) return undefined;
+  // Only the copy of a whole directory matches: `@repo/apps/base/**` gives `repo/apps/base/`.
+  const from = /^@([^*]*\/)\*\*$/.exec(getString(copy, 'from'))?.[1];
+  if (from === undefined) return undefined;
+  // `@artifact/base/` gives `/base/`.
+  const to = getString(copy, 'to').replace(/^@artifact/, '');
+  const keepsLayout = from.endsWith(to);
+  if (!keepsLayout) return undefined;
+  // `repo/apps/base/` without the final `/base/` is the root, `repo/apps`.
+  return from.slice(0, from.length - to.length);
+}
+
+/**
+ * Finds a path of the referenced source, such as a Kustomization's `./apps`, in the user's
+ * repository. `prefix` is the directory of the repository that `path` is relative to.
+ * @throws NotRendered
+ */
+export function locateInSource(
+  reference: JsonObject | undefined,
+  path: string,
+  referrer: KubeObject,
+  context: DeliveryContext,
+): Location & Omit<Artifact, 'git'> {
+  const { git, ...artifact } = findArtifact(reference, referrer, context);
+  return { ...artifact.repository.locate(git, posix.join(artifact.prefix, path)), ...artifact };
+}
+
+/**
+ * Returns a text that changes with a source's object, and with the files at `path` if the source is
+ * this repository. It is for a delivery that was not rendered.
+ */
+export function describeSource(
+  reference: JsonObject | undefined,
+  path: string,
+  referrer: KubeObject,
+  context: DeliveryContext,
+): string {
+  const source = context.manifests.findManifest(targetOf(reference, referrer));
+  // The other fields, such as `interval` and `secretRef`, do not change what is delivered.
+  const { url, ref, include, ignore, bucketName } = getObject(source, 'spec') ?? {};
+  const fields = stringifyJson({ url, ref, include, ignore, bucketName });
+  try {
+    const location = locateInSource(reference, path, referrer, context);
+    return fields + digestOfFiles(location.path, location.repository);
+  } catch (error) {
+    if (!(error instanceof NotRendered)) throw error;
+    return fields;
+  }
+}
+
+/** A generator of kustomize appends this to a name, and updates only the references that it knows. */
+export const generatedSuffix = /-[2456789bcdfghkmt]{10}$/;
+
+function adviseOnName(name: string, names: readonly string[]): string | undefined {
+  const generated = names.find((it) => it.replace(generatedSuffix, '') === name);
+  if (generated !== undefined)
+    return `; kustomize has named it "${generated}": set disableNameSuffixHash, or add a nameReference to its configurations`;
+  const intended = correctTypo(name, names);
+  return intended && `; did you mean "${intended}"?`;
+}
+
+/**
+ * Returns the error to throw for a ConfigMap or a Secret that the project lacks. If the name is a
+ * likely mistake, the error also carries a finding.
+ */
+export function describeMissingData(target: Target, { manifests }: DeliveryContext): NotRendered {
+  const { kind, namespace, name } = target;
+  const reason = `it needs ${kind} "${name}", which is not in the project`;
+  const names = manifests
+    .listCurrentManifests()
+    .filter((it) => it.kind === kind && it.metadata.namespace === namespace)
+    .map((it) => getString(it, 'metadata', 'name'));
+  const advice = adviseOnName(name, names);
+  if (advice === undefined) return new NotRendered(`${reason}; pass it with -f`);
+  const type = kind === 'Secret' ? 'missing-secret' : 'missing-configmap';
+  const message = `${kind.toLowerCase()} "${name}" not found`;
+  return new NotRendered(reason, { type, target, message, advice });
+}
+
+/** Returns the text of each key of a ConfigMap or a Secret. @throws NotRendered */
+export function readData(
+  reference: JsonObject,
+  referrer: KubeObject,
+  context: DeliveryContext,
+): Record<string, string> {
+  const target = targetOf(reference, referrer);
+  const object = context.manifests.findManifest(target);
+  if (object === undefined && !getBool(reference, 'optional'))
+    throw describeMissingData(target, context);
+  const data = { ...getStringMap(object, 'data') };
+  if (target.kind === 'Secret')
+    for (const [key, value] of Object.entries(data))
+      data[key] = Buffer.from(value, 'base64').toString();
+  return { ...data, ...getStringMap(object, 'stringData') };
+}

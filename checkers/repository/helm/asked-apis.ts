@@ -1,0 +1,117 @@
+// Finds the APIs that a chart's templates ask for, as in `.Capabilities.APIVersions.Has "…"`. Helm does
+// not report these checks, so they are read from the text of the chart and of its subcharts.
+import { existsSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { append } from '../../append.js';
+import type { AskedApis } from '../model/chart.js';
+import { isArchive } from '../project-format.js';
+import { isCustomApi, matchApi } from './api-versions.js';
+import { unpackChart } from './chart-files.js';
+
+/** Resolves to `''` for a directory, and for an unreadable file, which Helm itself reports. */
+const readText = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
+
+const listPaths = async (directory: string, { recursive = false } = {}): Promise<string[]> =>
+  (await readdir(directory, { recursive }).catch(() => [])).map((name) => join(directory, name));
+
+interface ChartText {
+  /** For each file, the content of each `{{ … }}`, without comments. */
+  readonly files: readonly (readonly string[])[];
+  /** The text of values.yaml, without comment lines. */
+  readonly values: string;
+}
+
+const yamlCommentLine = /^\s*#.*/gm;
+const templateComment = /\{\{-?\s*\/\*[^]*?\*\/\s*-?\}\}/g;
+/** Go templates call each `{{ … }}` an action. */
+const templateAction = /\{\{[^]*?\}\}/g;
+
+const findActions = (text: string): string[] =>
+  text.replace(templateComment, '').match(templateAction) ?? [];
+
+/** Returns the texts of the chart and of its subcharts. */
+async function readChartTexts(chart: string, unpackDirectory: string): Promise<ChartText[]> {
+  const values = (await readText(join(chart, 'values.yaml'))).replace(yamlCommentLine, '');
+  // Templates often pass a value, or a file of `files/`, to `tpl`, so those can have actions too.
+  const fileContents = [values];
+  for (const name of ['templates', 'files'])
+    for (const file of await listPaths(join(chart, name), { recursive: true }))
+      fileContents.push(await readText(file));
+  const texts: ChartText[] = [{ files: fileContents.map(findActions), values }];
+  for (const path of await listPaths(join(chart, 'charts'))) {
+    const subchart = isArchive(path)
+      ? await unpackChart(path, unpackDirectory).catch(() => path)
+      : path;
+    if (existsSync(join(subchart, 'Chart.yaml')))
+      texts.push(...(await readChartTexts(subchart, unpackDirectory)));
+  }
+  return texts;
+}
+
+const definition = /^\{\{-?\s*define\s+"([^"]+)"/;
+const blockStart = /^\{\{-?\s*(if|range|with|block|define)\b/;
+const blockEnd = /^\{\{-?\s*end\b/;
+/** Matches `include $name` and `include (printf …)`, which could name any helper. */
+const computedInclude = /\binclude\s+[$.]|\binclude\s+\((?!print[^)]*\.Template\.BasePath)/;
+
+/**
+ * Leaves out the helpers that nothing includes. A library chart has many, and some of them name APIs
+ * that the chart never asks for.
+ */
+function listUsedActions(files: readonly (readonly string[])[]): string[] {
+  const used: string[] = [];
+  const helpers = new Map<string, string[]>();
+  for (const actions of files) {
+    let helper: string | undefined;
+    let depth = 0;
+    for (const action of actions) {
+      if (depth === 0) helper = definition.exec(action)?.[1];
+      if (helper === undefined) used.push(action);
+      else append(helpers, helper, action);
+      if (blockStart.test(action)) depth += 1;
+      else if (blockEnd.test(action)) depth = Math.max(0, depth - 1);
+    }
+  }
+  // The loop also visits the actions that it adds.
+  for (const action of used) {
+    const quoted = action.split(/["`]/);
+    for (const name of computedInclude.test(action) ? [...helpers.keys()] : quoted) {
+      used.push(...(helpers.get(name) ?? []));
+      helpers.delete(name);
+    }
+  }
+  return used;
+}
+
+/** Matches `.Capabilities.APIVersions`, `$apis.Has`, and a helper such as `common.apiVersions.has`. */
+const capabilityCheck = /\.apiVersions\b|\.Has\b/i;
+/** Matches `.Has $api`, `.Has .Values.api` and `.Has (printf …)`. */
+const computedCheck = /\.Has\s+[$.(]/;
+
+/** These groups are the formats of configuration files, and no cluster serves them. */
+const configurationGroup = /\.config\.k8s\.io\//;
+
+/** Returns the APIs in a text that a CRD can provide, because --api-versions can add only those. */
+const findApis = (text: string): string[] =>
+  text.split(/[\s"'`,[\]{}()]+/).filter((word) => {
+    const api = word.includes('/v') ? matchApi(word) : undefined;
+    return api !== undefined && isCustomApi(api) && !configurationGroup.test(word);
+  });
+
+export async function findAskedApis(chart: string, unpackDirectory: string): Promise<AskedApis> {
+  const texts = await readChartTexts(chart, unpackDirectory);
+  const files = texts.flatMap((text) => text.files);
+  const actions = listUsedActions(files);
+  const checks = actions.filter((action) => capabilityCheck.test(action));
+  // A computed name may come from any action, or from a default value.
+  const hasComputedName = checks.some((action) => computedCheck.test(action));
+  const textsToSearch = hasComputedName
+    ? [...actions, ...texts.map(({ values }) => values)]
+    : checks;
+  return {
+    // The user's values can include any helper, through `tpl`.
+    readsCapabilities: files.flat().some((action) => capabilityCheck.test(action)),
+    names: [...new Set(textsToSearch.flatMap(findApis))].sort(),
+  };
+}

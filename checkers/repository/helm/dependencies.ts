@@ -1,0 +1,190 @@
+// Does the work of `helm dependency build` in a temporary copy of a chart. That command itself would
+// write to the project, refresh all of the user's repositories, and contact any URL.
+// https://helm.sh/docs/topics/charts/#chart-dependencies
+import { existsSync } from 'node:fs';
+import { copyFile, cp, mkdir, mkdtemp, realpath, rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { ChartProvider, CompleteChart, OutdatedDependency } from '../model/chart.js';
+import { isArchive } from '../project-format.js';
+import {
+  dependenciesOf,
+  findLockedVersion,
+  getText,
+  hasLockFile,
+  listSubcharts,
+  positionOfDependency,
+  readYamlOrEmpty,
+  type ChartDependency,
+  type Subchart,
+} from './chart-dependencies.js';
+import { isInside } from '../root.js';
+import { ChartUnavailable, isInRange, parseVersion } from './remote-chart.js';
+
+export interface DependencyContext {
+  readonly charts: ChartProvider;
+  /** A directory for temporary files. */
+  readonly directory: string;
+  /** Throws if the directory of a `file://` dependency must not be read. */
+  readonly confine?: (directory: string) => void;
+}
+
+export const unchanged = (path: string): CompleteChart => ({
+  path,
+  dependencies: [],
+  outdated: [],
+});
+
+export class MissingDependency extends ChartUnavailable {
+  /** The dependency's line in Chart.yaml. */
+  readonly position: FilePosition;
+
+  constructor(dependency: ChartDependency, cause: ChartUnavailable) {
+    super(`its dependency ${dependency.name} is missing: ${cause.message}`, cause);
+    this.position = positionOfDependency(dependency);
+  }
+}
+
+/** A dependency's name becomes a file name in `charts/`, so it must not be a path such as `../x`. */
+const safeFileName = /^\w[\w.-]*$/;
+
+/** Returns the version in Chart.lock, unless Chart.yaml has moved on since the lock was written. */
+function wantedVersionOf(dependency: ChartDependency): string {
+  const isCurrent = (version: string): boolean => isInRange(version, dependency.version);
+  return findLockedVersion(dependency, isCurrent) ?? dependency.version;
+}
+
+/** Whether an entry of `charts/` may be what `helm dependency build` would put there. */
+export const provides = ({ name, version }: Subchart, dependency: ChartDependency): boolean =>
+  name === dependency.name &&
+  (parseVersion(version).type !== 'exact' || isInRange(version, wantedVersionOf(dependency)));
+
+/**
+ * @param parents The real paths of the charts that depend on this one.
+ * @throws MissingDependency
+ */
+export async function addDependencies(
+  chart: string,
+  context: DependencyContext,
+  parents: readonly string[] = [],
+): Promise<CompleteChart> {
+  const subcharts = listSubcharts(chart);
+  const declared = dependenciesOf(chart);
+  const chain = [...parents, await realpath(chart)];
+  const added: { name: string; found: CompleteChart }[] = [];
+  const outdated: OutdatedDependency[] = [];
+  // Helm reads the name inside an archive, so one with an unknown file name may be any dependency.
+  const hasUnknownArchive = subcharts.some(
+    ({ path, name }) => isArchive(path) && !declared.some((it) => it.name === name),
+  );
+  for (const dependency of declared) {
+    const { name } = dependency;
+    const present = subcharts.filter((it) => it.name === name);
+    // A directory in `charts/` is the project's own code, whatever its version.
+    if (present.some((it) => provides(it, dependency) || !isArchive(it.path))) continue;
+    try {
+      added.push({ name, found: await findDependency(dependency, context, chain) });
+      const description = describeRefusal(dependency);
+      if (description !== undefined)
+        outdated.push({ description, position: positionOfDependency(dependency) });
+    } catch (error) {
+      if (!(error instanceof ChartUnavailable)) throw error;
+      const missing =
+        error instanceof MissingDependency ? error : new MissingDependency(dependency, error);
+      // Helm installs whichever version is in `charts/`.
+      if (present.length > 0) outdated.push(describeOutdatedArchive(dependency, missing));
+      else if (!hasUnknownArchive) throw missing;
+    }
+  }
+  if (added.length === 0) return { ...unchanged(chart), outdated };
+
+  const copy = await mkdtemp(join(context.directory, 'chart-'));
+  await copyChart(chart, copy);
+  await mkdir(join(copy, 'charts'), { recursive: true });
+  const isOutdated = (subchart: Subchart): boolean =>
+    added.some(({ name }) => name === subchart.name) &&
+    !declared.some((dependency) => provides(subchart, dependency));
+  for (const { path } of subcharts.filter(isOutdated))
+    await rm(join(copy, 'charts', basename(path)), { recursive: true, force: true });
+  // Two aliases of one chart share a subchart, unless their versions differ.
+  for (const [index, { name, found }] of added.entries()) {
+    const isRepeat = added.slice(0, index).some((it) => it.found.path === found.path);
+    if (isRepeat) continue;
+    const target = join(copy, 'charts', `${name}-added-${index}`);
+    if (isArchive(found.path)) await copyFile(found.path, `${target}.tgz`);
+    else await copyChart(found.path, target);
+  }
+  return {
+    path: copy,
+    dependencies: added.flatMap(({ found }) => found.dependencies),
+    outdated: [...outdated, ...added.flatMap(({ found }) => found.outdated)],
+  };
+}
+
+function describeOutdatedArchive(
+  { name, version, repository }: ChartDependency,
+  { message, position, isUnpublished }: MissingDependency,
+): OutdatedDependency {
+  const reason =
+    repository === ''
+      ? `its dependency ${name} has no repository from which to pull ${version}`
+      : message;
+  return {
+    description: `an outdated archive in charts/, because ${reason}`,
+    position,
+    isUnpublished,
+  };
+}
+
+/** Says why `helm dependency build` would refuse a dependency that has been found. */
+function describeRefusal(dependency: ChartDependency): string | undefined {
+  const { name, version: range, directory } = dependency;
+  const refused = `the dependency ${name}, which helm dependency build refuses`;
+  const local = directory && getText(readYamlOrEmpty(join(directory, 'Chart.yaml')), 'version');
+  if (local !== undefined && parseVersion(local).type === 'exact' && !isInRange(local, range))
+    return `${refused}: its version ${local} is not in the range ${range}`;
+  const locked = findLockedVersion(dependency, (it) => it === range || isInRange(it, range));
+  if (locked !== undefined || !hasLockFile(dependency)) return undefined;
+  return `${refused}: the lock file does not have ${range}; run: helm dependency update`;
+}
+
+/** Helm follows links, so the copy has their targets. */
+export const copyChart = (from: string, to: string): Promise<void> =>
+  cp(from, to, {
+    recursive: true,
+    dereference: true,
+    filter: (path) => basename(path) !== '.git' && existsSync(path),
+  });
+
+/** @throws ChartUnavailable */
+async function findDependency(
+  dependency: ChartDependency,
+  context: DependencyContext,
+  parents: readonly string[],
+): Promise<CompleteChart> {
+  const { name, directory } = dependency;
+  if (!safeFileName.test(name)) throw new ChartUnavailable('that is not the name of a chart');
+  if (directory === undefined) {
+    const repository = await findRepository(dependency, context.charts);
+    const version = parseVersion(wantedVersionOf(dependency));
+    const pulled = await context.charts.resolve({ repository, name, version });
+    return { path: pulled.archive, dependencies: [pulled], outdated: [] };
+  }
+  if (!existsSync(join(directory, 'Chart.yaml')))
+    throw new ChartUnavailable(`${dependency.repository} has no Chart.yaml`);
+  context.confine?.(directory);
+  const realDirectory = await realpath(directory);
+  if (parents.includes(realDirectory)) throw new ChartUnavailable('its dependencies form a cycle');
+  if (isInside(realDirectory, context.directory))
+    throw new ChartUnavailable(`${dependency.repository} contains the temporary directory`);
+  return addDependencies(directory, context, parents);
+}
+
+/** `@NAME` and `alias:NAME` stand for a repository of `helm repo add`. */
+async function findRepository({ repository }: ChartDependency, charts: ChartProvider) {
+  if (repository === '') throw new ChartUnavailable('it has no repository, and is not in charts/');
+  const alias = /^(?:@|alias:)(.*)/.exec(repository)?.[1];
+  const url = alias === undefined ? repository : await charts.findRepositoryUrl(alias);
+  if (url !== undefined) return url;
+  throw new ChartUnavailable(`Helm has no repository ${repository}; add it with: helm repo add`);
+}

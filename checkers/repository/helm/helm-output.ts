@@ -1,0 +1,61 @@
+// Reads what Helm prints: the objects of `helm template` with their files, and its errors.
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import {
+  ManifestError,
+  readManifests,
+  type SourceManifest,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { isCrd } from '../../../client/apply/apply-order.js';
+import { toSource, type RenderError } from '../model/rendering.js';
+import { portablePath } from '../root.js';
+import { isTemplateFile, type TemplateFiles } from './template-files.js';
+
+export interface TemplateOutput {
+  /** The chart's objects, including its hooks. */
+  readonly manifests: SourceManifest[];
+  /**
+   * The CRDs in `crds/`, which Helm installs before it renders the templates, and never upgrades:
+   * https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
+   */
+  readonly directoryCrds: KubeObject[];
+  /** An error for each template whose output cannot be read as manifests. */
+  readonly readErrors: RenderError[];
+  /** The local files that have yielded an object. */
+  readonly templateFiles: ReadonlySet<string>;
+}
+
+/** `helm template` starts each file with its source, such as `# Source: shop/crds/cart.yaml`. */
+const startOfFile = /^(?=# Source: )/m;
+const sourceInCrdsDirectory = /^# Source: [^/\n]+(\/charts\/[^/\n]+)*\/crds\//;
+
+/** Returns the text after `Error: `, without the log lines that Helm prints before it. */
+export const errorOf = (stderr: string): string =>
+  stderr.slice(Math.max(0, stderr.search(/^Error: /m))).replace(/^Error: /, '');
+
+/** `chartName` stands in messages for a template that Helm does not name. */
+export function parseTemplateOutput(
+  stdout: string,
+  templates: TemplateFiles,
+  chartName: string,
+): TemplateOutput {
+  const manifests: SourceManifest[] = [];
+  const directoryCrds: KubeObject[] = [];
+  const readErrors: RenderError[] = [];
+  const templateFiles = new Set<string>();
+  for (const fileOutput of stdout.split(startOfFile)) {
+    const template = /^# Source: (.*)/.exec(fileOutput)?.[1] ?? chartName;
+    const position = templates.locate(template);
+    const source = isTemplateFile(position) ? portablePath('.', position.file) : template;
+    try {
+      const read = readManifests(Buffer.from(fileOutput), `the output of ${source}`);
+      const found = read.map(({ object }) => object);
+      manifests.push(...found.map((object) => ({ object, source, position })));
+      if (sourceInCrdsDirectory.test(fileOutput)) directoryCrds.push(...found.filter(isCrd));
+      if (found.length > 0 && isTemplateFile(position)) templateFiles.add(position.file);
+    } catch (error) {
+      if (!(error instanceof ManifestError)) throw error;
+      readErrors.push({ type: 'unspecific', message: error.message, source: toSource(position) });
+    }
+  }
+  return { manifests, directoryCrds, readErrors, templateFiles };
+}

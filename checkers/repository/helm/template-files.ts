@@ -1,0 +1,73 @@
+// Finds the file behind Helm's name of a template, such as `shop/charts/db/templates/secret.yaml`.
+// That name has the names or aliases of the charts, which may differ from those of their directories.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { Position } from '../model/rendering.js';
+import { isArchive } from '../project-format.js';
+import { dependenciesOf, listSubcharts, positionOfDependency } from './chart-dependencies.js';
+
+/** Captures the template and its optional line in a text such as `shop/templates/web.yaml:12`. */
+const templateAndLine = /([^\s("]+\/templates\/[^\s:)"]+)(?::(\d+))?/;
+
+const findDependency = (chart: string, alias: string) =>
+  dependenciesOf(chart).find((it) => (it.alias || it.name) === alias);
+
+/** Returns the path of a subchart. `alias` is its alias in Chart.yaml, or else its name. */
+function findSubchart(chart: string, alias: string): string | undefined {
+  const dependency = findDependency(chart, alias);
+  const inCharts = listSubcharts(chart).find((it) => it.name === (dependency?.name ?? alias))?.path;
+  if (inCharts !== undefined && !isArchive(inCharts)) return inCharts;
+  // `helm dependency build` packs a `file://` dependency, but its directory is what the user edits.
+  const localDirectory = dependency?.directory;
+  return localDirectory !== undefined && existsSync(localDirectory) ? localDirectory : inCharts;
+}
+
+/** Whether a position is in the template itself. */
+export const isTemplateFile = (position: Position | undefined): position is Position =>
+  position !== undefined && position.template === undefined && !isArchive(position.file);
+
+export class TemplateFiles {
+  readonly #chart: string;
+  readonly #positions = new Map<string, Position | undefined>();
+  readonly #declaration: FilePosition | undefined;
+
+  /** `chart` is a directory or an archive. `declaration` is the object that has had it pulled. */
+  constructor(chart: string, declaration?: FilePosition) {
+    this.#declaration = declaration;
+    this.#chart = chart;
+  }
+
+  /** Returns the template's file, the archive that contains it, or the line that has had it pulled. */
+  locate(template: string): Position | undefined {
+    if (!this.#positions.has(template)) this.#positions.set(template, this.#search(template));
+    return this.#positions.get(template);
+  }
+
+  /** Returns the template that an error of Helm names first, with the line if Helm gives it. */
+  locateError(error: string): Position | undefined {
+    const [, template, line] = templateAndLine.exec(error) ?? [];
+    const position = template === undefined ? undefined : this.locate(template);
+    return line !== undefined && isTemplateFile(position)
+      ? { ...position, line: Number(line) }
+      : position;
+  }
+
+  #search(template: string): Position | undefined {
+    if (this.#declaration !== undefined) return { ...this.#declaration, template };
+    let chart = this.#chart;
+    // The first segment names the top chart. Each `charts/ALIAS` after it descends into a subchart.
+    const segments = template.split('/').slice(1);
+    while (!isArchive(chart) && segments[0] === 'charts') {
+      const [, alias = ''] = segments.splice(0, 2);
+      const subchart = findSubchart(chart, alias);
+      if (subchart === undefined) {
+        const dependency = findDependency(chart, alias);
+        return dependency && { ...positionOfDependency(dependency), template };
+      }
+      chart = subchart;
+    }
+    const file = isArchive(chart) ? chart : join(chart, ...segments);
+    return existsSync(file) ? { file } : undefined;
+  }
+}

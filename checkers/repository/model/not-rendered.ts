@@ -1,0 +1,40 @@
+// The error for a Flux or Argo CD source that cannot be rendered, such as a suspended one. It does
+// not stop the run, whose report lists the source as not checked.
+import type { LikelyMistake } from './rendering.js';
+
+/** The message completes "not rendered, because". */
+export class NotRendered extends Error {
+  /** Is reported as well, if the reason is a likely mistake, such as a misspelled path. */
+  readonly mistake: LikelyMistake | undefined;
+  readonly needsDownload: boolean = false;
+  /** Whether the controller would fail for the same reason. */
+  readonly isCertain: boolean = false;
+
+  constructor(reason: string, mistake?: LikelyMistake) {
+    super(reason);
+    this.mistake = mistake;
+  }
+
+  /** Returns a copy with a longer message. A cache may share the original between renderings. */
+  withDetail(detail: string): NotRendered {
+    const { needsDownload, isCertain } = this;
+    const copy = new NotRendered(`${this.message}; ${detail}`, this.mistake);
+    return Object.assign(copy, { needsDownload, isCertain });
+  }
+}
+
+/** The source needs a chart that is not in the cache, and that was not or could not be pulled. */
+export class NotDownloaded extends NotRendered {
+  override readonly needsDownload = true;
+}
+
+/** The repository has answered that it lacks the chart or its version, or Flux cannot ask it. */
+export class NotPublished extends NotDownloaded {
+  override readonly isCertain = true;
+}
+
+export class Suspended extends NotRendered {
+  constructor() {
+    super('it is suspended');
+  }
+}

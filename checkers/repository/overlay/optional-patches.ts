@@ -1,0 +1,89 @@
+// If a chart of `helmCharts` is missing, the rest of its kustomization is still built. These functions
+// deal with the edits that are meant for the chart's objects.
+import { resolve } from 'node:path';
+import {
+  getObjects,
+  getString,
+  getStrings,
+  isSet,
+} from '../../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import {
+  isJsonObject,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
+import { readObjects } from '../kustomize/named-files.js';
+import { isInside } from '../root.js';
+import { digestOf } from '../model/render-cache.js';
+import { digestOfRemoteEdits, type BuildInputs } from './build-inputs.js';
+
+const parseObjects = (text: string): JsonObject[] =>
+  fallBackOnError([], () => readDocuments(Buffer.from(text)))
+    .map(({ value }) => value)
+    .filter(isJsonObject);
+
+/**
+ * A patch without a `target` fails the build unless it matches, so this gives each of them the target
+ * that it names. The caller must have confined the paths.
+ */
+export function withOptionalPatches(directory: string, kustomization: JsonObject): JsonObject {
+  const legacy = getStrings(kustomization, 'patchesStrategicMerge').map((it) =>
+    /[\n{]/.test(it) ? { patch: it } : { path: it },
+  );
+  const patches = [...legacy, ...getObjects(kustomization, 'patches')].flatMap(
+    (entry): JsonObject[] => {
+      const path = getString(entry, 'path');
+      const objects =
+        path === ''
+          ? parseObjects(getString(entry, 'patch'))
+          : readObjects(resolve(directory, path));
+      // Kustomize reports a patch that cannot be read.
+      if (isSet(entry, 'target') || objects.length === 0) return [entry];
+      return objects.map((object): JsonObject => {
+        const [name, namespace] = ['name', 'namespace'].map((it) =>
+          getString(object, 'metadata', it),
+        );
+        const target = { kind: getString(object, 'kind'), name, namespace };
+        return { ...entry, path: undefined, patch: stringifyJson(object), target };
+      });
+    },
+  );
+  return { ...kustomization, patches, patchesStrategicMerge: undefined };
+}
+
+/** These fields change every object of a build, or any of them. */
+const generalFields = [
+  'namespace',
+  'namePrefix',
+  'nameSuffix',
+  'labels',
+  'commonLabels',
+  'commonAnnotations',
+  'replicas',
+  'replacements',
+  'transformers',
+];
+
+/** Returns a digest of the edits that may apply to an object which is not among `objects`. */
+export function digestOfChartEdits(inputs: BuildInputs, objects: readonly KubeObject[]): string {
+  const kustomizations = new Map(
+    [...inputs.kustomizations].map(([base, it]) => [base, withOptionalPatches(base, it)]),
+  );
+  const general = [...kustomizations.values()].flatMap((content) =>
+    generalFields.filter((it) => isSet(content, it)).map((it) => ({ [it]: content[it] })),
+  );
+  const transformerPaths = [...kustomizations].flatMap(([base, content]) =>
+    getStrings(content, 'transformers').map((path) => resolve(base, path)),
+  );
+  const transformers = [...inputs.files]
+    .filter((file) => transformerPaths.some((path) => isInside(path, file)))
+    .flatMap((file) => readObjects(file));
+  return digestOf(
+    digestOfRemoteEdits({ ...inputs, kustomizations }, objects),
+    stringifyJson(general),
+    stringifyJson(transformers),
+  );
+}

@@ -1,0 +1,146 @@
+// Finds the files and directories that a project is built from: its own, the targets of its
+// symbolic links, a chart's local dependencies, and a kustomization's bases. For example, the
+// inputs of `overlays/prod` include `base` if it lists `../../base`. They decide whether a project
+// has changed, and what to copy from git for its old version.
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
+import { ManifestError } from '../../apiserver/apimachinery/manifest-reader.js';
+import { fallBackOnError } from '../fall-back-on-error.js';
+import { findKustomization, findKustomizationFile } from './kustomize/program.js';
+import { dependenciesOf, readYamlOrEmpty } from './helm/chart-dependencies.js';
+import {
+  baseFields,
+  listNamedFiles,
+  listStrings,
+  readKustomization,
+} from './kustomize/named-files.js';
+import { chartPathOf, formatOf } from './project-format.js';
+import { isInside, isInWorkTree, portablePath } from './root.js';
+import { listHelmCharts } from './helm/helm-charts.js';
+
+/** Whether the paths are the same, or one contains the other. */
+export const overlaps = (a: string, b: string): boolean => isInside(a, b) || isInside(b, a);
+
+/** A chart or a kustomization may be named by its main file, but consists of its directory. */
+export const locationOf = (project: string): string =>
+  findKustomization(project) ?? chartPathOf(project);
+
+function basesOf(directory: string): string[] {
+  const file = findKustomizationFile(directory);
+  if (file === undefined) return [];
+  return listStrings(readYamlOrEmpty(file), baseFields);
+}
+
+/** Returns the local charts and the values files of `helmCharts`, which may lie in other directories. */
+function chartInputsOf(directory: string): string[] {
+  const file = findKustomizationFile(directory);
+  const charts = file === undefined ? [] : listHelmCharts(directory, readYamlOrEmpty(file));
+  return charts.flatMap(({ localPath, valuesFiles }) => [localPath, ...valuesFiles]);
+}
+
+/** Whether a base is a `file://` URL, with which kustomize can clone any local repository. */
+export const hasFileUrlBase = (directory: string): boolean =>
+  basesOf(directory).some((base) => /^(git::)?file:\/\//i.test(base));
+
+/** Returns the files and the symbolic links below a directory. */
+function listFiles(
+  directory: string,
+  isSkipped: (directory: string) => boolean,
+): { path: string; isLink: boolean }[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
+    if (!entry.isDirectory()) return { path, isLink: entry.isSymbolicLink() };
+    return isSkipped(path) ? [] : listFiles(path, isSkipped);
+  });
+}
+
+/**
+ * node_modules is skipped because walking it takes seconds. A chart is the exception, because Helm
+ * reads that directory and follows the links in it.
+ */
+const skippedDirectoriesOf = (paths: readonly string[]): string[] =>
+  paths.some((path) => formatOf(path) === 'chart') ? ['.git'] : ['.git', 'node_modules'];
+
+const fluxApiVersion = /\b((kustomize|helm)\.toolkit\.fluxcd|fluxcd\.controlplane)\.io\/v/;
+const argoApplication = /\bkind"?:\s*["']?Application(Set)?\b/;
+
+function hasGitOpsObject(file: string): boolean {
+  if (!/\.(ya?ml|json)$/.test(file)) return false;
+  const text = fallBackOnError('', () => readFileSync(file, 'utf8'));
+  return (
+    fluxApiVersion.test(text) || (text.includes('argoproj.io/v') && argoApplication.test(text))
+  );
+}
+
+interface ListOptions {
+  /** Lets the caller create each path first, as by extracting it from git. */
+  readonly beforeRead?: (path: string) => Promise<void>;
+  /** Whether a Flux or Argo CD object makes the whole repository an input. Default: true. */
+  readonly followsGitOps?: boolean;
+  /** The absolute paths of subdirectories that are not searched. */
+  readonly ignored?: ReadonlySet<string>;
+}
+
+/**
+ * Lists `paths` and all that they refer to, directly or indirectly, as absolute paths.
+ * @param root The root of the repository. A path outside it is listed, but not searched.
+ */
+export async function listInputs(
+  paths: readonly string[],
+  root: string,
+  { beforeRead, ignored, followsGitOps = true }: ListOptions = {},
+): Promise<string[]> {
+  // The loop also visits the paths that it adds.
+  const inputs = new Set(paths.map((path) => resolve(path)));
+  let needsWholeRepository = false;
+  for (const path of inputs) {
+    await beforeRead?.(path);
+    if (!existsSync(path)) continue;
+    const realPath = realpathSync.native(path);
+    inputs.add(realPath);
+    // A `file://` dependency is relative to the path by which its chart was reached.
+    if (isInside(root, realPath))
+      for (const { directory } of dependenciesOf(path))
+        if (directory !== undefined && (path === realPath || existsSync(directory)))
+          inputs.add(directory);
+    // A link is searched when the loop reaches its real path.
+    if (realPath !== path || !isInside(root, path)) continue;
+    const skippedNames = skippedDirectoriesOf([...paths, path]);
+    const isSkipped = (directory: string): boolean =>
+      skippedNames.includes(basename(directory)) || ignored?.has(directory) === true;
+    const files = statSync(path).isDirectory()
+      ? listFiles(path, isSkipped)
+      : [{ path, isLink: false }];
+    for (const link of files.filter(({ isLink }) => isLink)) inputs.add(link.path);
+    for (const base of basesOf(path)) inputs.add(resolve(path, base));
+    for (const input of chartInputsOf(path)) inputs.add(input);
+    // Flux and Argo CD objects can point to any path, which is known only after rendering.
+    needsWholeRepository ||=
+      followsGitOps && files.some((file) => !file.isLink && hasGitOpsObject(file.path));
+  }
+  if (!needsWholeRepository) return [...inputs];
+  await beforeRead?.(root);
+  return [...inputs, root];
+}
+
+/** @throws ManifestError for a kustomization whose bases `listInputs` cannot know, or that reads `.git`. */
+export async function requireValidKustomizations(project: string): Promise<void> {
+  // The loop also visits the bases that it adds.
+  const directories = new Set([await realpath(locationOf(project))]);
+  for (const directory of directories) {
+    const file = findKustomizationFile(directory);
+    if (file === undefined) continue;
+    const kustomization = readKustomization(file);
+    // Kustomize itself refuses a file outside the directory.
+    const gitFile = listNamedFiles(directory, kustomization).find(
+      (it) => isInside(directory, it) && !isInWorkTree(directory, it),
+    );
+    if (gitFile !== undefined)
+      throw new ManifestError(`${portablePath('.', gitFile)} leads out of the repository`);
+    for (const base of listStrings(kustomization, baseFields)) {
+      const path = resolve(directory, base);
+      if (existsSync(path)) directories.add(await realpath(path));
+    }
+  }
+}

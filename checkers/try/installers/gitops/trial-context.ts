@@ -1,0 +1,71 @@
+// Connects the renderer of deliveries to a trial: its cluster, its settings and its rules.
+import { defaultRelease } from '../../../../apiserver/releases/release.js';
+import { findFluxInstallation } from '../../../repository/flux/flux-installation.js';
+import type {
+  Delivery,
+  DeliveryContext,
+  ProjectContext,
+  Release,
+} from '../../../repository/model/delivery.js';
+import type { Trial } from '../../trial/trial.js';
+import { HelmRelease, listCapabilities, recordPulledCharts } from '../helm.js';
+
+export interface GitOpsContext extends DeliveryContext {
+  /** The current run of `frontdesk try`, with its cluster. */
+  readonly trial: Trial;
+}
+
+export function createGitOpsContext(project: ProjectContext, trial: Trial): GitOpsContext {
+  const { signal, namespace, localSources, base, kubernetesVersion } = trial.settings;
+  return {
+    ...project,
+    trial,
+    signal,
+    manifests: trial.origins,
+    flux: findFluxInstallation(trial.origins.listCurrentManifests()),
+    defaultNamespace: namespace,
+    localSources,
+    comparesRevisions: base !== undefined,
+    hasOneCluster: true,
+    listCapabilities: () => ({
+      kubeVersion: kubernetesVersion ?? defaultRelease.name,
+      // CRDs are left out, so that a chart has the same output in both versions.
+      apiVersions: [...listCapabilities(trial, { includesCrds: false })],
+    }),
+    templateRelease: (release, flags) =>
+      helmOf(release, trial).template(trial, {
+        verb: 'install',
+        chart: release.chart,
+        values: release.values,
+        // Without a digest, the output is not reused. Argo CD too gets new random values for each
+        // commit. With --base, those of an unchanged chart must not count as an effect of the change.
+        digest: base === undefined ? undefined : release.digest,
+        flags,
+      }),
+  };
+}
+
+/** Lets the report hide the Secrets of a delivery, and name the charts that were pulled for it. */
+export function recordDelivery({ objects, pulledCharts = [] }: Delivery, trial: Trial): void {
+  trial.addSecrets(objects);
+  recordPulledCharts(trial, pulledCharts);
+}
+
+/** A `HelmRelease` remembers what its last deployment has found, so each release keeps its own. */
+const helmByRelease = new WeakMap<Release, HelmRelease>();
+
+/** Returns the object that runs the Helm commands for a release. */
+export function helmOf(release: Release, trial: Trial): HelmRelease {
+  let helm = helmByRelease.get(release);
+  if (helm === undefined) {
+    const { name, namespace, owner, displayPath, workspace, askedApis, downloads } = release;
+    const declaration =
+      downloads.chart && trial.origins.sourceOf({ object: trial.nameOfManifest(owner) });
+    helm = new HelmRelease(name, displayPath, workspace, askedApis, {
+      namespace,
+      downloads: { ...downloads, declaration },
+    });
+    helmByRelease.set(release, helm);
+  }
+  return helm;
+}
