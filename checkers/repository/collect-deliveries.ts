@@ -7,7 +7,6 @@
 import { getObject, getObjects } from '../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { groupKindOf, isKind } from '../group-kind.js';
 import { describeObject } from '../report.js';
@@ -28,6 +27,7 @@ import {
 import { findFluxInstallation } from './flux/flux-installation.js';
 import { NotRendered } from './model/not-rendered.js';
 import { dependenciesOf, targetOf } from './flux/flux-sources.js';
+import type { RenderedManifest } from './model/rendering.js';
 
 const maxNesting = 16;
 const maxDeliveries = 5000;
@@ -51,7 +51,7 @@ export interface CollectOptions {
   /** Is called before a rendering is used. @throws NotRendered to reject it. */
   readonly verify?: (key: string, content: DeliveryContent) => void;
   /** Resolves to the objects of a HelmRelease. Without it, they are not known. */
-  readonly previewRelease?: (release: FluxRelease) => Promise<readonly SourceManifest[]>;
+  readonly previewRelease?: (release: FluxRelease) => Promise<readonly RenderedManifest[]>;
   /** Is called with each outcome, before the objects that it delivers are rendered. */
   readonly onDelivery?: (delivery: Delivery) => void;
 }

@@ -15,11 +15,10 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { groupKindOf } from '../../group-kind.js';
 import { findKustomization } from '../kustomize/program.js';
-import type { Rendering } from '../model/rendering.js';
+import type { RenderedManifest, Rendering } from '../model/rendering.js';
 import { isUrl } from '../project-format.js';
 import { portablePath } from '../root.js';
 import {
@@ -316,7 +315,7 @@ async function renderSource(
   }
 }
 
-function inNamespace(manifest: SourceManifest, namespace: string): SourceManifest {
+function inNamespace(manifest: RenderedManifest, namespace: string): RenderedManifest {
   const needsNamespace = !manifest.object.metadata.namespace && namespace !== '';
   return needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
 }
@@ -354,6 +353,7 @@ async function load(application: KubeObject, context: DeliveryContext): Promise<
     errors: renderings.flatMap(({ errors }) => errors),
     omissions,
     omittedCharts,
+    trees: renderings.flatMap((it) => it.trees ?? []),
     pulledCharts: renderings.flatMap((it) => it.pulledCharts ?? []),
     ...(remote.length > 0 && {
       remoteBases: {

@@ -10,15 +10,12 @@ import {
   isSet,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import {
-  ManifestError,
-  readManifests,
-  type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { inApplyOrder } from '../../../client/apply/apply-order.js';
 import type { ManifestSet } from '../../../client/manifests/manifests.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { groupKindOf, isKind } from '../../group-kind.js';
+import type { RenderedManifest } from '../model/rendering.js';
 import { formatOf } from '../project-format.js';
 import { locationOf } from '../project-inputs.js';
 import { isInside } from '../root.js';
@@ -95,9 +92,9 @@ export async function readEntryDirectory(
 
 /** The directory's own Kustomization applies it again, and then reports the mistakes in its variables. */
 function withInlineVariables(
-  manifests: readonly SourceManifest[],
+  manifests: readonly RenderedManifest[],
   own: KubeObject | undefined,
-): readonly SourceManifest[] {
+): readonly RenderedManifest[] {
   const postBuild = getObject(own, 'spec', 'postBuild');
   if (isSet(postBuild, 'substituteFrom')) return manifests;
   const values = new Map(Object.entries(getStringMap(postBuild, 'substitute')));

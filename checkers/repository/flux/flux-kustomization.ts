@@ -15,10 +15,14 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { findKustomization, findKustomizationFile } from '../kustomize/program.js';
 import { readYamlOrEmpty } from '../helm/chart-dependencies.js';
-import { toSource, type RenderError, type Rendering } from '../model/rendering.js';
+import {
+  toSource,
+  type RenderedManifest,
+  type RenderError,
+  type Rendering,
+} from '../model/rendering.js';
 import { portablePath } from '../root.js';
 import {
   withCommonMetadata,
@@ -101,10 +105,11 @@ function overlayFieldsOf(
   return { namespace, namePrefix, nameSuffix, patches, images, components };
 }
 
-const describeUndecrypted = ({ source, position }: SourceManifest): RenderError => ({
+const describeUndecrypted = (manifest: RenderedManifest): RenderError => ({
   type: 'unspecific',
-  message: `${source}: the Secret is encrypted with SOPS, but the Kustomization has no spec.decryption`,
-  source: toSource(position),
+  manifest,
+  message: `${manifest.source}: the Secret is encrypted with SOPS, but the Kustomization has no spec.decryption`,
+  source: toSource(manifest.position),
 });
 
 async function load(object: KubeObject, context: DeliveryContext): Promise<DeliveryContent> {
@@ -131,6 +136,7 @@ async function load(object: KubeObject, context: DeliveryContext): Promise<Deliv
     manifests: substituted.manifests.map((it) => withCommonMetadata(it, spec)),
     errors: [...built.errors, ...undecrypted.map(describeUndecrypted), ...substituted.errors],
     mistakes: substituted.mistakes,
+    trees: built.trees ?? [],
     remoteBases: built.remoteBases,
     variables: substituted.variables,
   };

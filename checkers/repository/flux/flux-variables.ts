@@ -12,11 +12,7 @@ import {
   getStringMap,
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import {
-  ManifestError,
-  readManifests,
-  type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { correctTypo, suggest } from '../../suggest-name.js';
 import type {
@@ -27,7 +23,12 @@ import type {
 } from '../model/delivery.js';
 import { isEncrypted } from '../model/encryption.js';
 import { hiddenValueFor } from '../model/hidden-values.js';
-import { toSource, type LikelyMistake, type Target } from '../model/rendering.js';
+import {
+  toSource,
+  type LikelyMistake,
+  type RenderedManifest,
+  type Target,
+} from '../model/rendering.js';
 import { describeMissingData, readData, targetOf } from './flux-sources.js';
 import { envsubst, ExpansionLimitError, ExpressionError } from './envsubst.js';
 
@@ -73,14 +74,14 @@ export function readVariables(object: KubeObject, context: DeliveryContext): Var
   };
 }
 
-export function isDisabledFor({ object: { metadata } }: SourceManifest): boolean {
+export function isDisabledFor({ object: { metadata } }: RenderedManifest): boolean {
   const labelsAndAnnotations = { ...metadata.labels, ...metadata.annotations };
   return labelsAndAnnotations['kustomize.toolkit.fluxcd.io/substitute'] === 'disabled';
 }
 
 /** Applies the `postBuild` of a Kustomization to what it has built. */
 export function substituteVariables(
-  manifests: readonly SourceManifest[],
+  manifests: readonly RenderedManifest[],
   variables: Variables,
 ): Substituted & Pick<DeliveryContent, 'variables'> {
   const { absentSources } = variables;
@@ -103,7 +104,7 @@ export function substituteVariables(
   };
 }
 
-export const labelOf = ({ object }: SourceManifest): string =>
+export const labelOf = ({ object }: RenderedManifest): string =>
   `${object.kind} ${object.metadata.name ?? ''}`;
 
 /**
@@ -116,7 +117,7 @@ const mayBeInAbsentSource = (name: string, { absentSources, values }: Variables)
   );
 
 function substituteIn(
-  manifest: SourceManifest,
+  manifest: RenderedManifest,
   variables: Variables,
   onUse: (use: VariableUse) => void,
 ): Substituted {
@@ -145,12 +146,13 @@ function substituteIn(
     return { manifests: [{ ...manifest, object }], errors: [], mistakes: listMistakes() };
   } catch (error) {
     const message = describeError(error, manifest);
-    const errors = [{ type: 'unspecific', message, source: toSource(manifest.position) } as const];
+    const source = toSource(manifest.position);
+    const errors = [{ type: 'unspecific', message, source, manifest } as const];
     return { manifests: [], errors, mistakes: listMistakes() };
   }
 }
 
-function describeError(error: unknown, { source }: SourceManifest): string {
+function describeError(error: unknown, { source }: RenderedManifest): string {
   if (error instanceof ManifestError) return `${source} is not valid YAML with its variables`;
   if (error instanceof ExpansionLimitError)
     return `${source}: postBuild exceeds its limit: ${error.message}`;
@@ -160,13 +162,14 @@ function describeError(error: unknown, { source }: SourceManifest): string {
 
 function describeUndefined(
   name: string,
-  manifest: SourceManifest,
+  manifest: RenderedManifest,
   variables: Variables,
 ): LikelyMistake {
   const { kind, metadata } = manifest.object;
   const effect = variables.isStrict ? 'Flux fails to build' : 'it is empty in';
   return {
     type: 'variable-not-expanded',
+    use: { manifest, name },
     severity: variables.isStrict ? 'error' : 'warning',
     message: `postBuild does not define "${name}", so ${effect} ${kind} ${metadata.name ?? ''}`,
     advice:

@@ -6,13 +6,12 @@ import { join } from 'node:path';
 import { isSet } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import type { TemplateOutput } from '../helm/helm-output.js';
 import { renderKustomization } from '../kustomize/program.js';
 import { withCommonMetadata, type FluxRelease, type RenderContext } from '../model/delivery.js';
-import type { Rendering } from '../model/rendering.js';
+import type { RenderedManifest, Rendering } from '../model/rendering.js';
 
 export async function postRender(
   { manifests, directoryCrds }: Pick<TemplateOutput, 'manifests' | 'directoryCrds'>,
@@ -20,7 +19,7 @@ export async function postRender(
   context: RenderContext,
 ): Promise<Rendering> {
   const { overlays = [], spec = {}, includesHooks = false } = release.postRender ?? {};
-  const isLeftAlone = ({ object }: SourceManifest): boolean =>
+  const isLeftAlone = ({ object }: RenderedManifest): boolean =>
     directoryCrds.includes(object) ||
     (!includesHooks && isSet(object, 'metadata', 'annotations', 'helm.sh/hook'));
   let changed = manifests.filter((it) => !isLeftAlone(it));
@@ -37,16 +36,16 @@ export async function postRender(
 
 /** @throws UsageError with kustomize's message. */
 async function applyOverlay(
-  manifests: readonly SourceManifest[],
+  manifests: readonly RenderedManifest[],
   overlay: JsonObject,
   { signal, directory: parent }: RenderContext,
-): Promise<SourceManifest[]> {
+): Promise<RenderedManifest[]> {
   const directory = await mkdtemp(join(parent, 'post-render-'));
   const documents = manifests.map(({ object }) => stringifyYaml(object));
   await writeFile(join(directory, 'objects.yaml'), documents.join('---\n'));
   const kustomization = { ...overlay, resources: ['objects.yaml'] };
   await writeFile(join(directory, 'kustomization.yaml'), stringifyJson(kustomization));
-  return (await renderKustomization(directory, signal)).map(({ object }) => {
+  return (await renderKustomization(directory, signal, { isOffline: true })).map(({ object }) => {
     const original = manifests.find(
       (it) => it.object.kind === object.kind && it.object.metadata.name === object.metadata.name,
     );

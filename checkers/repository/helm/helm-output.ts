@@ -1,18 +1,14 @@
 // Reads what Helm prints: the objects of `helm template` with their files, and its errors.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import {
-  ManifestError,
-  readManifests,
-  type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { isCrd } from '../../../client/apply/apply-order.js';
-import { toSource, type RenderError } from '../model/rendering.js';
+import { toSource, type RenderedManifest, type RenderError } from '../model/rendering.js';
 import { portablePath } from '../root.js';
 import { isTemplateFile, type TemplateFiles } from './template-files.js';
 
 export interface TemplateOutput {
   /** The chart's objects, including its hooks. */
-  readonly manifests: SourceManifest[];
+  readonly manifests: RenderedManifest[];
   /**
    * The CRDs in `crds/`, which Helm installs before it renders the templates, and never upgrades:
    * https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
@@ -38,7 +34,7 @@ export function parseTemplateOutput(
   templates: TemplateFiles,
   chartName: string,
 ): TemplateOutput {
-  const manifests: SourceManifest[] = [];
+  const manifests: RenderedManifest[] = [];
   const directoryCrds: KubeObject[] = [];
   const readErrors: RenderError[] = [];
   const templateFiles = new Set<string>();
@@ -49,7 +45,16 @@ export function parseTemplateOutput(
     try {
       const read = readManifests(Buffer.from(fileOutput), `the output of ${source}`);
       const found = read.map(({ object }) => object);
-      manifests.push(...found.map((object) => ({ object, source, position })));
+      for (const { object, origin } of read) {
+        const file = position?.file ?? template;
+        const written = origin && {
+          file,
+          document: origin.parsed,
+          path: origin.path,
+          value: object,
+        };
+        manifests.push({ object, source, position, written });
+      }
       if (sourceInCrdsDirectory.test(fileOutput)) directoryCrds.push(...found.filter(isCrd));
       if (found.length > 0 && isTemplateFile(position)) templateFiles.add(position.file);
     } catch (error) {

@@ -16,7 +16,12 @@ import { getText, readYamlOrEmpty } from './chart-dependencies.js';
 import { unpackChart } from './chart-files.js';
 import { listInputs } from '../project-inputs.js';
 import { isInside, portablePath } from '../root.js';
-import { describeFileReference, findFileReference } from './schema-references.js';
+import {
+  describeFileReference,
+  findFileReference,
+  hasRemoteReference,
+  readSchemas,
+} from './schema-references.js';
 import { digestOf } from '../model/render-cache.js';
 import type { DeliveryContext, ProjectContext, Release } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
@@ -113,6 +118,7 @@ export async function prepareRelease(
     digest,
     chartName: chart.name,
     chartDigest: chart.digest,
+    hasRemoteSchema: chart.hasRemoteSchema,
     askedApis,
     mayDefineGroup,
   };
@@ -133,7 +139,8 @@ export async function prepareChart(
   const unpacked =
     pulled?.directory ??
     (isArchive(complete.path) ? await unpackChart(complete.path, directory) : complete.path);
-  const reference = await findFileReference(unpacked, directory);
+  const schemas = await readSchemas(unpacked, directory);
+  const reference = findFileReference(schemas);
   if (reference !== undefined) throw new NotRendered(describeFileReference(reference));
   const { contents, isEdited } = readChartFiles(unpacked, request);
   const groups = new Set([...contents.values()].flatMap(listCrdGroups));
@@ -144,6 +151,7 @@ export async function prepareChart(
     name: getText(readYamlOrEmpty(join(unpacked, 'Chart.yaml')), 'name'),
     digest: digestOf(...[...contents].flat()),
     complete,
+    hasRemoteSchema: hasRemoteReference(schemas),
     askedApis: await findAskedApis(unpacked, directory),
     mayDefineGroup: (group) => hasArchives || groups.has(group),
   };

@@ -10,7 +10,8 @@ import { listSubcharts } from './chart-dependencies.js';
 import { unpackChart } from './chart-files.js';
 import { listStrings } from '../kustomize/named-files.js';
 
-const keywords = ['$ref', '$dynamicref', '$recursiveref', '$schema', '$id', 'id'];
+const referenceKeywords = ['$ref', '$dynamicref', '$recursiveref', '$schema'];
+const keywords = [...referenceKeywords, '$id', 'id'];
 
 /** An identifier such as `/properties/image` is common, and names no file. */
 function leadsToFile(reference: string): boolean {
@@ -24,24 +25,32 @@ function leadsToFile(reference: string): boolean {
   });
 }
 
-/** Resolves to the first such reference of a chart or its subcharts. `directory` is for temporary files. */
-export async function findFileReference(
-  chart: string,
-  directory: string,
-): Promise<string | undefined> {
+/** Helm downloads any other schema that is not a part of the chart's own, except a meta-schema. */
+const isLocal = (reference: string): boolean =>
+  reference.startsWith('#') || /^https?:\/\/json-schema\.org\/(?:draft|schema)/.test(reference);
+
+/** Resolves to the schemas of a chart and of its subcharts. `directory` is for temporary files. */
+export async function readSchemas(chart: string, directory: string): Promise<Json[]> {
   // Safe because JSON.parse returns JSON. Helm rejects a schema that is not JSON.
-  const schema = fallBackOnError(
-    null,
-    () => JSON.parse(decodeText(readFileSync(join(chart, 'values.schema.json')))) as Json,
-  );
-  let reference = listStrings(schema, keywords).find(leadsToFile);
+  const schemas = [
+    fallBackOnError(
+      null,
+      () => JSON.parse(decodeText(readFileSync(join(chart, 'values.schema.json')))) as Json,
+    ),
+  ];
   for (const { path } of listSubcharts(chart)) {
     const subchart =
       isArchive(path) && statSync(path).isFile() ? await unpackChart(path, directory) : path;
-    reference ??= await findFileReference(subchart, directory);
+    schemas.push(...(await readSchemas(subchart, directory)));
   }
-  return reference;
+  return schemas;
 }
+
+export const findFileReference = (schemas: Json[]): string | undefined =>
+  listStrings(schemas, keywords).find(leadsToFile);
+
+export const hasRemoteReference = (schemas: Json[]): boolean =>
+  !listStrings(schemas, referenceKeywords).every(isLocal);
 
 export const describeFileReference = (reference: string): string =>
   `the reference ${JSON.stringify(reference)} of a values.schema.json leads out of the repository`;

@@ -170,7 +170,7 @@ function listImplicitResources(path: string, repository: Repository): string[] {
 const isFluxKustomization = ({ value }: SourceField): boolean =>
   stringAt(value, 'apiVersion').startsWith(fluxGroup);
 
-function emptyContent(file: string): SourceField {
+export function emptyContent(file: string): SourceField {
   const document = parseDocument({ text: '\n', format: 'yaml', firstLine: 1, firstColumn: 1 });
   return { file, document, path: [], value: null };
 }

@@ -40,6 +40,8 @@ export interface Reference {
   readonly at: SourceField;
   /** The path or the URL, as it is written. */
   readonly name: string;
+  /** The directory to which the path is relative. */
+  readonly directory: string;
   readonly role: PathRole;
   readonly target: Target;
 }
@@ -82,7 +84,8 @@ export const listReferences = (
       if (typeof at.value !== 'string' || (at.value === '' && !mayBeDirectory(role))) return [];
       // A generator's file may be given as KEY=PATH.
       const name = member.endsWith('files') ? at.value.replace(/^[^=]+=/, '') : at.value;
-      return [{ at, name, role, target: findTarget(name, role, context) }];
+      const target = findTarget(name, role, context);
+      return [{ at, name, directory: context.directory, role, target }];
     }),
   );
 

@@ -1,8 +1,9 @@
 // Renders a kustomization, and finds the file of each object. Kustomize gives that in an annotation:
 // https://kubectl.docs.kubernetes.io/references/kustomize/kustomization/buildmetadata/
-import { readFileSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { mkdtemp, realpath, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
 import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import {
   isJsonObject,
@@ -12,12 +13,13 @@ import {
 import {
   readDocuments,
   type FilePosition,
-  type SourceDocument,
   type SourceManifest,
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { selectFields, SourceFiles, stringAt, type SourceField } from '../source-files.js';
 import { findKustomization, findKustomizationFile, renderKustomization } from './program.js';
 import { portablePath } from '../root.js';
+import type { Tree } from './tree.js';
 
 export const originAnnotation = 'config.kubernetes.io/origin';
 
@@ -50,10 +52,12 @@ async function findPositions(
 ): Promise<Map<string, FilePosition>> {
   const wrapper = await writeWrapper(findKustomization(path) ?? path, temporaryDirectory);
   const positions = new Map<string, FilePosition>();
-  const positionOf = createOriginReader(wrapper);
+  const sources = new SourceFiles();
   for (const { object } of await renderKustomization(wrapper, signal)) {
-    const position = positionOf(object);
-    if (position !== undefined) positions.set(keyOf(object), position);
+    const file = readOriginFile(object, wrapper);
+    if (file === undefined) continue;
+    const origin = findOrigin(object, [file], sources);
+    positions.set(keyOf(object), origin === undefined ? { file } : positionOf(object, origin));
   }
   return positions;
 }
@@ -82,31 +86,56 @@ export function readOriginFile(object: JsonObject, directory: string): string | 
   return resolve(directory, getString(origin, 'path') || getString(origin, 'configuredIn'));
 }
 
-/** Returns a function that reads the origin annotations of a build of `directory`. */
-export function createOriginReader(
-  directory: string,
-): (object: KubeObject) => FilePosition | undefined {
-  const documentsByFile = new Map<string, SourceDocument[]>();
-  return (object) => {
-    const file = readOriginFile(object, directory);
-    if (file === undefined) return undefined;
-    const documents =
-      documentsByFile.get(file) ?? fallBackOnError([], () => readDocuments(readFileSync(file)));
-    documentsByFile.set(file, documents);
-    return { file, line: findLine(object, documents) };
-  };
+/** An annotation can be overwritten, so its file is used only if the tree has it. */
+export function findFileInTree(named: string | undefined, { roles }: Tree): string | undefined {
+  if (named === undefined || roles.has(named)) return named;
+  const file = fallBackOnError('', () => realpathSync.native(named));
+  return roles.has(file) ? file : undefined;
 }
 
-/**
- * Returns the line of the object's document, if exactly one matches. Names are matched as
- * substrings, because overlays add prefixes and suffixes.
- */
-function findLine(object: KubeObject, documents: readonly SourceDocument[]): number | undefined {
-  const [only, ...others] = documents.filter(
-    ({ value }) =>
-      isJsonObject(value) &&
-      value['kind'] === object.kind &&
-      getString(object, 'metadata', 'name').includes(getString(value, 'metadata', 'name')),
+/** The name of a written object, or of a generator's entry. */
+export const writtenNameOf = ({ value }: SourceField): string =>
+  stringAt(value, 'metadata', 'name') || stringAt(value, 'name');
+
+/** Returns the object in one of the files, or the generator's entry, that a built object comes from. */
+export function findOrigin(
+  object: JsonObject,
+  files: readonly string[],
+  sources: SourceFiles,
+): SourceField | undefined {
+  const kind = stringAt(object, 'kind');
+  const generator = `${kind}Generator`;
+  const all = files.flatMap((file) => sources.objectsOf(file));
+  const sameKind = all.flatMap((it) =>
+    [kind, generator].includes(stringAt(it.value, 'kind')) ? it : selectFields(it, generator),
   );
-  return others.length === 0 ? only?.line : undefined;
+  // A patch may have changed the kind.
+  return findClosestName(object, sameKind.length === 0 && files.length === 1 ? all : sameKind);
+}
+
+/** Overlays add prefixes and suffixes, so the longest name within the object's own is the best. */
+function findClosestName(
+  object: JsonObject,
+  candidates: readonly SourceField[],
+): SourceField | undefined {
+  const name = stringAt(object, 'metadata', 'name');
+  const namespace = stringAt(object, 'metadata', 'namespace');
+  const scoreOf = (candidate: SourceField): number => {
+    const written = writtenNameOf(candidate);
+    const isInNamespace = stringAt(candidate.value, 'metadata', 'namespace') === namespace;
+    return (name.includes(written) ? written.length : 0) + (isInNamespace ? 0.5 : 0);
+  };
+  return candidates.reduce<SourceField | undefined>(
+    (best, next) => (best === undefined || scoreOf(next) > scoreOf(best) ? next : best),
+    undefined,
+  );
+}
+
+/** The line is given only if the origin is certainly the object's own document. */
+export function positionOf(object: JsonObject, origin: SourceField): FilePosition {
+  const isOwnDocument =
+    origin.path.length === 0 &&
+    stringAt(origin.value, 'kind') === object['kind'] &&
+    stringAt(object, 'metadata', 'name').includes(writtenNameOf(origin));
+  return { file: origin.file, line: isOwnDocument ? contentLineOf(origin.document) : undefined };
 }

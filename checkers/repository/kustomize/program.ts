@@ -11,7 +11,7 @@ import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-envi
 import { inApplyOrder } from '../../../client/apply/apply-order.js';
 import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { Command } from '../../command.js';
+import { runRenderer, type RendererEnd } from '../run-renderer.js';
 import { kustomizationNames } from './fields.js';
 
 /** Matches kustomize's deprecation warnings, and klog lines such as `W0102 10:00:00 …`. */
@@ -84,6 +84,7 @@ export const noProgramReason = 'neither kubectl nor kustomize is on PATH';
 
 export interface RunOptions {
   readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number | undefined;
   /** Lifts kustomize's load restrictor. The caller must have checked each path. */
   readonly readsAnyFile?: boolean;
   /** Keeps git from cloning a base that the caller has not recognized as remote. */
@@ -97,7 +98,7 @@ export type RunResult =
 
 /** @throws The signal's reason if it is aborted. */
 export async function runKustomize(directory: string, options: RunOptions): Promise<RunResult> {
-  const { signal, readsAnyFile = false, isOffline = false } = options;
+  const { signal, timeoutMs, readsAnyFile = false, isOffline = false } = options;
   const env = {
     ...isolatedEnvironment(devNull),
     // A kuberc file can give kubectl default flags, including those that enable plugins.
@@ -105,22 +106,35 @@ export async function runKustomize(directory: string, options: RunOptions): Prom
     ...(isOffline && { GIT_ALLOW_PROTOCOL: '' }),
   };
   const flags = readsAnyFile ? ['--load-restrictor=LoadRestrictionsNone'] : [];
-  const run = async (command: readonly string[]): Command['ended'] => {
-    const end = await new Command(command, { env, signal, output: { type: 'capture' } }).ended;
-    signal?.throwIfAborted();
-    return end;
-  };
+  const run = (command: readonly string[]): Promise<RendererEnd> =>
+    runRenderer(command, { env, signal, timeoutMs });
   for (const renderer of renderers) {
     const end = await run([...renderer, ...flags, resolve(directory)]);
     if (end.type === 'not-started') continue;
+    if (end.type === 'timed-out')
+      return {
+        type: 'failed',
+        command: renderer.join(' '),
+        reason: `the build ${end.description}`,
+      };
     if (end.exitCode === 0) return { type: 'built', output: end.stdout };
     // The shim of a version manager is on PATH even if it has no program to run.
     const help = await run([...renderer, '--help']);
-    if (help.type === 'not-started' || help.exitCode !== 0) continue;
+    if (help.type !== 'exited' || help.exitCode !== 0) continue;
     const reason = extractErrorMessage(end.stderr) || end.description;
     return { type: 'failed', command: renderer.join(' '), reason };
   }
   return { type: 'no-program' };
+}
+
+export class BuildFailure extends UsageError {
+  /** Kustomize's own message. */
+  readonly reason: string;
+
+  constructor(message: string, reason: string) {
+    super(message);
+    this.reason = reason;
+  }
 }
 
 /**
@@ -130,15 +144,15 @@ export async function runKustomize(directory: string, options: RunOptions): Prom
 export async function renderKustomization(
   path: string,
   signal?: AbortSignal,
-  { readsAnyFile = false }: Pick<RunOptions, 'readsAnyFile'> = {},
+  options: Omit<RunOptions, 'signal'> = {},
 ): Promise<SourceManifest[]> {
   const directory = requireKustomization(path);
-  const result = await runKustomize(directory, { signal, readsAnyFile });
+  const result = await runKustomize(directory, { ...options, signal });
   if (result.type === 'no-program') throw new UsageError(describeMissingProgram(directory));
   if (result.type === 'failed') {
     const { command, reason } = result;
     const advice = adviseOnFlags(reason, command, directory);
-    throw new UsageError(`${command} ${directory} failed: ${reason}${advice}`);
+    throw new BuildFailure(`${command} ${directory} failed: ${reason}${advice}`, reason);
   }
   // The line numbers of the rendered text would not help the user.
   const manifests = readManifests(Buffer.from(result.output), directory);

@@ -63,6 +63,8 @@ export interface Tree {
   readonly roles: ReadonlyMap<string, TreeRole>;
   /** A file that is included twice is listed twice. */
   readonly resources: readonly string[];
+  /** The paths of all layers, and of the kustomizations that provide plugins. */
+  readonly references: readonly Reference[];
   /** Each of these fails the build. */
   readonly mistakes: readonly Finding[];
   readonly obstacles: readonly Obstacle[];
@@ -94,6 +96,7 @@ class TreeReader {
   readonly #layers: Layer[] = [];
   readonly #roles = new Map<string, TreeRole>();
   readonly #resources: string[] = [];
+  readonly #references: Reference[] = [];
   readonly #mistakes: Finding[] = [];
   readonly #obstacles: Obstacle[] = [];
   readonly #restricted: Reference[] = [];
@@ -112,6 +115,7 @@ class TreeReader {
       layers: this.#layers,
       roles: this.#roles,
       resources: this.#resources,
+      references: this.#references,
       mistakes: this.#mistakes,
       obstacles: this.#obstacles,
       restricted: this.#restricted,
@@ -162,6 +166,7 @@ class TreeReader {
 
   #checkTarget(reference: Reference, owner: Kustomization): void {
     const { at, name, target } = reference;
+    this.#references.push(reference);
     if (target.type === 'file' && !isInside(owner.directory, target.file))
       this.#restricted.push(reference);
     if (target.type === 'remote')

@@ -67,6 +67,8 @@ export interface PreparedChart {
   readonly name: string;
   readonly digest: string;
   readonly complete: CompleteChart;
+  /** Whether Helm would download a part of a values.schema.json. */
+  readonly hasRemoteSchema: boolean;
   readonly askedApis: AskedApis;
   readonly mayDefineGroup: (group: string) => boolean;
 }

@@ -4,12 +4,10 @@
 import { availableParallelism } from 'node:os';
 import { getStringMap } from '../../../apiserver/apimachinery/field-accessors.js';
 import type { JsonObject, KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import type {
-  FilePosition,
-  SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
+import type { FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import type { ObjectName } from '../../report.js';
+import type { Tree } from '../kustomize/tree.js';
 import type {
   AskedApis,
   Capabilities,
@@ -21,7 +19,7 @@ import type {
 import type { KnownManifests } from './known-manifests.js';
 import type { RenderCache } from './render-cache.js';
 import type { NotRendered } from './not-rendered.js';
-import type { LikelyMistake, Rendering, Target } from './rendering.js';
+import type { LikelyMistake, RenderedManifest, Rendering, Target } from './rendering.js';
 import type { Location, SourceResolver } from './source-resolver.js';
 import type { FieldTable } from './spec-fields.js';
 
@@ -40,6 +38,10 @@ export interface ProjectContext {
 
 export interface RenderContext extends ProjectContext {
   readonly signal: AbortSignal | undefined;
+  /** Is called with each tree before it is built. @throws NotRendered to prevent that. */
+  readonly requireBuildable?: (tree: Tree) => void;
+  /** Whether no schema of a chart may make Helm open a connection. */
+  readonly isOffline?: boolean;
 }
 
 /** Without a known release, each field has the value of the older ones. */
@@ -91,6 +93,7 @@ export interface Release {
   readonly chartName: string;
   /** The digest of the chart's files, without the values. */
   readonly chartDigest: string;
+  readonly hasRemoteSchema: boolean;
   /** The APIs that the templates look up in `.Capabilities.APIVersions`. */
   readonly askedApis: AskedApis;
   /** Whether the chart's text may have a CRD of the API group. It needs no rendering. */
@@ -272,13 +275,13 @@ export interface Delivery extends DeliveryContent {
 export const ancestryOf = (delivery: Delivery | undefined): string[] =>
   delivery === undefined ? [] : [delivery.key, ...ancestryOf(delivery.parent)];
 
-export function withMetadata(manifest: SourceManifest, fields: JsonObject): SourceManifest {
+export function withMetadata(manifest: RenderedManifest, fields: JsonObject): RenderedManifest {
   const { object } = manifest;
   return { ...manifest, object: { ...object, metadata: { ...object.metadata, ...fields } } };
 }
 
 /** Adds the labels and annotations of a Flux object's `spec.commonMetadata`. */
-export function withCommonMetadata(manifest: SourceManifest, spec: JsonObject): SourceManifest {
+export function withCommonMetadata(manifest: RenderedManifest, spec: JsonObject): RenderedManifest {
   const fields = (['labels', 'annotations'] as const).flatMap((field) => {
     const added = getStringMap(spec, 'commonMetadata', field);
     const merged = { ...manifest.object.metadata[field], ...added };

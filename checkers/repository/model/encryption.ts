@@ -6,9 +6,9 @@ import {
   type Json,
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
-import type { SourceManifest } from '../../../apiserver/apimachinery/manifest-reader.js';
 import type { FieldPath } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { hasHiddenValue, hiddenValueFor } from './hidden-values.js';
+import type { RenderedManifest } from './rendering.js';
 
 export const isEncrypted = (text: string): boolean => text.includes('ENC[');
 
@@ -23,7 +23,7 @@ function replaceEncrypted(value: Json | undefined, field: string): Json | undefi
 }
 
 /** Removes the SOPS metadata. A Secret keeps its keys, so that references to them can be checked. */
-export function withoutEncryption(manifest: SourceManifest): SourceManifest {
+export function withoutEncryption(manifest: RenderedManifest): RenderedManifest {
   if (!isSet(manifest.object, 'sops')) return manifest;
   const object = { ...manifest.object };
   delete object['sops'];

@@ -33,5 +33,8 @@ export class RenderCache {
   readonly directories = new Outputs<Rendering>();
   readonly charts = new Outputs<PreparedChart>();
   readonly builds = new Outputs<KubeObject[]>();
+  /** The runs of Helm without a cluster. */
+  readonly templates = new Outputs<{ stdout: string; error: string | undefined }>();
+  /** The runs of Helm against a cluster. */
   readonly helmOutputs = new Outputs<{ stdout: string; stderr: string; exitCode: number }>();
 }

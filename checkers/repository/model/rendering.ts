@@ -6,7 +6,9 @@ import type {
 } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { Source } from '../../report.js';
+import type { Tree } from '../kustomize/tree.js';
 import { portablePath } from '../root.js';
+import type { SourceField } from '../source-files.js';
 
 /** The object that a reference names. */
 export interface Target {
@@ -17,7 +19,15 @@ export interface Target {
 
 /** A failure of kustomize, Helm or a substitution, with which the controller would fail too. */
 export type RenderError = { readonly message: string; readonly source?: Source | undefined } & (
-  | { readonly type: 'unspecific' }
+  | {
+      readonly type: 'unspecific';
+      /** Kustomize's own message, with real paths, if a build has failed. */
+      readonly buildFailure?: string;
+      /** The run of a `helmCharts` entry that has failed, with Helm's own message. */
+      readonly helmFailure?: { readonly run: HelmRun; readonly text: string };
+      /** The object in which a variable could not be substituted. */
+      readonly manifest?: RenderedManifest;
+    }
   /** `message` may have only the start of `fullText`. */
   | { readonly type: 'helm'; readonly fullText: string }
 );
@@ -35,6 +45,8 @@ export interface LikelyMistake {
   readonly advice?: string;
   readonly severity?: 'error' | 'warning';
   readonly target?: Target;
+  /** The object that uses an undefined variable, and that variable. */
+  readonly use?: { readonly manifest: RenderedManifest; readonly name: string };
   readonly source?: Source | undefined;
 }
 
@@ -47,8 +59,30 @@ interface RemoteBases {
   readonly editsDigest: string;
 }
 
+/** One `helm template`, which can be repeated to find the cause of a mistake in its output. */
+export interface HelmRun {
+  /** The chart's directory or archive in the repository. */
+  readonly chart: string;
+  /** What Helm gets, which is a copy if dependencies were added or files left out. */
+  readonly path: string;
+  /** The name of the release, and the flags other than --values. */
+  readonly args: readonly string[];
+  /** A later one takes precedence. `file` is undefined for inline values. */
+  readonly values: readonly { readonly content: Buffer; readonly file?: string | undefined }[];
+}
+
+/** A manifest that remembers where it comes from. */
+export interface RenderedManifest extends SourceManifest {
+  /** The object before any edit: in its file, as a generator's entry, or in Helm's output. */
+  readonly written?: SourceField | undefined;
+  /** It is set if `written` is in the output of this run. */
+  readonly helmRun?: HelmRun | undefined;
+}
+
 export interface Rendering {
-  readonly manifests: readonly SourceManifest[];
+  readonly manifests: readonly RenderedManifest[];
+  /** The kustomizations that were built, or that have failed. */
+  readonly trees?: readonly Tree[];
   readonly errors: readonly RenderError[];
   readonly remoteBases?: RemoteBases | undefined;
 }

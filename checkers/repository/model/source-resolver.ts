@@ -6,9 +6,11 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { KustomizationIndex } from '../kustomize/kustomization-index.js';
 import { findRepositoryRoot, isInside, isInWorkTree, portablePath } from '../root.js';
 import { reportReading, type Reading } from '../readings.js';
 import { correctTypo } from '../../suggest-name.js';
+import { SourceFiles } from '../source-files.js';
 import type { PulledChart } from './chart.js';
 import { NotRendered } from './not-rendered.js';
 
@@ -101,17 +103,21 @@ interface ResolverOptions {
   readonly workTree: string;
   readonly onRead?: ((reading: Reading) => void) | undefined;
   readonly onWarning?: (text: string) => void;
+  /** The files that the caller has already parsed. */
+  readonly sources?: SourceFiles;
 }
 
 export class SourceResolver {
   readonly #options: ResolverOptions;
   readonly root: string;
+  readonly kustomizations: KustomizationIndex;
   readonly #remotes: readonly string[];
   readonly #defaultBranches: readonly string[];
 
   /** `root` is a real path. */
   constructor(root: string, options: ResolverOptions) {
     this.root = root;
+    this.kustomizations = new KustomizationIndex({ root, trustsBases: false }, [], options.sources);
     this.#options = options;
     this.#remotes = readRemotes(options.workTree);
     const remoteHead = readGitFile(options.workTree, 'refs/remotes/origin/HEAD');

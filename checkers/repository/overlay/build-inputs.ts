@@ -1,6 +1,6 @@
-// Finds the files that kustomize reads for a kustomization, and checks that all are in the repository.
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, isAbsolute, join, resolve } from 'node:path';
+// Lists the files to copy for the build of a tree, and checks that all are in the repository.
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import {
   getObject,
   getObjects,
@@ -15,19 +15,14 @@ import {
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
+import { uniqueBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import type { Kustomization, Reference } from '../kustomize/kustomization.js';
 import { findKustomizationFile } from '../kustomize/program.js';
 import { readYamlOrEmpty } from '../helm/chart-dependencies.js';
-import { listHelmCharts } from '../helm/helm-charts.js';
-import {
-  listNamedFiles,
-  listNames,
-  listStrings,
-  pluginFields,
-  readKustomization,
-} from '../kustomize/named-files.js';
+import { listNamedFiles, readKustomization } from '../kustomize/named-files.js';
+import type { Tree } from '../kustomize/tree.js';
 import { isFile } from '../project-format.js';
-import { isInside } from '../root.js';
 import { remoteBase } from '../kustomize/fields.js';
 import { digestOf } from '../model/render-cache.js';
 import { NotRendered } from '../model/not-rendered.js';
@@ -64,82 +59,75 @@ export interface BuildInputs {
 }
 
 /**
- * @param kustomization Takes the place of the directory's own kustomization.yaml.
+ * @param own Takes the place of the content of the tree's top kustomization.
  * @param onNeededFile Is called with each file that a kustomization names.
  * @throws NotRendered if the build needs anything from outside the repository.
  * @throws ManifestError if a kustomization is invalid.
  */
 export function listBuildInputs(
-  directory: string,
-  kustomization: JsonObject,
+  tree: Tree,
+  own: JsonObject,
   repository: SourceResolver,
   onNeededFile?: (file: string) => void,
 ): BuildInputs {
-  const { layers, links, neededFiles } = walkBases(
-    directory,
-    kustomization,
-    repository,
-    onNeededFile,
-  );
-  const withPlugins = layers.filter(({ content }) => listStrings(content, pluginFields).length > 0);
-  const namedByPlugins = withPlugins.flatMap((it) => listNamedFiles(it.directory, it.content));
-  const besidePlugins = withPlugins
-    .flatMap((it) => listEntries(it.directory, () => false).filter(isFile))
-    .map((file) => repository.confine(file));
-  return {
-    files: new Set([...neededFiles, ...besidePlugins]),
-    links,
-    namedFiles: new Set([...neededFiles, ...namedByPlugins]),
-    kustomizations: byDirectory(layers),
-    hasPlugins: withPlugins.length > 0,
-    remoteBases: layers.flatMap(({ urls }) => urls),
-    localParts: byDirectory(layers.filter(({ urls }) => urls.length > 0)),
-  };
-}
-
-/** One kustomization of a build. */
-interface Layer {
-  readonly directory: string;
-  /** The kustomization without its remote bases. */
-  readonly content: JsonObject;
-  /** The remote bases. */
-  readonly urls: readonly string[];
-}
-
-const byDirectory = (layers: readonly Layer[]): Map<string, JsonObject> =>
-  new Map(layers.map(({ directory, content }) => [directory, content]));
-
-/** Visits a kustomization and its local bases, and collects the files that they name. */
-function walkBases(
-  directory: string,
-  kustomization: JsonObject,
-  repository: SourceResolver,
-  onNeededFile?: (file: string) => void,
-): { layers: Layer[]; links: Map<string, string>; neededFiles: string[] } {
   const links = new Map<string, string>();
-  const neededFiles: string[] = [];
-  const addNeeded = (file: string): void => {
-    repository.confine(file);
-    onNeededFile?.(file);
-    neededFiles.push(file);
-  };
-  // The loop also visits the bases that it adds.
-  const layers: Layer[] = [{ directory, ...withoutRemoteBases(kustomization) }];
-  for (const layer of layers)
-    for (const path of listNamedPaths(layer.directory, layer.content, repository)) {
-      const realPath = repository.confine(path);
-      const baseFile = isFile(path) ? undefined : findKustomizationFile(realPath);
-      if (isFile(path)) addNeeded(path);
-      if (baseFile === undefined) continue;
-      if (realPath !== path) {
-        onNeededFile?.(join(path, basename(baseFile)));
-        links.set(path, realPath);
-      }
-      if (layers.some((it) => it.directory === realPath)) continue;
-      addNeeded(baseFile);
-      layers.push({ directory: realPath, ...withoutRemoteBases(readKustomization(baseFile)) });
+  const namedFiles = new Set<string>();
+  for (const reference of tree.references) {
+    requireLocal(reference, repository);
+    const { target } = reference;
+    const path = resolve(reference.directory, reference.name);
+    if (target.type === 'file') {
+      onNeededFile?.(path);
+      namedFiles.add(path);
+    } else if (target.type === 'kustomization') {
+      // The paths in a kustomization that does not parse have not been checked.
+      const { error, value } = repository.kustomizations.read(target.file).content.document;
+      if (error !== undefined || !isJsonObject(value)) readKustomization(target.file);
+      if (dirname(target.file) !== path) links.set(path, dirname(target.file));
+      onNeededFile?.(join(path, basename(target.file)));
+      namedFiles.add(target.file);
     }
-  return { layers, links, neededFiles };
+  }
+  const parts = uniqueBy(tree.layers, ({ kustomization }) => kustomization)
+    .toReversed()
+    .map(({ kustomization }) => ({
+      directory: kustomization.directory,
+      ...withoutRemoteBases(kustomization === tree.top ? own : contentOf(kustomization)),
+    }));
+  const byDirectory = (all: typeof parts): Map<string, JsonObject> =>
+    new Map(all.map(({ directory, content }) => [directory, content]));
+  const withPlugins = tree.references.filter(({ role }) => role === 'plugin');
+  const besidePlugins = [...new Set(withPlugins.map(({ directory }) => directory))]
+    .flatMap((directory) => listEntries(directory, () => false).filter(isFile))
+    .map((file) => repository.confine(file));
+  // The tree has more files than its references if a patch changes the configuration of a plugin.
+  const ofPlugins = withPlugins.length > 0 ? [...tree.roles.keys()].filter(isFile) : [];
+  return {
+    files: new Set([...namedFiles, ...besidePlugins, ...ofPlugins]),
+    links,
+    namedFiles,
+    kustomizations: byDirectory(parts),
+    hasPlugins: withPlugins.length > 0,
+    remoteBases: parts.flatMap(({ urls }) => urls),
+    localParts: byDirectory(parts.filter(({ urls }) => urls.length > 0)),
+  };
+}
+
+const contentOf = ({ content }: Kustomization): JsonObject =>
+  isJsonObject(content.value) ? content.value : {};
+
+/** @throws NotRendered unless the build can go on without leaving the repository. */
+function requireLocal(
+  { at, name, directory, target }: Reference,
+  repository: SourceResolver,
+): void {
+  if (target.type === 'outside')
+    throw new NotRendered(
+      `${repository.describe(resolve(directory, name))} leads out of the repository`,
+    );
+  // A remote base is left out of the build, and a remote values file concerns only its chart.
+  const isOptional = ['resources', 'bases', 'helmCharts'].includes(String(at.path[0]));
+  if (target.type === 'remote' && !isOptional) throw new NotRendered(describeRemoteBase(name));
 }
 
 /** A remote component or patch stays, because it would change the local objects too. */
@@ -191,26 +179,6 @@ export function digestOfFiles(path: string, repository: SourceResolver): string 
   const files = listLocalFiles(path, repository);
   repository.markRead(files);
   return digestOf(...files.flatMap((it) => [repository.describe(it), readFileSync(it)]));
-}
-
-/** Returns the absolute paths of a kustomization's bases and files. @throws NotRendered */
-function listNamedPaths(directory: string, content: JsonObject, repository: SourceResolver) {
-  const { bases, files: ownFiles } = listNames({ ...content, helmCharts: undefined });
-  // A chart's inline values may have any key, and a remote values file concerns only that chart.
-  const files = [
-    ...ownFiles,
-    ...listHelmCharts(directory, content).flatMap((it) => it.valuesFiles),
-  ];
-  const remote =
-    bases.find((it) => remoteBase.test(it)) ?? files.find((it) => /^https?:/i.test(it));
-  if (remote !== undefined) throw new NotRendered(describeRemoteBase(remote));
-  // A `path` such as `/spec/selector` may name a field.
-  const names = [...bases, ...files].filter((it) => !isAbsolute(it) || existsSync(it));
-  const paths = names.map((it) => resolve(directory, it));
-  const outside = paths.find((path) => !isInside(repository.root, path));
-  if (outside !== undefined)
-    throw new NotRendered(`${repository.describe(outside)} leads out of the repository`);
-  return paths;
 }
 
 const withoutVersion = (image: string): string => image.replace(/(:[^/:@]*)?(@.*)?$/, '');

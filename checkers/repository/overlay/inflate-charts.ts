@@ -2,8 +2,6 @@
 // as ordinary resources. Its own --enable-helm would pull from any URL, and would pass a field such
 // as `releaseName` to Helm even if it is a flag. This follows kustomize's HelmChartInflationGenerator.
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdtemp, writeFile } from 'node:fs/promises';
-import { devNull } from 'node:os';
 import { dirname, join } from 'node:path';
 import {
   getBool,
@@ -15,24 +13,20 @@ import {
 } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
-import {
-  decodeText,
-  type FilePosition,
-  type SourceManifest,
-} from '../../../apiserver/apimachinery/manifest-reader.js';
+import { decodeText, type FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
-import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
 import { findProgram } from '../../../runtime/programs.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
-import { Command } from '../../command.js';
+import { HelmFailure, runHelmTemplate } from '../helm/helm-template.js';
 import { findKustomizationFile } from '../kustomize/program.js';
 import type { Capabilities, PulledChart } from '../model/chart.js';
+import type { HelmRun, RenderedManifest } from '../model/rendering.js';
 import { isFile, isUrl } from '../project-format.js';
 import { isInside } from '../root.js';
 import { parseVersion } from '../helm/remote-chart.js';
 import { findMistake, listHelmCharts, type HelmChartEntry } from '../helm/helm-charts.js';
-import { errorOf, parseTemplateOutput } from '../helm/helm-output.js';
+import { parseTemplateOutput } from '../helm/helm-output.js';
 import { digestOf } from '../model/render-cache.js';
 import { TemplateFiles } from '../helm/template-files.js';
 import type { OmittedChart, RenderContext } from '../model/delivery.js';
@@ -52,7 +46,7 @@ interface Declaration extends HelmChartEntry {
 }
 
 /** The file from which kustomize reads one object of a chart. */
-export interface GeneratedFile extends Pick<SourceManifest, 'position'> {
+export interface GeneratedFile extends Pick<RenderedManifest, 'position' | 'written' | 'helmRun'> {
   readonly content: Buffer;
   /** The namespace of the release. It is empty if nothing names one. */
   readonly namespace: string;
@@ -138,7 +132,7 @@ const generatorFields = new Map([
 
 /** Kustomize runs a kustomization's generators before its charts, but after its resources. */
 function rejectEarlierMerge(
-  { object: { kind, metadata } }: SourceManifest,
+  { object: { kind, metadata } }: RenderedManifest,
   declaration: Declaration,
   kustomization: JsonObject,
 ): void {
@@ -157,10 +151,11 @@ function rejectEarlierMerge(
   );
 }
 
-function toFile({ object, position }: SourceManifest, { namespace }: Declaration): GeneratedFile {
+function toFile(manifest: RenderedManifest, { namespace }: Declaration): GeneratedFile {
+  const { object, position, written, helmRun } = manifest;
   const annotations = { ...object.metadata.annotations, [helmGeneratedAnnotation]: 'true' };
   const marked = { ...object, metadata: { ...object.metadata, annotations } };
-  return { content: Buffer.from(stringifyJson(marked)), position, namespace };
+  return { content: Buffer.from(stringifyJson(marked)), position, written, helmRun, namespace };
 }
 
 function describeOmission(
@@ -180,7 +175,7 @@ const failureOf = ({ label }: Declaration, reason: string): UsageError =>
 async function render(
   declaration: Declaration,
   context: InflationContext,
-): Promise<{ manifests: SourceManifest[]; pulled: readonly PulledChart[] }> {
+): Promise<{ manifests: RenderedManifest[]; pulled: readonly PulledChart[] }> {
   const { cache, repository } = context;
   const mistake = findMistake(declaration);
   if (mistake !== undefined) throw failureOf(declaration, mistake);
@@ -193,20 +188,22 @@ async function render(
   );
   const values = listValues(declaration, ownValues, pulled?.directory ?? path);
   const args = [releaseNameOf(declaration), ...listFlags(declaration, context)];
+  if (context.isOffline === true && chart.hasRemoteSchema) args.push('--skip-schema-validation');
+  const helmRun = { chart: path, path: chart.path, args, values };
   // An unchanged chart keeps its random values, which must not count as an effect of the change.
-  const { stdout, stderr, exitCode } = await cache.helmOutputs.get(
-    digestOf(chart.digest, ...args, ...values),
-    () => runHelm([...args, chart.path], values, context),
-    (output) => output.exitCode === 0,
+  const { stdout, error: failure } = await cache.templates.get(
+    digestOf(chart.digest, ...args, ...values.map(({ content }) => content)),
+    () => runHelmTemplate(helmRun, context),
+    (result) => result.error === undefined,
   );
-  if (exitCode !== 0)
-    throw failureOf(declaration, `helm template failed: ${errorOf(stderr).trim()}`);
+  if (failure !== undefined) throw new HelmFailure(declaration.label, helmRun, failure);
   const templates = new TemplateFiles(path, pulled && declaration.position);
   const output = parseTemplateOutput(stdout, templates, declaration.name);
   const [error] = output.readErrors;
   if (error !== undefined) throw failureOf(declaration, error.message);
   repository.markRead(output.templateFiles, 'template');
-  return { manifests: output.manifests, pulled: chart.complete.dependencies.concat(pulled ?? []) };
+  const manifests = output.manifests.map((it) => ({ ...it, helmRun }));
+  return { manifests, pulled: chart.complete.dependencies.concat(pulled ?? []) };
 }
 
 /** @throws NotRendered */
@@ -252,29 +249,38 @@ function enforceLoadRestrictor(declaration: Declaration, { repository }: RenderC
 }
 
 /** @throws NotRendered */
-function readValuesFiles(declaration: Declaration, { repository }: RenderContext): Buffer[] {
+function readValuesFiles(
+  declaration: Declaration,
+  { repository }: RenderContext,
+): HelmRun['values'] {
   const { fields, valuesFiles } = declaration;
   const url = getString(fields, 'valuesFile');
   if (isUrl(url)) throw new NotRendered(`its values file ${hideUrlSecrets(url)} is remote`);
   return valuesFiles.map((file) => {
     const path = repository.confine(file);
-    if (isFile(path)) return readFileSync(path);
+    if (isFile(path)) return { content: readFileSync(path), file: path };
     throw failureOf(declaration, `${repository.describe(file)} does not exist`);
   });
 }
 
-/** Returns the contents of the values files for Helm, in which a later one takes precedence. */
-function listValues({ fields }: Declaration, own: readonly Buffer[], chart: string): Buffer[] {
+/** Returns the values files for Helm, in which a later one takes precedence. */
+function listValues(
+  { fields }: Declaration,
+  own: HelmRun['values'],
+  chart: string,
+): HelmRun['values'] {
   const inline = getObject(fields, 'valuesInline') ?? {};
   if (Object.keys(inline).length === 0) return [...own];
-  const inlineFile = Buffer.from(stringifyJson(inline));
+  const inlineFile = { content: Buffer.from(stringifyJson(inline)) };
   const main = own.slice(0, getString(fields, 'valuesFile') === '' ? 0 : 1);
   const additional = own.slice(main.length);
   switch (getString(fields, 'valuesMerge')) {
     case 'replace':
       return [inlineFile, ...additional];
     case 'merge': {
-      const defaults = [join(chart, 'values.yaml')].filter(isFile).map((it) => readFileSync(it));
+      const defaults = [join(chart, 'values.yaml')]
+        .filter(isFile)
+        .map((file) => ({ content: readFileSync(file), file }));
       return [inlineFile, ...(main.length > 0 ? main : defaults), ...additional];
     }
     default:
@@ -307,20 +313,4 @@ function listFlags({ fields, namespace }: Declaration, capabilities: Capabilitie
     ...(kubeVersion === '' ? [] : [`--kube-version=${kubeVersion}`]),
     ...(apis.length === 0 ? [] : [`--api-versions=${apis.sort().join()}`]),
   ];
-}
-
-async function runHelm(args: readonly string[], values: readonly Buffer[], context: RenderContext) {
-  const { signal } = context;
-  const directory = await mkdtemp(join(context.directory, 'values-'));
-  const command = ['helm', 'template', ...args];
-  for (const [index, content] of values.entries()) {
-    const file = join(directory, `values-${index + 1}.yaml`);
-    await writeFile(file, content);
-    command.push(`--values=${file}`);
-  }
-  const env = { ...isolatedEnvironment(devNull), HELM_CACHE_HOME: directory, HELM_DEBUG: 'false' };
-  const end = await new Command(command, { env, signal, output: { type: 'capture' } }).ended;
-  signal?.throwIfAborted();
-  if (end.type === 'exited') return end;
-  throw new NotRendered(`helm ${end.description}`);
 }

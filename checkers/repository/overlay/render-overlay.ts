@@ -1,17 +1,14 @@
-// Renders a directory that a Flux or Argo CD object points to. Such an object can have kustomize
-// settings of its own, such as `namePrefix` or `patches`, which are its `Overlay`. Both tools write
-// them into the directory's own kustomization.yaml, so this file builds a temporary copy.
+// Renders a directory that a Flux or Argo CD object points to. The object's `Overlay` changes the
+// directory's own kustomization, so a temporary copy is built.
 //
 // Only files of the repository are rendered. `repository.confine(path)` returns the real path, and
 // throws `NotRendered` if it leads outside. The report then lists the directory as not checked.
-import { readFileSync, statSync } from 'node:fs';
-import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
-import { dirname, join, relative, sep } from 'node:path';
-import { getObjects, isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { isEmpty } from '../../../apiserver/apimachinery/field-accessors.js';
 import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import {
   isJsonObject,
-  type Json,
   type JsonObject,
   type KubeObject,
 } from '../../../apiserver/apimachinery/kube-object.js';
@@ -27,21 +24,29 @@ import { UsageError } from '../../../runtime/flag-parser.js';
 import { findProgram } from '../../../runtime/programs.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import { groupKindOf } from '../../group-kind.js';
-import {
-  findKustomizationFile,
-  findUnsafeFlags,
-  renderKustomization,
-} from '../kustomize/program.js';
-import { findKustomizationField } from '../kustomize/fields.js';
+import { HelmFailure } from '../helm/helm-template.js';
+import { BuildFailure, findKustomizationFile, findUnsafeFlags } from '../kustomize/program.js';
 import { readKustomization } from '../kustomize/named-files.js';
-import type { Capabilities } from '../model/chart.js';
-import { toSource, type RenderError, type Rendering } from '../model/rendering.js';
+import type { Tree } from '../kustomize/tree.js';
+import {
+  toSource,
+  type RenderedManifest,
+  type RenderError,
+  type Rendering,
+} from '../model/rendering.js';
 import { portablePath } from '../root.js';
-import { createOriginReader, originAnnotation, readOriginFile } from '../kustomize/origins.js';
+import {
+  findFileInTree,
+  findOrigin,
+  originAnnotation,
+  positionOf,
+  readOriginFile,
+} from '../kustomize/origins.js';
 import { digestOf } from '../model/render-cache.js';
 import { withMetadata, type Build, type RenderContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
+import { buildCopy, digestOfCopy, type Copy } from './build-copy.js';
 import {
   describeRemoteBase,
   digestOfRemoteEdits,
@@ -56,6 +61,7 @@ import {
 } from './dependent-edits.js';
 import { helmGeneratedAnnotation, inflateCharts, type Inflation } from './inflate-charts.js';
 import { digestOfChartEdits, withOptionalPatches } from './optional-patches.js';
+import { readOverlay, type Overlay } from './overlay.js';
 
 /** Whether a file has manifests. An invalid file counts, so that its error is reported. */
 export const hasManifests = (file: string): boolean =>
@@ -94,27 +100,14 @@ export async function readFiles(
       message,
       source: toSource({ file, line }),
     }));
-  return { manifests: sets.flatMap((set) => set.manifests), errors };
+  return { manifests: sets.flatMap((set) => set.manifests).map(withWrittenObject), errors };
 }
 
-export interface Overlay {
-  /** The directory that the GitOps object names. */
-  readonly path: string;
-  /** Either that directory, if it is a kustomization, or the kustomizations and files below it. */
-  readonly entries: readonly string[];
-  /** Fields of a kustomization. `components` are relative to `path`. */
-  readonly fields: JsonObject;
-  /** Flux reads the top kustomization leniently, and lets each name any file of the repository. */
-  readonly isFlux?: boolean;
-  /**
-   * Whether it is built without a controller, which could give kustomize further flags. An object of a
-   * chart that has no namespace then gets that of its release.
-   */
-  readonly isProject?: boolean;
-  /** If set, `helmCharts` are rendered. Flux does not render them. */
-  readonly helm?: Capabilities;
-  /** Is called with each file of the repository that a kustomization names. It may throw. */
-  readonly onNeededFile?: (file: string) => void;
+function withWrittenObject(manifest: SourceManifest): RenderedManifest {
+  const { origin, object: value } = manifest;
+  if (origin === undefined) return manifest;
+  const { file, parsed: document, path } = origin;
+  return { ...manifest, written: { file: resolve(file), document, path, value } };
 }
 
 const isKustomization = (path: string): boolean => findKustomizationFile(path) !== undefined;
@@ -133,87 +126,63 @@ export function requireKustomize(): void {
 
 /** Runs kustomize, unless the entries are plain files that it would leave as they are. */
 export async function renderOverlay(overlay: Overlay, context: RenderContext): Promise<Build> {
+  const { tree, kustomization } = readOverlay(overlay, context.repository);
+  context.requireBuildable?.(tree);
+  const trees = [tree];
   const plainFiles = overlay.entries.filter((it) => !isKustomization(it));
   const plain = await readFiles(plainFiles, context.repository);
   const hasBases = plainFiles.length < overlay.entries.length;
   const hasFields = !Object.values(overlay.fields).every(isEmpty);
   if (plain.errors.length > 0 || !(hasBases || hasFields || hasDuplicates(plain))) {
     if (plain.errors.length === 0) context.repository.markRead(plainFiles);
-    return plain;
+    return { ...plain, trees };
   }
   requireKustomize();
   try {
-    return await build(overlay, context);
+    return { ...(await build(tree, kustomization, overlay, context)), trees };
   } catch (error) {
     if (!(error instanceof UsageError || error instanceof ManifestError)) throw error;
-    const flags = findUnsafeFlags(error.message);
+    const { message } = error;
+    const flags = findUnsafeFlags(message);
     if (flags !== undefined && overlay.isProject !== true)
       throw new NotRendered(`kustomize would need ${flags}`);
     const source = toSource({ file: findKustomizationFile(overlay.path) ?? '' });
-    return { manifests: [], errors: [{ type: 'unspecific', message: error.message, source }] };
+    const cause = {
+      ...(error instanceof BuildFailure && { buildFailure: error.reason }),
+      ...(error instanceof HelmFailure && { helmFailure: error.failure }),
+    };
+    return { manifests: [], errors: [{ type: 'unspecific', message, source, ...cause }], trees };
   }
-}
-
-/** Lists are appended, maps are merged, and an entry of `images` or `replicas` replaces its namesake. */
-function mergeField(name: string, own: JsonObject, added: Json | undefined): Json | undefined {
-  const current = own[name];
-  if (isJsonObject(current) && isJsonObject(added)) return { ...current, ...added };
-  if (!Array.isArray(current) || !Array.isArray(added)) return added;
-  if (name !== 'images' && name !== 'replicas') return [...current, ...added];
-  const addedNames = added.filter(isJsonObject).map((it) => it['name']);
-  return [...getObjects(own, name).filter((it) => !addedNames.includes(it['name'])), ...added];
-}
-
-/** Flux drops an unknown field, and accepts an unquoted tag such as 1.2, which kustomize rejects. */
-function asFluxReads(kustomization: JsonObject): JsonObject {
-  const known = Object.entries(kustomization).filter(
-    ([name]) => findKustomizationField(name) !== undefined,
-  );
-  const images = getObjects(kustomization, 'images').map((image) =>
-    typeof image['newTag'] === 'number' ? { ...image, newTag: String(image['newTag']) } : image,
-  );
-  return { ...Object.fromEntries(known), ...(images.length > 0 && { images }) };
-}
-
-/** Returns the directory's kustomization with the overlay's fields. @throws ManifestError */
-function editKustomization(
-  { entries, fields, isFlux = false, onNeededFile }: Overlay,
-  directory: string,
-  repository: SourceResolver,
-): JsonObject {
-  const file = entries.includes(directory) ? findKustomizationFile(directory) : undefined;
-  let own: JsonObject = { resources: entries.map((it) => `./${portablePath(directory, it)}`) };
-  if (file !== undefined) {
-    onNeededFile?.(file);
-    const value = readKustomization(repository.confine(file));
-    own = isFlux ? asFluxReads(value) : value;
-  }
-  const added = Object.entries({ ...fields, buildMetadata: ['originAnnotations'] })
-    .filter(([, value]) => !isEmpty(value))
-    .map(([name, value]) => [name, mergeField(name, own, value)] as const);
-  return { ...own, ...Object.fromEntries(added) };
 }
 
 /** Kustomize's errors have no codes. */
 const unloadableResource = /no such file or directory|MalformedYAMLError|already registered id/;
 
 /** @throws UsageError with kustomize's message. */
-async function build(overlay: Overlay, context: RenderContext): Promise<Build> {
+async function build(
+  tree: Tree,
+  kustomization: JsonObject,
+  overlay: Overlay,
+  context: RenderContext,
+): Promise<Build> {
   const { repository, cache } = context;
-  const directory = statSync(overlay.path).isDirectory() ? overlay.path : dirname(overlay.path);
-  const kustomization = editKustomization(overlay, directory, repository);
-  const inputs = listBuildInputs(directory, kustomization, repository, overlay.onNeededFile);
+  const { directory, file: ownFile } = tree.top;
+  if (overlay.entries.includes(directory)) {
+    overlay.onNeededFile?.(ownFile);
+    // This throws if the file is not valid YAML.
+    readKustomization(ownFile);
+  }
+  const inputs = listBuildInputs(tree, kustomization, repository, overlay.onNeededFile);
   const contents = new Map<string, Buffer>(
     [...inputs.files].map((file) => [file, readFileSync(file)]),
   );
-  const ownFile = findKustomizationFile(directory) ?? join(directory, 'kustomization.yaml');
   contents.set(ownFile, Buffer.from(stringifyJson(kustomization)));
   const charts =
     overlay.helm && (await inflateCharts(inputs.kustomizations, { ...context, ...overlay.helm }));
   for (const [file, { content }] of charts?.files ?? []) contents.set(file, content);
   const omittedCharts = charts?.omitted ?? [];
   const kustomizations = listEditedKustomizations(inputs, charts);
-  // The configuration of a plugin may name any path, and `listBuildInputs` does not check those.
+  // A patch can give the configuration of a plugin any path, which the tree does not show.
   const readsAnyFile = overlay.isFlux === true && !inputs.hasPlugins;
   const copyWith = (replaced: Kustomizations): Copy => {
     const files = [...replaced].map(
@@ -243,16 +212,14 @@ async function build(overlay: Overlay, context: RenderContext): Promise<Build> {
       throw isUnmatchedEdit(error) ? (omittedCharts[0]?.reason ?? error) : error;
     });
   repository.markRead([ownFile, ...inputs.namedFiles]);
-  const manifests = toManifests(objects, { directory, ownFile, charts }, overlay);
+  const manifests = toManifests(objects, tree, charts, overlay, repository);
   const urls = inputs.remoteBases;
-  const pulledCharts = charts?.pulled ?? [];
-  if (urls.length + omittedCharts.length === 0) return { manifests, errors: [], pulledCharts };
+  const whole = { manifests, errors: [], pulledCharts: charts?.pulled ?? [] };
+  if (urls.length + omittedCharts.length === 0) return whole;
   const editsDigest = digestOfRemoteEdits(inputs, objects);
   const chartEdits = digestOfChartEdits(inputs, objects);
   return {
-    manifests,
-    errors: [],
-    pulledCharts,
+    ...whole,
     omittedCharts: omittedCharts.map((chart) => ({
       ...chart,
       reason: mentionIncomplete(chart.reason, incomplete),
@@ -284,72 +251,32 @@ function mentionIncomplete(reason: NotRendered, incomplete: readonly KubeObject[
   return reason.withDetail(`also left out, for lack of a chart's value: ${names.join(', ')}`);
 }
 
-/** Gives each object of a build its position. */
+/** Gives each object of a build its origin. */
 function toManifests(
   objects: readonly KubeObject[],
-  {
-    directory,
-    ownFile,
-    charts,
-  }: { directory: string; ownFile: string; charts: Inflation | undefined },
+  tree: Tree,
+  charts: Inflation | undefined,
   { isProject = false }: Overlay,
-): SourceManifest[] {
+  { kustomizations: { sources } }: SourceResolver,
+): RenderedManifest[] {
+  const { directory, file: ownFile } = tree.top;
   const name = portablePath('.', directory) || '.';
-  const positionOf = createOriginReader(directory);
-  return objects.map((object) => {
-    const generated = charts?.files.get(readOriginFile(object, directory) ?? '');
-    const manifest = {
-      object: withoutBuildAnnotations(object),
-      source: `${name} (${object.kind} ${object.metadata.name ?? ''})`,
-      position: (generated ? generated.position : positionOf(object)) ?? { file: ownFile },
-    };
-    const namespace = isProject && !object.metadata.namespace && generated?.namespace;
-    return namespace ? withMetadata(manifest, { namespace }) : manifest;
+  return objects.map((built) => {
+    const object = withoutBuildAnnotations(built);
+    const source = `${name} (${object.kind} ${object.metadata.name ?? ''})`;
+    const named = readOriginFile(built, directory);
+    const generated = charts?.files.get(named ?? '');
+    if (generated !== undefined) {
+      const { position = { file: ownFile }, written, helmRun, namespace } = generated;
+      const manifest = { object, source, position, written, helmRun };
+      const needsNamespace = isProject && !object.metadata.namespace && namespace !== '';
+      return needsNamespace ? withMetadata(manifest, { namespace }) : manifest;
+    }
+    const file = findFileInTree(named, tree);
+    const written = findOrigin(object, file === undefined ? tree.resources : [file], sources);
+    const position = written === undefined ? { file: ownFile } : positionOf(object, written);
+    return { object, source, position, written };
   });
-}
-
-interface Copy extends Pick<BuildInputs, 'links'> {
-  /** The content of each file, by its path in the repository. */
-  readonly contents: ReadonlyMap<string, Buffer>;
-  readonly readsAnyFile: boolean;
-}
-
-const digestOfCopy = (directory: string, copy: Copy, repository: SourceResolver): string =>
-  digestOf(
-    `${repository.describe(directory)} ${copy.readsAnyFile}`,
-    ...[...copy.contents].flatMap(([file, content]) => [repository.describe(file), content]),
-    ...[...copy.links].flat().map((path) => repository.describe(path)),
-  );
-
-/** The copy has the layout of the repository. An error names the original files. */
-async function buildCopy(
-  path: string,
-  { contents, links, readsAnyFile }: Copy,
-  { repository, directory, signal }: RenderContext,
-): Promise<KubeObject[]> {
-  const root = await realpath(await mkdtemp(join(directory, 'build-')));
-  const inCopy = (original: string): string => join(root, relative(repository.root, original));
-  for (const [link, target] of links) {
-    await mkdir(inCopy(target), { recursive: true });
-    await mkdir(dirname(inCopy(link)), { recursive: true });
-    // A link below another one may already exist as the target's own directory.
-    await symlink(inCopy(target), inCopy(link), 'junction').catch(() => undefined);
-  }
-  for (const [file, content] of contents) {
-    await mkdir(dirname(inCopy(file)), { recursive: true });
-    await writeFile(inCopy(file), content);
-  }
-  try {
-    const manifests = await renderKustomization(inCopy(path), signal, { readsAnyFile });
-    return manifests.map(({ object }) => object);
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    const shownRoot = portablePath('.', repository.root);
-    const message = error.message.replaceAll(root + sep, shownRoot === '' ? '' : `${shownRoot}/`);
-    throw new UsageError(message.replaceAll(root, shownRoot || '.'));
-  } finally {
-    await rm(root, { recursive: true, force: true });
-  }
 }
 
 function withoutBuildAnnotations(object: KubeObject): KubeObject {

@@ -28,6 +28,7 @@ import { isInside } from '../../repository/root.js';
 import {
   describeFileReference,
   findFileReference,
+  readSchemas,
 } from '../../repository/helm/schema-references.js';
 import { listOf, valuesFilesOf } from '../input/values-files.js';
 import { sourceNotRenderedRule } from '../rules/installation/source-not-rendered.js';
@@ -121,7 +122,7 @@ function completeChart(
 
 /** Resolves to the directory to give to Helm, which would otherwise let a template read `.git`. */
 async function confineChart(chart: string, { directory }: Workspace): Promise<string> {
-  const reference = await findFileReference(chart, directory);
+  const reference = findFileReference(await readSchemas(chart, directory));
   if (reference !== undefined) throw new UsageError(describeFileReference(reference));
   if (!existsSync(join(chart, '.git'))) return chart;
   const copy = await mkdtemp(join(directory, 'chart-'));

@@ -6,8 +6,9 @@ import type { Diagnostic, Fix } from '../../../client/diagnostics/diagnostic.js'
 import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
 import { Locator } from '../../../client/diagnostics/locator.js';
 import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
-import { writtenNameOf, type BuiltObject } from '../../repository/kustomize/build-tree.js';
+import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
+import { writtenNameOf } from '../../repository/kustomize/origins.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import {
   readText,

@@ -1,11 +1,12 @@
 // Decides whether a tree needs a build, and runs the builds.
 import { mkdtemp, rm } from 'node:fs/promises';
-import { availableParallelism, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js';
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { buildTree, type Build } from '../../repository/kustomize/build-tree.js';
 import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.js';
+import { maxParallelRenderers } from '../../repository/run-renderer.js';
 import {
   selectFields,
   selectString,
@@ -29,10 +30,6 @@ export type TreeOutcome =
   /** The editor allows no program to run. */
   | { readonly type: 'untrusted' };
 
-/** A build needs about one core and up to several hundred MiB. */
-const maxParallelBuilds = 8;
-const buildTimeoutMs = 120_000;
-
 export async function findOutcomes(
   selected: readonly SelectedTree[],
   signal: AbortSignal | undefined,
@@ -52,7 +49,6 @@ export async function findOutcomes(
       await buildTree(each.tree, {
         sources,
         temporaryDirectory,
-        timeoutMs: buildTimeoutMs,
         signal,
       }),
     );
@@ -60,7 +56,7 @@ export async function findOutcomes(
   // The largest trees start first, so that none of them runs alone at the end.
   pending.sort((a, b) => b.tree.roles.size - a.tree.roles.size);
   try {
-    await inParallel(pending, build, Math.min(availableParallelism(), maxParallelBuilds));
+    await inParallel(pending, build, maxParallelRenderers);
   } finally {
     await rm(temporaryDirectory, { recursive: true, force: true });
   }

@@ -34,6 +34,10 @@ const rulesByMistake: Readonly<Record<LikelyMistake['type'], AnyRule>> = {
   'variable-not-expanded': variableNotExpandedRule,
 };
 
+function toProblem({ type, use: _, ...problem }: LikelyMistake): RuleProblem {
+  return problemOf(rulesByMistake[type], problem);
+}
+
 export function listProblems(
   all: readonly Delivery[],
   reconciled: Reconciled,
@@ -44,7 +48,7 @@ export function listProblems(
     // A source that was not rendered has a `mistake` if one is likely.
     const own = [...mistakes, ...omissions.flatMap(({ mistake }) => mistake ?? [])];
     return [
-      ...own.map(({ type, ...problem }) => problemOf(rulesByMistake[type], problem)),
+      ...own.map(toProblem),
       ...findMisspelledFields(delivery, trial),
       ...findInvalidFields(delivery, trial),
     ].map((it) => ({ ...it, object }));

@@ -1,0 +1,67 @@
+// Runs the user's `helm template` without a cluster.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { devNull } from 'node:os';
+import { join, resolve } from 'node:path';
+import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
+import { UsageError } from '../../../runtime/flag-parser.js';
+import type { RenderContext } from '../model/delivery.js';
+import { NotRendered } from '../model/not-rendered.js';
+import type { HelmRun } from '../model/rendering.js';
+import { portablePath } from '../root.js';
+import { runRenderer } from '../run-renderer.js';
+import { errorOf } from './helm-output.js';
+
+export interface HelmResult {
+  readonly stdout: string;
+  /** Helm's message, with the names of the values files. It is undefined after a success. */
+  readonly error: string | undefined;
+  /** Whether Helm was ended before it could name a cause. */
+  readonly isAborted?: boolean;
+}
+
+/** @throws NotRendered if Helm cannot be started. */
+export async function runHelmTemplate(
+  { path, args, values }: HelmRun,
+  { directory: parent, signal }: Pick<RenderContext, 'directory' | 'signal'>,
+  timeoutMs?: number,
+): Promise<HelmResult> {
+  const directory = mkdtempSync(join(parent, 'values-'));
+  try {
+    const copies = values.map(({ content, file }, index) => {
+      const copy = join(directory, `values-${index + 1}.yaml`);
+      writeFileSync(copy, content);
+      return { copy, name: file === undefined ? 'the inline values' : portablePath('.', file) };
+    });
+    const env = {
+      ...isolatedEnvironment(devNull),
+      HELM_CACHE_HOME: directory,
+      HELM_PLUGINS: join(directory, 'plugins'),
+      HELM_DEBUG: 'false',
+    };
+    const flags = copies.map(({ copy }) => `--values=${copy}`);
+    const command = ['helm', 'template', ...args, resolve(path), ...flags];
+    const end = await runRenderer(command, { env, signal, timeoutMs });
+    if (end.type === 'not-started') throw new NotRendered(`helm ${end.description}`);
+    // Go's runtime exits with code 2, as when it runs out of memory.
+    if (end.type === 'timed-out' || end.exitCode > 1)
+      return { stdout: '', error: `helm ${end.description}`, isAborted: true };
+    if (end.exitCode === 0) return { stdout: end.stdout, error: undefined };
+    const error = copies.reduce(
+      (text, { copy, name }) => text.replaceAll(copy, name),
+      errorOf(end.stderr).trim(),
+    );
+    return { stdout: end.stdout, error };
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+/** Helm has failed for an entry of `helmCharts`. */
+export class HelmFailure extends UsageError {
+  readonly failure: { readonly run: HelmRun; readonly text: string };
+
+  constructor(label: string, run: HelmRun, text: string) {
+    super(`${label}: helm template failed: ${text}`);
+    this.failure = { run, text };
+  }
+}

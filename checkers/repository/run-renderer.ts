@@ -1,0 +1,41 @@
+// Runs kustomize or `helm template`, within the limits that all renderings of a process share.
+import { availableParallelism } from 'node:os';
+import { withAnySignal } from '../../runtime/any-signal.js';
+import { ConcurrencyLimiter } from '../../runtime/concurrency-limiter.js';
+import { Command, type CommandEnd } from '../command.js';
+
+/** A rendering needs about one core and up to several hundred MiB. */
+export const maxParallelRenderers = Math.min(availableParallelism(), 8);
+
+/** A template can loop for ever. */
+const defaultTimeoutMs = 120_000;
+
+const limiter = new ConcurrencyLimiter({ maxActive: maxParallelRenderers, maxQueued: 1_000_000 });
+
+export interface RendererOptions {
+  readonly env: NodeJS.ProcessEnv;
+  readonly signal: AbortSignal | undefined;
+  /** It counts from the program's start, and not from the call. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export type RendererEnd = CommandEnd | { readonly type: 'timed-out'; readonly description: string };
+
+/** @throws The signal's reason if it is aborted. */
+export function runRenderer(
+  command: readonly string[],
+  { env, signal, timeoutMs = defaultTimeoutMs }: RendererOptions,
+): Promise<RendererEnd> {
+  return limiter.run(async () => {
+    signal?.throwIfAborted();
+    const timeout = AbortSignal.timeout(timeoutMs);
+    const end = await withAnySignal([timeout, signal ?? timeout], (either) => {
+      // These programs run only briefly, and by default spend a fifth of their time collecting garbage.
+      const options = { env: { GOGC: '400', ...env }, signal: either };
+      return new Command(command, { ...options, output: { type: 'capture' } }).ended;
+    });
+    signal?.throwIfAborted();
+    if (!timeout.aborted) return end;
+    return { type: 'timed-out', description: `did not end within ${timeoutMs / 1000} s` };
+  });
+}
