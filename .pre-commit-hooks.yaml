@@ -4,7 +4,8 @@
   description: Checks Kubernetes manifests with the API server's rules.
   entry: frontdesk validate
   language: node
-  types_or: [yaml, json]
+  # YAML, JSON, and the helpers of charts.
+  files: &files (?i)\.(ya?ml|json)$|(^|/)(Kustomization|templates/.*\.tpl)$
   # One process must see all the files, because one may have the CRD that another needs.
   require_serial: true
   # Otherwise, "Passed" would hide the warnings, such as one about a root that was not built.
@@ -14,6 +15,6 @@
   description: The same check with the frontdesk on PATH, so that nothing is built.
   entry: frontdesk validate
   language: system
-  types_or: [yaml, json]
+  files: *files
   require_serial: true
   verbose: true

@@ -18,3 +18,9 @@ export function groupBy<K, T>(items: readonly T[], keyOf: (item: T) => K): Map<K
 /** Keeps the first item with each key. */
 export const uniqueBy = <T>(items: readonly T[], keyOf: (item: T) => unknown): T[] =>
   [...groupBy(items, keyOf).values()].flatMap((same) => same.slice(0, 1));
+
+/** Returns the first item with the highest score. */
+export function maxBy<T>(items: readonly T[], scoreOf: (item: T) => number): T | undefined {
+  const scores = items.map(scoreOf);
+  return items[scores.indexOf(scores.reduce((a, b) => Math.max(a, b), -Infinity))];
+}

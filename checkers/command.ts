@@ -4,7 +4,7 @@ import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
-import { setTimeout as delay } from 'node:timers/promises';
+import { setImmediate, setTimeout as delay } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { isWindows, killProgram, shellExample, toInvocation } from '../runtime/programs.js';
 import { fallBackOnError } from './fall-back-on-error.js';
@@ -142,6 +142,8 @@ export class Command {
     void this.kill();
     removeBackgroundCommand(this);
     await Promise.race([pipesClosed, delay(maxDrainMs, undefined, { ref: false })]);
+    // If the event loop was blocked, the timer has fired before the pipes were read again.
+    await setImmediate();
     const stdout = finishStdout();
     const stderr = finishStderr();
     if (exit.type === 'error') return describeStartFailure(program, exit.error);

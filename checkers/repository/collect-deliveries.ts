@@ -10,6 +10,7 @@ import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import { inParallel } from '../../runtime/in-parallel.js';
 import { groupKindOf, isKind } from '../group-kind.js';
 import { describeObject } from '../report.js';
+import type { Tree } from './kustomize/tree.js';
 import { digestOf } from './model/render-cache.js';
 import { argoApplication, argoApplicationSet } from './argo/argo-application.js';
 import { fluxHelmRelease } from './flux/flux-helm-release.js';
@@ -48,12 +49,14 @@ export interface CollectOptions {
   readonly firstIndex: number;
   /** Whether an object is not rendered, and gets an empty delivery. */
   readonly isLeftOut?: (found: Found) => boolean;
+  /** Is called with each tree of an object before it is built. @throws NotRendered to prevent that. */
+  readonly requireBuildable?: (tree: Tree, found: Found) => void;
   /** Is called before a rendering is used. @throws NotRendered to reject it. */
   readonly verify?: (key: string, content: DeliveryContent) => void;
   /** Resolves to the objects of a HelmRelease. Without it, they are not known. */
   readonly previewRelease?: (release: FluxRelease) => Promise<readonly RenderedManifest[]>;
   /** Is called with each outcome, before the objects that it delivers are rendered. */
-  readonly onDelivery?: (delivery: Delivery) => void;
+  readonly onDelivery?: (delivery: Delivery, preview: readonly RenderedManifest[]) => void;
 }
 
 export interface Found extends Pick<
@@ -109,7 +112,10 @@ export async function collectDeliveries(
     for (const [item, delivery] of await renderAll(batch, { ...context, flux }, options)) {
       const outcome = toOutcome(item, delivery, context);
       outcomes.set(item.key, outcome);
-      options.onDelivery?.(outcome);
+      options.onDelivery?.(
+        outcome,
+        delivery instanceof NotRendered ? [] : (delivery.preview ?? []),
+      );
       const current = found.get(item.key) ?? item;
       if (delivery instanceof NotRendered) current.failedAtCount = countBefore;
       else {
@@ -121,14 +127,28 @@ export async function collectDeliveries(
   }
 }
 
+export class DeliveryLimitError extends Error {
+  /** The delivery that has exceeded the limit by what it delivers. */
+  readonly parent: Delivery | undefined;
+
+  constructor(message: string, parent: Delivery | undefined) {
+    super(message);
+    this.parent = parent;
+  }
+}
+
 /** A Kustomization can deliver itself under a new name without end. */
 function requireWithinLimits(key: string, parent: Delivery | undefined, count: number): void {
   if (ancestryOf(parent).length >= maxNesting)
-    throw new Error(
+    throw new DeliveryLimitError(
       `${key} is nested in ${maxNesting} other deliveries, which is the limit; does one deliver itself?`,
+      parent,
     );
   if (count >= maxDeliveries)
-    throw new Error(`${key} exceeds the limit of ${maxDeliveries} deliveries in one project`);
+    throw new DeliveryLimitError(
+      `${key} exceeds the limit of ${maxDeliveries} deliveries in one project`,
+      parent,
+    );
 }
 
 /** Returns the objects to render next. Those that may still get an input from another one wait. */
@@ -146,7 +166,7 @@ function chooseBatch(open: readonly Found[], { manifests }: DeliveryContext): Fo
       ({ kind, object }) => kind === fluxKustomization && object.name === 'flux-system',
     ),
     complete,
-    open.filter((it) => !untried.includes(it)),
+    open.filter(({ failedAtCount }) => failedAtCount !== undefined),
   ];
   return candidates.find((it) => it.length > 0) ?? chooseIncomplete(untried, countMissingData);
 }
@@ -177,13 +197,16 @@ type Rendered =
 async function renderAll(
   batch: readonly Found[],
   context: DeliveryContext,
-  { isLeftOut, verify, previewRelease }: CollectOptions,
+  { isLeftOut, requireBuildable, verify, previewRelease }: CollectOptions,
 ): Promise<Map<Found, Rendered>> {
   const results = new Map<Found, Rendered>(batch.map((item) => [item, noContent]));
   const render = async (item: Found): Promise<void> => {
     if (isLeftOut?.(item) === true) return;
     try {
-      const delivery = await item.kind.load(item.manifest, context);
+      const delivery = await item.kind.load(item.manifest, {
+        ...context,
+        requireBuildable: (tree) => requireBuildable?.(tree, item),
+      });
       verify?.(item.key, delivery);
       const { release } = delivery;
       const preview = release && previewRelease ? await previewRelease(release) : [];

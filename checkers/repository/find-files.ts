@@ -63,14 +63,14 @@ export async function findFiles(
   return found;
 }
 
-/** Returns the kustomizations below a directory. What cannot be read is left out. */
-export async function findKustomizationFiles(
+/** Returns the YAML and JSON files below a directory. What cannot be read is left out. */
+export async function listYamlFiles(
   directory: string,
   isExcluded: (path: string) => boolean,
   mayRunGit = true,
 ): Promise<string[]> {
   const found: FoundFiles = { files: [], errors: [], roots: [] };
-  const isWanted = (name: string): boolean => kustomizationNames.includes(name);
+  const isWanted = isYamlOrJson;
   await searchDirectory(directory, { found, isWanted, isExcluded, mayRunGit, hasIgnored: false });
   return found.files;
 }

@@ -10,6 +10,7 @@ import {
   type Json,
 } from '../../apiserver/apimachinery/kube-object.js';
 import { decodeText } from '../../apiserver/apimachinery/text-encoding.js';
+import { stringifyYaml } from '../../apiserver/apimachinery/yaml/writer.js';
 import { maxDocumentLength } from '../../client/diagnostics/check-file.js';
 import { memberAt, type FieldPath } from '../../client/diagnostics/problem.js';
 import { fallBackOnError } from '../fall-back-on-error.js';
@@ -74,6 +75,17 @@ export const parseFields = (file: string, text: string): SourceField[] =>
   [...parseDocuments(text, maxDocumentLength)]
     .filter(({ value, error }) => value !== null || error !== undefined)
     .map((document) => ({ file, document, path: [], value: document.value }));
+
+/** Returns an object as a document, without the cost of parsing its text again. */
+export const toDocument = (value: Json): ParsedDocument => ({
+  text: stringifyYaml(value),
+  format: 'yaml',
+  firstLine: 1,
+  firstColumn: 1,
+  value,
+  error: undefined,
+  overwritesKeys: false,
+});
 
 interface ParsedFile {
   readonly unsavedText: string | undefined;

@@ -3,17 +3,20 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { uniqueBy } from '../append.js';
 import { findFiles, type ExcludeMatcher } from '../repository/find-files.js';
+import type { Deployed } from './deployed/deployed.js';
 import { FileRoles } from './file-roles.js';
 import { createDiskHost, type Host } from './host.js';
 import { fileInput, skippedInput, stdinInput, stdinName, type Input } from './input.js';
 import {
-  realPathOf,
   selectRequestedTree,
   selectTrees,
   type SelectedTree,
+  type Selection,
 } from './kustomize/select-trees.js';
 import { TreeInputs } from './kustomize/tree-inputs.js';
 import { findOutcomes } from './kustomize/tree-outcome.js';
+import type { Run } from './run.js';
+import { realPathOf, surveyRepositories, type SurveyedRepository } from './survey.js';
 import type { Diagnostic } from './types.js';
 
 export interface Inputs {
@@ -28,65 +31,110 @@ export interface Inputs {
   readonly partlyCheckedRoots: ReadonlySet<string>;
   readonly errors: readonly string[];
   readonly isExcluded: (file: string) => boolean;
+  /** The charts and deliveries of each repository that has any. */
+  readonly deployed: readonly Deployed[];
+  /** Removes the temporary files. */
+  readonly close: () => void;
 }
 
 export interface InputOptions {
   readonly paths: readonly string[];
   readonly kustomize: readonly string[];
-  readonly matchesExclude: ExcludeMatcher;
+  readonly run: Run;
   readonly signal: AbortSignal | undefined;
   readonly host?: Host;
-  /** Replaces the builds. */
+  /** Replaces the builds of the roots. */
   readonly findOutcomes?: typeof findOutcomes;
+  /** Whether charts and deliveries are left out, because no program may run now. */
+  readonly skipsDeployed?: boolean;
 }
 
 export async function collectInputs(options: InputOptions): Promise<Inputs> {
-  const { paths, kustomize, matchesExclude, signal, host = createDiskHost() } = options;
+  const { paths, run, host = createDiskHost() } = options;
   const searches = await Promise.all(
-    paths.filter((path) => path !== '-').map((path) => search(path, matchesExclude, host)),
+    paths.filter((path) => path !== '-').map((path) => search(path, run.matchesExclude, host)),
   );
+  const roles = new FileRoles();
+  const directories = ['.', ...searches.flatMap(({ directory }) => directory ?? [])];
+  const isExcluded = (file: string): boolean =>
+    file !== stdinName && directories.some((it) => run.matchesExclude(file, it));
+  const repositories = await surveyRepositories(searches, isExcluded, roles, host);
+  const deployed: Deployed[] = [];
+  const close = (): void => {
+    for (const each of deployed) each.close();
+  };
+  try {
+    for (const surveyed of options.skipsDeployed === true ? [] : repositories) {
+      const { charts, gitOps } = surveyed;
+      if (charts.length + gitOps.deliveries.size + gitOps.releases.size === 0) continue;
+      const { renderDeployed } = await import('./deployed/render-deployed.js');
+      deployed.push(await renderDeployed(surveyed, { ...options, host }));
+    }
+    const found = { searches, repositories, deployed, roles };
+    return { ...(await toInputs(found, { ...options, host })), deployed, isExcluded, close };
+  } catch (error) {
+    close();
+    throw error;
+  }
+}
+
+interface Found {
+  readonly searches: readonly Awaited<ReturnType<typeof search>>[];
+  readonly repositories: readonly SurveyedRepository[];
+  readonly deployed: readonly Deployed[];
+  readonly roles: FileRoles;
+}
+
+/** Builds the roots, and gives each file that no rendering covers an input of its own. */
+async function toInputs(
+  found: Found,
+  options: InputOptions & { readonly host: Host },
+): Promise<Omit<Inputs, 'deployed' | 'isExcluded' | 'close'>> {
+  const { searches, repositories, deployed } = found;
+  const { paths, kustomize, run, signal, host } = options;
   const files = uniqueBy(
     searches.flatMap((it) => it.files),
     (file) => resolve(file),
   );
   const errors = searches.flatMap((it) => it.errors);
-  const roles = new FileRoles();
-  const directories = ['.', ...searches.flatMap(({ directory }) => directory ?? [])];
-  const isExcluded = (file: string): boolean =>
-    file !== stdinName && directories.some((it) => matchesExclude(file, it));
-
-  const selection = await selectTrees(searches, isExcluded, roles, host);
+  const selection = selectTrees(repositories);
   const requested: SelectedTree[] = [];
   for (const result of kustomize.map(selectRequestedTree))
     if ('error' in result) errors.push(result.error);
     else requested.push(result);
-  const trees = [...selection.trees, ...requested];
+  // A directory that is delivered is judged through its deliveries, and not also alone.
+  const roots = selection.trees.filter(({ tree }) => !deployed.some((it) => it.replaces(tree)));
+  const trees = [...roots, ...requested];
   // Resolving the links of thousands of plain files would take time for nothing.
-  const keyOf = trees.length + selection.unlistedPatches.size > 0 ? realPathOf : resolve;
+  const hasRenderings = trees.length + deployed.length + selection.unlistedPatches.size > 0;
+  const keyOf = hasRenderings ? realPathOf : resolve;
   const namesByKey = new Map(files.toReversed().map((file) => [keyOf(file), file]));
-  const outcomes = await (options.findOutcomes ?? findOutcomes)(trees, signal);
-  const fromTrees = new TreeInputs(outcomes, namesByKey);
+  const outcomes = await (options.findOutcomes ?? findOutcomes)(trees, signal, run.onProgress);
+  const delivered = deployed.flatMap((it) => [...it.outcomes]);
+  const fromTrees = new TreeInputs(new Map([...outcomes, ...delivered]), namesByKey);
 
   const ownInputs = new Map<string, Input>();
   for (const file of files) {
     const key = keyOf(file);
     if (fromTrees.has(key)) continue;
-    const isUnlistedPatch = selection.unlistedPatches.has(key);
-    const unsavedText = host.sources.unsavedTexts.get(key);
-    ownInputs.set(resolve(file), inputOf(file, roles, isUnlistedPatch, unsavedText));
+    const input = inputOf(file, key, found, selection, host.sources.unsavedTexts.get(key));
+    if (input !== undefined) ownInputs.set(resolve(file), input);
   }
   const groups = new Map<string, Input[]>();
-  for (const { path, files: found, roots } of searches) {
-    if (roots.length === 0) continue;
-    const own = found.flatMap((file) => ownInputs.get(resolve(file)) ?? []);
-    groups.set(path, [...own, ...fromTrees.inputsFor(found.map((file) => keyOf(file)))]);
+  for (const { path, files: members, roots: searched } of searches) {
+    if (searched.length === 0) continue;
+    const own = members.flatMap((file) => ownInputs.get(resolve(file)) ?? []);
+    const keys = members.map((file) => keyOf(file));
+    const rendered = deployed.flatMap((it) => it.inputsFor(keys));
+    groups.set(path, [...own, ...fromTrees.inputsFor(keys), ...rendered]);
   }
   for (const { tree, requestedAs = '' } of requested)
     groups.set(requestedAs, fromTrees.inputsFor([tree.top.file]));
   const streams = paths.includes('-') ? [await stdinInput()] : [];
   if (streams.length > 0) groups.set('standard input', streams);
+  const ofDeployed = deployed.flatMap((it) => it.inputs);
   return {
-    all: [...ownInputs.values(), ...fromTrees.inputs, ...streams],
+    all: [...ownInputs.values(), ...fromTrees.inputs, ...ofDeployed, ...streams],
     groups,
     selectedNames: [
       ...files,
@@ -94,9 +142,11 @@ export async function collectInputs(options: InputOptions): Promise<Inputs> {
       ...fromTrees.listFilesOfSelectedRoots(),
     ],
     rootCount: fromTrees.rootCount,
-    partlyCheckedRoots: selection.partlyCheckedRoots,
+    partlyCheckedRoots: new Set([
+      ...selection.partlyCheckedRoots,
+      ...deployed.flatMap((it) => it.partlyCheckedRoot ?? []),
+    ]),
     errors: [...errors, ...fromTrees.errors],
-    isExcluded,
   };
 }
 
@@ -109,7 +159,9 @@ export async function findManifests(path: string, mayRunGit: boolean): Promise<s
   const found = await search(path, () => false, host);
   if (found.errors.length > 0) throw new Error(found.errors.join('; '));
   const roles = new FileRoles();
-  const { trees, unlistedPatches } = await selectTrees([found], () => false, roles, host);
+  const { trees, unlistedPatches } = selectTrees(
+    await surveyRepositories([found], () => false, roles, host),
+  );
   return found.files.filter((file) => {
     const key = realPathOf(file);
     const uses = trees.flatMap(({ tree }) => tree.roles.get(key) ?? []);
@@ -132,18 +184,27 @@ async function search(path: string, matchesExclude: ExcludeMatcher, host: Host) 
   };
 }
 
+/** Returns nothing for a template or a values file that a rendering has checked. */
 function inputOf(
   file: string,
-  roles: FileRoles,
-  isUnlistedPatch: boolean,
+  key: string,
+  { roles, deployed, repositories }: Found,
+  { unlistedPatches }: Selection,
   unsavedText: string | undefined,
-): Input {
+): Input | undefined {
   const role = roles.of(file);
-  if (role === 'chart-template') return skippedInput(file, role);
-  if (role === 'chart-values') return skippedInput(file, 'other');
-  if (role !== 'patch' && !isUnlistedPatch) return fileInput(file, {}, unsavedText);
-  const patch = fileInput(file, { completeness: 'patch' }, unsavedText);
-  return role === 'patch' ? patch : asUnlistedPatch(patch);
+  if (role === 'chart-template' || role === 'chart-values') {
+    if (deployed.some((it) => it.hasRendered(key))) return undefined;
+    return skippedInput(file, role === 'chart-template' ? role : 'other');
+  }
+  if (role === 'other') return skippedInput(file, role);
+  if (role === 'patch') return fileInput(file, { completeness: 'patch' }, unsavedText);
+  if (unlistedPatches.has(key))
+    return asUnlistedPatch(fileInput(file, { completeness: 'patch' }, unsavedText));
+  const mayBeCompleted =
+    repositories.some(({ gitOps }) => gitOps.mayComplete(key)) &&
+    !deployed.some((it) => it.hasRendered(key));
+  return fileInput(file, mayBeCompleted ? { completeness: 'partial' } : {}, unsavedText);
 }
 
 /** No root applies the patch, so a mistake in it fails nothing yet. */

@@ -2,13 +2,23 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
-export type FileRole = 'manifest' | 'patch' | 'chart-template' | 'chart-values';
+export type FileRole = 'manifest' | 'patch' | 'chart-template' | 'chart-values' | 'other';
 
 /** kubeadm finds the patches of its control plane Pods by their file names. */
 const kubeadmPatch =
   /\bpatches[\\/](?:etcd|kube-(?:apiserver|controller-manager|scheduler))[^\\/]*$/;
 
 const isChart = (directory: string): boolean => existsSync(join(directory, 'Chart.yaml'));
+
+/** Returns the charts at or above an absolute directory within its repository, the nearest first. */
+export function listChartsAround(directory: string): string[] {
+  const own = isChart(directory) ? [directory] : [];
+  const isTop = dirname(directory) === directory || existsSync(join(directory, '.git'));
+  return isTop ? own : [...own, ...listChartsAround(dirname(directory))];
+}
+
+/** The pre-commit hook passes these files for the sake of charts, but other tools have them too. */
+const otherTemplate = /\btemplates[\\/].*\.tpl$/;
 
 /** A chart has its values beside its Chart.yaml, and those for its tests in `ci/`. */
 function isChartValues(path: string): boolean {
@@ -25,6 +35,7 @@ export class FileRoles {
     const path = resolve(file);
     if (this.#isInTemplates(dirname(path))) return 'chart-template';
     if (isChartValues(path)) return 'chart-values';
+    if (otherTemplate.test(path)) return 'other';
     return kubeadmPatch.test(path) ? 'patch' : 'manifest';
   }
 

@@ -22,11 +22,13 @@ export interface Input {
   readonly name: string;
   /**
    * How the report counts it. The objects of an `incomplete` one may lack fields. A `kustomize`
-   * input has only findings about a kustomization, its build, or the text of its files.
+   * input has only findings about a kustomization or a chart, its build, or the text of its files.
    */
   readonly role: 'complete' | 'incomplete' | 'kustomize' | 'chart-template' | 'other';
   /** The kustomization in whose build the input was found. */
   readonly root?: string;
+  /** The values file or the object with which a chart was rendered. */
+  readonly chartCase?: string | undefined;
   /** Identifies an object in its file, so that it counts once however many roots build it. */
   readonly objectId?: string;
   /** Whether the object is written outside the repository, so that no position identifies it. */
@@ -35,6 +37,8 @@ export interface Input {
   readonly explainedBy?: ReadonlySet<string>;
   /** It runs again if a schema is loaded later. @throws Error if the file cannot be read. */
   readonly check: (catalog: KindCatalog, options: RunOptions) => FileResult;
+  /** Finds the positions of the last check's mistakes, if that needs further renderings. */
+  readonly place?: (result: FileResult, catalog: KindCatalog) => Promise<FileResult>;
   /** Checks a built object as its own file has it. */
   readonly checkOrigin?: Input['check'];
 }

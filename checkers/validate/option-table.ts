@@ -28,6 +28,13 @@ const kustomize = repeatable(
 export const validateOptionTable = {
   paths: { type: stringOrStrings, parseEach: nonEmpty },
   kustomize: { ...kustomize, flag: { ...kustomize.flag, shorthand: 'k' }, parseEach: nonEmpty },
+  eachValues: {
+    ...repeatable(
+      'GLOB',
+      "Values files, relative to each chart's directory. Each is a case of its own.",
+    ),
+    parseEach: nonEmpty,
+  },
   exclude: {
     ...repeatable('GLOB', 'Files to leave out, as a pattern of .gitignore.'),
     parseEach: nonEmpty,

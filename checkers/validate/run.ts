@@ -8,11 +8,13 @@ import { KindCatalog, type KindName } from '../../client/diagnostics/kind-catalo
 import { describeFailure } from '../../client/describe-failure.js';
 import { releaseWithGates } from '../../cluster/flags/feature-gates.js';
 import { UsageError } from '../../runtime/flag-parser.js';
+import { inParallel } from '../../runtime/in-parallel.js';
 import { listAliases } from '../ignore-pattern.js';
 import { parseOptions, type OptionNamer, type ParsedOptions } from '../option-table.js';
 import { causesFailure } from '../report.js';
 import { compileExclude, type ExcludeMatcher } from '../repository/find-files.js';
 import { isInside } from '../repository/root.js';
+import { maxParallelRenderers } from '../repository/run-renderer.js';
 import { collectInputs, type Inputs } from './collect-inputs.js';
 import { FolderCrds } from './folder-crds.js';
 import { createDiskHost } from './host.js';
@@ -46,6 +48,7 @@ export interface Run extends CombinedOptions {
   readonly matchesExclude: ExcludeMatcher;
   /** An editor has a cache for each open file. */
   readonly cacheOf?: (name: string) => DocumentCache | undefined;
+  readonly onProgress?: RunObserver['onProgress'];
 }
 
 export interface LoadResult extends LoadProblems {
@@ -60,22 +63,28 @@ interface Checked extends LoadResult {
   readonly results: Results;
 }
 
+export interface RunObserver {
+  readonly onInputsFound?: (count: number) => Promise<void>;
+  /** Is called often, with a text such as `rendering apps/web`. */
+  readonly onProgress?: ((activity: string) => void) | undefined;
+}
+
 /** @throws UsageError if an option or a setting is invalid. */
 export async function runValidate(
   given: ValidateOptions,
   nameOf: OptionNamer,
-  onInputsFound?: (count: number) => Promise<void>,
+  { onInputsFound, onProgress }: RunObserver = {},
 ): Promise<ValidateReport> {
   // The settings are found by the paths, so those must be valid first.
   const { paths, kustomize, crds } = parseOptions(validateOptionTable, given, nameOf);
   if (paths.length + kustomize.length === 0)
     throw new UsageError('name the files or directories to check, or - for standard input');
-  const run = prepareRun(await applySettings(given), nameOf);
+  const run: Run = { ...prepareRun(await applySettings(given), nameOf), onProgress };
   const { signal } = given;
   const inputs = await collectInputs({
     paths,
     kustomize,
-    matchesExclude: run.matchesExclude,
+    run,
     signal,
   });
   await onInputsFound?.(inputs.all.length);
@@ -125,7 +134,8 @@ export async function reportOn(
   signal: AbortSignal | undefined,
 ): Promise<ValidateReport> {
   const { options, directories, warnings, settings, catalog } = run;
-  const checked = await checkInputs(inputs, run, loadSchemas, signal);
+  const checked = await checkInputs(inputs, run, loadSchemas, signal).finally(inputs.close);
+  const notRendered = inputs.deployed.flatMap((it) => it.listNotRendered());
   const errors = [...inputs.errors, ...checked.errors, ...findEmptyGroups(inputs, checked.results)];
   const { kept, ignoredCount, unused } = applyIgnore(
     selectResults(checked.results, inputs, catalog),
@@ -146,6 +156,7 @@ export async function reportOn(
   const allWarnings = [
     ...warnings,
     ...checked.warnings,
+    ...(isWholeRun || run.bounds?.eachValues === undefined ? findUnusedGlobs(inputs, run) : []),
     ...(isWholeRun ? unused : []).map(({ text }) => `the ignore pattern ${text} matches nothing`),
   ];
   return {
@@ -157,12 +168,13 @@ export async function reportOn(
     ...(allWarnings.length > 0 && { warnings: allWarnings }),
     files: listFiles(results, diagnostics),
     counts: { ...countResults(results, inputs), ignoredDiagnostics: ignoredCount },
+    ...(notRendered.length > 0 && { notRendered }),
   };
 }
 
 async function checkInputs(
   inputs: Inputs,
-  { catalog, cacheOf, settings: { skip } }: Run,
+  { catalog, cacheOf, onProgress, settings: { skip } }: Run,
   loadSchemas: SchemaLoader,
   signal: AbortSignal | undefined,
 ): Promise<Checked> {
@@ -176,6 +188,7 @@ async function checkInputs(
     for (const [index, input] of selected.entries()) {
       if (signal !== undefined && index % filesPerStep === 0)
         await setImmediate(undefined, { signal });
+      onProgress?.(`checking ${input.name}`);
       try {
         results.set(input, input.check(catalog, { ...runOptions, cache: cacheOf?.(input.name) }));
       } catch (error) {
@@ -191,6 +204,14 @@ async function checkInputs(
   const problems = await loadSchemas([...unknown.values()]);
   errors.push(...problems.errors);
   await check(findOutdated(results, catalog));
+  const withMistakes = [...results].filter(([, { diagnostics }]) => diagnostics.length > 0);
+  await inParallel(
+    withMistakes.filter(([{ place }]) => place !== undefined),
+    async ([input, result]) => {
+      results.set(input, (await input.place?.(result, catalog)) ?? result);
+    },
+    maxParallelRenderers,
+  );
   signal?.throwIfAborted();
   return { ...problems, results, errors };
 }
@@ -212,6 +233,13 @@ function applyIgnore(
     unused: patterns.filter((pattern) => !all.some((it) => pattern.matches(it, context))),
   };
 }
+
+const findUnusedGlobs = ({ deployed }: Inputs, { settings }: Run): string[] =>
+  settings.eachValues
+    .filter((glob) => !deployed.some(({ usedPatterns }) => usedPatterns.has(glob)))
+    .map(
+      (glob) => `the values ${glob} match no file; the glob is relative to each chart's directory`,
+    );
 
 /** An entry such as `v1/Pod/web` is not an error, because scripts may pass one. */
 const findSkipWarnings = (skip: readonly string[], nameOf: OptionNamer): string[] =>

@@ -18,7 +18,11 @@ export interface CombinedOptions {
   /** The directory of the settings file, for each option of patterns that comes from it. */
   readonly directories: { readonly exclude?: string; readonly ignore?: string };
   /** The repository that the files must be in, for each option of paths that comes from the file. */
-  readonly bounds?: { readonly crds?: string; readonly schemaLocation?: string };
+  readonly bounds?: {
+    readonly crds?: string;
+    readonly schemaLocation?: string;
+    readonly eachValues?: string;
+  };
   readonly warnings: readonly string[];
 }
 
@@ -52,6 +56,7 @@ export async function applySettingsOf(
     ...('ignore' in settings && { ignore: dirname(file) }),
   };
   const bounds = {
+    ...('eachValues' in settings && { eachValues: settingsFile.repositoryRoot }),
     ...('crds' in settings && { crds: settingsFile.repositoryRoot }),
     ...('schemaLocation' in settings && { schemaLocation: settingsFile.repositoryRoot }),
   };

@@ -43,6 +43,7 @@ export function selectResults(
   const wanted = keepDiagnostics(results, (diagnostic, input) => {
     // A failed or a missing build concerns each file of its root.
     if (input.role === 'kustomize' && input.root !== undefined) return true;
+    if (diagnostic.code === 'not-built') return true;
     if (!isExcluded(diagnostic.file)) return isError(diagnostic) || selected.has(diagnostic.file);
     return isError(diagnostic) && isCausedByBuild(diagnostic, input);
   });
@@ -109,9 +110,12 @@ export function listDiagnostics(results: Results, { selectedNames }: Inputs): Di
   );
   return [...groupBy(sorted, identify).values()].flatMap((same) => {
     const roots = [...new Set(same.flatMap(({ input }) => input.root ?? []))].sort();
-    return same
-      .slice(0, 1)
-      .map(({ diagnostic }) => (roots.length > 0 ? { ...diagnostic, roots } : diagnostic));
+    const cases = [...new Set(same.flatMap(({ input }) => input.chartCase ?? []))].sort();
+    return same.slice(0, 1).map(({ diagnostic }) => ({
+      ...diagnostic,
+      ...(roots.length > 0 && { roots }),
+      ...(cases.length > 0 && { cases }),
+    }));
   });
 }
 
@@ -119,13 +123,14 @@ export function listDiagnostics(results: Results, { selectedNames }: Inputs): Di
 function keyOf({ file, range, severity, code, field, message }: Diagnostic): string {
   // One warning is enough for all the roots that lack a program. An obstacle is at its own field.
   if (code === 'not-built' && !field) return message;
+  if (range === undefined) return [file, code, field, message].join('\n');
   const missingKey = code === 'missing-field' ? field?.replace(/.*\./, '') : '';
-  return [file, range?.line, range?.column, severity, code, missingKey].join('\n');
+  return [file, range.line, range.column, severity, code, missingKey].join('\n');
 }
 
 export function countResults(
   results: Results,
-  { rootCount }: Inputs,
+  { rootCount, deployed }: Inputs,
 ): Omit<ValidateCounts, 'ignoredDiagnostics'> {
   const files = [...groupBy([...results], ([{ name }]) => name).values()];
   // The objects of one file may be checked in several builds, and also alone.
@@ -144,6 +149,8 @@ export function countResults(
     }
     return total;
   };
+  const chartCount = deployed.reduce((total, { charts }) => total + charts.size, 0);
+  const deliveryCount = deployed.reduce((total, { deliveryCount: count }) => total + count, 0);
   return {
     objects: sum((it) => it.objects),
     invalidObjects: sum((it) => it.invalidObjects),
@@ -152,10 +159,15 @@ export function countResults(
     skippedObjects: sum((it) => it.skippedObjects),
     unknownValues: sum((it) => it.unknownValues),
     otherFiles: sum(
-      (it, { role, root }) =>
-        root === undefined && role !== 'chart-template' && role !== 'kustomize' && !hasObjects(it),
+      (it, { role, objectId }) =>
+        objectId === undefined &&
+        role !== 'chart-template' &&
+        role !== 'kustomize' &&
+        !hasObjects(it),
     ),
     chartTemplates: sum((_, { role }) => role === 'chart-template'),
     kustomizations: rootCount,
+    ...(chartCount > 0 && { charts: chartCount }),
+    ...(deliveryCount > 0 && { deliveries: deliveryCount }),
   };
 }

@@ -18,6 +18,8 @@ export interface ValidateOptions {
   readonly paths?: Strings;
   /** Kustomizations to build and check, even bases. Their remote bases are fetched. */
   readonly kustomize?: Strings;
+  /** Values files, relative to each chart's directory. Each is a case of its own. */
+  readonly eachValues?: Strings;
   /** A release such as `1.32`. Default: the one that the server has by default. */
   readonly kubernetesVersion?: string | undefined;
   /** Items such as `ImageVolume=true`. */
@@ -54,6 +56,20 @@ export interface ValidateReport {
   /** The files that have objects or diagnostics. */
   readonly files: readonly string[];
   readonly counts: ValidateCounts;
+  /** The charts and deliveries whose objects were not checked, or only in part. Absent if none. */
+  readonly notRendered?: readonly NotRenderedSource[];
+}
+
+/** A chart, or a Flux or Argo CD object. */
+export interface NotRenderedSource {
+  readonly type: 'chart' | 'delivery';
+  /** The directory of a chart, or an object such as `HelmRelease shop/web`. */
+  readonly name: string;
+  /** The Chart.yaml, or the file of the object. */
+  readonly file: string;
+  readonly cause: 'remote' | 'missing-dependency' | 'needs-values' | 'other';
+  /** It completes "not rendered, because". */
+  readonly reason: string;
 }
 
 export interface ValidateCounts {
@@ -70,7 +86,12 @@ export interface ValidateCounts {
   readonly unknownValues: number;
   /** Files that hold no manifest, such as workflows and values. */
   readonly otherFiles: number;
+  /** The templates of the charts that were not rendered. */
   readonly chartTemplates: number;
+  /** The charts that were rendered at least once. Absent if none. */
+  readonly charts?: number;
+  /** The Flux and Argo CD objects that were rendered. Absent if none. */
+  readonly deliveries?: number;
   /** The roots that were built, or that only list files. */
   readonly kustomizations: number;
   /** The diagnostics that `ignore` has accepted. */

@@ -20,7 +20,7 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { fallBackOnError } from '../../checkers/fall-back-on-error.js';
-import { realPathOf } from '../../checkers/validate/kustomize/select-trees.js';
+import { realPathOf } from '../../checkers/validate/survey.js';
 import {
   Workspace,
   type FileReport,

@@ -77,9 +77,11 @@ function limitResults(annotations: readonly Annotation[]): readonly Annotation[]
   ];
 }
 
+/** @param notes Remarks about the run itself, which are no results. */
 export function formatSarifLog(
   allAnnotations: readonly Annotation[],
   findTexts: (rule: string) => RuleTexts,
+  notes: readonly string[] = [],
 ): string {
   const annotations = limitResults(allAnnotations);
   const ruleIds = [...new Set(annotations.map(({ rule }) => rule))];
@@ -96,6 +98,13 @@ export function formatSarifLog(
     describeRule(id, id === omissionRule ? omissionTexts : findTexts(id)),
   );
   const tool = { driver: { name: 'frontdesk', rules } };
-  const runs = [{ tool, columnKind: 'utf16CodeUnits', results }];
+  const toolExecutionNotifications = notes.map((text) => ({
+    level: 'note',
+    message: { text: escapeMessage(text) },
+  }));
+  const invocations = [{ executionSuccessful: true, toolExecutionNotifications }];
+  const runs = [
+    { tool, columnKind: 'utf16CodeUnits', results, ...(notes.length > 0 && { invocations }) },
+  ];
   return formatJson({ $schema: schemaUrl, version: '2.1.0', runs });
 }

@@ -25,15 +25,16 @@ export const validateFlags = {
 export const validateHelp: CommandHelp = {
   details: `PATH is a file, a directory, or - for standard input. Directories are searched recursively, and
 .gitignore applies. A file of a kustomization is checked through the roots that include it, which
-kubectl or kustomize builds. Other YAML and the templates of charts are skipped. The settings
-under validate: in .frontdesk.yaml apply, unless a flag replaces them.
+kubectl or kustomize builds, or through the Flux and Argo CD objects that deliver it. Helm renders
+each local chart. Nothing is downloaded, and other YAML is skipped. The settings under validate: in
+.frontdesk.yaml apply, unless a flag replaces them.
 
 The exit code is 0 if all objects are valid, 1 if not, and 2 if an input could not be checked.`,
   examples: [
     ['Check a directory.', 'frontdesk validate manifests/examples'],
     [
       'Check a chart for an older release.',
-      'helm template manifests/charts/wiki | frontdesk validate --kubernetes-version 1.32 -',
+      'frontdesk validate manifests/charts/wiki --kubernetes-version 1.32',
     ],
   ],
 };

@@ -16,6 +16,7 @@ import { formatJson } from '../output/checker-report.js';
 import { defuseCommands, formatAnnotation } from '../output/github.js';
 import { formatSarifLog } from '../output/sarif.js';
 import { plainScreen } from '../output/screen.js';
+import { summarizeNotRendered } from './not-rendered.js';
 import { formatText } from './text-report.js';
 
 type Format = (report: ValidateReport, options: FailOptions) => string;
@@ -28,10 +29,14 @@ export const formats: Readonly<Record<'short' | 'json' | 'junit' | 'sarif' | 'gi
   junit: (report, options) =>
     formatJUnit('frontdesk validate', [{ name: 'validate', cases: listCases(report, options) }]),
   sarif: (report) =>
-    formatSarifLog(listAnnotations(report), (code) => ({
-      summary: summaries[code] ?? 'An input could not be checked.',
-      help: 'Run `frontdesk validate` on the file to see the excerpt.',
-    })),
+    formatSarifLog(
+      listAnnotations(report),
+      (code) => ({
+        summary: summaries[code] ?? 'An input could not be checked.',
+        help: 'Run `frontdesk validate` on the file to see the excerpt.',
+      }),
+      summarizeNotRendered(report.notRendered).map((it) => `Not checked: ${it}`),
+    ),
   github: (report) =>
     defuseCommands(formatText(report, plainScreen)) +
     listAnnotations(report)
@@ -65,7 +70,7 @@ function listAnnotations({ diagnostics, errors }: ValidateReport): Annotation[] 
 
 /** Each file is a test case. */
 function listCases(
-  { files, diagnostics, errors }: ValidateReport,
+  { files, diagnostics, errors, notRendered = [] }: ValidateReport,
   options: FailOptions,
 ): JUnitCase[] {
   const byFile = new Map<string, Diagnostic[]>(files.map((file) => [file, []]));
@@ -79,6 +84,10 @@ function listCases(
   });
   return [
     ...cases,
+    ...notRendered.map(({ name, reason }): JUnitCase => ({
+      name,
+      outcome: { type: 'skipped', message: `not rendered, because ${reason}` },
+    })),
     ...errors.map((message): JUnitCase => ({
       name: 'inputs',
       outcome: { type: 'error', message },

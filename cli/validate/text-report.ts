@@ -1,8 +1,11 @@
 // The report of `frontdesk validate` as text: the diagnostics, what was not checked, and the verdict.
 import { pluralize } from '../../checkers/report.js';
-import type { ValidateCounts, ValidateReport } from '../../checkers/validate/types.js';
+import type { ValidateReport } from '../../checkers/validate/types.js';
 import { renderDiagnostic } from '../../client/diagnostics/render.js';
+import { listWords } from '../../client/diagnostics/wording.js';
+import { printable } from '../../runtime/sanitize.js';
 import type { Screen } from '../output/screen.js';
+import { countDeliveries, summarizeNotRendered } from './not-rendered.js';
 
 export function formatText(report: ValidateReport, screen: Screen): string {
   const { diagnostics, counts, errors } = report;
@@ -13,13 +16,13 @@ export function formatText(report: ValidateReport, screen: Screen): string {
     ...diagnostics
       .filter(({ code }) => code !== 'missing-schema')
       .map((it) => renderDiagnostic(it, screen)),
-    formatGaps(counts),
+    formatGaps(report),
     counts.objects === 0 && errors.length > 0 ? '' : formatVerdict(report),
   ];
   return sections.filter((section) => section !== '').join('\n');
 }
 
-function formatGaps(counts: ValidateCounts): string {
+function formatGaps({ counts, notRendered }: ValidateReport): string {
   const gap = (count: number, noun: string, describe: (things: string) => string): string =>
     count === 0 ? '' : `  ${describe(pluralize(count, noun))}\n`;
   const gaps = [
@@ -33,11 +36,8 @@ function formatGaps(counts: ValidateCounts): string {
       'object',
       (it) => `missing fields in ${it} of patches, components or roots that were not built`,
     ),
-    gap(
-      counts.chartTemplates,
-      'chart template',
-      (it) => `${it}; use helm template CHART | frontdesk validate -`,
-    ),
+    ...summarizeNotRendered(notRendered).map((line) => `  ${printable(line)}\n`),
+    gap(counts.chartTemplates, 'chart template', (it) => it),
     gap(counts.unknownValues, 'value', (it) => `${it} with \${NAME} or ENC[...]`),
     gap(counts.skippedObjects, 'skipped object', (it) => it),
     gap(counts.otherFiles, 'file', (it) => `${it} without Kubernetes objects`),
@@ -53,10 +53,12 @@ function formatVerdict({
 }: ValidateReport): string {
   const errors = diagnostics.filter(({ severity }) => severity === 'error').length;
   const warnings = diagnostics.length - errors;
-  const source =
-    counts.kustomizations === 0
-      ? ''
-      : `, from ${pluralize(counts.kustomizations, 'kustomization')}`;
+  const sources = [
+    counts.kustomizations > 0 && pluralize(counts.kustomizations, 'kustomization'),
+    counts.charts !== undefined && pluralize(counts.charts, 'chart'),
+    counts.deliveries !== undefined && countDeliveries(counts.deliveries),
+  ].filter((it) => it !== false);
+  const source = sources.length === 0 ? '' : `, from ${listWords(sources, 'and')}`;
   const objects = pluralize(counts.objects, 'object') + source;
   const verdict =
     errors === 0

@@ -10,6 +10,8 @@ import { printable } from '../../runtime/sanitize.js';
 import { defuseCommands } from '../output/github.js';
 import { stdoutScreen } from '../output/screen.js';
 import { validateFlags } from './flags.js';
+import { summarizeNotRendered } from './not-rendered.js';
+import { ProgressLine } from './progress-line.js';
 import { formatText } from './text-report.js';
 import { tuneCompiler } from './tune-compiler.js';
 
@@ -43,11 +45,14 @@ export async function validate(argv: readonly string[]): Promise<number> {
     ...optionsFromFlags<ValidateOptions>(validateOptionTable, flags),
     paths: [...filename, ...positionals],
   };
+  const progress = new ProgressLine(process.stderr);
   const report = await runValidate(
     options,
     (option) => (option === 'paths' ? 'PATH' : flagOf(option)),
-    tuneCompiler,
-  );
+    { onInputsFound: tuneCompiler, onProgress: progress.update },
+  ).finally(() => {
+    progress.stop();
+  });
   if (output === 'text') {
     process.stdout.write(defuseCommands(formatText(report, stdoutScreen())));
   } else {
@@ -56,7 +61,9 @@ export async function validate(argv: readonly string[]): Promise<number> {
     process.stdout.write(formats[output](report, withSettings));
   }
   const warnings = (report.warnings ?? []).map((it) => `warning: ${it}`);
-  for (const line of [...warnings, ...report.errors])
+  // Editors parse each line of the short format as a mistake.
+  const gaps = output === 'short' ? summarizeNotRendered(report.notRendered) : [];
+  for (const line of [...gaps.map((it) => `not checked: ${it}`), ...warnings, ...report.errors])
     process.stderr.write(defuseCommands(`frontdesk: ${printable(line)}\n`));
   if (report.errors.length > 0) return 2;
   return report.ok ? 0 : 1;

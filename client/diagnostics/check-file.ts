@@ -16,7 +16,7 @@ import { maxAnnotationBytes } from '../../apiserver/apimachinery/validation/obje
 import type { Resource } from '../../apiserver/kinds/resource.js';
 import { checkNodePorts, checkObject } from './check-object.js';
 import { checkSize } from './check-size.js';
-import type { Diagnostic, Fix } from './diagnostic.js';
+import type { Diagnostic } from './diagnostic.js';
 import type { DocumentCache } from './document-cache.js';
 import {
   addOutcome,
@@ -48,13 +48,15 @@ export interface FileOptions {
   readonly cache?: DocumentCache | undefined;
   /** Whether a kustomization lists the file, so that no document can be YAML of another kind. */
   readonly isListed?: boolean;
+  /** Whether the objects are sent as they are, so that `${NAME}` is only text. */
+  readonly isLiteral?: boolean;
   /** Whether kustomize may change what a problem is about. Such a problem is left out. */
   readonly isOverridden?: (problem: Problem, object: JsonObject) => boolean;
   /**
-   * Places a problem in another file than the checked text, which kustomize has built.
-   * @param fixes Those that correct the checked text.
+   * Places a problem in another file than the checked text, which a program has rendered.
+   * @param diagnostic The problem in the checked text, with the fixes that correct that text.
    */
-  readonly locate?: (problem: Problem, fixes: readonly Fix[]) => Diagnostic;
+  readonly locate?: (problem: Problem, diagnostic: Diagnostic) => Diagnostic;
 }
 
 /** Also adds the file's valid CRDs to the catalog. A file of other YAML has an empty result. */
@@ -152,7 +154,7 @@ class FileCheck {
         const tried = this.#withWorkingFixes(diagnostic, parsed, before);
         const problem = this.#problems.get(diagnostic);
         if (problem === undefined || this.#isTrial) return tried;
-        return this.#options.locate?.(problem, tried.fixes ?? []) ?? tried;
+        return this.#options.locate?.(problem, tried) ?? tried;
       });
       addOutcome(this.#result, { ...outcome, diagnostics });
     }
@@ -212,7 +214,7 @@ class FileCheck {
     const context: DocumentContext = {
       document: parsed,
       locator,
-      hasPlaceholders: hasPlaceholder(parsed.text),
+      hasPlaceholders: this.#options.isLiteral !== true && hasPlaceholder(parsed.text),
       // JSON escapes a character such as `<` with six.
       mayBeOversized: parsed.text.length * 6 > maxAnnotationBytes,
     };
@@ -320,6 +322,7 @@ class FileCheck {
       resource,
       completeness: this.#completeness,
       placeholders,
+      isLiteral: this.#options.isLiteral === true,
     };
     const problems =
       this.#options.cache?.checkObject(subject, context) ?? checkObject(subject, context);

@@ -18,10 +18,10 @@ export const diagnosticCodes = {
   'cel-rule': 'The object breaks a CEL rule of its CRD.',
   'duplicate-object': 'A file has the same object twice, so the second replaces the first.',
   'too-large-to-apply': 'The object is too large for the annotation of a client-side apply.',
-  'missing-file': 'A kustomization names a file or a directory that does not exist.',
-  'build-failed': 'Kustomize cannot build the kustomization.',
+  'missing-file': 'A kustomization or a delivery names a file or a directory that does not exist.',
+  'build-failed': 'Kustomize, Helm or a substitution of Flux fails.',
   'load-restriction': 'A kustomization names a file outside its own directory.',
-  'not-built': 'A kustomization was not built, so its files were checked alone.',
+  'not-built': 'A kustomization or a chart was not rendered, so a mistake may go unnoticed.',
   'dropped-field': 'The API server drops the field, because its feature gate is off.',
   'cluster-dependent': 'A cluster with the default settings rejects the value.',
   'server-warning': 'The API server accepts the object with a warning.',
@@ -63,6 +63,10 @@ export interface Diagnostic {
   readonly template?: string | undefined;
   /** The directories of the kustomizations whose builds have the mistake. */
   readonly roots?: readonly string[] | undefined;
+  /** The values files, HelmReleases and Applications with which a chart has the mistake. */
+  readonly cases?: readonly string[] | undefined;
+  /** For a mistake in a chart's values, the template that puts the value into the object. */
+  readonly through?: { readonly file: string; readonly line?: number | undefined } | undefined;
   /** The source lines to show. They have no control characters and no values of a Secret. */
   readonly excerpt?: readonly ExcerptLine[] | undefined;
 }

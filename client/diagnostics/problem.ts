@@ -40,6 +40,10 @@ export const setTo = (value: string | number | boolean): Change => ({ type: 'set
 
 export const isError = ({ severity }: Problem | Diagnostic): boolean => severity !== 'warning';
 
+/** Whether a number or a boolean stands where a string is needed. */
+export const needsQuotes = ({ changes = [] }: Problem): boolean =>
+  changes.some(({ type }) => type === 'quote');
+
 /** Whether `path` is `ancestor` or below it. */
 export const isWithin = (path: FieldPath, ancestor: FieldPath): boolean =>
   ancestor.every((key, index) => path[index] === key);
@@ -88,8 +92,11 @@ export function findPaths(
   return found;
 }
 
-/** Matches a variable of Flux or envsubst, and a value that SOPS has encrypted. */
-const placeholder = /(?<!\$)\$\{[A-Za-z_]|ENC\[AES256_GCM,/;
+/**
+ * Matches a variable of Flux or envsubst, a value that SOPS has encrypted, and the substitute that a
+ * rendering has given to an unknown value.
+ */
+const placeholder = /(?<!\$)\$\{[A-Za-z_]|ENC\[AES256_GCM,|unknownval[\da-f]{6}/i;
 
 export const hasPlaceholder = (value: Json | undefined): boolean =>
   typeof value === 'string' && placeholder.test(value);

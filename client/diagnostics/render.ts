@@ -24,21 +24,32 @@ const locationOf = ({ file, range }: Diagnostic): string =>
 const headlineOf = ({ message, template }: Diagnostic): string =>
   template === undefined ? message : `${message} (from ${template})`;
 
-/** Returns `in overlays/prod and overlays/staging`. The file's own directory would say nothing. */
-function describeRoots({ file, roots = [] }: Diagnostic): string | undefined {
-  const directory = file.replaceAll('\\', '/').replace(/\/?[^/]*$/, '') || '.';
-  if (roots.every((root) => root === directory)) return undefined;
+function listSome(names: readonly string[]): string {
   const named =
-    roots.length > maxRoots + 1
-      ? [...roots.slice(0, maxRoots), `${roots.length - maxRoots} more`]
-      : roots;
-  return `in ${listWords(named, 'and')}`;
+    names.length > maxRoots + 1
+      ? [...names.slice(0, maxRoots), `${names.length - maxRoots} more`]
+      : names;
+  return listWords(named, 'and');
+}
+
+/** Returns phrases such as `in overlays/prod`. The file or its own directory would say nothing. */
+function describeContext({ file, roots = [], cases = [], through }: Diagnostic): string[] {
+  const path = file.replaceAll('\\', '/');
+  const directory = path.replace(/\/?[^/]*$/, '') || '.';
+  const phrases: string[] = [];
+  if (through !== undefined)
+    phrases.push(`through ${[through.file, through.line ?? []].flat().join(':')}`);
+  if (roots.some((root) => root !== directory)) phrases.push(`in ${listSome(roots)}`);
+  if (cases.some((name) => name !== path)) phrases.push(`with ${listSome(cases)}`);
+  return phrases;
 }
 
 /** Returns the message and the hint, for a place that has no room for an excerpt. */
 export const describeDiagnostic = (diagnostic: Diagnostic): string =>
   toVisible(
-    [headlineOf(diagnostic), diagnostic.hint, describeRoots(diagnostic)].filter(Boolean).join('; '),
+    [headlineOf(diagnostic), diagnostic.hint, ...describeContext(diagnostic)]
+      .filter(Boolean)
+      .join('; '),
   );
 
 /** Returns one line in the form that editors parse. */
@@ -83,8 +94,7 @@ export function renderDiagnostic(
     if (fits) pendingHint = '';
   }
   if (pendingHint !== '') lines.push(`${margin('', '=')} ${pendingHint}`);
-  const roots = describeRoots(diagnostic);
-  if (roots !== undefined) lines.push(`  ${toVisible(roots)}`);
+  for (const phrase of describeContext(diagnostic)) lines.push(`  ${toVisible(phrase)}`);
   return `${lines.join('\n')}\n`;
 }
 

@@ -59,9 +59,7 @@ function branchOf(source: JsonObject): string {
 }
 
 const listApplications = ({ manifests }: DeliveryContext): KubeObject[] =>
-  manifests
-    .listManifests()
-    .filter((it) => it.kind === 'Application' && groupKindOf(it).group === group);
+  manifests.listManifestsOf('Application').filter((it) => groupKindOf(it).group === group);
 
 /** The work tree stands for the default branch, unless no Application of the repository tracks that. */
 function gitSourceOf(source: JsonObject, context: DeliveryContext): GitSource {

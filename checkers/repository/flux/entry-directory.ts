@@ -91,7 +91,7 @@ export async function readEntryDirectory(
 }
 
 /** The directory's own Kustomization applies it again, and then reports the mistakes in its variables. */
-function withInlineVariables(
+export function withInlineVariables(
   manifests: readonly RenderedManifest[],
   own: KubeObject | undefined,
 ): readonly RenderedManifest[] {

@@ -20,7 +20,7 @@ import { groupKindOf } from '../../group-kind.js';
 import { correctTypo } from '../../suggest-name.js';
 import type { DeliveryContext } from '../model/delivery.js';
 import type { KnownManifests } from '../model/known-manifests.js';
-import { NotRendered } from '../model/not-rendered.js';
+import { NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { Target } from '../model/rendering.js';
 import {
   isSameUrl,
@@ -123,7 +123,7 @@ function findArtifact(
     throw new NotRendered(`its source, ${kind} "${name}", is not in the project`);
   const url = getString(source, 'spec', 'url');
   if (kind !== 'GitRepository')
-    throw new NotRendered(`its source ${hideUrlSecrets(url) || name} is remote`);
+    throw new RemoteSource(`its source ${hideUrlSecrets(url) || name} is remote`);
   if (isSet(source, 'spec', 'include'))
     throw new NotRendered('its source includes other repositories');
   const isPinned = ['tag', 'semver', 'commit'].some((field) => isSet(source, 'spec', 'ref', field));

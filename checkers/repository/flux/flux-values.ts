@@ -16,6 +16,7 @@ import {
 } from '../../../apiserver/apimachinery/kube-object.js';
 import { readDocuments } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { parseScalar, parseValuePath, unescapeValue, withValueAt } from '../helm/set-values.js';
 import type { DeliveryContext } from '../model/delivery.js';
 import { isEncrypted } from '../model/encryption.js';
 import { hiddenValueFor } from '../model/hidden-values.js';
@@ -47,7 +48,7 @@ const firstValue = /^(?:\{((?:\\.|[^}\\])*)\}|((?:\\.|[^,])*)),?/s;
  */
 function parseAssignments(targetPath: string, text: string, description: string): Assignment[] {
   const quoted = /^(['"])(.*)\1$/s.exec(text)?.[2];
-  const parse = quoted === undefined ? parseScalar : unescape;
+  const parse = quoted === undefined ? parseScalar : unescapeValue;
   const assignments: Assignment[] = [];
   let rest = `${targetPath}=${quoted ?? text}`;
   while (rest !== '') {
@@ -61,35 +62,6 @@ function parseAssignments(targetPath: string, text: string, description: string)
     rest = rest.slice(key.length + value.length);
   }
   return assignments;
-}
-
-const unescape = (text: string): string => text.replace(/\\(.)/gs, '$1');
-
-function parseScalar(text: string): Json {
-  const word = text.toLowerCase();
-  if (word === 'true' || word === 'false') return word === 'true';
-  if (word === 'null') return null;
-  const isInteger = /^(0|-?[1-9]\d*)$/.test(text) && Number.isSafeInteger(Number(text));
-  return isInteger ? Number(text) : unescape(text);
-}
-
-/** Gives `['a.b', 'c', 0]` for `a\.b.c[0]`. Helm allows no index of more than five digits. */
-const parsePath = (path: string): (string | number)[] =>
-  [...path.matchAll(/\[(\d{1,5})\]|(?:\\.|[^.[])+/g)].map(([key, index]) =>
-    index === undefined ? key.replace(/\\(.)/g, '$1') : Number(index),
-  );
-
-function withValueAt(parent: Json | undefined, path: (string | number)[], value: Json): Json {
-  const [key, ...rest] = path;
-  if (key === undefined) return value;
-  if (typeof key === 'string') {
-    const object = isJsonObject(parent) ? parent : {};
-    return { ...object, [key]: withValueAt(ownValue(object, key), rest, value) };
-  }
-  const items = Array.isArray(parent) ? parent : [];
-  return Array.from({ length: Math.max(items.length, key + 1) }, (_, index) =>
-    index === key ? withValueAt(items[index], rest, value) : (items[index] ?? null),
-  );
 }
 
 /**
@@ -117,7 +89,8 @@ export function readValues(object: KubeObject, context: DeliveryContext): JsonOb
     else assignments.push(...parseAssignments(path, text, description));
   }
   let result: Json = merge(values, getObject(object, 'spec', 'values') ?? {});
-  for (const { path, value } of assignments) result = withValueAt(result, parsePath(path), value);
+  for (const { path, value } of assignments)
+    result = withValueAt(result, parseValuePath(path), value);
   if (!isJsonObject(result)) throw new InvalidValues('a targetPath must start with a key');
   return result;
 }

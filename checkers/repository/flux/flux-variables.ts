@@ -79,6 +79,8 @@ export function isDisabledFor({ object: { metadata } }: RenderedManifest): boole
   return labelsAndAnnotations['kustomize.toolkit.fluxcd.io/substitute'] === 'disabled';
 }
 
+export const isVariableName = (name: string): boolean => /^[a-z_]\w*$/i.test(name);
+
 /** Applies the `postBuild` of a Kustomization to what it has built. */
 export function substituteVariables(
   manifests: readonly RenderedManifest[],
@@ -89,7 +91,7 @@ export function substituteVariables(
   if (!(hasVariables || variables.isAlways)) return { manifests, errors: [], mistakes: [] };
   if (manifests.every(isDisabledFor))
     return { manifests, errors: [], mistakes: [], variables: { absentSources, uses: [] } };
-  const invalidName = [...variables.values.keys()].find((it) => !/^[a-z_]\w*$/i.test(it));
+  const invalidName = [...variables.values.keys()].find((it) => !isVariableName(it));
   if (invalidName !== undefined) {
     const message = `postBuild has the variable "${invalidName}", but a name may have only letters, digits and underscores`;
     return { manifests: [], errors: [{ type: 'unspecific', message }], mistakes: [] };

@@ -1,6 +1,6 @@
 // Reads the dependencies that a chart declares, and the subcharts that its `charts/` directory has.
 // A chart with apiVersion v1 has requirements.yaml and requirements.lock instead.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { getObjects, getString } from '../../../apiserver/apimachinery/field-accessors.js';
 import { isJsonObject, type JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
@@ -95,4 +95,15 @@ export function listSubcharts(chart: string): Subchart[] {
     const metadata = readYamlOrEmpty(join(path, 'Chart.yaml'));
     return { path, name: getString(metadata, 'name'), version: getText(metadata, 'version') };
   });
+}
+
+/** Returns the directories of a chart and of its `file://` dependencies, at any depth. */
+export function listWithDependencies(chart: string): string[] {
+  // The loop also visits the directories that it adds.
+  const directories = new Set([chart]);
+  for (const each of directories)
+    for (const { directory } of dependenciesOf(each))
+      if (directory !== undefined && existsSync(directory))
+        directories.add(realpathSync.native(directory));
+  return [...directories];
 }

@@ -1,9 +1,15 @@
 // Reads what Helm prints: the objects of `helm template` with their files, and its errors.
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
-import { ManifestError, readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
+import {
+  describeSource,
+  ManifestError,
+  readDocumentsWithText,
+  toManifests,
+} from '../../../apiserver/apimachinery/manifest-reader.js';
 import { isCrd } from '../../../client/apply/apply-order.js';
 import { toSource, type RenderedManifest, type RenderError } from '../model/rendering.js';
 import { portablePath } from '../root.js';
+import { parseFields, type SourceField } from '../source-files.js';
 import { isTemplateFile, type TemplateFiles } from './template-files.js';
 
 export interface TemplateOutput {
@@ -14,6 +20,8 @@ export interface TemplateOutput {
    * https://helm.sh/docs/chart_best_practices/custom_resource_definitions/
    */
   readonly directoryCrds: KubeObject[];
+  /** All documents, also those that are no manifests. Their `file` is the template. */
+  readonly documents: SourceField[];
   /** An error for each template whose output cannot be read as manifests. */
   readonly readErrors: RenderError[];
   /** The local files that have yielded an object. */
@@ -23,6 +31,9 @@ export interface TemplateOutput {
 /** `helm template` starts each file with its source, such as `# Source: shop/crds/cart.yaml`. */
 const startOfFile = /^(?=# Source: )/m;
 const sourceInCrdsDirectory = /^# Source: [^/\n]+(\/charts\/[^/\n]+)*\/crds\//;
+
+/** Helm starts the message of a template's `fail` or `required` with these words. */
+export const deliberateFailure = 'execution error at (';
 
 /** Returns the text after `Error: `, without the log lines that Helm prints before it. */
 export const errorOf = (stderr: string): string =>
@@ -36,31 +47,32 @@ export function parseTemplateOutput(
 ): TemplateOutput {
   const manifests: RenderedManifest[] = [];
   const directoryCrds: KubeObject[] = [];
+  const documents: SourceField[] = [];
   const readErrors: RenderError[] = [];
   const templateFiles = new Set<string>();
   for (const fileOutput of stdout.split(startOfFile)) {
     const template = /^# Source: (.*)/.exec(fileOutput)?.[1] ?? chartName;
     const position = templates.locate(template);
     const source = isTemplateFile(position) ? portablePath('.', position.file) : template;
+    const file = position?.file ?? template;
     try {
-      const read = readManifests(Buffer.from(fileOutput), `the output of ${source}`);
-      const found = read.map(({ object }) => object);
-      for (const { object, origin } of read) {
-        const file = position?.file ?? template;
-        const written = origin && {
-          file,
-          document: origin.parsed,
-          path: origin.path,
-          value: object,
-        };
-        manifests.push({ object, source, position, written });
+      const name = `the output of ${source}`;
+      const read = readDocumentsWithText(Buffer.from(fileOutput), name).map((it) => ({
+        written: { file, document: it.parsed, path: [], value: it.value },
+        objects: toManifests(it.value, describeSource(name, it)).map(({ object }) => object),
+      }));
+      for (const { written, objects } of read) {
+        documents.push(written);
+        for (const object of objects) manifests.push({ object, source, position, written });
       }
+      const found = read.flatMap(({ objects }) => objects);
       if (sourceInCrdsDirectory.test(fileOutput)) directoryCrds.push(...found.filter(isCrd));
       if (found.length > 0 && isTemplateFile(position)) templateFiles.add(position.file);
     } catch (error) {
       if (!(error instanceof ManifestError)) throw error;
+      documents.push(...parseFields(file, fileOutput));
       readErrors.push({ type: 'unspecific', message: error.message, source: toSource(position) });
     }
   }
-  return { manifests, directoryCrds, readErrors, templateFiles };
+  return { manifests, directoryCrds, documents, readErrors, templateFiles };
 }

@@ -4,6 +4,7 @@ import { devNull } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isolatedEnvironment } from '../../../apiserver/kubeconfig/isolated-environment.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
+import { findProgram } from '../../../runtime/programs.js';
 import type { RenderContext } from '../model/delivery.js';
 import { NotRendered } from '../model/not-rendered.js';
 import type { HelmRun } from '../model/rendering.js';
@@ -17,6 +18,11 @@ export interface HelmResult {
   readonly error: string | undefined;
   /** Whether Helm was ended before it could name a cause. */
   readonly isAborted?: boolean;
+}
+
+/** @throws NotRendered */
+export function requireHelm(): void {
+  if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
 }
 
 /** @throws NotRendered if Helm cannot be started. */

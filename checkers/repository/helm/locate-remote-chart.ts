@@ -1,14 +1,16 @@
 // Resolves a chart of a Helm repository or an OCI registry to a local archive.
 import type { PulledChart, RemoteChart } from '../model/chart.js';
+import { MissingDependency } from './dependencies.js';
 import { ChartUnavailable } from './remote-chart.js';
 import type { ProjectContext } from '../model/delivery.js';
-import { NotDownloaded, NotPublished } from '../model/not-rendered.js';
+import { LacksDependency, NotDownloaded, NotPublished } from '../model/not-rendered.js';
 import type { Location } from '../model/source-resolver.js';
 
 /** Turns `ChartUnavailable` into the error that the readers of Flux and Argo CD objects throw. */
 export function rethrowAsNotRendered(error: unknown): never {
   if (!(error instanceof ChartUnavailable)) throw error;
-  throw error.isUnpublished ? new NotPublished(error.message) : new NotDownloaded(error.message);
+  if (error.isUnpublished) throw new NotPublished(error.message);
+  throw new (error instanceof MissingDependency ? LacksDependency : NotDownloaded)(error.message);
 }
 
 /** @throws NotRendered */

@@ -6,7 +6,6 @@ import { copyFile, mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { stringifyYaml } from '../../../apiserver/apimachinery/yaml/writer.js';
-import { findProgram } from '../../../runtime/programs.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { CompleteChart, PreparedChart, PulledChart } from '../model/chart.js';
 import { isArchive, isFile } from '../project-format.js';
@@ -16,6 +15,7 @@ import { getText, readYamlOrEmpty } from './chart-dependencies.js';
 import { unpackChart } from './chart-files.js';
 import { listInputs } from '../project-inputs.js';
 import { isInside, portablePath } from '../root.js';
+import { requireHelm } from './helm-template.js';
 import {
   describeFileReference,
   findFileReference,
@@ -81,7 +81,7 @@ export async function prepareRelease(
 ): Promise<Release> {
   const { name, namespace, path, pulled, owner, set, setString } = request;
   const { cache } = context;
-  if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
+  requireHelm();
   // Helm would read a name with a leading dash as a flag.
   if (!/^[a-z\d]/i.test(name)) throw new NotRendered(`"${name}" is no name for a release`);
   // Many releases share one chart, such as a generic one for applications.
@@ -135,7 +135,7 @@ export async function prepareChart(
   const { path, pulled } = request;
   const { directory, repository } = context;
   const complete = pulled === undefined ? await completeLocalChart(path, context) : unchanged(path);
-  if (pulled === undefined) await markChartRead(path, repository);
+  if (pulled === undefined && repository.tracksReadings) await markChartRead(path, repository);
   const unpacked =
     pulled?.directory ??
     (isArchive(complete.path) ? await unpackChart(complete.path, directory) : complete.path);
@@ -163,7 +163,7 @@ const listCrdGroups = (content: Buffer): string[] =>
     : [];
 
 /** Returns paths relative to the chart. Like Helm, it follows links, but none that forms a cycle. */
-function listChartFiles(directory: string, parents: readonly string[] = []): string[] {
+export function listChartFiles(directory: string, parents: readonly string[] = []): string[] {
   const realPath = realpathSync.native(directory);
   if (parents.includes(realPath) || isFile(directory)) return [];
   return readdirSync(directory)
@@ -234,6 +234,11 @@ function isPackedIn({ directory }: PulledChart, file: string): boolean {
   return isInside(realpathSync.native(directory), realpathSync.native(file));
 }
 
+const inlineValuesPrefix = 'INLINE-VALUES-';
+
+/** Whether a name in `values.files` of a release stands for the inline values of its owner. */
+export const isInlineValues = (name: string): boolean => name.startsWith(inlineValuesPrefix);
+
 /**
  * Maps the name of each values file, as messages show it, to a copy in `directory`. Helm gets the
  * copies, because it splits a path at each comma, and the parts could lead out of the repository.
@@ -258,7 +263,7 @@ async function writeValuesFiles(
     if (exists || !request.skipsMissingFiles) copies.set(shownName, copy);
   }
   for (const [index, text] of request.texts.entries()) {
-    const file = `INLINE-VALUES-${index + 1}.yaml`;
+    const file = `${inlineValuesPrefix}${index + 1}.yaml`;
     await writeFile(join(directory, file), text);
     copies.set(file, join(directory, file));
   }

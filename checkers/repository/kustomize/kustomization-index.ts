@@ -17,6 +17,7 @@ export class KustomizationIndex {
   readonly #found: readonly Kustomization[];
   readonly #directories: ReadonlySet<string>;
   readonly #byFile = new Map<string, Kustomization>();
+  #trees: Tree[] | undefined;
   #fluxFiles: readonly string[] | undefined;
 
   /** @param files The files that have the name of a kustomization. */
@@ -43,6 +44,10 @@ export class KustomizationIndex {
 
   /** Returns the tree of each root, and of each Component that nothing includes. */
   listTrees(): Tree[] {
+    return (this.#trees ??= this.#readTrees());
+  }
+
+  #readTrees(): Tree[] {
     const included = new Set(
       this.#found
         .flatMap(({ references }) => references)

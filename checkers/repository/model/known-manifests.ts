@@ -20,12 +20,15 @@ export class KnownManifests {
   /** The same origins in the same order, by a key such as `Deployment/web`. */
   readonly #byName = new Map<string, Origin[]>();
 
+  readonly #byKind = new Map<string, KubeObject[]>();
+
   /** A later manifest of an object takes the place of an earlier one, as it does in the cluster. */
   add(manifest: KubeObject, position: Position | undefined, defaultNamespace = 'default'): void {
     const { name = '', namespace } = manifest.metadata;
     const metadata = { ...manifest.metadata, namespace: namespace || defaultNamespace };
     const origin = { manifest: { ...manifest, metadata }, position };
     this.#all.push(origin);
+    append(this.#byKind, manifest.kind, origin.manifest);
     append(this.#byName, `${manifest.kind}/${name}`, origin);
   }
 
@@ -37,6 +40,11 @@ export class KnownManifests {
   /** Returns the manifests that were added between two values of `count`. */
   listManifests(start?: number, end?: number): KubeObject[] {
     return this.#all.slice(start, end).map(({ manifest }) => manifest);
+  }
+
+  /** Like `listManifests`, for one kind of any API group. */
+  listManifestsOf(kind: string): readonly KubeObject[] {
+    return this.#byKind.get(kind) ?? [];
   }
 
   /** Marks the manifests between two values of `count`. They still give the source of a finding. */

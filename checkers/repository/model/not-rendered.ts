@@ -38,3 +38,9 @@ export class Suspended extends NotRendered {
     super('it is suspended');
   }
 }
+
+/** The source is another repository, or has a base in one. */
+export class RemoteSource extends NotRendered {}
+
+/** A chart of the repository declares a dependency that is not in its `charts/` directory. */
+export class LacksDependency extends NotDownloaded {}

@@ -44,6 +44,8 @@ export interface LikelyMistake {
   /** A suffix of the message with the likely fix. */
   readonly advice?: string;
   readonly severity?: 'error' | 'warning';
+  /** Whether the source is certainly this work tree, which lacks the path. */
+  readonly isCertain?: boolean;
   readonly target?: Target;
   /** The object that uses an undefined variable, and that variable. */
   readonly use?: { readonly manifest: RenderedManifest; readonly name: string };

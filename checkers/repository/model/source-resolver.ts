@@ -6,13 +6,14 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
+import { isIgnoredByGit } from '../find-files.js';
 import { KustomizationIndex } from '../kustomize/kustomization-index.js';
 import { findRepositoryRoot, isInside, isInWorkTree, portablePath } from '../root.js';
 import { reportReading, type Reading } from '../readings.js';
 import { correctTypo } from '../../suggest-name.js';
-import { SourceFiles } from '../source-files.js';
+import type { SourceFiles } from '../source-files.js';
 import type { PulledChart } from './chart.js';
-import { NotRendered } from './not-rendered.js';
+import { NotRendered, RemoteSource } from './not-rendered.js';
 
 /** A Git repository, as a GitOps object names it. */
 export interface GitSource {
@@ -131,6 +132,10 @@ export class SourceResolver {
     this.#options.onWarning?.(text);
   }
 
+  get tracksReadings(): boolean {
+    return this.#options.onRead !== undefined;
+  }
+
   markRead(paths: Iterable<string>, type: Reading['type'] = 'file'): void {
     for (const path of paths) reportReading({ type, path }, this.#options.onRead);
   }
@@ -188,7 +193,7 @@ export class SourceResolver {
   /** @throws NotRendered if the source is another repository, or does not have the path. */
   locate(source: GitSource, relativePath: string): Location {
     const url = hideUrlSecrets(source.url);
-    const remoteError = new NotRendered(`its source ${url} is remote`);
+    const remoteError = new RemoteSource(`its source ${url} is remote`);
     const confidence = this.#confidenceIn(source, relativePath);
     if (confidence === 'none') throw remoteError;
     const branchError = new NotRendered(`its source is on another branch, ${source.branch}`);
@@ -207,7 +212,8 @@ export class SourceResolver {
     const isMistake = intended !== undefined || isThisWorkTree;
     if (isMistake) {
       const advice = intended === undefined ? '' : `; did you mean "${this.describe(intended)}"?`;
-      throw new NotRendered(message, { type: 'missing-path', message, advice });
+      const isCertain = isThisWorkTree && !isIgnoredByGit(path);
+      throw new NotRendered(message, { type: 'missing-path', message, advice, isCertain });
     }
     // With neither a remote nor the path, nothing suggests that the source is this repository.
     throw confidence === 'possible' ? remoteError : new NotRendered(message);

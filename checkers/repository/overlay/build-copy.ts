@@ -6,7 +6,7 @@ import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { BuildFailure, renderKustomization } from '../kustomize/program.js';
 import type { RenderContext } from '../model/delivery.js';
 import { digestOf } from '../model/render-cache.js';
-import { SourceResolver } from '../model/source-resolver.js';
+import type { SourceResolver } from '../model/source-resolver.js';
 import { portablePath } from '../root.js';
 import type { BuildInputs } from './build-inputs.js';
 

@@ -25,7 +25,7 @@ import type { Tree } from '../kustomize/tree.js';
 import { isFile } from '../project-format.js';
 import { remoteBase } from '../kustomize/fields.js';
 import { digestOf } from '../model/render-cache.js';
-import { NotRendered } from '../model/not-rendered.js';
+import { NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 
 /**
@@ -127,7 +127,7 @@ function requireLocal(
     );
   // A remote base is left out of the build, and a remote values file concerns only its chart.
   const isOptional = ['resources', 'bases', 'helmCharts'].includes(String(at.path[0]));
-  if (target.type === 'remote' && !isOptional) throw new NotRendered(describeRemoteBase(name));
+  if (target.type === 'remote' && !isOptional) throw new RemoteSource(describeRemoteBase(name));
 }
 
 /** A remote component or patch stays, because it would change the local objects too. */

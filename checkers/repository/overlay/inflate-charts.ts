@@ -16,9 +16,8 @@ import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js'
 import { decodeText, type FilePosition } from '../../../apiserver/apimachinery/manifest-reader.js';
 import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
 import { UsageError } from '../../../runtime/flag-parser.js';
-import { findProgram } from '../../../runtime/programs.js';
 import { hideUrlSecrets } from '../../../runtime/sanitize.js';
-import { HelmFailure, runHelmTemplate } from '../helm/helm-template.js';
+import { HelmFailure, requireHelm, runHelmTemplate } from '../helm/helm-template.js';
 import { findKustomizationFile } from '../kustomize/program.js';
 import type { Capabilities, PulledChart } from '../model/chart.js';
 import type { HelmRun, RenderedManifest } from '../model/rendering.js';
@@ -182,7 +181,7 @@ async function render(
   enforceLoadRestrictor(declaration, context);
   const ownValues = readValuesFiles(declaration, context);
   const { path, pulled } = await locateChart(declaration, context);
-  if (findProgram('helm') === undefined) throw new NotRendered('helm is not on PATH');
+  requireHelm();
   const chart = await cache.charts.get(path, () =>
     prepareChart({ path, pulled, files: [] }, context),
   );

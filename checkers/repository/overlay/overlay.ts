@@ -14,7 +14,7 @@ import { toKustomization } from '../kustomize/kustomization.js';
 import { findKustomizationFile } from '../kustomize/program.js';
 import { readTree, type Tree } from '../kustomize/tree.js';
 import type { Capabilities } from '../model/chart.js';
-import { SourceResolver } from '../model/source-resolver.js';
+import type { SourceResolver } from '../model/source-resolver.js';
 import { portablePath } from '../root.js';
 import type { SourceField } from '../source-files.js';
 

@@ -43,8 +43,13 @@ import {
   readOriginFile,
 } from '../kustomize/origins.js';
 import { digestOf } from '../model/render-cache.js';
-import { withMetadata, type Build, type RenderContext } from '../model/delivery.js';
-import { NotRendered } from '../model/not-rendered.js';
+import {
+  withMetadata,
+  type Build,
+  type OmittedChart,
+  type RenderContext,
+} from '../model/delivery.js';
+import { NotRendered, RemoteSource } from '../model/not-rendered.js';
 import type { SourceResolver } from '../model/source-resolver.js';
 import { buildCopy, digestOfCopy, type Copy } from './build-copy.js';
 import {
@@ -155,9 +160,6 @@ export async function renderOverlay(overlay: Overlay, context: RenderContext): P
   }
 }
 
-/** Kustomize's errors have no codes. */
-const unloadableResource = /no such file or directory|MalformedYAMLError|already registered id/;
-
 /** @throws UsageError with kustomize's message. */
 async function build(
   tree: Tree,
@@ -204,12 +206,7 @@ async function build(
       },
     )
     .catch((error: unknown) => {
-      // A patch may need an object that was left out. A resource that cannot be loaded is a mistake anyway.
-      const [url] = inputs.remoteBases;
-      if (!(error instanceof UsageError) || unloadableResource.test(error.message)) throw error;
-      if (url !== undefined) throw new NotRendered(describeRemoteBase(url));
-      // An edit in the configuration of a plugin cannot be skipped.
-      throw isUnmatchedEdit(error) ? (omittedCharts[0]?.reason ?? error) : error;
+      throw blameMissingParts(error, inputs, omittedCharts);
     });
   repository.markRead([ownFile, ...inputs.namedFiles]);
   const manifests = toManifests(objects, tree, charts, overlay, repository);
@@ -227,6 +224,21 @@ async function build(
     })),
     remoteBases: urls.length === 0 ? undefined : { urls, inputsDigest: key, editsDigest },
   };
+}
+
+/** Kustomize's errors have no codes. */
+const unloadableResource = /no such file or directory|MalformedYAMLError|already registered id/;
+
+/** A patch may need an object that was left out. A resource that cannot be loaded is a mistake anyway. */
+function blameMissingParts(
+  error: unknown,
+  { remoteBases: [url] }: BuildInputs,
+  omittedCharts: readonly OmittedChart[],
+): unknown {
+  if (!(error instanceof UsageError) || unloadableResource.test(error.message)) return error;
+  if (url !== undefined) return new RemoteSource(describeRemoteBase(url));
+  // An edit in the configuration of a plugin cannot be skipped.
+  return isUnmatchedEdit(error) ? (omittedCharts[0]?.reason ?? error) : error;
 }
 
 /** Returns the kustomizations that differ from their files, because of a remote base or a chart. */

@@ -38,6 +38,7 @@ import { shorten } from '../rules/shared/shorten.js';
 import type { Trial } from '../trial/trial.js';
 import { commandEnvironment, drive } from './drive.js';
 import {
+  deliberateFailure,
   errorOf,
   parseTemplateOutput,
   type TemplateOutput,
@@ -92,9 +93,6 @@ export const listCapabilities = (trial: Trial, { includesCrds = true } = {}): Se
 
 /** Helm's errors have no codes. These words show that a template or the values' schema has failed. */
 const renderingError = /templates\/|values don't meet/;
-
-/** Helm starts the message of a template's `fail` or `required` with these words. */
-export const deliberateFailure = 'execution error at (';
 
 function reportRefreshFailure(
   trial: Trial,

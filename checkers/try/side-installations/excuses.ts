@@ -1,7 +1,7 @@
 // The assumptions under which a problem that only the second installation has says nothing about
 // the chart. Such a problem does not become a note. "Not checked" has a line for its reason.
 import type { Assumption } from '../../live/assumptions.js';
-import { deliberateFailure } from '../installers/helm.js';
+import { deliberateFailure } from '../../repository/helm/helm-output.js';
 import { unusedBehaviorRule } from '../rules/installation/unused-behavior-rule.js';
 import type { RuleProblem } from '../rules/rule.js';
 import type { UserInput } from './user-input.js';

@@ -58,9 +58,7 @@ export const listEdits = (tree: Tree, sources: SourceFiles): ScopedEdit[] =>
 function listEditsOf(layer: Layer, sources: SourceFiles): Edit[] {
   const { content } = layer.kustomization;
   const patchesOf = (entries: readonly SourceField[]): Edit[] =>
-    entries.flatMap((entry) =>
-      readPatches(entry, layer, sources).flatMap((patch) => toPatchEdits(patch, entry)),
-    );
+    listPatchEdits(entries, layer, sources);
   const replacementsOf = (holder: SourceField): Edit[] =>
     readReplacements(holder, layer, sources).flatMap(toReplacementEdits);
   return [
@@ -75,8 +73,21 @@ function listEditsOf(layer: Layer, sources: SourceFiles): Edit[] {
   ];
 }
 
+/** The paths that the entries of a patch or a replacement may name. */
+type Paths = Pick<Layer, 'references'>;
+
+/** @param entries Items of `patches` or the like, or configurations of plugins. */
+export const listPatchEdits = (
+  entries: readonly SourceField[],
+  layer: Paths,
+  sources: SourceFiles,
+): Edit[] =>
+  entries.flatMap((entry) =>
+    readPatches(entry, layer, sources).flatMap((patch) => toPatchEdits(patch, entry)),
+  );
+
 /** Returns the documents of the file that a field names, or of the text that it holds. */
-function readNamed(field: SourceField, layer: Layer, sources: SourceFiles): readonly SourceField[] {
+function readNamed(field: SourceField, layer: Paths, sources: SourceFiles): readonly SourceField[] {
   const target = layer.references.find(
     ({ at }) => at.document === field.document && isSamePath(at.path, field.path),
   )?.target;
@@ -84,7 +95,7 @@ function readNamed(field: SourceField, layer: Layer, sources: SourceFiles): read
 }
 
 /** The documents of a block scalar keep their lines. Those of any other string are placed at it. */
-function readInline(field: SourceField): SourceField[] {
+export function readInline(field: SourceField): SourceField[] {
   const { file, document, path } = field;
   const text = stringOrEmpty(field.value).trimEnd();
   const inlineLines = text.split('\n');
@@ -105,7 +116,7 @@ function readInline(field: SourceField): SourceField[] {
 }
 
 /** @param entry An item of `patches` or the like, or the configuration of a plugin. */
-export function readPatches(entry: SourceField, layer: Layer, sources: SourceFiles): SourceField[] {
+export function readPatches(entry: SourceField, layer: Paths, sources: SourceFiles): SourceField[] {
   const fields =
     typeof entry.value === 'string'
       ? [entry]

@@ -2,10 +2,16 @@
 import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
 import { equalJson, stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { FieldPath } from '../../../apiserver/apimachinery/yaml/source-map.js';
 import type { Diagnostic, Fix } from '../../../client/diagnostics/diagnostic.js';
 import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
 import { Locator } from '../../../client/diagnostics/locator.js';
-import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
+import {
+  hasPlaceholder,
+  memberAt,
+  needsQuotes,
+  type Problem,
+} from '../../../client/diagnostics/problem.js';
 import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import { writtenNameOf } from '../../repository/kustomize/origins.js';
@@ -18,32 +24,46 @@ import {
   type SourceFiles,
 } from '../../repository/source-files.js';
 import { listEdits, type ScopedEdit } from './edits.js';
-import { mayOverride, traceField } from './trace-field.js';
+import type { SelectedTree, TreeDelivery } from './select-trees.js';
+import { mayOverride, traceField, type Trace } from './trace-field.js';
 import { ambiguousScalar } from './tree-outcome.js';
+
+/** Places a problem of a kustomization, of a delivery, or of their build. */
+export function placeFinding(
+  { at, ...problem }: Finding,
+  nameOf: (file: string) => string,
+): Diagnostic {
+  const locator = new Locator(nameOf(at.file), at.document, () => false);
+  const { fixes = [], ...placed } = locator.atFieldWithFixes(
+    { ...problem, path: at.path },
+    { object: {}, path: [] },
+  );
+  return fixes.length > 0 ? { ...placed, fixes } : placed;
+}
 
 export class Placement {
   readonly #tree: Tree;
   readonly #sources: SourceFiles;
+  readonly #delivery: TreeDelivery | undefined;
   readonly #nameOf: (file: string) => string;
   readonly #locators = new Map<ParsedDocument, Locator>();
   /** Only a tree with a problem needs its edits. */
   #edits: readonly ScopedEdit[] | undefined;
 
   /** @param nameOf Returns the name in the report for a real path. */
-  constructor(tree: Tree, sources: SourceFiles, nameOf: (file: string) => string) {
+  constructor({ tree, index, delivery }: SelectedTree, nameOf: (file: string) => string) {
     this.#tree = tree;
-    this.#sources = sources;
+    this.#sources = index.sources;
+    this.#delivery = delivery;
     this.#nameOf = nameOf;
   }
 
-  /** Places a problem of a kustomization or of its build. */
-  atSource({ at, ...problem }: Finding): Diagnostic {
-    const locator = new Locator(this.#nameOf(at.file), at.document, () => false);
-    const { fixes = [], ...placed } = locator.atFieldWithFixes(
-      { ...problem, path: at.path },
-      { object: {}, path: [] },
-    );
-    return fixes.length > 0 ? { ...placed, fixes } : placed;
+  /** Finds the source of a field of a built object. */
+  trace({ object, origin }: Pick<BuiltObject, 'object' | 'origin'>, path: FieldPath): Trace {
+    const field = { object, writtenName: writtenNameOf(origin), path };
+    // The objects of a chart are in no file of the tree.
+    const edits = this.#tree.roles.has(origin.file) ? this.#editsFor(origin.file) : this.#allEdits;
+    return traceField(field, origin, edits);
   }
 
   /**
@@ -53,14 +73,15 @@ export class Placement {
   atBuiltField(
     problem: Problem,
     workingFixes: readonly Fix[],
-    { object, origin, document }: BuiltObject,
+    builtObject: BuiltObject,
   ): Diagnostic {
-    const edits = this.#editsFor(origin.file);
-    const trace = (path: Problem['path']) =>
-      traceField({ object, writtenName: writtenNameOf(origin), path }, origin, edits);
+    const { object, document } = builtObject;
     const { path, related } = problem;
-    const { at, depth, edit } = trace(path);
-    const other = related && trace(related.path);
+    const trace = this.trace(builtObject, path);
+    const cause = this.#delivery?.findCause(problem, object, trace);
+    const { edit } = trace;
+    const { at, depth } = cause === undefined ? trace : { at: cause, depth: path.length };
+    const other = related && this.trace(builtObject, related.path);
     const isWrittenAsBuilt =
       edit.type !== 'copy' && equalJson(at.value, memberAt(object, path.slice(0, depth)));
     const role = this.#tree.roles.get(at.file);
@@ -68,6 +89,7 @@ export class Placement {
     // any correction fit a patch within a string, or a field of a kustomization.
     const isEditable =
       isWrittenAsBuilt &&
+      cause === undefined &&
       edit.type === 'merge' &&
       at.path.length === depth &&
       (role === 'resource' || role === 'patch');
@@ -90,9 +112,13 @@ export class Placement {
     const ownFixes = fixes
       .filter(({ title }) => !isRevealing && workingFixes.some((it) => it.title === title))
       .map((fix) => withLineBreaksOf(readText(at.file), fix));
+    const lacksQuotesInVariable = needsQuotes(problem) && hasPlaceholder(at.value);
     return {
       ...placed,
       field: built.fieldName(path),
+      ...(lacksQuotesInVariable && {
+        hint: 'Flux removes quotes around a variable, so put them into its value',
+      }),
       ...(isRevealing && { excerpt: undefined }),
       ...(ownFixes.length > 0 && { fixes: ownFixes }),
     };
@@ -128,8 +154,11 @@ export class Placement {
   }
 
   #editsFor(file: string): ScopedEdit[] {
-    this.#edits ??= listEdits(this.#tree, this.#sources);
-    return this.#edits.filter(({ scope }) => scope.has(file));
+    return this.#allEdits.filter(({ scope }) => scope.has(file));
+  }
+
+  get #allEdits(): readonly ScopedEdit[] {
+    return (this.#edits ??= listEdits(withPatchesOf(this.#delivery, this.#tree), this.#sources));
   }
 
   #listVariables(): string[] {
@@ -144,4 +173,15 @@ export class Placement {
     this.#locators.set(document, locator);
     return locator;
   }
+}
+
+/** Adds the patches of a delivery to the top layer, in the form of PatchTransformers. */
+export function withPatchesOf(delivery: TreeDelivery | undefined, tree: Tree): Tree {
+  const patches = delivery?.listPatches() ?? [];
+  const layers = tree.layers.map((layer) =>
+    layer.kustomization === tree.top
+      ? { ...layer, plugins: [...layer.plugins, ...patches] }
+      : layer,
+  );
+  return { ...tree, layers };
 }

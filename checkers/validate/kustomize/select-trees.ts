@@ -1,34 +1,39 @@
 // Finds the kustomizations through which the selected files are checked.
-import { existsSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { dirname, relative } from 'node:path';
+import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import { describeFailure } from '../../../client/describe-failure.js';
-import { fallBackOnError } from '../../fall-back-on-error.js';
-import { findKustomizationFiles } from '../../repository/find-files.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import type { Problem } from '../../../client/diagnostics/problem.js';
 import { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
 import { findBase } from '../../repository/kustomize/kustomization.js';
-import {
-  findKustomizationFile,
-  isKustomizationFile,
-  requireKustomization,
-} from '../../repository/kustomize/program.js';
+import { requireKustomization } from '../../repository/kustomize/program.js';
 import { readTree, type Tree } from '../../repository/kustomize/tree.js';
-import { findRepositoryRoot, isInside, type Repository } from '../../repository/root.js';
 import { stringAt, type SourceField } from '../../repository/source-files.js';
-import type { FileRoles } from '../file-roles.js';
-import type { Host } from '../host.js';
-
-/** The files that one of the user's paths has led to. */
-export interface Search {
-  readonly files: readonly string[];
-  /** The path, if it is a directory, and not a file or a glob. */
-  readonly directory: string | undefined;
-}
+import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
+import type { Trace } from './trace-field.js';
 
 export interface SelectedTree {
   readonly tree: Tree;
   readonly index: KustomizationIndex;
   /** The argument of `-k`, if that has selected the tree. */
   readonly requestedAs?: string;
+  /** Whether a delivery that was not rendered names the tree, and may add fields to its objects. */
+  readonly mayBeCompleted?: boolean;
+  /** It is set if a Flux or Argo CD object has built the tree, with settings of its own. */
+  readonly delivery?: TreeDelivery;
+}
+
+/** What a Flux or Argo CD object has added to a build. */
+export interface TreeDelivery {
+  /** Whether `${NAME}` in a built object is certainly sent as it is. */
+  readonly isLiteral: boolean;
+  /** Returns the entries of its `patches`, where they are written. */
+  listPatches(): SourceField[];
+  /** Returns the setting or the variable that is responsible for a problem in place of `trace`. */
+  findCause(problem: Problem, object: JsonObject, trace: Trace): SourceField | undefined;
+  /** Removes the values that it has taken from Secrets. */
+  redact(diagnostic: Diagnostic): Diagnostic;
 }
 
 export interface Selection {
@@ -39,26 +44,14 @@ export interface Selection {
   readonly partlyCheckedRoots: ReadonlySet<string>;
 }
 
-/** A kustomization is known by its directory, because several may link to one file. */
-export const realPathOf = (path: string): string =>
-  isKustomizationFile(path)
-    ? join(realPathOf(dirname(path)), basename(path))
-    : fallBackOnError(resolve(path), () => realpathSync.native(path));
-
-/** Returns the trees that reach a file of the searches. */
-export async function selectTrees(
-  searches: readonly Search[],
-  isExcluded: (path: string) => boolean,
-  roles: FileRoles,
-  host: Host,
-): Promise<Selection> {
+/** Returns the trees that reach a selected file. */
+export function selectTrees(repositories: readonly SurveyedRepository[]): Selection {
   const trees: SelectedTree[] = [];
   const unlistedPatches = new Set<string>();
   const partlyCheckedRoots = new Set<string>();
-  for (const group of groupByRepository(searches)) {
-    const index = await findIndex(group, isExcluded, roles, host);
+  for (const { repository, index, gitOps, selectedFiles, isSearched } of repositories) {
     if (index === undefined) continue;
-    const files = new Set(group.files.map(realPathOf));
+    const files = new Set(selectedFiles.map(realPathOf));
     const all = index.listTrees();
     const listed = new Set(all.flatMap((tree) => [...tree.roles.keys()]));
     // After a file is renamed, a hook gets only the new name, which nothing lists.
@@ -69,8 +62,9 @@ export async function selectTrees(
       [...tree.roles.keys()].some((file) => files.has(file)) ||
       listBrokenDirectories(tree).some((directory) => nearUnlisted.has(directory));
     const reached = all.filter(isReached);
-    for (const tree of reached) trees.push({ tree, index });
-    if (reached.length > 0 && !group.isSearched) partlyCheckedRoots.add(group.repository.root);
+    for (const tree of reached)
+      trees.push({ tree, index, mayBeCompleted: gitOps.mayComplete(tree.top.directory) });
+    if (reached.length > 0 && !isSearched) partlyCheckedRoots.add(repository.root);
     const commented = index.listCommentedFiles();
     for (const file of files)
       if (!listed.has(file) && (commented.has(file) || isPlainlyPatch(file, index, all)))
@@ -92,92 +86,6 @@ export function selectRequestedTree(path: string): SelectedTree | { readonly err
   } catch (error) {
     return { error: describeFailure(error).line };
   }
-}
-
-interface RepositoryFiles {
-  readonly repository: Repository;
-  readonly files: string[];
-  /** Whether a search has covered the root, so that `files` has all kustomizations. */
-  readonly isSearched: boolean;
-}
-
-function groupByRepository(searches: readonly Search[]): RepositoryFiles[] {
-  const searched = new Set(searches.flatMap(({ directory }) => directory ?? []).map(realPathOf));
-  const groups = new Map<string, RepositoryFiles>();
-  for (const { files, directory } of searches) {
-    if (files.length === 0) continue;
-    const repository = findRepository(directory ?? commonDirectory(files));
-    const { root } = repository;
-    const group = groups.get(root) ?? { repository, files: [], isSearched: searched.has(root) };
-    for (const file of files) group.files.push(file);
-    groups.set(root, group);
-  }
-  return [...groups.values()];
-}
-
-function commonDirectory(files: readonly string[]): string {
-  let directory = dirname(resolve(files[0] ?? '.'));
-  for (const file of files)
-    while (!isInside(directory, file) && dirname(directory) !== directory)
-      directory = dirname(directory);
-  return directory;
-}
-
-/** The working directory's repository comes first, because a path in it may link to another one. */
-function findGitRoot(directory: string): string | undefined {
-  const workingRoot = findRepositoryRoot('.');
-  const isInWorkingRoot = workingRoot !== undefined && isInside(workingRoot, directory);
-  const root = isInWorkingRoot ? workingRoot : findRepositoryRoot(directory);
-  return root === undefined ? undefined : realPathOf(root);
-}
-
-/**
- * Without git, the working directory is taken for the repository. A path that the user has named
- * outside it is trusted, as in `try`. A kustomization further up extends either.
- */
-function findRepository(directory: string): Repository {
-  const gitRoot = findGitRoot(directory);
-  if (gitRoot !== undefined) return { root: gitRoot, trustsBases: false };
-  const isInWorkingDirectory = isInside('.', directory);
-  const start = realPathOf(isInWorkingDirectory ? '.' : directory);
-  return {
-    root: findKustomizationsAbove(start).at(-1) ?? start,
-    trustsBases: !isInWorkingDirectory,
-  };
-}
-
-/** Returns the directories at or above `start` that have a kustomization, the nearest first. */
-function findKustomizationsAbove(start: string): string[] {
-  const own = findKustomizationFile(start) === undefined ? [] : [start];
-  return dirname(start) === start ? own : [...own, ...findKustomizationsAbove(dirname(start))];
-}
-
-/** Resolves to undefined if the repository has no kustomization. */
-async function findIndex(
-  { repository, files, isSearched }: RepositoryFiles,
-  isExcluded: (path: string) => boolean,
-  roles: FileRoles,
-  { sources, indexes, mayRunGit }: Host,
-): Promise<KustomizationIndex | undefined> {
-  const { root } = repository;
-  const selected = files.filter((file) => isKustomizationFile(file) && existsSync(file));
-  // Without git, the root may be a home directory, which is searched only for a good reason.
-  const isWorthSearching = (): boolean =>
-    selected.length > 0 ||
-    existsSync(join(root, '.git')) ||
-    [...new Set(files.map((file) => dirname(resolve(file))))].some(
-      (directory) => findKustomizationsAbove(directory).length > 0,
-    );
-  const needsSearch = !isSearched && isWorthSearching();
-  const key = [root, needsSearch, ...selected].join('\0');
-  if (indexes.has(key)) return indexes.get(key);
-  // In an absolute path, --exclude would also match the directories above the repository.
-  const start = relative('.', root) || '.';
-  const found = needsSearch ? await findKustomizationFiles(start, isExcluded, mayRunGit) : [];
-  const all = [...found, ...selected].filter((file) => roles.of(file) !== 'chart-template');
-  const index = all.length > 0 ? new KustomizationIndex(repository, all, sources) : undefined;
-  indexes.set(key, index);
-  return index;
 }
 
 /** A kustomization with a mistake may be meant to list more files than it does. */

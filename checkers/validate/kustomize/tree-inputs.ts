@@ -1,6 +1,6 @@
 // Turns the selected trees into inputs: the objects of each build, the files of each tree that was
 // not built, and the findings about the kustomizations themselves.
-import { dirname, relative, sep } from 'node:path';
+import { dirname, sep } from 'node:path';
 import { contentLineOf } from '../../../apiserver/apimachinery/document-stream.js';
 import type { JsonObject } from '../../../apiserver/apimachinery/kube-object.js';
 import {
@@ -18,11 +18,11 @@ import type { BuiltObject } from '../../repository/kustomize/build-tree.js';
 import type { Finding } from '../../repository/kustomize/kustomization.js';
 import { describeMissingProgram, noProgramReason } from '../../repository/kustomize/program.js';
 import type { Obstacle, TreeRole } from '../../repository/kustomize/tree.js';
-import { isInside } from '../../repository/root.js';
 import { selectString, stringAt } from '../../repository/source-files.js';
 import { fileInput, resultOf, skippedInput, type Input } from '../input.js';
+import { displayNameOf } from '../survey.js';
 import { explainBuildFailure } from './build-failure.js';
-import { Placement } from './placement.js';
+import { placeFinding, Placement } from './placement.js';
 import type { SelectedTree } from './select-trees.js';
 import { addsNoFields, type TreeOutcome } from './tree-outcome.js';
 
@@ -84,8 +84,7 @@ export class TreeInputs {
   }
 
   #nameOf(file: string, { index }: SelectedTree): string {
-    const isNearby = isInside(index.repository.root, '.') || isInside('.', file);
-    return this.#givenNames.get(file) ?? (isNearby ? relative('.', file) : file);
+    return this.#givenNames.get(file) ?? displayNameOf(file, index.repository);
   }
 
   #add(input: Input, trees: readonly CheckedTree[]): void {
@@ -94,10 +93,10 @@ export class TreeInputs {
   }
 
   #addTree(selected: SelectedTree, outcome: TreeOutcome): void {
-    const { tree, index, requestedAs } = selected;
+    const { tree, requestedAs } = selected;
     const nameOf = (file: string): string => this.#nameOf(file, selected);
     const name = dirname(nameOf(tree.top.file)).split(sep).join('/');
-    const placement = new Placement(tree, index.sources, nameOf);
+    const placement = new Placement(selected, nameOf);
     const checked: CheckedTree = { ...selected, outcome, placement, name };
     for (const [file, role] of tree.roles) append(this.#usesByFile, file, { role, checked });
     if (outcome.type === 'built')
@@ -111,22 +110,25 @@ export class TreeInputs {
       this.errors.push(`cannot build ${requestedAs}, because ${obstacle.reason}`);
     const explainedBy = new Set([...tree.roles.keys()].map(nameOf));
     for (const finding of findings) {
-      const diagnostic = placement.atSource(finding);
+      const diagnostic = placeFinding(finding, nameOf);
       const input = findingInput(diagnostic, name);
       this.#add(outcome.type === 'failed' ? { ...input, explainedBy } : input, [checked]);
     }
     for (const finding of listRestrictions(checked))
-      this.#add(findingInput(placement.atSource(finding), name), [checked]);
+      this.#add(findingInput(placeFinding(finding, nameOf), name), [checked]);
   }
 
   #builtInput(built: BuiltObject, checked: CheckedTree): Input {
     const { origin, document, isExternal } = built;
-    const locate: FileOptions['locate'] = (problem, fixes) =>
-      checked.placement.atBuiltField(problem, fixes, built);
+    const { placement, delivery, mayBeCompleted = false } = checked;
+    const locate: FileOptions['locate'] = (problem, { fixes = [] }) => {
+      const diagnostic = placement.atBuiltField(problem, fixes, built);
+      return delivery?.redact(diagnostic) ?? diagnostic;
+    };
     const name = this.#nameOf(origin.file, checked);
     return {
       name,
-      role: 'complete',
+      role: mayBeCompleted ? 'incomplete' : 'complete',
       root: checked.name,
       objectId: isExternal
         ? document.text
@@ -139,14 +141,17 @@ export class TreeInputs {
         const top = this.#nameOf(checked.tree.top.file, checked);
         const result = checkDocument(top, document, catalog, {
           ...options,
+          completeness: mayBeCompleted ? 'partial' : 'complete',
           isListed: true,
+          isLiteral: delivery?.isLiteral === true,
           isOverridden: (problem, object) =>
             isCompletedByFlux(problem, object, checked) &&
             !isUnresolvedSubject(problem, built, checked),
           locate,
         });
         const isBuiltIn = !result.hasCustomResources && result.unknownKinds.length === 0;
-        const dependsOnRoot = 'subjects' in built.object;
+        const dependsOnRoot =
+          'subjects' in built.object || mayBeCompleted || result.unknownValues > 0;
         if (isBuiltIn && !dependsOnRoot && result.invalidObjects === 0)
           this.#validObjects.set(document.text, result);
         return result;
@@ -161,7 +166,12 @@ export class TreeInputs {
     if (first === undefined) return;
     const name = this.#nameOf(file, first.checked);
     const trees = uses.map(({ checked }) => checked);
-    const unbuilt = uses.filter(({ checked }) => checked.outcome.type !== 'built');
+    // A delivery is built without its remote bases, so a patch may have had nothing to change.
+    const unbuilt = uses.filter(
+      ({ role, checked: { outcome, delivery, tree } }) =>
+        outcome.type !== 'built' ||
+        (role === 'patch' && delivery !== undefined && tree.obstacles.length > 0),
+    );
     const treesWith = (role: TreeRole): CheckedTree[] =>
       unbuilt.filter((use) => use.role === role).map(({ checked }) => checked);
     const checkAlone = (completeness: Completeness, among: readonly CheckedTree[]): void => {
@@ -178,7 +188,7 @@ export class TreeInputs {
       );
     };
     const asResource = treesWith('resource');
-    const asComplete = asResource.filter(({ tree }) => !tree.top.isComponent && addsNoFields(tree));
+    const asComplete = asResource.filter(hasCompleteFiles);
     const asPatch = treesWith('patch');
     if (asComplete.length > 0) checkAlone('complete', asComplete);
     else if (asResource.length > 0) checkAlone('partial', asResource);
@@ -198,12 +208,16 @@ export class TreeInputs {
   }
 }
 
+const hasCompleteFiles = ({ tree, outcome, mayBeCompleted = false }: CheckedTree): boolean =>
+  !tree.top.isComponent && !mayBeCompleted && outcome.type !== 'undelivered' && addsNoFields(tree);
+
 /** Flux's `targetNamespace` is also given to a subject that names a ServiceAccount of the build. */
 function isCompletedByFlux(
   { code, path }: Problem,
   object: JsonObject,
-  { tree, index, outcome }: CheckedTree,
+  { tree, index, outcome, delivery }: CheckedTree,
 ): boolean {
+  if (delivery !== undefined) return false;
   if (code !== 'missing-field' || path[0] !== 'subjects' || path.at(-1) !== 'namespace')
     return false;
   const objects =
@@ -231,7 +245,9 @@ function isUnresolvedSubject(
   return renames && name !== 'default' && name === stringAt(origin.value, ...namePath);
 }
 
-function listFindings({ tree, index, outcome }: CheckedTree): Finding[] {
+function listFindings({ tree, index, outcome, delivery }: CheckedTree): Finding[] {
+  // A delivery reports the mistakes of its build itself.
+  if (delivery !== undefined) return [];
   const notBuilt = ({ at, reason, intended }: Obstacle): Finding => ({
     at,
     isAtKey: true,
@@ -253,8 +269,8 @@ function listFindings({ tree, index, outcome }: CheckedTree): Finding[] {
 }
 
 /** The tools of a repository may lift the restriction, but `-k` stands for a plain build. */
-function listRestrictions({ tree, index, requestedAs }: CheckedTree): Finding[] {
-  if (tree.restricted.length === 0 || index.usesFlux) return [];
+function listRestrictions({ tree, index, requestedAs, delivery }: CheckedTree): Finding[] {
+  if (tree.restricted.length === 0 || delivery !== undefined || index.usesFlux) return [];
   return tree.restricted.map(({ at, name }) => ({
     at,
     ...(requestedAs === undefined && { severity: 'warning' }),
@@ -264,10 +280,10 @@ function listRestrictions({ tree, index, requestedAs }: CheckedTree): Finding[] 
   }));
 }
 
-const findingInput = (diagnostic: Diagnostic, root: string): Input => ({
+export const findingInput = (diagnostic: Diagnostic, root: string | undefined): Input => ({
   name: diagnostic.file,
   role: 'kustomize',
-  root,
+  ...(root !== undefined && { root }),
   objectId: 'kustomization',
   check: () => resultOf([diagnostic]),
 });

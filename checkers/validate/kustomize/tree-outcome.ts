@@ -6,6 +6,7 @@ import { parseApiVersion } from '../../../apiserver/apimachinery/kube-object.js'
 import { inParallel } from '../../../runtime/in-parallel.js';
 import { buildTree, type Build } from '../../repository/kustomize/build-tree.js';
 import { hasOnlyFields, type Tree } from '../../repository/kustomize/tree.js';
+import { portablePath } from '../../repository/root.js';
 import { maxParallelRenderers } from '../../repository/run-renderer.js';
 import {
   selectFields,
@@ -23,6 +24,8 @@ export type TreeOutcome =
   | { readonly type: 'listed' }
   /** The tree has a mistake or an obstacle, or a kustomization that does not parse. */
   | { readonly type: 'unbuildable' }
+  /** A delivery has failed, and reports the reason itself. */
+  | { readonly type: 'undelivered' }
   /** A Component that nothing includes has no objects to change. */
   | { readonly type: 'unused-component' }
   /** An editor builds the tree later, when its files are saved. */
@@ -33,6 +36,7 @@ export type TreeOutcome =
 export async function findOutcomes(
   selected: readonly SelectedTree[],
   signal: AbortSignal | undefined,
+  onProgress?: (activity: string) => void,
 ): Promise<Map<SelectedTree, TreeOutcome>> {
   const outcomes = new Map<SelectedTree, TreeOutcome>();
   for (const each of selected) {
@@ -44,6 +48,7 @@ export async function findOutcomes(
   const temporaryDirectory = await mkdtemp(join(tmpdir(), 'frontdesk-validate-'));
   const build = async (each: SelectedTree): Promise<void> => {
     const { sources } = each.index;
+    onProgress?.(`building ${portablePath('.', each.tree.top.directory)}`);
     outcomes.set(
       each,
       await buildTree(each.tree, {

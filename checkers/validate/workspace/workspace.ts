@@ -18,7 +18,7 @@ import { Builds } from './builds.js';
 import { FolderSchemas } from './folder-schemas.js';
 
 export interface WorkspaceOptions {
-  /** Whether git, kubectl and kustomize may run. */
+  /** Whether git, kubectl, kustomize and Helm may run. */
   readonly isTrusted: boolean;
 }
 
@@ -107,18 +107,26 @@ export class Workspace {
    */
   async checkAlone(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
     const folder = await this.#findFolder(open.file);
-    const inputs = await collect(open, folder, (trees) => this.#builds.postpone(trees), signal);
+    const inputs = await collect(open, folder, {
+      findOutcomes: (trees) => this.#builds.postpone(trees),
+      skipsDeployed: true,
+      signal,
+    });
     const all = inputs.all.filter(({ name }) => resolve(name) === open.file);
     return report({ ...inputs, all }, open, folder, signal);
   }
 
   /**
-   * Checks the roots that reach the file, so a diagnostic may be in another one.
+   * Checks the roots, deliveries and charts that reach the file, so a diagnostic may be in another one.
    * @throws UsageError if the settings are invalid.
    */
   async checkRoots(open: OpenFile, signal: AbortSignal): Promise<FileReport> {
     const folder = await this.#findFolder(open.file);
-    const inputs = await collect(open, folder, (trees) => this.#builds.run(trees, signal), signal);
+    const inputs = await collect(open, folder, {
+      findOutcomes: (trees) => this.#builds.run(trees, signal),
+      skipsDeployed: !this.#isTrusted || this.isUnsaved(open.file),
+      signal,
+    });
     return report(inputs, open, folder, signal);
   }
 
@@ -139,7 +147,7 @@ export class Workspace {
       cacheOf: (name) => this.#caches.get(resolve(name)),
     };
     const sources = new SourceFiles(this.#unsavedTexts);
-    const host: Host = { sources, indexes: new Map(), mayRunGit: this.#isTrusted };
+    const host: Host = { sources, surveys: new Map(), mayRunGit: this.#isTrusted };
     // The directory of a single file may be a home directory, so it is not searched for CRDs.
     const schemas = new FolderSchemas(directory, run, host, (url) => this.#downloads.get(url));
     const folder = { run, host, schemas };
@@ -157,18 +165,10 @@ function isOnDisk(file: string, text: string): boolean {
 
 const collect = (
   { file }: OpenFile,
-  { run: { matchesExclude }, host }: Folder,
-  findOutcomes: NonNullable<InputOptions['findOutcomes']>,
-  signal: AbortSignal,
+  { run, host }: Folder,
+  options: Pick<InputOptions, 'findOutcomes' | 'skipsDeployed' | 'signal'>,
 ): Promise<Inputs> =>
-  collectInputs({
-    paths: [nameOf(file)],
-    kustomize: [],
-    matchesExclude,
-    host,
-    findOutcomes,
-    signal,
-  });
+  collectInputs({ ...options, paths: [nameOf(file)], kustomize: [], run, host });
 
 /** The prefix keeps a file that is named `-` from meaning standard input. */
 const nameOf = (file: string): string => escapeLeadingDash(relative('.', file));

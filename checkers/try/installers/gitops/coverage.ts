@@ -34,8 +34,22 @@ const rulesByMistake: Readonly<Record<LikelyMistake['type'], AnyRule>> = {
   'variable-not-expanded': variableNotExpandedRule,
 };
 
-function toProblem({ type, use: _, ...problem }: LikelyMistake): RuleProblem {
-  return problemOf(rulesByMistake[type], problem);
+function toProblem({
+  type,
+  message,
+  advice,
+  severity,
+  target,
+  source,
+}: LikelyMistake): RuleProblem {
+  const rule = rulesByMistake[type];
+  return problemOf(rule, {
+    message,
+    advice: advice ?? '',
+    severity: severity ?? rule.severity,
+    target,
+    source,
+  });
 }
 
 export function listProblems(

@@ -1,0 +1,103 @@
+// Finds the files with Flux and Argo CD objects, and the directories that those objects name, from
+// their text alone. Only a rendering shows what is delivered, so this decides where to start, and
+// what a run on a few files can leave out.
+import { closeSync, openSync, readSync, realpathSync } from 'node:fs';
+import { posix } from 'node:path';
+import { append } from '../append.js';
+import { fallBackOnError } from '../fall-back-on-error.js';
+import { isInWorkTree, portablePath } from './root.js';
+import { readText } from './source-files.js';
+
+const kindPattern = (names: string): RegExp =>
+  new RegExp(`\\bkind["']?\\s*:\\s*["']?(?:${names})\\b`);
+
+/** A text has such an object if it matches both expressions. */
+const signs = {
+  /** These objects deliver a directory, or generate objects that do. */
+  deliveries: [
+    /\b(?:kustomize\.toolkit\.fluxcd|fluxcd\.controlplane|argoproj)\.io\/v/,
+    kindPattern('Kustomization|ResourceSet|Application|ApplicationSet'),
+  ],
+  releases: [/\bhelm\.toolkit\.fluxcd\.io\/v/, kindPattern('HelmRelease')],
+  /** A delivery needs these objects to find its files. */
+  sources: [
+    /\b(?:source\.(?:toolkit|extensions)\.fluxcd|fluxcd\.controlplane)\.io\/v/,
+    /^kind:\s*["']?(?:GitRepository|HelmChart|ArtifactGenerator|FluxInstance)\b/m,
+  ],
+} as const;
+
+/** The same buffer serves all files, because most of them are read only for this search. */
+const buffer = Buffer.allocUnsafeSlow(1 << 16);
+
+function mayHaveGitOpsObject(file: string): boolean {
+  const descriptor = openSync(file, 'r');
+  try {
+    const bytes = buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, 0));
+    const isUtf16 = bytes[0] === 0xff || bytes[0] === 0xfe;
+    const isWhole = bytes.length < buffer.length;
+    return !isWhole || isUtf16 || bytes.includes('fluxcd.') || bytes.includes('argoproj.io/');
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+const variable = /\$\{[^}]*\}|\{\{.*?\}\}/;
+/** Captures the value of each `path`. That of a JSON patch does no harm, because no file has it. */
+const pathField = /\bpath["']?\s*:\s*["']?((?:\$\{[^}]*\}|\{\{.*?\}\}|[^\s"',}])+)/g;
+
+/** A delivery with none of these fields adds no field to an object. */
+const completingField = /\b(?:patches|components|targetNamespace)["']?\s*:/;
+
+/** All paths are real ones. */
+export class GitOpsFiles {
+  readonly deliveries = new Set<string>();
+  readonly releases = new Set<string>();
+  readonly sources = new Set<string>();
+  readonly #root: string;
+  /** The files that name each path, which is relative to the root. */
+  readonly #filesByPath = new Map<string, string[]>();
+  /** The paths with a variable or a template, which matches any name. */
+  readonly #patterns: { readonly file: string; readonly pattern: RegExp }[] = [];
+  #mayAddFields = false;
+
+  constructor(root: string, files: readonly string[], unsavedTexts: ReadonlyMap<string, string>) {
+    this.#root = root;
+    for (const name of files) {
+      if (!fallBackOnError(false, () => mayHaveGitOpsObject(name))) continue;
+      const file = realpathSync.native(name);
+      if (isInWorkTree(root, file)) this.#add(file, unsavedTexts.get(file) ?? readText(file));
+    }
+  }
+
+  #add(file: string, text: string): void {
+    for (const type of ['deliveries', 'releases', 'sources'] as const)
+      if (signs[type].every((sign) => sign.test(text))) this[type].add(file);
+    if (!this.deliveries.has(file)) return;
+    this.#mayAddFields ||= completingField.test(text);
+    for (const [, path = ''] of text.matchAll(pathField)) this.#addPath(file, path);
+  }
+
+  #addPath(file: string, written: string): void {
+    const path = posix.normalize(`/${written}/`).slice(1, -1);
+    const parts = path.split(variable).map((part) => part.replaceAll(/\W/g, '\\$&'));
+    if (parts.length === 1) append(this.#filesByPath, path, file);
+    else this.#patterns.push({ file, pattern: new RegExp(`^${parts.join('.+')}$`) });
+  }
+
+  /** Returns the files that name a path or a directory above it. */
+  listFilesNaming(path: string, { includesRoot = true } = {}): string[] {
+    const names = portablePath(this.#root, path).split('/');
+    const paths = names.map((_, index) => names.slice(0, index + 1).join('/'));
+    if (includesRoot) paths.push('');
+    return paths.flatMap((each) => [
+      ...(this.#filesByPath.get(each) ?? []),
+      ...this.#patterns.filter(({ pattern }) => pattern.test(each)).map(({ file }) => file),
+    ]);
+  }
+
+  /** Whether a delivery may add fields to the objects of a directory or a file. */
+  mayComplete(path: string): boolean {
+    // The path `./` more often means the root of another repository.
+    return this.#mayAddFields && this.listFilesNaming(path, { includesRoot: false }).length > 0;
+  }
+}

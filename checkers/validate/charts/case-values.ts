@@ -1,0 +1,179 @@
+// The values of one case, with the places where they are written.
+import { join } from 'node:path';
+import { stringifyJson } from '../../../apiserver/apimachinery/json/json.js';
+import { isJsonObject, jsonKind, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { decodeText } from '../../../apiserver/apimachinery/text-encoding.js';
+import { isSamePath, isWithin, type FieldPath } from '../../../client/diagnostics/problem.js';
+import { findMisspelled } from '../../../client/diagnostics/wording.js';
+import { uniqueBy } from '../../append.js';
+import { dependenciesOf, listSubcharts } from '../../repository/helm/chart-dependencies.js';
+import { parseScalar, parseValuePath, withValueAt } from '../../repository/helm/set-values.js';
+import type { HelmRun } from '../../repository/model/rendering.js';
+import { isArchive } from '../../repository/project-format.js';
+import type { SourceFiles } from '../../repository/source-files.js';
+import {
+  fieldAt,
+  listDescendants,
+  parseFields,
+  type SourceField,
+} from '../../repository/source-files.js';
+import { realPathOf } from '../survey.js';
+
+/** A values file, or the inline values of an object. */
+interface ValuesSource {
+  readonly content: SourceField;
+  /** The key of a subchart, under which its defaults stand. */
+  readonly prefix: FieldPath;
+  readonly isDefault: boolean;
+  readonly isInline: boolean;
+}
+
+/** One value that is in effect, as its source has it. */
+export interface ChartValue {
+  /** The path below `.Values` of the top chart. */
+  readonly path: FieldPath;
+  readonly value: Json;
+  readonly isDefault: boolean;
+  /** Returns where it is written, if that is known. */
+  readonly locate: () => SourceField | undefined;
+}
+
+export class CaseValues {
+  readonly #run: HelmRun;
+  readonly #findInline: (path: FieldPath) => SourceField | undefined;
+  /** The first one takes precedence. */
+  readonly #sources: readonly ValuesSource[];
+
+  constructor(
+    run: HelmRun,
+    files: SourceFiles,
+    findInline: (path: FieldPath) => SourceField | undefined,
+  ) {
+    this.#run = run;
+    this.#findInline = findInline;
+    const texts = [
+      ...run.values.map(({ file, content }) => ({ file, text: decodeText(content) })),
+      { file: undefined, text: stringifyJson(parseSetFlags(run.args)) },
+    ];
+    const given = texts.flatMap(({ file, text }) =>
+      parseFields(file ?? '', text).map((content) => ({
+        content,
+        prefix: [],
+        isDefault: false,
+        isInline: file === undefined,
+      })),
+    );
+    this.#sources = [...given.toReversed(), ...readDefaults(run.chart, [], files)];
+  }
+
+  /** The documents of the values files. */
+  get files(): SourceField[] {
+    return this.#sources.filter(({ isInline }) => !isInline).map(({ content }) => content);
+  }
+
+  get contents(): Json[] {
+    return this.#sources.map(({ content }) => content.value ?? null);
+  }
+
+  /** Returns the value at a path from the source with the highest precedence. */
+  find(path: FieldPath, { isDefault = false } = {}): ChartValue | undefined {
+    for (const source of this.#sources) {
+      if ((isDefault && !source.isDefault) || !isWithin(path, source.prefix)) continue;
+      const field = fieldAt(source.content, ...path.slice(source.prefix.length));
+      if (field.value !== undefined) return this.#toValue(source, field);
+    }
+    return undefined;
+  }
+
+  /** Returns the maps, lists and scalars of all sources, those with the highest precedence first. */
+  list(): ChartValue[] {
+    const all = this.#sources.flatMap((source) =>
+      listDescendants(source.content).map((field) => this.#toValue(source, field)),
+    );
+    return uniqueBy(all, ({ path }) => path.join('\n'));
+  }
+
+  #toValue({ prefix, isDefault, isInline }: ValuesSource, field: SourceField): ChartValue {
+    const path = [...prefix, ...field.path];
+    const locate = (): SourceField | undefined => (isInline ? this.#findInline(path) : field);
+    return { path, value: field.value ?? null, isDefault, locate };
+  }
+
+  /** Returns the run with another value at a path. */
+  withValue(path: FieldPath, value: Json): HelmRun {
+    // Helm merges maps, but replaces a list as a whole.
+    const listIndex = path.findIndex((key) => typeof key === 'number');
+    const listPath = path.slice(0, Math.max(listIndex, 0));
+    const base = listIndex < 0 ? {} : withValueAt({}, listPath, this.find(listPath)?.value ?? []);
+    const content = Buffer.from(stringifyJson(withValueAt(base, path, value)));
+    const { args, values } = this.#run;
+    const isSameValue = (flag: string): boolean => isSamePath(parseSetFlag(flag)?.path ?? [], path);
+    return {
+      ...this.#run,
+      args: args.filter((it) => !isSameValue(it)),
+      values: [...values, { content }],
+    };
+  }
+
+  /** Returns the existing key that a path misspells, as `image` for `imgae.tag`. */
+  findIntended(path: FieldPath): ChartValue | undefined {
+    const depth = path.findIndex((_, end) => this.find(path.slice(0, end + 1)) === undefined);
+    if (depth < 0) return undefined;
+    const parent = path.slice(0, depth);
+    const siblings = this.list().filter(
+      (it) => it.path.length === depth + 1 && isWithin(it.path, parent),
+    );
+    const intended = findMisspelled(
+      String(path[depth]),
+      siblings.map((it) => String(it.path.at(-1))),
+    );
+    return siblings.find((it) => it.path.at(-1) === intended);
+  }
+
+  /** Returns the value on a path that the case gives another type than the defaults do. */
+  findRetyped(path: FieldPath): ChartValue | undefined {
+    for (const end of path.keys()) {
+      const value = this.find(path.slice(0, end + 1));
+      const byDefault = this.find(path.slice(0, end + 1), { isDefault: true })?.value ?? null;
+      const isScalarOnTheWay = end < path.length - 1 && !isJsonObject(value?.value ?? {});
+      const hasOtherType = byDefault !== null && jsonKind(value?.value) !== jsonKind(byDefault);
+      if (isScalarOnTheWay || hasOtherType) return value;
+    }
+    return undefined;
+  }
+}
+
+function readDefaults(chart: string, prefix: FieldPath, files: SourceFiles): ValuesSource[] {
+  const own = files
+    .documentsOf(realPathOf(join(chart, 'values.yaml')))
+    .map((content) => ({ content, prefix, isDefault: true, isInline: false }));
+  const dependencies = dependenciesOf(chart);
+  const subcharts = [
+    ...listSubcharts(chart).filter(({ path }) => !isArchive(path)),
+    // The rendering has confined these directories, and has found no cycle.
+    ...dependencies.flatMap(({ name, directory: path }) =>
+      path === undefined ? [] : { name, path },
+    ),
+  ];
+  const keyOf = (name: string): string =>
+    dependencies.find((it) => it.name === name)?.alias || name;
+  return [
+    ...own,
+    ...(prefix.length > maxSubchartDepth ? [] : subcharts).flatMap(({ name, path }) =>
+      readDefaults(path, [...prefix, keyOf(name)], files),
+    ),
+  ];
+}
+
+const maxSubchartDepth = 4;
+
+function parseSetFlag(flag: string): { path: FieldPath; value: Json } | undefined {
+  const [, isString, key, text = ''] = /^--set(-string)?=([^=]+)=(.*)/s.exec(flag) ?? [];
+  if (key === undefined) return undefined;
+  return { path: parseValuePath(key), value: isString === undefined ? parseScalar(text) : text };
+}
+
+const parseSetFlags = (args: readonly string[]): Json =>
+  args
+    .flatMap((flag) => parseSetFlag(flag) ?? [])
+    .reduce<Json>((values, { path, value }) => withValueAt(values, path, value), {});

@@ -1,0 +1,24 @@
+// A case is one chart with one set of values.
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import { NotRendered } from '../../repository/model/not-rendered.js';
+import type { HelmRun } from '../../repository/model/rendering.js';
+
+export interface ChartCase {
+  readonly run: HelmRun;
+  /** The values file or the object that declares the case. A chart's defaults have no name. */
+  readonly name: string | undefined;
+  /** The HelmRelease or the Application. */
+  readonly owner?: KubeObject | undefined;
+  /** The kustomization, if the case is an entry of its `helmCharts`. */
+  readonly tree?: Tree | undefined;
+  /** Whether the user has asked for this chart, so that each gap in its check is a warning. */
+  readonly isRequested: boolean;
+}
+
+/** The defaults of a chart are incomplete on purpose. */
+export class NeedsValues extends NotRendered {
+  constructor() {
+    super('it needs values');
+  }
+}

@@ -1,0 +1,371 @@
+// Turns the output of Helm into inputs. Their check finds the mistakes in the output,
+// and only then are those placed in the user's files, because that takes further renderings.
+import { dirname, join } from 'node:path';
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { findFieldLine } from '../../../apiserver/apimachinery/yaml/field-line.js';
+import { checkDocument } from '../../../client/diagnostics/check-file.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import type { FileResult } from '../../../client/diagnostics/file-result.js';
+import type { KindCatalog } from '../../../client/diagnostics/kind-catalog.js';
+import { listWithDependencies } from '../../repository/helm/chart-dependencies.js';
+import { writtenNameOf } from '../../repository/kustomize/origins.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import { isError, type FieldPath, type Problem } from '../../../client/diagnostics/problem.js';
+import type { RenderContext } from '../../repository/model/delivery.js';
+import { NotRendered } from '../../repository/model/not-rendered.js';
+import type { HelmRun, RenderedManifest } from '../../repository/model/rendering.js';
+import { portablePath } from '../../repository/root.js';
+import type { SourceFiles } from '../../repository/source-files.js';
+import {
+  fieldAt,
+  keyOf,
+  parseFields,
+  selectFields,
+  stringAt,
+  toDocument,
+  type SourceField,
+} from '../../repository/source-files.js';
+import type { DeployedResults } from '../deployed/deployed-results.js';
+import type { Provenance } from '../deployed/provenance.js';
+import type { SelectedFiles } from '../deployed/selected-files.js';
+import type { Input, RunOptions } from '../input.js';
+import { listPatchEdits } from '../kustomize/edits.js';
+import { Placement } from '../kustomize/placement.js';
+import type { SelectedTree } from '../kustomize/select-trees.js';
+import { traceField, type Trace } from '../kustomize/trace-field.js';
+import { findingInput } from '../kustomize/tree-inputs.js';
+import { redactDiagnostic } from '../redact.js';
+import { realPathOf } from '../survey.js';
+import { CaseValues } from './case-values.js';
+import { NeedsValues, type ChartCase } from './chart-case.js';
+import { atTemplate, atValue, findLiteralLine } from './chart-diagnostics.js';
+import { ChartPlacement } from './chart-placement.js';
+import { MarkedChart } from './marked-chart.js';
+
+export interface ChartChecksDeps {
+  readonly context: RenderContext;
+  readonly selected: SelectedFiles;
+  readonly provenance: Provenance;
+  readonly results: DeployedResults;
+}
+
+/** One object of a case. */
+interface ChartObject {
+  readonly chartCase: ChartCase;
+  /** The document in Helm's output. */
+  readonly written: SourceField;
+  /** What is applied, which differs if kustomize has changed the object. */
+  readonly document: ParsedDocument;
+  /** Returns the edit, or the field of `written`, from which a field of `document` comes. */
+  readonly trace?: (path: FieldPath) => Trace;
+}
+
+export class ChartChecks {
+  readonly #deps: ChartChecksDeps;
+  readonly #placements = new Map<HelmRun, ChartPlacement>();
+  readonly #markedCharts = new Map<string, Promise<MarkedChart>>();
+  /** The results of the built-in objects without a mistake, by their text. Cases share most objects. */
+  readonly #validObjects = new Map<string, FileResult>();
+
+  constructor(deps: ChartChecksDeps) {
+    this.#deps = deps;
+  }
+
+  get #sources(): SourceFiles {
+    return this.#deps.context.repository.kustomizations.sources;
+  }
+
+  addDocuments(chartCase: ChartCase, documents: readonly SourceField[]): void {
+    this.#markRendered(chartCase);
+    this.#addObjects(
+      documents.map((written) => ({ chartCase, written, document: written.document })),
+    );
+  }
+
+  /** Adds the output of a HelmRelease that has post-renderers. */
+  addPostRendered(
+    chartCase: ChartCase,
+    output: { documents: readonly SourceField[]; manifests: readonly RenderedManifest[] },
+    manifests: readonly RenderedManifest[],
+  ): void {
+    const { owner } = chartCase;
+    if (owner === undefined) return;
+    const { provenance } = this.#deps;
+    const readable = new Set(output.manifests.map(({ written }) => written?.document));
+    this.addDocuments(
+      chartCase,
+      output.documents.filter(({ document }) => !readable.has(document)),
+    );
+    const listEdits = () =>
+      listPatchEdits(provenance.deliveryOf(owner).listPatches(), { references: [] }, this.#sources);
+    this.#addObjects(
+      manifests.flatMap(({ object, written }) =>
+        written === undefined
+          ? []
+          : {
+              chartCase,
+              written,
+              document: toDocument(object),
+              trace: (path) =>
+                traceField(
+                  { object, writtenName: writtenNameOf(written), path },
+                  written,
+                  listEdits(),
+                ),
+            },
+      ),
+    );
+  }
+
+  /** Adds the objects of the `helmCharts` in a build. */
+  addEdited(
+    manifests: readonly RenderedManifest[],
+    trees: readonly SelectedTree[],
+    owner: KubeObject | undefined,
+  ): void {
+    const selected = trees.find(({ tree }) =>
+      tree.obstacles.some(({ at }) => keyOf(at) === 'helmCharts'),
+    );
+    if (selected === undefined) return;
+    const placement = new Placement(selected, this.#deps.selected.nameOf);
+    const objects = manifests.flatMap(
+      ({ object, written: origin, helmRun: run }): ChartObject[] => {
+        if (origin === undefined || run === undefined) return [];
+        const chartCase = this.caseOfEntry(run, selected.tree, owner);
+        const trace = (path: FieldPath): Trace => placement.trace({ object, origin }, path);
+        return [{ chartCase, written: origin, document: toDocument(object), trace }];
+      },
+    );
+    this.#addObjects(objects);
+  }
+
+  caseOfEntry(run: HelmRun, tree: Tree | undefined, owner?: KubeObject): ChartCase {
+    const name = portablePath('.', tree?.top.file ?? run.chart);
+    return { run, name, owner, tree, isRequested: this.#deps.selected.isNamed(run.chart) };
+  }
+
+  #addObjects(objects: readonly ChartObject[]): void {
+    const { results, selected } = this.#deps;
+    const counts = new Map<string, number>();
+    for (const each of objects) {
+      const { chartCase, written, document } = each;
+      this.#markRendered(chartCase);
+      // The same object has another name in each release.
+      const key = `${written.file}\n${stringAt(written.value, 'kind')}`;
+      counts.set(key, (counts.get(key) ?? 0) + 1);
+      const problems = new Map<Diagnostic, Problem>();
+      const name = selected.nameOf(realPathOf(written.file));
+      const input: Input = {
+        name,
+        role: 'complete',
+        chartCase: chartCase.name,
+        objectId: `${key}\n${counts.get(key) ?? 0}`,
+        check: (catalog, options) => this.#check(name, document, catalog, options, problems),
+        place: async (result) => {
+          const wanted = result.diagnostics.filter((it) => appliesTo(chartCase, it));
+          const placed = await Promise.all(
+            wanted.map((it) => this.#place(it, problems.get(it), each)),
+          );
+          return withDiagnostics(
+            result,
+            placed.flatMap((it) => it ?? []),
+          );
+        },
+      };
+      results.addInput(input, [chartCase.run.chart]);
+    }
+  }
+
+  #markRendered({ run }: ChartCase): void {
+    const { results } = this.#deps;
+    if (results.charts.has(run.chart)) return;
+    results.charts.add(run.chart);
+    for (const directory of listWithDependencies(run.chart)) results.markRendered(directory);
+  }
+
+  /** @param problems Receives the problem of each diagnostic that is about a field. */
+  #check(
+    name: string,
+    document: ParsedDocument,
+    catalog: KindCatalog,
+    options: RunOptions,
+    problems: Map<Diagnostic, Problem>,
+  ): FileResult {
+    const known = this.#validObjects.get(document.text);
+    if (known !== undefined) return known;
+    const result = checkDocument(name, document, catalog, {
+      ...options,
+      cache: undefined,
+      isListed: true,
+      locate: (problem, diagnostic) => {
+        problems.set(diagnostic, problem);
+        return diagnostic;
+      },
+    });
+    const isBuiltIn = !result.hasCustomResources && result.unknownKinds.length === 0;
+    if (isBuiltIn && result.diagnostics.length === 0) this.#validObjects.set(document.text, result);
+    return result;
+  }
+
+  /** Resolves to undefined if the mistake may not exist with the values that the user would give. */
+  async #place(
+    found: Diagnostic,
+    given: Problem | undefined,
+    object: ChartObject,
+  ): Promise<Diagnostic | undefined> {
+    const { chartCase, written, document } = object;
+    const { nameOf } = this.#deps.selected;
+    // Helm keeps the last value of a repeated key, and sends the object without the first.
+    const diagnostic: Diagnostic =
+      found.code === 'repeated-key' ? { ...found, severity: 'warning' } : found;
+    const trace = given && object.trace?.(given.path);
+    if (given !== undefined && trace !== undefined && trace.at.document !== written.document)
+      return this.#redact(atValue(diagnostic, given, trace.at, document, nameOf), chartCase);
+    const problem =
+      given && trace
+        ? { ...given, path: [...trace.at.path, ...given.path.slice(trace.depth)] }
+        : given;
+    const { text, firstLine } = written.document;
+    const line =
+      (trace && problem ? findFieldLine(text, firstLine, problem.path) : found.range?.line) ??
+      firstLine;
+    const file = realPathOf(written.file);
+    // Only a failing case pays for further renderings.
+    if (!isError(diagnostic))
+      return this.#redact(
+        atTemplate(
+          diagnostic,
+          file,
+          findLiteralLine(file, text.split('\n')[line - firstLine]),
+          nameOf,
+        ),
+        chartCase,
+      );
+
+    const cause = await this.placementOf(chartCase).findCause({
+      written: { ...written, file },
+      line,
+      problem,
+    });
+    if (cause.input === 'unknown') return undefined;
+    if (cause.input === 'empty' && chartCase.name === undefined) {
+      return this.#recordGap(chartCase.run.chart, new NeedsValues(), chartCase);
+    }
+    const at = cause.value?.locate();
+    const through = { file: nameOf(cause.line?.template.file ?? file), line: cause.line?.line };
+    const placed =
+      at === undefined
+        ? atTemplate(diagnostic, file, cause.line, nameOf)
+        : { ...atValue(diagnostic, problem, at, document, nameOf), through };
+    return this.#redact(placed, chartCase);
+  }
+
+  /** Resolves to the first mistake that keeps Helm from reading the output of a template. */
+  async findUnreadable(
+    chartCase: ChartCase,
+    file: string,
+    catalog: KindCatalog,
+  ): Promise<Diagnostic[] | undefined> {
+    const { documents } = await this.placementOf(chartCase).renderMarked();
+    const outputs = documents
+      .filter((it) => it.file === file)
+      .flatMap(({ lines }) => parseFields(file, lines.join('\n')));
+    for (const written of outputs) {
+      const { document } = written;
+      const problems = new Map<Diagnostic, Problem>();
+      const first = this.#check(file, document, catalog, {}, problems).diagnostics.find(
+        (it) => isError(it) && ['syntax', 'wrong-type', 'not-an-object'].includes(it.code),
+      );
+      if (first === undefined) continue;
+      const placed = await this.#place(first, problems.get(first), {
+        chartCase,
+        written,
+        document,
+      });
+      return placed === undefined ? [] : [placed];
+    }
+    return undefined;
+  }
+
+  placementOf(chartCase: ChartCase): ChartPlacement {
+    const { run } = chartCase;
+    let placement = this.#placements.get(run);
+    if (placement === undefined) {
+      const values = new CaseValues(run, this.#sources, (path) =>
+        this.#findInlineValue(chartCase, path),
+      );
+      placement = new ChartPlacement(run, values, (options) => {
+        const key = `${String(options.marksHelpers)} ${run.path}`;
+        const chart =
+          this.#markedCharts.get(key) ?? MarkedChart.create(run, this.#deps.context, options);
+        this.#markedCharts.set(key, chart);
+        return chart;
+      });
+      this.#placements.set(run, placement);
+    }
+    return placement;
+  }
+
+  #findInlineValue({ owner, tree }: ChartCase, path: FieldPath): SourceField | undefined {
+    if (tree === undefined) return owner && this.#deps.provenance.findValue(owner, path);
+    return tree.layers
+      .flatMap(({ kustomization }) =>
+        selectFields(kustomization.content, 'helmCharts.valuesInline'),
+      )
+      .map((values) => fieldAt(values, ...path))
+      .find(({ value }) => value !== undefined);
+  }
+
+  #redact(diagnostic: Diagnostic, { owner }: ChartCase): Diagnostic {
+    return redactDiagnostic(
+      diagnostic,
+      owner === undefined ? [] : this.#deps.provenance.listSecrets(owner),
+    );
+  }
+
+  addNotRendered(
+    chart: string,
+    reason: NotRendered,
+    request: Pick<ChartCase, 'isRequested'>,
+  ): void {
+    const warning = this.#recordGap(chart, reason, request);
+    if (warning !== undefined)
+      this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), [chart]);
+  }
+
+  /** Returns a warning only for a chart that the user has asked for. */
+  #recordGap(
+    chart: string,
+    reason: NotRendered,
+    { isRequested }: Pick<ChartCase, 'isRequested'>,
+  ): Diagnostic | undefined {
+    const name = portablePath('.', chart) || '.';
+    this.#deps.results.addNotRendered('chart', name, join(chart, 'Chart.yaml'), reason);
+    if (!isRequested) return undefined;
+    return {
+      file: this.#deps.selected.nameOf(join(chart, 'Chart.yaml')),
+      range: { line: 1, column: 1, endColumn: 2 },
+      severity: 'warning',
+      code: 'not-built',
+      message: `the chart ${name} was not checked, because ${reason.message}`,
+      hint:
+        reason instanceof NeedsValues ? 'add ci/test-values.yaml, or use --each-values' : undefined,
+    };
+  }
+}
+
+function withDiagnostics(result: FileResult, diagnostics: Diagnostic[]): FileResult {
+  return {
+    ...result,
+    diagnostics,
+    invalidObjects: Math.min(result.invalidObjects, diagnostics.filter(isError).length),
+  };
+}
+
+function appliesTo({ isRequested }: ChartCase, { code }: Diagnostic): boolean {
+  // Helm keeps no copy of an object in an annotation.
+  if (code === 'too-large-to-apply') return false;
+  // A run that has passed with --fail-on-warning before charts were rendered must still pass.
+  return code !== 'missing-schema' || isRequested;
+}

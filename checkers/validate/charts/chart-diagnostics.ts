@@ -1,0 +1,94 @@
+// Moves a diagnostic from Helm's output to a line of a template, or to a value.
+import type { ParsedDocument } from '../../../apiserver/apimachinery/document-stream.js';
+import { equalJson } from '../../../apiserver/apimachinery/json/json.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { withLineBreaksOf } from '../../../client/diagnostics/fixes.js';
+import { Locator } from '../../../client/diagnostics/locator.js';
+import { memberAt, type Problem } from '../../../client/diagnostics/problem.js';
+import { holdsSecret } from '../../../client/diagnostics/secrets.js';
+import { isArchive } from '../../repository/project-format.js';
+import { keyOf, readText, type SourceField } from '../../repository/source-files.js';
+import { isCredentialKey } from '../redact.js';
+import { TemplateText, textOf, type TemplateLine } from './template-text.js';
+
+type Namer = (file: string) => string;
+
+/** Returns the parts of a diagnostic that do not depend on its place. */
+function withoutPlace({ severity, code, message, hint, object, field }: Diagnostic) {
+  return { severity, code, message, hint, object, field };
+}
+
+/** Without a line, the diagnostic names only the template. */
+export function atTemplate(
+  diagnostic: Diagnostic,
+  file: string,
+  line: TemplateLine | undefined,
+  nameOf: Namer,
+): Diagnostic {
+  if (line === undefined) return { file: nameOf(file), ...withoutPlace(diagnostic) };
+  const { template } = line;
+  const text = textOf(line);
+  const range = {
+    line: line.line,
+    column: text.search(/\S|$/) + 1,
+    endColumn: Math.max(text.trimEnd().length, text.search(/\S|$/) + 1) + 1,
+  };
+  const source = {
+    text: template.lines.join('\n'),
+    format: 'yaml',
+    firstLine: 1,
+    firstColumn: 1,
+  } as const;
+  const { code, message } = diagnostic;
+  const { excerpt } = new Locator(file, source, () => false).atRange(range, { code, message });
+  return { file: nameOf(template.file), range, ...withoutPlace(diagnostic), excerpt };
+}
+
+/** @param output The object that has the mistake. If it is a Secret, no value is shown. */
+export function atValue(
+  diagnostic: Diagnostic,
+  problem: Problem | undefined,
+  at: SourceField,
+  output: ParsedDocument | undefined,
+  nameOf: Namer,
+): Diagnostic {
+  const { code, message } = diagnostic;
+  const file = nameOf(at.file);
+  // A fix for the output also fits the value if the template has copied that as it is.
+  const isCopied =
+    problem !== undefined && equalJson(memberAt(output?.value, problem.path), at.value);
+  const changes = isCopied ? problem.changes?.filter(({ type }) => type !== 'move') : undefined;
+  const {
+    range,
+    excerpt = [],
+    fixes = [],
+  } = new Locator(file, at.document, () => false).atFieldWithFixes(
+    { code, message, path: at.path, isAtKey: problem?.isAtKey === true, changes },
+    { object: {}, path: [] },
+  );
+  const placed = { file, range, ...withoutPlace(diagnostic) };
+  const isSecret =
+    isCredentialKey(keyOf(at)) || (output !== undefined && holdsSecret(output.text, () => false));
+  if (isSecret) return placed;
+  const working = fixes
+    .filter(({ title }) => diagnostic.fixes?.some((it) => it.title === title))
+    .map((fix) => withLineBreaksOf(readText(at.file), fix));
+  // A values file has credentials between its other values, so only a bare key is shown as context.
+  const shown = excerpt.filter(({ mark, text }) =>
+    mark === undefined ? text.trimEnd().endsWith(':') : !/[{[].*,/.test(text),
+  );
+  return {
+    ...placed,
+    excerpt: shown.some(({ mark }) => mark) ? shown : undefined,
+    ...(working.length > 0 && { fixes: working }),
+  };
+}
+
+/** Returns the only line of a template that has the key of a line of the output. */
+export function findLiteralLine(file: string, output = ''): TemplateLine | undefined {
+  if (isArchive(file)) return undefined;
+  const template = new TemplateText(file, readText(file));
+  const start = /^[ -]*[\w./-]+:/.exec(output)?.[0] ?? '\n';
+  const lines = template.lines.flatMap((text, index) => (text.startsWith(start) ? index + 1 : []));
+  return lines.length === 1 ? template.at(lines[0] ?? 1) : undefined;
+}

@@ -1,0 +1,145 @@
+// Turns a failure of Helm into an error at its cause, or into a chart that was not checked.
+import { basename, join } from 'node:path';
+import { stringOrEmpty, type Json } from '../../../apiserver/apimachinery/kube-object.js';
+import { checkText } from '../../../client/diagnostics/check-file.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import {
+  findPaths,
+  hasPlaceholder,
+  type FieldPath,
+  type Problem,
+} from '../../../client/diagnostics/problem.js';
+import { isIgnoredByGit } from '../../repository/find-files.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import { NotRendered } from '../../repository/model/not-rendered.js';
+import type { HelmRun, RenderError } from '../../repository/model/rendering.js';
+import { isArchive } from '../../repository/project-format.js';
+import { resultOf, type Input } from '../input.js';
+import { findingInput } from '../kustomize/tree-inputs.js';
+import { credentialsOf, redactDiagnostic } from '../redact.js';
+import { NeedsValues, type ChartCase } from './chart-case.js';
+import { ChartChecks, type ChartChecksDeps } from './chart-checks.js';
+import { atTemplate, atValue } from './chart-diagnostics.js';
+import { explainHelmFailure } from './helm-failure.js';
+
+export class ChartFailures {
+  readonly #deps: ChartChecksDeps;
+  readonly #checks: ChartChecks;
+
+  constructor(deps: ChartChecksDeps, checks: ChartChecks) {
+    this.#deps = deps;
+    this.#checks = checks;
+  }
+
+  /** Adds the failure of an entry of `helmCharts`. */
+  addFailure({ run, text }: { run: HelmRun; text: string }, tree: Tree | undefined): void {
+    this.addFailedCase(this.#checks.caseOfEntry(run, tree), { error: text });
+  }
+
+  addFailedCase(
+    chartCase: ChartCase,
+    { error, isAborted = false }: { error: string; isAborted?: boolean },
+  ): void {
+    const { run } = chartCase;
+    const { nameOf } = this.#deps.selected;
+    const { values } = this.#checks.placementOf(chartCase);
+    const explanation = explainHelmFailure(
+      error,
+      run,
+      values,
+      this.#deps.context.repository.kustomizations.sources,
+    );
+    const add = (diagnostic: Diagnostic, place?: Input['place']): void => {
+      this.#addFinding(
+        chartCase,
+        redactDiagnostic(diagnostic, [credentialsOf(values.contents)]),
+        place,
+      );
+    };
+    switch (explanation.type) {
+      case 'not-rendered':
+        this.#checks.addNotRendered(run.chart, explanation.reason, chartCase);
+        return;
+      case 'bad-values': {
+        const { file, document } = explanation.content;
+        // The line above may hold a credential.
+        for (const it of checkText(nameOf(file), [document], 'the last'))
+          add({ ...it, excerpt: undefined });
+        return;
+      }
+      case 'bad-output': {
+        const { file, message } = explanation;
+        const failure: Diagnostic = {
+          file: nameOf(file),
+          severity: 'error',
+          code: 'build-failed',
+          message,
+        };
+        // Helm names only the template whose output it cannot read, so that output is checked.
+        add(failure, async (result, catalog) => {
+          const found = isArchive(file)
+            ? undefined
+            : await this.#checks.findUnreadable(chartCase, file, catalog);
+          return found === undefined ? result : resultOf(found);
+        });
+        return;
+      }
+      case 'failed': {
+        const { message, line, at, lacksValue = false } = explanation;
+        if (lacksValue && !isAborted && chartCase.name === undefined) {
+          this.#checks.addNotRendered(run.chart, new NeedsValues(), chartCase);
+          return;
+        }
+        const failure: Diagnostic = {
+          file: nameOf(join(run.chart, 'Chart.yaml')),
+          severity: 'error',
+          code: 'build-failed',
+          message,
+        };
+        const through = line && { file: nameOf(line.template.file), line: line.line };
+        if (at !== undefined)
+          add({ ...atValue(failure, undefined, at, undefined, nameOf), through });
+        else
+          add(line === undefined ? failure : atTemplate(failure, line.template.file, line, nameOf));
+      }
+    }
+  }
+
+  addPostRenderFailure(chartCase: ChartCase, { message }: RenderError): void {
+    const mistake = { code: 'build-failed', message } as const;
+    this.#addFinding(chartCase, this.#atOwner(chartCase, ['spec', 'postRenderers'], mistake));
+  }
+
+  addMissingValues(chartCase: ChartCase, file: string): void {
+    const namesFile = (value: Json | undefined): boolean =>
+      stringOrEmpty(value).endsWith(basename(file));
+    const [path = ['spec']] = findPaths(chartCase.owner?.['spec'], ['spec'], namesFile);
+    const message = `the values file ${this.#deps.selected.nameOf(file)} does not exist`;
+    if (isIgnoredByGit(file) || hasPlaceholder(file))
+      this.#checks.addNotRendered(chartCase.run.chart, new NotRendered(message), chartCase);
+    else
+      this.#addFinding(
+        chartCase,
+        this.#atOwner(chartCase, path, { code: 'missing-file', message }),
+      );
+  }
+
+  #atOwner(
+    { owner, run }: ChartCase,
+    path: FieldPath,
+    mistake: Pick<Problem, 'code' | 'message'>,
+  ): Diagnostic {
+    const { provenance, selected } = this.#deps;
+    return owner === undefined
+      ? { ...mistake, file: selected.nameOf(run.chart), severity: 'error' }
+      : provenance.place(owner, path, mistake);
+  }
+
+  #addFinding(chartCase: ChartCase, diagnostic: Diagnostic, place?: Input['place']): void {
+    const secrets = chartCase.owner ? this.#deps.provenance.listSecrets(chartCase.owner) : [];
+    const input = findingInput(redactDiagnostic(diagnostic, secrets), undefined);
+    this.#deps.results.addInput({ ...input, chartCase: chartCase.name, ...(place && { place }) }, [
+      chartCase.run.chart,
+    ]);
+  }
+}

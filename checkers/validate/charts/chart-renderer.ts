@@ -1,0 +1,261 @@
+// Finds the cases of a repository's charts, and renders them with the user's `helm template`.
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import { expandGlob } from '../../../runtime/glob.js';
+import { inParallel } from '../../../runtime/in-parallel.js';
+import { describeObject } from '../../report.js';
+import { isPartOfSync } from '../../repository/argo/argo-sync.js';
+import { postRender } from '../../repository/flux/post-render.js';
+import { listWithDependencies, readYamlOrEmpty } from '../../repository/helm/chart-dependencies.js';
+import {
+  deliberateFailure,
+  parseTemplateOutput,
+  type TemplateOutput,
+} from '../../repository/helm/helm-output.js';
+import { requireHelm, runHelmTemplate } from '../../repository/helm/helm-template.js';
+import { isInlineValues, prepareChart } from '../../repository/helm/prepare-release.js';
+import { TemplateFiles } from '../../repository/helm/template-files.js';
+import type { Capabilities, PreparedChart } from '../../repository/model/chart.js';
+import type { FluxRelease, Release, RenderContext } from '../../repository/model/delivery.js';
+import { NotRendered } from '../../repository/model/not-rendered.js';
+import type { HelmRun, RenderedManifest, Rendering } from '../../repository/model/rendering.js';
+import { isFile } from '../../repository/project-format.js';
+import { isInside, isInWorkTree, portablePath } from '../../repository/root.js';
+import { maxParallelRenderers } from '../../repository/run-renderer.js';
+import type { DeployedResults } from '../deployed/deployed-results.js';
+import type { Provenance } from '../deployed/provenance.js';
+import type { SelectedFiles } from '../deployed/selected-files.js';
+import type { Run } from '../run.js';
+import { realPathOf, type Survey } from '../survey.js';
+import type { ChartCase } from './chart-case.js';
+import type { ChartChecks } from './chart-checks.js';
+import { ChartFailures } from './chart-failures.js';
+import { ClusterApis } from './cluster-apis.js';
+
+export interface ChartRendererDeps {
+  readonly context: RenderContext;
+  readonly survey: Survey;
+  readonly run: Run;
+  readonly selected: SelectedFiles;
+  readonly provenance: Provenance;
+  readonly results: DeployedResults;
+  readonly checks: ChartChecks;
+  readonly failures: ChartFailures;
+}
+
+/** The chart-testing tool installs a chart once with each of these files. */
+const ciValues = 'ci/*-values.yaml';
+
+/** The other flags of a HelmRelease concern the cluster, and an older Helm lacks some of them. */
+const renderingFlags = ['--no-hooks', '--skip-schema-validation'];
+
+type Output = Pick<TemplateOutput, 'manifests' | 'directoryCrds' | 'documents'>;
+const noOutput: Output = { manifests: [], directoryCrds: [], documents: [] };
+
+export class ChartRenderer {
+  readonly #deps: ChartRendererDeps;
+  readonly #apis: ClusterApis;
+  /** The charts for which the repository declares a case, so that their defaults are not rendered. */
+  readonly #declared = new Set<string>();
+  /** The charts whose own cases have been rendered. */
+  readonly #done = new Set<string>();
+
+  constructor(deps: ChartRendererDeps) {
+    this.#deps = deps;
+    this.#apis = new ClusterApis(deps.run.catalog, deps.survey.files, deps.context.directory);
+  }
+
+  get capabilities(): Capabilities {
+    return this.#apis.builtIn;
+  }
+
+  markDeclared(chart: string): void {
+    this.#declared.add(realPathOf(chart));
+  }
+
+  /** Whether a selected file belongs to a chart or to one of its local dependencies. */
+  isSelected(chart: string): boolean {
+    return listWithDependencies(chart).some((it) => this.#deps.selected.has(it));
+  }
+
+  async renderFluxRelease(release: FluxRelease): Promise<readonly RenderedManifest[]> {
+    const { checks, failures, context } = this.#deps;
+    const flags = release.install.flags.filter((flag) => renderingFlags.includes(flag));
+    const { chartCase, output } = await this.#renderRelease(release, flags);
+    if (release.postRender === undefined || output.manifests.length === 0) {
+      if (chartCase !== undefined) checks.addDocuments(chartCase, output.documents);
+      return output.manifests;
+    }
+    const { manifests, errors } = await postRender(output, release, context);
+    if (chartCase === undefined) return manifests;
+    checks.addPostRendered(chartCase, output, manifests);
+    for (const error of errors) failures.addPostRenderFailure(chartCase, error);
+    return manifests;
+  }
+
+  async renderArgoRelease(release: Release, flags: readonly string[]): Promise<Rendering> {
+    const { chartCase, output } = await this.#renderRelease(
+      release,
+      flags.filter((flag) => renderingFlags.includes(flag)),
+    );
+    const unsynced = new Set(
+      output.manifests
+        .filter(({ object }) => !isPartOfSync(object))
+        .map((it) => it.written?.document),
+    );
+    const documents = output.documents.filter(({ document }) => !unsynced.has(document));
+    if (chartCase !== undefined) this.#deps.checks.addDocuments(chartCase, documents);
+    return { manifests: output.manifests, errors: [] };
+  }
+
+  /** The result has no case if the release is rendered only for the deliveries in it, or not at all. */
+  async #renderRelease(
+    release: Release,
+    flags: readonly string[],
+  ): Promise<{ chartCase?: ChartCase; output: Output }> {
+    const { selected, provenance, survey } = this.#deps;
+    const { name, namespace, owner, values, workspace } = release;
+    const chart = resolve(release.displayPath);
+    this.markDeclared(chart);
+    const files = values.files.map((shownName) => {
+      const copy = workspace.valuesCopies.get(shownName) ?? shownName;
+      return { copy, file: isInlineValues(shownName) ? undefined : resolve(shownName) };
+    });
+    const isAffected =
+      this.isSelected(chart) ||
+      files.some(({ file }) => file !== undefined && selected.has(file)) ||
+      provenance.isAffected(owner);
+    const hasDeliveries = [...survey.gitOps.deliveries].some((file) => isInside(chart, file));
+    if (!isAffected && !hasDeliveries) return { output: noOutput };
+    const run: HelmRun = {
+      chart,
+      path: release.chart,
+      args: [
+        name,
+        `--namespace=${namespace}`,
+        '--skip-tests',
+        ...flags,
+        ...values.set.map((it) => `--set=${it}`),
+        ...values.setString.map((it) => `--set-string=${it}`),
+      ],
+      values: files
+        .filter(({ copy }) => existsSync(copy))
+        .map(({ copy, file }) => ({ content: readFileSync(copy), file })),
+    };
+    const label = describeObject({
+      ...owner,
+      namespace: owner.metadata.namespace,
+      name: owner.metadata.name ?? '',
+    });
+    const chartCase = { run, name: label, owner, isRequested: selected.isNamed(chart) };
+    const missing = files.find(({ copy }) => !existsSync(copy))?.file;
+    if (missing !== undefined) {
+      if (isAffected) this.#deps.failures.addMissingValues(chartCase, missing);
+      return { output: noOutput };
+    }
+    return this.#renderCase(chartCase, release, { isChecked: isAffected });
+  }
+
+  /** Renders a chart whose templates have Flux or Argo CD objects. Each case is a cluster. */
+  async renderEntrypoint(chart: string): Promise<Rendering[]> {
+    const outputs = await this.#renderOwnCases(chart, { isNeeded: true });
+    return outputs.map(({ manifests }) => ({ manifests, errors: [] }));
+  }
+
+  /** Renders the cases that need no delivery. A subchart is rendered only through its parent. */
+  async renderLocalCharts(): Promise<void> {
+    const { charts } = this.#deps.survey;
+    const isSubchart = (chart: string): boolean =>
+      basename(dirname(chart)) === 'charts' && existsSync(join(chart, '..', '..', 'Chart.yaml'));
+    const pending = charts.filter((chart) => !isSubchart(chart) && !this.#done.has(chart));
+    const render = async (chart: string): Promise<void> => {
+      await this.#renderOwnCases(chart, { isNeeded: false });
+    };
+    await inParallel(pending, render, maxParallelRenderers);
+  }
+
+  /** @param isNeeded Whether the cases are rendered even if no selected file affects them. */
+  async #renderOwnCases(chart: string, { isNeeded }: { isNeeded: boolean }): Promise<Output[]> {
+    const { context, selected, checks } = this.#deps;
+    this.#done.add(chart);
+    const { files, isRequested } = await this.#listValuesFiles(chart);
+    const isSelected = this.isSelected(chart);
+    const isAffected = (file: string | undefined): boolean =>
+      isSelected || (file !== undefined && selected.has(file));
+    const usesDefaults = files.length === 0 && !this.#declared.has(chart);
+    const cases = (usesDefaults ? [undefined] : files).filter((it) => isNeeded || isAffected(it));
+    if (cases.length === 0) return [];
+    try {
+      const metadata = readYamlOrEmpty(context.repository.confine(join(chart, 'Chart.yaml')));
+      if (metadata['type'] === 'library') return [];
+      requireHelm();
+      const prepared = await context.cache.charts.get(chart, () =>
+        prepareChart({ path: chart, pulled: undefined, files: [] }, context),
+      );
+      const render = async (file: string | undefined): Promise<Output> => {
+        const values = file === undefined ? [] : [{ content: readFileSync(file), file }];
+        const run = {
+          chart,
+          path: prepared.path,
+          args: ['release-name', '--namespace=default'],
+          values,
+        };
+        const given = { run, name: file && portablePath('.', file), isRequested };
+        const { chartCase, output } = await this.#renderCase(given, prepared, {
+          isChecked: isAffected(file),
+        });
+        if (chartCase !== undefined) checks.addDocuments(chartCase, output.documents);
+        return output;
+      };
+      return await Promise.all(cases.map(render));
+    } catch (error) {
+      if (!(error instanceof NotRendered)) throw error;
+      if (cases.some(isAffected)) checks.addNotRendered(chart, error, { isRequested });
+      return [];
+    }
+  }
+
+  async #listValuesFiles(chart: string): Promise<{ files: string[]; isRequested: boolean }> {
+    const { run, selected, results, survey } = this.#deps;
+    const match = async (pattern: string, isConfined: boolean): Promise<string[]> =>
+      (await expandGlob(isAbsolute(pattern) ? pattern : join(chart, pattern)))
+        .filter(isFile)
+        .map(realPathOf)
+        .filter((file) => !isConfined || isInWorkTree(survey.repository.root, file));
+    const requested: string[] = [];
+    for (const pattern of run.settings.eachValues) {
+      // A pull request can change the settings, but not a flag.
+      const files = await match(pattern, run.bounds?.eachValues !== undefined);
+      if (files.length > 0) results.usedPatterns.add(pattern);
+      requested.push(...files);
+    }
+    const files = [...new Set([...(await match(ciValues, true)), ...requested])];
+    return { files, isRequested: requested.length > 0 || selected.isNamed(chart) };
+  }
+
+  /** Gives the case the APIs of the cluster, runs Helm, and reports a failure. */
+  async #renderCase(
+    given: ChartCase,
+    chart: Pick<PreparedChart, 'askedApis' | 'hasRemoteSchema'>,
+    { isChecked }: { isChecked: boolean },
+  ): Promise<{ chartCase?: ChartCase; output: Output }> {
+    const { context, failures } = this.#deps;
+    this.#deps.run.onProgress?.(`rendering ${given.name ?? portablePath('.', given.run.chart)}`);
+    let run = await this.#apis.addTo(given.run, chart.askedApis);
+    if (chart.hasRemoteSchema) run = { ...run, args: [...run.args, '--skip-schema-validation'] };
+    let result = await runHelmTemplate(run, context);
+    // A chart may refuse a cluster without some CRD, which the user's cluster then has.
+    if (result.error?.includes(deliberateFailure) === true && chart.askedApis.names.length > 0) {
+      run = { ...run, args: [...run.args, `--api-versions=${chart.askedApis.names.join()}`] };
+      result = await runHelmTemplate(run, context);
+    }
+    const chartCase = { ...given, run };
+    if (result.error !== undefined) {
+      if (isChecked) failures.addFailedCase(chartCase, { ...result, error: result.error });
+      return { output: noOutput };
+    }
+    const parsed = parseTemplateOutput(result.stdout, new TemplateFiles(run.chart), run.chart);
+    const manifests = parsed.manifests.map((it) => ({ ...it, helmRun: run }));
+    return { ...(isChecked && { chartCase }), output: { ...parsed, manifests } };
+  }
+}

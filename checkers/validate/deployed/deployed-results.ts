@@ -1,0 +1,122 @@
+// Collects the inputs, the outcomes and the gaps that the renderings of one repository yield.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve, sep } from 'node:path';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { compareAscending } from '../../../runtime/compare.js';
+import { append } from '../../append.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import type { NotRendered } from '../../repository/model/not-rendered.js';
+import { LacksDependency, RemoteSource } from '../../repository/model/not-rendered.js';
+import { NeedsValues } from '../charts/chart-case.js';
+import type { Input } from '../input.js';
+import type { SelectedTree } from '../kustomize/select-trees.js';
+import { findingInput } from '../kustomize/tree-inputs.js';
+import type { TreeOutcome } from '../kustomize/tree-outcome.js';
+import { realPathOf } from '../survey.js';
+import type { NotRenderedSource } from '../types.js';
+import type { Deployed } from './deployed.js';
+import type { SelectedFiles } from './selected-files.js';
+
+export class DeployedResults implements Deployed {
+  readonly outcomes = new Map<SelectedTree, TreeOutcome>();
+  readonly inputs: Input[] = [];
+  readonly charts = new Set<string>();
+  readonly usedPatterns = new Set<string>();
+  /** The directory for temporary files. */
+  readonly directory = mkdtempSync(join(tmpdir(), 'frontdesk-validate-'));
+  deliveryCount = 0;
+  readonly #root: string;
+  readonly #selected: SelectedFiles;
+  /** The files, and the directories of the charts, that a rendering has used. */
+  readonly #rendered = new Set<string>();
+  readonly #inputsByPath = new Map<string, Input[]>();
+  /** Several clusters often share an object, which counts once. */
+  readonly #notRendered = new Map<string, NotRenderedSource>();
+
+  constructor(root: string, selected: SelectedFiles) {
+    this.#root = root;
+    this.#selected = selected;
+  }
+
+  get partlyCheckedRoot(): string | undefined {
+    const hasRendered = this.inputs.length + this.outcomes.size > 0;
+    return hasRendered && !this.#selected.hasAll ? this.#root : undefined;
+  }
+
+  addOutcome(selected: SelectedTree, outcome: TreeOutcome): void {
+    this.outcomes.set(selected, outcome);
+    for (const file of selected.tree.roles.keys()) this.#rendered.add(file);
+  }
+
+  markRendered(path: string): void {
+    this.#rendered.add(resolve(path));
+  }
+
+  /** @param paths The files and the directories that the input comes from. */
+  addInput(input: Input, paths: readonly string[]): void {
+    this.inputs.push(input);
+    for (const path of paths) append(this.#inputsByPath, path, input);
+  }
+
+  /** @param mayBeExplained Whether an error in one of the tree's files makes the finding redundant. */
+  addFinding(
+    diagnostic: Diagnostic,
+    tree: Tree | undefined,
+    { mayBeExplained = false } = {},
+  ): void {
+    const { nameOf } = this.#selected;
+    const root = dirname(tree === undefined ? diagnostic.file : nameOf(tree.top.file));
+    const input = findingInput(diagnostic, root.split(sep).join('/'));
+    const explainedBy = new Set([...(tree?.roles.keys() ?? [])].map(nameOf));
+    this.addInput(mayBeExplained ? { ...input, explainedBy } : input, [
+      realPathOf(diagnostic.file),
+    ]);
+  }
+
+  addNotRendered(
+    type: NotRenderedSource['type'],
+    name: string,
+    file: string,
+    error: NotRendered,
+  ): void {
+    const source = {
+      type,
+      name,
+      file: this.#selected.nameOf(file),
+      cause: causeOf(error),
+      reason: error.message,
+    };
+    this.#notRendered.set(`${name}\n${file}`, source);
+  }
+
+  listNotRendered(): NotRenderedSource[] {
+    return [...this.#notRendered].sort(([a], [b]) => compareAscending(a, b)).map(([, it]) => it);
+  }
+
+  replaces({ top }: Tree): boolean {
+    return this.#rendered.has(top.file);
+  }
+
+  hasRendered(file: string): boolean {
+    return withParents(file).some((path) => this.#rendered.has(path));
+  }
+
+  inputsFor(files: readonly string[]): Input[] {
+    const paths = new Set(files.flatMap(withParents));
+    return [...paths].flatMap((path) => this.#inputsByPath.get(path) ?? []);
+  }
+
+  close(): void {
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}
+
+const withParents = (path: string): string[] =>
+  dirname(path) === path ? [] : [path, ...withParents(dirname(path))];
+
+function causeOf(error: NotRendered): NotRenderedSource['cause'] {
+  if (error instanceof NeedsValues) return 'needs-values';
+  if (error instanceof LacksDependency) return 'missing-dependency';
+  return error.needsDownload || error instanceof RemoteSource ? 'remote' : 'other';
+}

@@ -1,0 +1,142 @@
+// Finds where the Flux and Argo CD objects of a repository start. An entrypoint is a root, a chart
+// or a directory of plain files that has such objects, and that no delivery applies. Each stands for
+// a cluster of its own, because two clusters often have objects of the same name.
+import { dirname, join } from 'node:path';
+import { getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
+import type { KubeObject } from '../../../apiserver/apimachinery/kube-object.js';
+import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { append, groupBy } from '../../append.js';
+import { fallBackOnError } from '../../fall-back-on-error.js';
+import type { GitOpsFiles } from '../../repository/gitops-files.js';
+import { positionOf } from '../../repository/kustomize/origins.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import type { RenderedManifest } from '../../repository/model/rendering.js';
+import { portablePath } from '../../repository/root.js';
+import type { SourceFiles } from '../../repository/source-files.js';
+import { readText } from '../../repository/source-files.js';
+import { FileRoles, listChartsAround } from '../file-roles.js';
+import { realPathOf, type Survey } from '../survey.js';
+
+export type Entrypoint = {
+  /** A real path. */
+  readonly directory: string;
+  /** The real paths of all files that it reads. */
+  readonly files: readonly string[];
+  /** One of its files with a Flux or Argo CD object, or its kustomization. */
+  readonly mainFile: string;
+} & (
+  | { readonly type: 'root'; readonly tree: Tree }
+  | { readonly type: 'files' }
+  | { readonly type: 'chart' }
+);
+
+/** Returns all that may be an entrypoint. Only the rendering of the others shows whether one is. */
+export function listCandidates(survey: Survey, dataFiles: DataFiles): Entrypoint[] {
+  const { index, gitOps, files } = survey;
+  const declaring = new Set([...gitOps.deliveries, ...gitOps.releases]);
+  if (declaring.size === 0) return [];
+  const trees = index?.listTrees() ?? [];
+  const roots = trees
+    .filter(({ top, resources }) => !top.isComponent && resources.some((it) => declaring.has(it)))
+    .map((tree): Entrypoint => {
+      const { directory, file: mainFile } = tree.top;
+      return { type: 'root', tree, directory, mainFile, files: [...tree.roles.keys()] };
+    });
+
+  const listed = new Set(trees.flatMap(({ roles }) => [...roles.keys()]));
+  const roles = new FileRoles();
+  const filesByDirectory = groupBy(files.map(realPathOf), (file) => dirname(file));
+  const plain = new Map<string, string[]>();
+  const templates = new Map<string, string[]>();
+  for (const file of declaring) {
+    const role = roles.of(file);
+    if (role === 'manifest' && !listed.has(file)) append(plain, dirname(file), file);
+    if (role === 'chart-template') append(templates, listChartsAround(dirname(file)).at(-1), file);
+  }
+  const directories = [...plain].map(([directory, own]): Entrypoint => {
+    const inputs = (filesByDirectory.get(directory) ?? []).filter(
+      (file) => !listed.has(file) && (gitOps.sources.has(file) || dataFiles.has(file)),
+    );
+    const all = [...new Set([...own, ...inputs])];
+    return { type: 'files', directory, mainFile: own[0] ?? directory, files: all };
+  });
+  const charts = [...templates].map(([directory, own]): Entrypoint => ({
+    type: 'chart',
+    directory,
+    mainFile: join(directory, 'Chart.yaml'),
+    files: own,
+  }));
+  return [...roots, ...directories, ...charts];
+}
+
+/**
+ * Returns the candidates to render next. One whose directory is named by another must wait, because
+ * that one probably delivers it, with patches and variables.
+ */
+export function chooseTopmost(
+  candidates: readonly Entrypoint[],
+  gitOps: GitOpsFiles,
+): Entrypoint[] {
+  const pendingFiles = new Set(candidates.flatMap(({ files }) => files));
+  const countNamers = ({ directory, files }: Entrypoint): number =>
+    gitOps.listFilesNaming(directory).filter((it) => pendingFiles.has(it) && !files.includes(it))
+      .length;
+  const byCount = groupBy(candidates, countNamers);
+  return byCount.get(Math.min(...byCount.keys())) ?? [];
+}
+
+/** Finds the files that may define a ConfigMap or a Secret from which a delivery takes values. */
+export class DataFiles {
+  readonly #names: readonly string[];
+  readonly #results = new Map<string, boolean>();
+
+  constructor({ gitOps, charts }: Survey, sources: SourceFiles) {
+    // The values of a remote chart are never used.
+    const declaring = [...gitOps.deliveries, ...(charts.length > 0 ? gitOps.releases : [])];
+    const names = declaring
+      .filter((file) => /substituteFrom|valuesFrom/.test(readText(file)))
+      .flatMap((file) => sources.documentsOf(file))
+      // The reference may be in a patch, which is a string.
+      .flatMap(({ document }) => document.text.match(/(?<=\bname["']?:\s*["']?)[\w.-]+/g) ?? []);
+    this.#names = [...new Set(names)];
+  }
+
+  has(file: string): boolean {
+    if (this.#names.length === 0) return false;
+    let result = this.#results.get(file);
+    if (result === undefined) {
+      const text = readText(file);
+      result = definesData.test(text) && this.#names.some((name) => text.includes(name));
+      this.#results.set(file, result);
+    }
+    return result;
+  }
+}
+
+const definesData =
+  /^kind:\s*["']?(?:ConfigMap|Secret)\b|"kind":\s*"(?:ConfigMap|Secret)"|^\w+Generator:/m;
+
+/**
+ * Returns the GitRepositories that have one URL throughout the repository. Something other than an
+ * entrypoint, such as Terraform, often applies them.
+ */
+export function listSharedSources({ gitOps }: Survey, sources: SourceFiles): KubeObject[] {
+  const all = [...gitOps.sources]
+    .flatMap((file) => readWrittenManifests(file, sources))
+    .map(({ object }) => object)
+    .filter((it) => it.kind === 'GitRepository' && isSet(it, 'spec', 'url'));
+  return [...groupBy(all, ({ metadata }) => metadata.name).values()].flatMap((same) =>
+    new Set(same.map((it) => getString(it, 'spec', 'url'))).size === 1 ? same.slice(0, 1) : [],
+  );
+}
+
+/** Returns the objects of a file as they are written. The check of the file reports what is none. */
+export const readWrittenManifests = (file: string, sources: SourceFiles): RenderedManifest[] =>
+  sources.objectsOf(file).flatMap((written) =>
+    fallBackOnError([], () => toManifests(written.value ?? null, file)).map(({ object }) => ({
+      object,
+      source: portablePath('.', file),
+      position: positionOf(object, written),
+      written,
+    })),
+  );

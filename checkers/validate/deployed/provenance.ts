@@ -1,0 +1,308 @@
+// Remembers which rendering each object has come from. A Flux or Argo CD object is often put together
+// by patches, so its own patches, variables and values must be traced to their files in turn.
+import { getObjects, getString, isSet } from '../../../apiserver/apimachinery/field-accessors.js';
+import {
+  stringOrEmpty,
+  type Json,
+  type JsonObject,
+  type KubeObject,
+} from '../../../apiserver/apimachinery/kube-object.js';
+import type { Diagnostic } from '../../../client/diagnostics/diagnostic.js';
+import { gitOpsKindOf } from '../../repository/collect-deliveries.js';
+import { targetOf } from '../../repository/flux/flux-sources.js';
+import type { KustomizationIndex } from '../../repository/kustomize/kustomization-index.js';
+import type { Finding } from '../../repository/kustomize/kustomization.js';
+import { writtenNameOf } from '../../repository/kustomize/origins.js';
+import { isKustomizationFile } from '../../repository/kustomize/program.js';
+import type { Tree } from '../../repository/kustomize/tree.js';
+import {
+  findPaths,
+  isSamePath,
+  memberAt,
+  needsQuotes,
+  type FieldPath,
+  type Problem,
+} from '../../../client/diagnostics/problem.js';
+import type { KnownManifests } from '../../repository/model/known-manifests.js';
+import type { RenderedManifest } from '../../repository/model/rendering.js';
+import { fieldAt, stringAt, type SourceField } from '../../repository/source-files.js';
+import { readInline } from '../kustomize/edits.js';
+import { placeFinding, Placement } from '../kustomize/placement.js';
+import type { TreeDelivery } from '../kustomize/select-trees.js';
+import { traceField, type Trace } from '../kustomize/trace-field.js';
+import { redactDiagnostic } from '../redact.js';
+import { realPathOf } from '../survey.js';
+import type { SelectedFiles } from './selected-files.js';
+
+/** One rendering: that of an entrypoint, or that of a delivery. */
+export interface Producer {
+  readonly trees: readonly Tree[];
+  /** The Flux or Argo CD object. An entrypoint has none. */
+  readonly owner: KubeObject | undefined;
+}
+
+interface Entry extends Producer {
+  readonly manifest: RenderedManifest;
+  /** The objects of the same cluster. */
+  readonly cluster: KnownManifests;
+}
+
+/** The settings with which a delivery changes objects, apart from its patches. */
+const editingField =
+  /^(?:targetNamespace|namePrefix|nameSuffix|images|commonMetadata|kustomize|destination|postRenderers)$/;
+
+/** Whether a part of a name or a label could be what makes it invalid. */
+export const mayBreakName = (text: string): boolean => !/^[a-z\d.-]{1,53}$/.test(text);
+
+export class Provenance {
+  readonly #index: KustomizationIndex;
+  readonly #selected: SelectedFiles;
+  readonly #entries = new WeakMap<KubeObject, Entry>();
+
+  constructor(index: KustomizationIndex, selected: SelectedFiles) {
+    this.#index = index;
+    this.#selected = selected;
+  }
+
+  /** @param objects The manifests as `cluster` has them, in the same order. */
+  add(
+    objects: readonly KubeObject[],
+    manifests: readonly RenderedManifest[],
+    producer: Producer,
+    cluster: KnownManifests,
+  ): void {
+    for (const [index, object] of objects.entries()) {
+      const manifest = manifests[index];
+      if (manifest !== undefined) this.#entries.set(object, { ...producer, manifest, cluster });
+    }
+  }
+
+  /** Returns the real path of the file or the template that has an object. */
+  fileOf(object: KubeObject): string {
+    return realPathOf(this.#entries.get(object)?.manifest.position?.file ?? '.');
+  }
+
+  /** Whether a selected file can change an object, or the variables and values that it takes. */
+  isAffected(object: KubeObject): boolean {
+    return (
+      this.#selected.hasAll || [object, ...this.#listData(object)].some((it) => this.#isChanged(it))
+    );
+  }
+
+  #isChanged(object: KubeObject): boolean {
+    const entry = this.#entries.get(object);
+    if (entry === undefined) return false;
+    const { manifest, trees, owner } = entry;
+    const { helmRun } = manifest;
+    const inputs = [
+      this.fileOf(object),
+      ...(helmRun === undefined
+        ? []
+        : [helmRun.chart, ...helmRun.values.flatMap((it) => it.file ?? [])]),
+      // Another resource of the same tree has no effect on this object.
+      ...trees.flatMap(({ roles }) =>
+        [...roles].flatMap(([file, role]) => (role === 'resource' ? [] : file)),
+      ),
+    ];
+    return (
+      inputs.some((it) => this.#selected.has(it)) ||
+      (owner !== undefined && this.#isOwnerChanged(owner, object))
+    );
+  }
+
+  /** A Kustomization may deliver the ConfigMap of its own variables, so that one is not followed. */
+  #isOwnerChanged(owner: KubeObject, object: KubeObject): boolean {
+    const data = gitOpsKindOf(object) === undefined ? [] : this.#listData(owner);
+    return [owner, ...data].some((it) => this.#isChanged(it));
+  }
+
+  /** Returns the ConfigMaps and Secrets of `substituteFrom` and `valuesFrom`, in their order. */
+  #listData(owner: KubeObject): KubeObject[] {
+    const cluster = this.#entries.get(owner)?.cluster;
+    return [
+      ...getObjects(owner, 'spec', 'postBuild', 'substituteFrom'),
+      ...getObjects(owner, 'spec', 'valuesFrom'),
+    ].flatMap((reference) => cluster?.findManifest(targetOf(reference, owner)) ?? []);
+  }
+
+  /**
+   * Returns where a field of an object is written, or else its closest ancestor. It is undefined if
+   * a template has written the object.
+   */
+  find(object: KubeObject, path: FieldPath): SourceField | undefined {
+    const trace = this.#trace(object, path);
+    const owner = this.#entries.get(object)?.owner;
+    const name = /^"?\$\{(\w+)\}"?$/.exec(stringOrEmpty(trace?.at.value))?.[1];
+    return (
+      (owner && name !== undefined ? this.#findVariable(owner, name)?.at : undefined) ?? trace?.at
+    );
+  }
+
+  /** Places a mistake at a field of a Flux or Argo CD object. */
+  place(owner: KubeObject, path: FieldPath, mistake: Omit<Finding, 'at'>): Diagnostic {
+    const { nameOf } = this.#selected;
+    const at = this.find(owner, path);
+    const { code, message, hint, severity = 'error' } = mistake;
+    const diagnostic: Diagnostic =
+      at === undefined
+        ? { file: nameOf(this.fileOf(owner)), severity, code, message, hint }
+        : placeFinding({ ...mistake, at }, nameOf);
+    return redactDiagnostic(diagnostic, this.listSecrets(owner));
+  }
+
+  #trace(object: KubeObject, path: FieldPath): Trace | undefined {
+    const entry = this.#entries.get(object);
+    const origin = entry?.manifest.written;
+    if (entry === undefined || origin === undefined || entry.manifest.helmRun) return undefined;
+    const tree = entry.trees.find(({ roles }) => roles.has(origin.file));
+    if (tree === undefined)
+      return traceField({ object, writtenName: writtenNameOf(origin), path }, origin, []);
+    const delivery = entry.owner && this.deliveryOf(entry.owner);
+    const selected = { tree, index: this.#index, ...(delivery && { delivery }) };
+    return new Placement(selected, this.#selected.nameOf).trace({ object, origin }, path);
+  }
+
+  #findVariable(
+    owner: KubeObject,
+    name: string,
+  ): { value: string; at: SourceField | undefined } | undefined {
+    const candidates = [
+      ...this.#listData(owner).flatMap((object) =>
+        ['data', 'stringData'].map((field) => ({ object, path: [field, name] })),
+      ),
+      { object: owner, path: ['spec', 'postBuild', 'substitute', name] },
+    ];
+    const last = candidates.findLast(({ object, path }) => memberAt(object, path) !== undefined);
+    if (last === undefined) return undefined;
+    const { object, path } = last;
+    const text = stringAt(object, ...path);
+    const isEncoded = object.kind === 'Secret' && path[0] === 'data';
+    const value = isEncoded ? Buffer.from(text, 'base64').toString() : text;
+    // A Kustomization may deliver the ConfigMap of its own variables, so the value is not followed.
+    return {
+      value,
+      at: object === owner ? this.find(object, path) : this.#trace(object, path)?.at,
+    };
+  }
+
+  /** Returns where a HelmRelease or an Application sets a chart's value, other than in a values file. */
+  findValue(owner: KubeObject, path: FieldPath): SourceField | undefined {
+    const inlineMaps = findPaths(owner['spec'], ['spec'], (_, { length }) => length <= 5).filter(
+      (it) => /^spec\.(?:values|sources?\.(?:\d+\.)?helm\.values(?:Object)?)$/.test(it.join('.')),
+    );
+    for (const at of inlineMaps) {
+      const isText = typeof memberAt(owner, at) === 'string';
+      const found = isText
+        ? findInText(this.find(owner, at), path)
+        : memberAt(owner, [...at, ...path]) !== undefined && this.find(owner, [...at, ...path]);
+      if (found) return found;
+    }
+    const name = path.join('.');
+    const [parameter] = findPaths(
+      owner['spec'],
+      ['spec'],
+      (value, at) =>
+        at.at(-2) === 'parameters' &&
+        stringAt(value, 'name').replaceAll(/\[(\d+)\]/g, '.$1') === name,
+    );
+    return parameter
+      ? this.find(owner, [...parameter, 'value'])
+      : this.#findValueInData(owner, path);
+  }
+
+  #findValueInData(owner: KubeObject, path: FieldPath): SourceField | undefined {
+    const cluster = this.#entries.get(owner)?.cluster;
+    for (const reference of getObjects(owner, 'spec', 'valuesFrom').toReversed()) {
+      const data = cluster?.findManifest(targetOf(reference, owner));
+      const key = getString(reference, 'valuesKey') || 'values.yaml';
+      const at =
+        data &&
+        this.#trace(data, [isSet(data, 'stringData', key) ? 'stringData' : 'data', key])?.at;
+      if (at === undefined) continue;
+      if (getString(reference, 'targetPath') === path.join('.')) return at;
+      const found = isKustomizationFile(at.file)
+        ? this.#findInGeneratorFile(at, path)
+        : findInText(at, path);
+      // An excerpt of the text in a Secret would show its values.
+      if (found !== undefined) return data?.kind === 'Secret' ? at : found;
+    }
+    return undefined;
+  }
+
+  /** @param entry An item of a generator's `files`, which the build has confined. */
+  #findInGeneratorFile(entry: SourceField, path: FieldPath): SourceField | undefined {
+    const { references } = this.#index.read(entry.file);
+    const target = references.find(({ at }) => isSamePath(at.path, entry.path))?.target;
+    const [values] = target?.type === 'file' ? this.#index.sources.documentsOf(target.file) : [];
+    return values && existingField(values, path);
+  }
+
+  /** Returns what a Flux or Argo CD object adds to its builds. */
+  deliveryOf(owner: KubeObject, { isLiteral = false } = {}): TreeDelivery {
+    const isPatch = (_: unknown, path: FieldPath): boolean =>
+      path.at(-2) === 'patches' && !path.includes('values');
+    return {
+      isLiteral,
+      listPatches: () =>
+        findPaths(owner['spec'], ['spec'], isPatch).flatMap((path) => this.find(owner, path) ?? []),
+      findCause: (problem, object, trace) =>
+        this.#findGuiltyVariable(owner, problem, trace) ??
+        this.#findSetting(owner, problem, object, trace),
+      redact: (diagnostic) => redactDiagnostic(diagnostic, this.listSecrets(owner)),
+    };
+  }
+
+  /** Whether no unknown object can have patched this one, because a delivery has applied it. */
+  isDelivered(object: KubeObject): boolean {
+    return this.#entries.get(object)?.owner !== undefined;
+  }
+
+  /** Returns the Secrets whose values can be in what an object delivers. */
+  listSecrets(owner: KubeObject): KubeObject[] {
+    const parent = this.#entries.get(owner)?.owner;
+    const own = this.#listData(owner).filter(({ kind }) => kind === 'Secret');
+    return [...own, ...(parent === undefined ? [] : this.listSecrets(parent))];
+  }
+
+  #findGuiltyVariable(owner: KubeObject, problem: Problem, { at }: Trace): SourceField | undefined {
+    // A value that only lacks quotes is valid in other places.
+    if (problem.isAtKey === true || needsQuotes(problem)) return undefined;
+    const text = stringOrEmpty(at.value);
+    const rest = text.replaceAll(/\$\{[^}]*\}/g, '');
+    const isWholeValue = /^(?:[KMGT]i?|m|%)?$/.test(rest);
+    return (text.match(/(?<=\$\{)\w+/g) ?? [])
+      .flatMap((name) => this.#findVariable(owner, name) ?? [])
+      .find(({ value }) => isWholeValue || mayBreakName(value))?.at;
+  }
+
+  #findSetting(
+    owner: KubeObject,
+    { path }: Problem,
+    object: JsonObject,
+    trace: Trace,
+  ): SourceField | undefined {
+    const built = memberAt(object, path);
+    if (typeof built !== 'string' || built === trace.at.value) return undefined;
+    const setsValue = (value: Json | undefined, at: FieldPath): boolean =>
+      typeof value === 'string' &&
+      value !== '' &&
+      at.some((key) => editingField.test(String(key))) &&
+      !at.includes('patches') &&
+      (value === built || (built.includes(value) && mayBreakName(value)));
+    const [setting] = findPaths(owner['spec'], ['spec'], setsValue);
+    return setting && this.find(owner, setting);
+  }
+}
+
+function existingField(parent: SourceField, path: FieldPath): SourceField | undefined {
+  const field = fieldAt(parent, ...path);
+  return field.value === undefined ? undefined : field;
+}
+
+/** @param field A string that holds YAML. */
+function findInText(field: SourceField | undefined, path: FieldPath): SourceField | undefined {
+  const [values] = field === undefined ? [] : readInline(field);
+  if (values === undefined || memberAt(values.value, path) === undefined) return undefined;
+  // The lines of a string other than a block scalar are not known.
+  return values.path.length === 0 ? fieldAt(values, ...path) : field;
+}

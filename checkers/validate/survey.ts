@@ -1,0 +1,170 @@
+// Finds the repository of each path that the user has named, and what that repository has:
+// kustomizations, charts, and Flux or Argo CD objects.
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { fallBackOnError } from '../fall-back-on-error.js';
+import { listYamlFiles } from '../repository/find-files.js';
+import { GitOpsFiles } from '../repository/gitops-files.js';
+import { KustomizationIndex } from '../repository/kustomize/kustomization-index.js';
+import { findKustomizationFile, isKustomizationFile } from '../repository/kustomize/program.js';
+import { findRepositoryRoot, isInside, type Repository } from '../repository/root.js';
+import type { FileRoles } from './file-roles.js';
+import { listChartsAround } from './file-roles.js';
+import type { Host } from './host.js';
+
+/** The files that one of the user's paths has led to. */
+export interface Search {
+  readonly files: readonly string[];
+  /** The path, if it is a directory, and not a file or a glob. */
+  readonly directory: string | undefined;
+}
+
+/** What a search of a repository has found. An editor keeps it between checks. */
+export interface Survey {
+  readonly repository: Repository;
+  /** The YAML and JSON files, as the search names them. */
+  readonly files: readonly string[];
+  /** It is undefined if the repository has no kustomization. */
+  readonly index: KustomizationIndex | undefined;
+  /** The real directories of the charts, including subcharts. */
+  readonly charts: readonly string[];
+  readonly gitOps: GitOpsFiles;
+}
+
+/** A repository with the files in it that the user has selected. */
+export interface SurveyedRepository extends Survey {
+  readonly selectedFiles: readonly string[];
+  /** Whether a search has covered the root, so that all files are selected. */
+  readonly isSearched: boolean;
+}
+
+/** A kustomization is known by its directory, because several may link to one file. */
+export const realPathOf = (path: string): string =>
+  isKustomizationFile(path)
+    ? join(realPathOf(dirname(path)), basename(path))
+    : fallBackOnError(resolve(path), () => realpathSync.native(path));
+
+/** Returns the name in the report for a file that the user has not named. */
+export const displayNameOf = (file: string, { root }: Repository): string =>
+  isInside(root, '.') || isInside('.', file) ? relative('.', file) : file;
+
+export async function surveyRepositories(
+  searches: readonly Search[],
+  isExcluded: (path: string) => boolean,
+  roles: FileRoles,
+  host: Host,
+): Promise<SurveyedRepository[]> {
+  const surveyed: SurveyedRepository[] = [];
+  for (const group of groupByRepository(searches)) {
+    const survey = await findSurvey(group, isExcluded, roles, host);
+    surveyed.push({ ...survey, selectedFiles: group.files, isSearched: group.isSearched });
+  }
+  return surveyed;
+}
+
+interface RepositoryFiles {
+  readonly repository: Repository;
+  readonly files: string[];
+  readonly isSearched: boolean;
+}
+
+function groupByRepository(searches: readonly Search[]): RepositoryFiles[] {
+  const searched = new Set(searches.flatMap(({ directory }) => directory ?? []).map(realPathOf));
+  const groups = new Map<string, RepositoryFiles>();
+  for (const { files, directory } of searches) {
+    if (files.length === 0) continue;
+    const repository = findRepository(directory ?? commonDirectory(files));
+    const { root } = repository;
+    const group = groups.get(root) ?? { repository, files: [], isSearched: searched.has(root) };
+    for (const file of files) group.files.push(file);
+    groups.set(root, group);
+  }
+  return [...groups.values()];
+}
+
+function commonDirectory(files: readonly string[]): string {
+  let directory = dirname(resolve(files[0] ?? '.'));
+  for (const file of files)
+    while (!isInside(directory, file) && dirname(directory) !== directory)
+      directory = dirname(directory);
+  return directory;
+}
+
+/** The working directory's repository comes first, because a path in it may link to another one. */
+export function findGitRoot(directory: string): string | undefined {
+  const workingRoot = findRepositoryRoot('.');
+  const isInWorkingRoot = workingRoot !== undefined && isInside(workingRoot, directory);
+  const root = isInWorkingRoot ? workingRoot : findRepositoryRoot(directory);
+  return root === undefined ? undefined : realPathOf(root);
+}
+
+/**
+ * Without git, the working directory is taken for the repository. A path that the user has named
+ * outside it is trusted, as in `try`. A kustomization or a chart further up extends either.
+ */
+function findRepository(directory: string): Repository {
+  const gitRoot = findGitRoot(directory);
+  if (gitRoot !== undefined) return { root: gitRoot, trustsBases: false };
+  const isInWorkingDirectory = isInside('.', directory);
+  const start = realPathOf(isInWorkingDirectory ? '.' : directory);
+  return {
+    root: findKustomizationsAbove(start).at(-1) ?? listChartsAround(start).at(-1) ?? start,
+    trustsBases: !isInWorkingDirectory,
+  };
+}
+
+/** Returns the directories at or above `start` that have a kustomization, the nearest first. */
+function findKustomizationsAbove(start: string): string[] {
+  const own = findKustomizationFile(start) === undefined ? [] : [start];
+  return dirname(start) === start ? own : [...own, ...findKustomizationsAbove(dirname(start))];
+}
+
+async function findSurvey(
+  { repository, files: selected, isSearched }: RepositoryFiles,
+  isExcluded: (path: string) => boolean,
+  roles: FileRoles,
+  { sources, surveys, mayRunGit }: Host,
+): Promise<Survey> {
+  const { root } = repository;
+  const kustomizations = selected.filter((file) => isKustomizationFile(file) && existsSync(file));
+  const directories = isSearched ? [] : [...new Set(selected.map((it) => dirname(resolve(it))))];
+  const namedCharts = directories
+    .flatMap(listChartsAround)
+    .filter((it) => isInside(root, realPathOf(it)));
+  // Without git, the root may be a home directory, which is searched only for a good reason.
+  const needsSearch =
+    !isSearched &&
+    (kustomizations.length + namedCharts.length > 0 ||
+      existsSync(join(root, '.git')) ||
+      directories.some((directory) => findKustomizationsAbove(directory).length > 0));
+  const key = [
+    root,
+    needsSearch,
+    ...(needsSearch ? [...kustomizations, ...namedCharts] : selected),
+  ].join('\0');
+  const known = surveys.get(key);
+  if (known !== undefined) return known;
+
+  // In an absolute path, --exclude would also match the directories above the repository.
+  const start = relative('.', root) || '.';
+  const files = needsSearch ? await listYamlFiles(start, isExcluded, mayRunGit) : selected;
+  const isOwnFile = (file: string): boolean => roles.of(file) !== 'chart-template';
+  const all = [...files.filter(isKustomizationFile), ...kustomizations].filter(
+    (file) => isOwnFile(file) && existsSync(file),
+  );
+  const chartFiles = files.filter((file) => basename(file) === 'Chart.yaml' && isOwnFile(file));
+  const survey: Survey = {
+    repository,
+    files,
+    index: all.length > 0 ? new KustomizationIndex(repository, all, sources) : undefined,
+    charts: [
+      ...new Set([...chartFiles.map((file) => dirname(file)), ...namedCharts].map(realPathOf)),
+    ],
+    gitOps: new GitOpsFiles(root, files.filter(isRegularYaml), sources.unsavedTexts),
+  };
+  surveys.set(key, survey);
+  return survey;
+}
+
+/** A pipe, such as /dev/fd/63, can be read only once. */
+const isRegularYaml = (file: string): boolean => /\.(?:ya?ml|json)$/i.test(file);

@@ -1,0 +1,32 @@
+// Says how many charts and deliveries were not rendered, why, and what would check them.
+import { groupBy } from '../../checkers/append.js';
+import { pluralize } from '../../checkers/report.js';
+import type { NotRenderedSource } from '../../checkers/validate/types.js';
+
+/** Reasons beyond these are counted together. */
+const maxLines = 8;
+
+const phrases: Readonly<Record<Exclude<NotRenderedSource['cause'], 'other'>, string>> = {
+  remote: 'with a remote chart or source; use frontdesk try --download',
+  'missing-dependency': 'with missing dependencies; run helm dependency build',
+  'needs-values': 'whose defaults lack values; use --each-values',
+};
+
+export const countDeliveries = (count: number): string =>
+  count === 1 ? '1 delivery' : `${count} deliveries`;
+
+/** Returns lines such as `2 charts with missing dependencies; run helm dependency build`. */
+export function summarizeNotRendered(sources: readonly NotRenderedSource[] = []): string[] {
+  const phraseOf = ({ cause, reason }: NotRenderedSource): string =>
+    cause === 'other' ? `, because ${reason}` : ` ${phrases[cause]}`;
+  const groups = [...groupBy(sources, (it) => it.type + phraseOf(it)).values()];
+  groups.sort((a, b) => b.length - a.length);
+  const lines = groups.slice(0, maxLines).flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const count = others.length + 1;
+    const things = first.type === 'chart' ? pluralize(count, 'chart') : countDeliveries(count);
+    return `${things}${count === 1 ? ` (${first.name})` : ''}${phraseOf(first)}`;
+  });
+  const rest = groups.slice(maxLines).flat().length;
+  return rest === 0 ? lines : [...lines, `${rest} more charts or deliveries, which -o json lists`];
+}
