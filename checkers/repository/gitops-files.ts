@@ -45,8 +45,8 @@ const variable = /\$\{[^}]*\}|\{\{.*?\}\}/;
 /** Captures the value of each `path`. That of a JSON patch does no harm, because no file has it. */
 const pathField = /\bpath["']?\s*:\s*["']?((?:\$\{[^}]*\}|\{\{.*?\}\}|[^\s"',}])+)/g;
 
-/** A delivery with none of these fields adds no field to an object. */
-const completingField = /\b(?:patches|components|targetNamespace)["']?\s*:/;
+/** A delivery with none of these fields adds no field to an object, apart from a namespace. */
+const completingField = /\b(?:patches|components)["']?\s*:/;
 
 /** All paths are real ones. */
 export class GitOpsFiles {
@@ -93,6 +93,11 @@ export class GitOpsFiles {
       ...(this.#filesByPath.get(each) ?? []),
       ...this.#patterns.filter(({ pattern }) => pattern.test(each)).map(({ file }) => file),
     ]);
+  }
+
+  /** Whether any delivery has patches or components. */
+  get mayAddFields(): boolean {
+    return this.#mayAddFields;
   }
 
   /** Whether a delivery may add fields to the objects of a directory or a file. */

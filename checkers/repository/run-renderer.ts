@@ -29,11 +29,10 @@ export function runRenderer(
   return limiter.run(async () => {
     signal?.throwIfAborted();
     const timeout = AbortSignal.timeout(timeoutMs);
-    const end = await withAnySignal([timeout, signal ?? timeout], (either) => {
-      // These programs run only briefly, and by default spend a fifth of their time collecting garbage.
-      const options = { env: { GOGC: '400', ...env }, signal: either };
-      return new Command(command, { ...options, output: { type: 'capture' } }).ended;
-    });
+    const end = await withAnySignal(
+      [timeout, signal ?? timeout],
+      (either) => new Command(command, { env, signal: either, output: { type: 'capture' } }).ended,
+    );
     signal?.throwIfAborted();
     if (!timeout.aborted) return end;
     return { type: 'timed-out', description: `did not end within ${timeoutMs / 1000} s` };

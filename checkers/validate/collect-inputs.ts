@@ -47,6 +47,8 @@ export interface InputOptions {
   readonly findOutcomes?: typeof findOutcomes;
   /** Whether charts and deliveries are left out, because no program may run now. */
   readonly skipsDeployed?: boolean;
+  /** The paths with which the user has asked for a chart. Default: `paths`. */
+  readonly namedPaths?: readonly string[];
 }
 
 export async function collectInputs(options: InputOptions): Promise<Inputs> {
@@ -189,7 +191,7 @@ function inputOf(
   file: string,
   key: string,
   { roles, deployed, repositories }: Found,
-  { unlistedPatches }: Selection,
+  { unlistedPatches, leftovers }: Selection,
   unsavedText: string | undefined,
 ): Input | undefined {
   const role = roles.of(file);
@@ -202,7 +204,7 @@ function inputOf(
   if (unlistedPatches.has(key))
     return asUnlistedPatch(fileInput(file, { completeness: 'patch' }, unsavedText));
   const mayBeCompleted =
-    repositories.some(({ gitOps }) => gitOps.mayComplete(key)) &&
+    (leftovers.has(key) || repositories.some(({ gitOps }) => gitOps.mayComplete(key))) &&
     !deployed.some((it) => it.hasRendered(key));
   return fileInput(file, mayBeCompleted ? { completeness: 'partial' } : {}, unsavedText);
 }

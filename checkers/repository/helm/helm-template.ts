@@ -39,6 +39,8 @@ export async function runHelmTemplate(
       return { copy, name: file === undefined ? 'the inline values' : portablePath('.', file) };
     });
     const env = {
+      // Helm runs only briefly, and by default spends a fifth of its time collecting garbage.
+      GOGC: '400',
       ...isolatedEnvironment(devNull),
       HELM_CACHE_HOME: directory,
       HELM_PLUGINS: join(directory, 'plugins'),

@@ -330,8 +330,9 @@ export class ChartChecks {
     request: Pick<ChartCase, 'isRequested'>,
   ): void {
     const warning = this.#recordGap(chart, reason, request);
+    // The warning belongs to no path, so a directory with nothing else still counts as empty.
     if (warning !== undefined)
-      this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), [chart]);
+      this.#deps.results.addInput(findingInput(warning, dirname(warning.file)), []);
   }
 
   /** Returns a warning only for a chart that the user has asked for. */

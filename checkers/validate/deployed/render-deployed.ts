@@ -54,13 +54,15 @@ import {
 import { Provenance } from './provenance.js';
 import { SelectedFiles } from './selected-files.js';
 
-type Options = Pick<InputOptions, 'paths' | 'run' | 'signal'> & { readonly host: Host };
+type Options = Pick<InputOptions, 'paths' | 'namedPaths' | 'run' | 'signal'> & {
+  readonly host: Host;
+};
 
 export async function renderDeployed(
   survey: SurveyedRepository,
   options: Options,
 ): Promise<Deployed> {
-  const selected = new SelectedFiles(survey, options.paths);
+  const selected = new SelectedFiles(survey, options.namedPaths ?? options.paths);
   const results = new DeployedResults(survey.repository.root, selected);
   try {
     await new RepositoryRenderer(survey, selected, results, options).render();

@@ -61,6 +61,8 @@ export class Placement {
   /** Finds the source of a field of a built object. */
   trace({ object, origin }: Pick<BuiltObject, 'object' | 'origin'>, path: FieldPath): Trace {
     const field = { object, writtenName: writtenNameOf(origin), path };
+    // Each custom resource without a schema has a warning at its kind, which no patch sets.
+    if (path[0] === 'kind') return traceField(field, origin, []);
     // The objects of a chart are in no file of the tree.
     const edits = this.#tree.roles.has(origin.file) ? this.#editsFor(origin.file) : this.#allEdits;
     return traceField(field, origin, edits);

@@ -9,7 +9,7 @@ import { KustomizationIndex } from '../../repository/kustomize/kustomization-ind
 import { findBase } from '../../repository/kustomize/kustomization.js';
 import { requireKustomization } from '../../repository/kustomize/program.js';
 import { readTree, type Tree } from '../../repository/kustomize/tree.js';
-import { stringAt, type SourceField } from '../../repository/source-files.js';
+import { readText, stringAt, type SourceField } from '../../repository/source-files.js';
 import { findGitRoot, realPathOf, type SurveyedRepository } from '../survey.js';
 import type { Trace } from './trace-field.js';
 
@@ -40,6 +40,8 @@ export interface Selection {
   readonly trees: readonly SelectedTree[];
   /** The real paths of the selected files that no kustomization lists, but that are patches. */
   readonly unlistedPatches: ReadonlySet<string>;
+  /** The real paths of the other unlisted files that only a patch of Flux would complete. */
+  readonly leftovers: ReadonlySet<string>;
   /** The roots of the repositories that have a selected tree, but were not searched as a whole. */
   readonly partlyCheckedRoots: ReadonlySet<string>;
 }
@@ -48,6 +50,7 @@ export interface Selection {
 export function selectTrees(repositories: readonly SurveyedRepository[]): Selection {
   const trees: SelectedTree[] = [];
   const unlistedPatches = new Set<string>();
+  const leftovers = new Set<string>();
   const partlyCheckedRoots = new Set<string>();
   for (const { repository, index, gitOps, selectedFiles, isSearched } of repositories) {
     if (index === undefined) continue;
@@ -69,8 +72,9 @@ export function selectTrees(repositories: readonly SurveyedRepository[]): Select
     for (const file of files)
       if (!listed.has(file) && (commented.has(file) || isPlainlyPatch(file, index, all)))
         unlistedPatches.add(file);
+    if (gitOps.mayAddFields) for (const file of listLeftovers(files, listed)) leftovers.add(file);
   }
-  return { trees, unlistedPatches, partlyCheckedRoots };
+  return { trees, unlistedPatches, leftovers, partlyCheckedRoots };
 }
 
 /** Returns the tree of an argument of `-k`, or the reason why it has none. */
@@ -86,6 +90,20 @@ export function selectRequestedTree(path: string): SelectedTree | { readonly err
   } catch (error) {
     return { error: describeFailure(error).line };
   }
+}
+
+/**
+ * Returns the unlisted files with Flux objects that lie among listed ones. In a repository whose
+ * patches supply fields such as `interval`, those are not meant to be complete.
+ */
+function listLeftovers(files: ReadonlySet<string>, listed: ReadonlySet<string>): string[] {
+  const directories = new Set([...listed].map((file) => dirname(file)));
+  return [...files].filter(
+    (file) =>
+      !listed.has(file) &&
+      directories.has(dirname(file)) &&
+      /^apiVersion:.*\.toolkit\.fluxcd\.io\//m.test(readText(file)),
+  );
 }
 
 /** A kustomization with a mistake may be meant to list more files than it does. */

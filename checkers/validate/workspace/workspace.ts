@@ -168,7 +168,7 @@ const collect = (
   { run, host }: Folder,
   options: Pick<InputOptions, 'findOutcomes' | 'skipsDeployed' | 'signal'>,
 ): Promise<Inputs> =>
-  collectInputs({ ...options, paths: [nameOf(file)], kustomize: [], run, host });
+  collectInputs({ ...options, paths: [nameOf(file)], namedPaths: [], kustomize: [], run, host });
 
 /** The prefix keeps a file that is named `-` from meaning standard input. */
 const nameOf = (file: string): string => escapeLeadingDash(relative('.', file));
