@@ -57,7 +57,10 @@ async function findPositions(
     const file = readOriginFile(object, wrapper);
     if (file === undefined) continue;
     const origin = findOrigin(object, [file], sources);
-    positions.set(keyOf(object), origin === undefined ? { file } : positionOf(object, origin));
+    positions.set(
+      keyOf(object),
+      origin === undefined ? { file } : positionOf(object, origin, sources),
+    );
   }
   return positions;
 }
@@ -131,11 +134,18 @@ function findClosestName(
   );
 }
 
-/** The line is given only if the origin is certainly the object's own document. */
-export function positionOf(object: JsonObject, origin: SourceField): FilePosition {
-  const isOwnDocument =
-    origin.path.length === 0 &&
-    stringAt(origin.value, 'kind') === object['kind'] &&
-    stringAt(object, 'metadata', 'name').includes(writtenNameOf(origin));
-  return { file: origin.file, line: isOwnDocument ? contentLineOf(origin.document) : undefined };
+/** The line is given only if no other document of the file could be the object's own. */
+export function positionOf(
+  object: JsonObject,
+  origin: SourceField,
+  sources: SourceFiles,
+): FilePosition {
+  const { file, document } = origin;
+  const name = stringAt(object, 'metadata', 'name');
+  const fitting = sources
+    .documentsOf(file)
+    .filter(
+      (it) => stringAt(it.value, 'kind') === object['kind'] && name.includes(writtenNameOf(it)),
+    );
+  return { file, line: fitting.length === 1 ? contentLineOf(document) : undefined };
 }

@@ -70,6 +70,12 @@ export function listBuildInputs(
   repository: SourceResolver,
   onNeededFile?: (file: string) => void,
 ): BuildInputs {
+  // The paths in a kustomization that does not parse have not been checked, so reading it must throw.
+  for (const [file, role] of tree.roles) {
+    const documents =
+      role === 'kustomization' ? repository.kustomizations.sources.documentsOf(file) : [];
+    if (documents.some(({ value }) => !isJsonObject(value))) readKustomization(file);
+  }
   const links = new Map<string, string>();
   const namedFiles = new Set<string>();
   for (const reference of tree.references) {
@@ -80,9 +86,6 @@ export function listBuildInputs(
       onNeededFile?.(path);
       namedFiles.add(path);
     } else if (target.type === 'kustomization') {
-      // The paths in a kustomization that does not parse have not been checked.
-      const { error, value } = repository.kustomizations.read(target.file).content.document;
-      if (error !== undefined || !isJsonObject(value)) readKustomization(target.file);
       if (dirname(target.file) !== path) links.set(path, dirname(target.file));
       onNeededFile?.(join(path, basename(target.file)));
       namedFiles.add(target.file);

@@ -26,7 +26,6 @@ import { fallBackOnError } from '../../fall-back-on-error.js';
 import { groupKindOf } from '../../group-kind.js';
 import { HelmFailure } from '../helm/helm-template.js';
 import { BuildFailure, findKustomizationFile, findUnsafeFlags } from '../kustomize/program.js';
-import { readKustomization } from '../kustomize/named-files.js';
 import type { Tree } from '../kustomize/tree.js';
 import {
   toSource,
@@ -169,11 +168,7 @@ async function build(
 ): Promise<Build> {
   const { repository, cache } = context;
   const { directory, file: ownFile } = tree.top;
-  if (overlay.entries.includes(directory)) {
-    overlay.onNeededFile?.(ownFile);
-    // This throws if the file is not valid YAML.
-    readKustomization(ownFile);
-  }
+  if (overlay.entries.includes(directory)) overlay.onNeededFile?.(ownFile);
   const inputs = listBuildInputs(tree, kustomization, repository, overlay.onNeededFile);
   const contents = new Map<string, Buffer>(
     [...inputs.files].map((file) => [file, readFileSync(file)]),
@@ -286,7 +281,8 @@ function toManifests(
     }
     const file = findFileInTree(named, tree);
     const written = findOrigin(object, file === undefined ? tree.resources : [file], sources);
-    const position = written === undefined ? { file: ownFile } : positionOf(object, written);
+    const position =
+      written === undefined ? { file: ownFile } : positionOf(object, written, sources);
     return { object, source, position, written };
   });
 }

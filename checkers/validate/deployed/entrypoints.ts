@@ -8,7 +8,6 @@ import { toManifests } from '../../../apiserver/apimachinery/manifest-reader.js'
 import { append, groupBy } from '../../append.js';
 import { fallBackOnError } from '../../fall-back-on-error.js';
 import type { GitOpsFiles } from '../../repository/gitops-files.js';
-import { positionOf } from '../../repository/kustomize/origins.js';
 import type { Tree } from '../../repository/kustomize/tree.js';
 import type { RenderedManifest } from '../../repository/model/rendering.js';
 import { portablePath } from '../../repository/root.js';
@@ -136,7 +135,7 @@ export const readWrittenManifests = (file: string, sources: SourceFiles): Render
     fallBackOnError([], () => toManifests(written.value ?? null, file)).map(({ object }) => ({
       object,
       source: portablePath('.', file),
-      position: positionOf(object, written),
+      position: { file },
       written,
     })),
   );

@@ -23,6 +23,8 @@ const slowDirectories = [
   'test/apiserver/auth/authentication/oidc/',
   'test/apiserver/releases/',
   'test/checkers/try/',
+  'test/checkers/validate/charts/',
+  'test/checkers/validate/deployed/',
   'test/cli/',
   'test/cluster/test-controls/',
   'test/console/',

@@ -1,0 +1,235 @@
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { runHelmTemplate } from '../../../../checkers/repository/helm/helm-template.js';
+import { runCli } from '../../../cli/in-process.js';
+import { startBackend } from '../../../support/backend-server.js';
+import { onTestFinished } from '../../../support/cleanup.js';
+import { useFiles } from '../../../support/use-files.js';
+import { putProgramsOnPath } from '../../try/programs-on-path.js';
+import { chart, check, edit, validate } from '../check.js';
+
+putProgramsOnPath();
+
+const [values, helpers, pod, service] = [
+  'web/values.yaml',
+  'web/templates/_helpers.tpl',
+  'web/templates/pod.yaml',
+  'web/templates/service.yaml',
+];
+const ci = 'web/ci/a-values.yaml';
+const namespace = { 'namespace.yaml': '{apiVersion: v1, kind: Namespace, metadata: {name: a}}' };
+
+describe('a mistake in a chart', () => {
+  it('is not reported for a valid chart, whose objects count once for all cases', async () => {
+    useFiles({ ...chart, [ci]: 'type: NodePort', 'web/ci/b-values.yaml': '' });
+    expect(await validate()).toMatchObject({
+      ok: true,
+      diagnostics: [],
+      counts: { objects: 2, charts: 1, chartTemplates: 0 },
+    });
+  });
+
+  it.each([
+    [pod, '  containers:', '  container:', 8, 'unknown-field'],
+    [pod, 'nindent 8', 'nindent 6', 16, 'unknown-field'],
+    [pod, 'nindent 4', 'nindent 2', 6, 'unknown-field'],
+    [pod, ' | quote', '', 13, 'wrong-type'],
+    [pod, '| quote', '| qoute', 13, 'build-failed'],
+    [pod, '.Values.image.tag', '.Values.imgae.tag', 10, 'build-failed'],
+    [pod, '      env:', '       env:', 11, 'syntax'],
+    [helpers, 'tier: front', 'tier: front end', 6, 'invalid-value'],
+    [values, 'type: ClusterIP', 'type: Loadbalancer', 5, 'invalid-value'],
+    [values, 'memory: 1Gi', 'memory: 1GB', 9, 'invalid-value'],
+    [values, '  limits:', '  limts:', 8, 'unknown-field'],
+    [values, 'port: 80', 'port: 80: 80', 6, 'syntax'],
+  ])('in %s, with "%s" as "%s", is at line %i', async (file, from, to, line, code) => {
+    useFiles(edit(chart, file, from, to));
+    const found = await check({ paths: file });
+    expect(found).toContain(`${file}:${line} ${code}`);
+    expect(found.filter((it) => !it.startsWith(file))).toEqual([]);
+  });
+
+  it('in the text of a name helper is at that helper', async () => {
+    useFiles(edit(chart, helpers, '%s-web', '%s_web'));
+    expect(await check()).toEqual([`${helpers}:2 invalid-value`]);
+  });
+
+  it('in a values file names the template, and shows no other value', async () => {
+    useFiles({ ...chart, [ci]: 'password: battery-staple\ntype: Loadbalancer\n' });
+    const { code, stdout } = await runCli(['validate', '.']);
+    expect(code).toBe(1);
+    expect(stdout).toContain(`${ci}:2:7: error: spec.type of Service web must be`);
+    expect(stdout).toContain(`did you mean "LoadBalancer"?\n  through ${service}:6\n`);
+    expect(stdout).not.toContain('battery-staple');
+  });
+
+  it('is not blamed on a value that only has the same text', async () => {
+    const files = edit(chart, service, '{{ .Values.type }}', '{{ print "Wrong" }}');
+    useFiles({ ...files, [ci]: 'type: Wrong' });
+    expect(await check()).toEqual([`${service}:6 invalid-value`]);
+  });
+
+  it('that the schema finds is at its value, which stays hidden if it is a credential', async () => {
+    const schema = { properties: { password: { pattern: '^\\d+$' } } };
+    useFiles({ ...chart, 'web/values.schema.json': schema, [ci]: 'password: battery-staple' });
+    const report = await validate();
+    expect(report.diagnostics).toMatchObject([{ file: ci, code: 'build-failed' }]);
+    expect(JSON.stringify(report)).not.toContain('battery-staple');
+  });
+
+  it('in a local dependency is found through the chart that uses it', async () => {
+    useFiles({
+      ...edit(chart, helpers, 'tier: front', '{{ include "lib.tier" . }}'),
+      'web/Chart.yaml': `${chart['web/Chart.yaml']}dependencies: [{name: lib, version: 1.0.0, repository: "file://../lib"}]`,
+      'lib/Chart.yaml': 'apiVersion: v2\nname: lib\nversion: 1.0.0\ntype: library',
+      'lib/templates/_tier.tpl': '{{- define "lib.tier" -}}\ntier: a b\n{{- end }}',
+    });
+    expect(await check({ paths: 'lib/templates/_tier.tpl' })).toEqual([
+      'lib/templates/_tier.tpl:2 invalid-value',
+    ]);
+  });
+
+  it('in an entry of helmCharts is at its inline value, or at the patch that causes it', async () => {
+    useFiles({
+      ...chart,
+      'kustomization.yaml': `helmGlobals: {chartHome: .}
+helmCharts:
+  - name: web
+    valuesInline:
+      type: Wrong
+patches:
+  - target: {kind: Pod}
+    patch: |
+      - {op: add, path: /spec/restartPolicy, value: Sometimes}
+`,
+    });
+    expect(await check()).toEqual([
+      'kustomization.yaml:5 invalid-value',
+      'kustomization.yaml:9 invalid-value',
+    ]);
+  });
+});
+
+describe('a chart that lacks something', () => {
+  it.each([
+    ['asks for a value', edit(chart, pod, '.Values.image.tag', 'required "a tag" .Values.tag')],
+    ['has an empty value', edit(chart, values, 'port: 80', 'port:')],
+    ['reads a missing map', edit(chart, pod, '.Values.image.tag', '.Values.global.a.tag')],
+    [
+      'has a schema that requires a value',
+      { ...chart, 'web/values.schema.json': { required: ['a'] } },
+    ],
+  ])(
+    'is not checked with its defaults if it %s, but fails in a declared case',
+    async (_, files) => {
+      useFiles({ ...files, ...namespace });
+      expect(await validate({ failOnWarning: true })).toMatchObject({
+        ok: true,
+        notRendered: [{ type: 'chart', name: 'web', cause: 'needs-values' }],
+      });
+      writeFileSync('web/mine.yaml', '{}');
+      expect(await validate({ eachValues: 'mine.yaml' })).toMatchObject({ ok: false });
+    },
+  );
+
+  it('still has an error for an unknown field beside an empty value', async () => {
+    useFiles(edit(edit(chart, values, 'port: 80', 'port:'), service, '  type:', '  typ:'));
+    expect(await check()).toEqual([`${service}:6 unknown-field`]);
+  });
+
+  it('passes without Helm, and gets a warning only if one of its files is named', async () => {
+    useFiles({ ...chart, ...namespace });
+    const { PATH } = process.env;
+    onTestFinished(() => void (process.env.PATH = PATH));
+    process.env.PATH = '';
+    expect(await check()).toEqual([]);
+    expect(await check({ paths: pod })).toEqual(['web/Chart.yaml:1 not-built warning']);
+  });
+
+  it.each(['text', 'short', 'json', 'junit', 'sarif', 'github'])(
+    'is counted with its reason in the format %s',
+    async (format) => {
+      const dependencies = 'dependencies: [{name: db, version: 1.0.0, repository: "@other"}]';
+      useFiles({
+        ...edit(chart, 'web/Chart.yaml', 'name:', `${dependencies}\nname:`),
+        ...namespace,
+      });
+      const { code, stdout, stderr } = await runCli(['validate', '.', '-o', format]);
+      expect(code).toBe(0);
+      expect(stdout + stderr).toMatch(
+        /1 chart \(web\) with missing dep|its dependency db is missing/,
+      );
+    },
+  );
+
+  it('warns about a glob of --each-values that matches nothing', async () => {
+    useFiles(chart);
+    expect((await validate({ eachValues: 'none/*' })).warnings).toEqual([
+      expect.stringContaining('none/* match no file'),
+    ]);
+  });
+});
+
+it("gives a chart the release, its APIs and the repository's CRDs, but no removed API", async () => {
+  const test = (condition) => `{{ if ${condition} }}{{ index .Values.port 0 }}{{ end }}`;
+  useFiles({
+    ...chart,
+    'web/templates/apis.yaml': [
+      test('ne .Capabilities.KubeVersion.Minor "33"'),
+      test('.Capabilities.APIVersions.Has "policy/v1beta1"'),
+      test('not (.Capabilities.APIVersions.Has "apps/v1/Deployment")'),
+      test('not (.Capabilities.APIVersions.Has "example.com/v1/Widget")'),
+      test('.Capabilities.APIVersions.Has "example.com/v1/Gadget"'),
+    ].join('\n'),
+    'crd.yaml': `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: widgets.example.com}
+spec:
+  group: example.com
+  scope: Cluster
+  names: {kind: Widget, plural: widgets}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]`,
+  });
+  expect(await validate({ kubernetesVersion: '1.33' })).toMatchObject({
+    diagnostics: [],
+    counts: { charts: 1 },
+  });
+});
+
+describe('an untrusted chart', () => {
+  it('makes Helm download no schema', async () => {
+    const { port, requests } = await startBackend();
+    useFiles({ ...chart, 'web/values.schema.json': { $ref: `http://127.0.0.1:${port}/a.json` } });
+    expect(await validate()).toMatchObject({ ok: true, counts: { charts: 1 } });
+    expect(requests).toEqual([]);
+  });
+
+  it('reads no file from outside the repository', async () => {
+    const outside = mkdtempSync(join(tmpdir(), 'frontdesk-outside-'));
+    onTestFinished(() => rmSync(outside, { recursive: true }));
+    writeFileSync(join(outside, 'token'), 'outside-text');
+    useFiles({
+      ...chart,
+      ...namespace,
+      'web/templates/a.yaml': '{{ fail (.Files.Get "token") }}',
+      [ci]: '',
+    });
+    symlinkSync(join(outside, 'token'), 'web/token');
+    const report = await validate();
+    expect(report.notRendered).toMatchObject([{ reason: 'web/token leads out of the repository' }]);
+    expect(JSON.stringify(report)).not.toContain('outside-text');
+  });
+
+  it('ends with an error if a template loops for ever', async () => {
+    const loop = '{{ range until 100000 }}';
+    useFiles({ ...chart, [pod]: `${loop}${loop}${loop}{{ end }}{{ end }}{{ end }}` });
+    const run = { chart: 'web', path: 'web', args: ['web'], values: [] };
+    expect(await runHelmTemplate(run, { directory: resolve('.git') }, 200)).toEqual({
+      stdout: '',
+      error: 'helm did not end within 0.2 s',
+      isAborted: true,
+    });
+  });
+});

@@ -1,0 +1,259 @@
+import { describe, expect, it } from '@jest/globals';
+import { useFiles } from '../../../support/use-files.js';
+import { putProgramsOnPath } from '../../try/programs-on-path.js';
+import { chart, check, edit, validate } from '../check.js';
+
+putProgramsOnPath();
+
+const kustomization = (name, path, rest = '') => `apiVersion: kustomize.toolkit.fluxcd.io/v1
+kind: Kustomization
+metadata: {name: ${name}, namespace: flux-system}
+spec:
+  sourceRef: {kind: GitRepository, name: flux-system}
+  path: ${path}
+${rest}`;
+
+const [top, shop, settings, pod] = [
+  'cluster/top.yaml',
+  'teams/shop.yaml',
+  'teams/settings.yaml',
+  'shop/pod.yaml',
+];
+
+/** The Pod gets its image from a patch that another patch adds to its Kustomization. */
+const flux = {
+  [top]: kustomization(
+    'top',
+    './teams',
+    `  patches:
+    - target: {kind: Kustomization}
+      patch: |
+        kind: Kustomization
+        metadata: {name: any}
+        spec:
+          patches:
+            - target: {kind: Pod}
+              patch: |
+                - op: add
+                  path: /spec/containers/0/image
+                  value: web
+`,
+  ),
+  [shop]: kustomization(
+    'shop',
+    './shop',
+    `  targetNamespace: shop
+  postBuild:
+    substitute:
+      POLICY: Never
+    substituteFrom: [{kind: ConfigMap, name: settings}]
+`,
+  ),
+  [settings]: `apiVersion: v1
+kind: ConfigMap
+metadata: {name: settings, namespace: flux-system}
+data:
+  MEMORY: 1Gi
+`,
+  'shop/kustomization.yaml': 'resources: [pod.yaml]',
+  [pod]: `apiVersion: v1
+kind: Pod
+metadata: {name: web}
+spec:
+  restartPolicy: \${POLICY}
+  containers:
+    - name: web
+      resources:
+        limits:
+          memory: \${MEMORY}
+`,
+};
+
+describe('a Flux Kustomization', () => {
+  it('completes the objects of its directory, which is not also judged alone', async () => {
+    useFiles(flux);
+    expect(await validate()).toMatchObject({
+      diagnostics: [],
+      counts: { deliveries: 2, unknownValues: 0, incompleteObjects: 0 },
+    });
+    expect(await check({ paths: pod })).toEqual([]);
+  });
+
+  it.each([
+    [top, 'value: web', 'value: [web]', `${top}:18 wrong-type`],
+    [top, 'op: add', 'op: ad', `${top}:16 build-failed`],
+    [shop, 'POLICY: Never', 'POLICY: never', `${shop}:10 invalid-value`],
+    [shop, 'targetNamespace: shop', 'targetNamespace: Shop', `${shop}:7 invalid-value`],
+    [shop, 'POLICY:', 'THE-POLICY:', `${shop}:10 build-failed`],
+    [shop, './shop', './teams/shpo', `${shop}:6 missing-file`],
+    [settings, '1Gi', '1GB', `${settings}:5 invalid-value`],
+    [pod, 'name: web\n', 'name: Web\n', `${pod}:7 invalid-value`],
+  ])(
+    'has the mistake of %s, with "%s" as "%s", if only that file is named',
+    async (file, from, to, expected) => {
+      useFiles(edit(flux, file, from, to));
+      expect(await check({ paths: file })).toEqual([expected]);
+    },
+  );
+
+  it('is judged once for each cluster, with the variables of that cluster', async () => {
+    const cluster = (policy) =>
+      kustomization(
+        'shop',
+        './shop',
+        `  postBuild: {substitute: {POLICY: ${policy}, MEMORY: 1Gi}}`,
+      );
+    const files = { [pod]: flux[pod].replace('name: web\n', 'name: web\n      image: web\n') };
+    useFiles({ ...files, 'a/shop.yaml': cluster('Wrong'), 'b/shop.yaml': cluster('Never') });
+    expect(await check()).toEqual(['a/shop.yaml:7 invalid-value']);
+  });
+
+  it('leaves a variable unknown if its source is not in the repository', async () => {
+    useFiles({ ...flux, [settings]: '' });
+    expect(await validate()).toMatchObject({ diagnostics: [], counts: { unknownValues: 1 } });
+  });
+
+  it('sends a variable as it is written if it has no postBuild', async () => {
+    useFiles({ ...flux, [shop]: kustomization('shop', './shop') });
+    expect(await check()).toContain(`${pod}:5 invalid-value`);
+  });
+
+  it('shows no value that a variable takes from a Secret', async () => {
+    const secret = flux[settings]
+      .replace('ConfigMap', 'Secret')
+      .replace(/data:.*/s, 'stringData:\n  MEMORY: Correct_Horse');
+    const files = edit(
+      edit(flux, shop, 'kind: ConfigMap', 'kind: Secret'),
+      pod,
+      '{name: web}',
+      '{name: "${MEMORY}"}',
+    );
+    useFiles({ ...files, [settings]: secret });
+    const report = await validate();
+    expect(report.diagnostics.map(({ file }) => file)).toContain(settings);
+    expect(JSON.stringify(report)).not.toMatch(/correct.horse/i);
+  });
+
+  it('that cannot be rendered is counted, and its directory may lack fields', async () => {
+    useFiles(edit(flux, shop, '  targetNamespace', '  suspend: true\n  targetNamespace'));
+    expect(await validate()).toMatchObject({
+      diagnostics: [],
+      counts: { incompleteObjects: 1 },
+      notRendered: [
+        { name: 'Kustomization flux-system/shop', file: shop, reason: 'it is suspended' },
+      ],
+    });
+  });
+
+  it('that delivers itself under ever new names ends with an error', async () => {
+    const passing = (value) => `  postBuild: {substitute: {NAME: "${value}"}}`;
+    useFiles({
+      'start/a.yaml': kustomization('start', './loop', passing('a')),
+      'loop/a.yaml': kustomization('"${NAME}"', './loop', passing('${NAME}a')),
+    });
+    expect((await validate()).diagnostics).toMatchObject([
+      { severity: 'error', message: expect.stringContaining('does one deliver itself?') },
+    ]);
+  });
+});
+
+describe('a HelmRelease', () => {
+  const file = 'cluster/web.yaml';
+  const files = {
+    ...edit(chart, 'web/values.yaml', 'type: ClusterIP', 'type: ChooseOne'),
+    [file]: `apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: web}
+spec:
+  chart: {spec: {chart: ./web, sourceRef: {kind: GitRepository, name: flux-system}}}
+  valuesFrom: [{kind: ConfigMap, name: values}]
+  values:
+    type: NodePort
+  postRenderers:
+    - kustomize:
+        patches:
+          - target: {kind: Pod}
+            patch: |
+              - {op: add, path: /spec/restartPolicy, value: Never}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: values}
+data:
+  values.yaml: |
+    port: 8080
+`,
+  };
+
+  it("is a case of its chart, in place of the chart's defaults", async () => {
+    useFiles(files);
+    expect(await check()).toEqual([]);
+    expect(await check({ paths: 'web/values.yaml' })).toEqual([]);
+  });
+
+  it.each([
+    ['NodePort', 'Nodeport', 8],
+    ['Never', 'never', 14],
+    ['8080', '80800', 21],
+  ])('with %s as %s has an error at line %i', async (from, to, line) => {
+    useFiles(edit(files, file, from, to));
+    expect(await check({ paths: file })).toEqual([`${file}:${line} invalid-value`]);
+  });
+
+  it('with a remote chart is counted, and nothing is downloaded', async () => {
+    const source = `{apiVersion: source.toolkit.fluxcd.io/v1, kind: HelmRepository, metadata: {name: a}, spec: {url: "https://charts.invalid"}}`;
+    const release = files[file].replace(
+      'kind: GitRepository, name: flux-system',
+      'kind: HelmRepository, name: a',
+    );
+    useFiles({ [file]: `${release}---\n${source}` });
+    expect(await validate()).toMatchObject({
+      ok: true,
+      notRendered: [{ type: 'delivery', name: 'HelmRelease default/web', cause: 'remote' }],
+    });
+  });
+});
+
+describe('an Argo CD Application', () => {
+  const application = (source, destination = 'in-cluster') => `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: ${destination}}
+spec:
+  destination: {name: ${destination}, namespace: shop}
+  source:
+    repoURL: https://git.invalid/shop.git
+${source}
+`;
+
+  it('has its overlay built although another includes it, in any destination', async () => {
+    useFiles({
+      'argo/a.yaml': `${application('    path: prod')}---\n${application('    path: staging', 'other')}`,
+      'staging/kustomization.yaml': 'resources: [a.yaml]\nnamespace: Wrong',
+      'staging/a.yaml': '{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}',
+      'prod/kustomization.yaml': 'resources: [../staging]\nnamespace: prod',
+    });
+    expect(await check()).toEqual(['staging/kustomization.yaml:2 invalid-value']);
+  });
+
+  it.each([
+    ['valueFiles: [../prod.yaml]', 'prod.yaml:1 invalid-value'],
+    ['valueFiles: [../none.yaml]', 'argo/a.yaml:10 missing-file'],
+    ['valuesObject: {type: Wrong}', 'argo/a.yaml:10 invalid-value'],
+    ['values: |\n        port: 80\n        type: Wrong', 'argo/a.yaml:12 invalid-value'],
+    ['parameters: [{name: type, value: Wrong}]', 'argo/a.yaml:10 invalid-value'],
+  ])('with %s has %s', async (helm, expected) => {
+    const source = `    path: web\n    helm:\n      ${helm}`;
+    useFiles({ ...chart, 'prod.yaml': 'type: Wrong', 'argo/a.yaml': application(source) });
+    expect(await check({ paths: expected.replace(/:.*/, '') })).toEqual([expected]);
+  });
+
+  it('is followed from the chart that writes it', async () => {
+    useFiles({
+      ...chart,
+      'prod.yaml': 'type: Wrong',
+      'apps/Chart.yaml': 'apiVersion: v2\nname: apps\nversion: 1.0.0',
+      'apps/templates/web.yaml': application('    path: web\n    helm: {valueFiles: [/prod.yaml]}'),
+    });
+    expect(await check()).toEqual(['prod.yaml:1 invalid-value']);
+  });
+});
