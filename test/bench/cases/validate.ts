@@ -1,11 +1,25 @@
 // `frontdesk validate` beside kubeconform. BENCH_MANIFESTS names a directory of manifests, which is
 // checked once, in 10 copies and in 100. BENCH_SCHEMAS is kubeconform's local -schema-location.
-// BENCH_REPOSITORIES lists kustomize repositories, separated as in PATH.
-import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, realpathSync } from 'node:fs';
-import { basename, delimiter, dirname, join } from 'node:path';
-import { findKustomizationFiles } from '../../../checkers/repository/find-files.js';
+// BENCH_REPOSITORIES lists kustomize repositories, separated as in PATH. BENCH_DEPLOYED lists
+// repositories with charts, or the file of a repository's first Flux Kustomization.
+import { execSync, spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, delimiter, dirname, join, sep } from 'node:path';
+import { getString } from '../../../apiserver/apimachinery/field-accessors.js';
+import { readManifests } from '../../../apiserver/apimachinery/manifest-reader.js';
+import { listYamlFiles } from '../../../checkers/repository/find-files.js';
 import { KustomizationIndex } from '../../../checkers/repository/kustomize/kustomization-index.js';
+import { isKustomizationFile } from '../../../checkers/repository/kustomize/program.js';
+import { findRepositoryRoot } from '../../../checkers/repository/root.js';
+import { quoteArgument } from '../../../runtime/shell/terminal-shell.js';
 import type { Case, Measurement } from '../case.js';
 import { inBuild } from './new-process.js';
 
@@ -80,7 +94,7 @@ const validateCase = (name: string, copies: number, defaultRounds: number): Case
 
 /** Returns the roots that can be built without the network or Helm. */
 async function listRoots(repository: string): Promise<string[]> {
-  const files = await findKustomizationFiles(repository, () => false);
+  const files = (await listYamlFiles(repository, () => false)).filter(isKustomizationFile);
   return new KustomizationIndex({ root: repository, trustsBases: false }, files)
     .listTrees()
     .filter(({ top, obstacles }) => !top.isComponent && obstacles.length === 0)
@@ -124,9 +138,77 @@ const kustomizeCase: Case = {
   },
 };
 
+/** Returns a `helm template` for each file in a chart's `ci/`, or else one for its defaults. */
+async function listHelmCommands(repository: string): Promise<string[]> {
+  const files = await listYamlFiles(repository, () => false);
+  const charts = files.filter((file) => basename(file) === 'Chart.yaml').map(dirname);
+  const topCharts = charts.filter((it) => !charts.some((other) => it.startsWith(other + sep)));
+  return topCharts.flatMap((chart) => {
+    const cases = files.filter(
+      (it) => dirname(it) === join(chart, 'ci') && it.endsWith('-values.yaml'),
+    );
+    const flags = cases.length > 0 ? cases.map((it) => `-f ${quoteArgument(it)}`) : [''];
+    return flags.map((it) => `helm template ${quoteArgument(chart)} ${it}`);
+  });
+}
+
+/** Returns a `flux build` for each Kustomization. Finding the nested ones is not timed. */
+function listFluxCommands(repository: string, text: Buffer, directory: string): string[] {
+  return readManifests(text, 'flux build')
+    .filter(({ object }) => object.apiVersion.startsWith('kustomize.toolkit.fluxcd.io/'))
+    .flatMap(({ object }) => {
+      const { name, namespace } = object.metadata;
+      const file = join(directory, `${namespace}-${name}.json`);
+      writeFileSync(file, JSON.stringify(object));
+      const path = quoteArgument(join(repository, getString(object, 'spec', 'path')));
+      const command = `flux build kustomization ${name} -n ${namespace} --dry-run --path ${path} --kustomization-file ${quoteArgument(file)}`;
+      return [command, ...listFluxCommands(repository, execSync(command), directory)];
+    });
+}
+
+const renderingPipelines = pipelines.replace('kubectl kustomize "$0"', 'eval "$0"');
+
+const deployedCase: Case = {
+  ...kustomizeCase,
+  name: 'validate-deployed',
+  programs: ['kubeconform', 'kubectl', 'helm', 'flux', 'time'],
+  prepare: async (server) => {
+    requireVariable('BENCH_SCHEMAS');
+    const main = inBuild(server, 'main.js');
+    const directory = dirname(server.writeFile('empty', ''));
+    const rounds: (() => Measurement[])[] = [];
+    for (const path of requireVariable('BENCH_DEPLOYED').split(delimiter)) {
+      const repository = findRepositoryRoot(path)!;
+      const commands = statSync(path).isFile()
+        ? listFluxCommands(repository, readFileSync(path), directory)
+        : await listHelmCommands(repository);
+      const label = `validate ${basename(repository)}, ${commands.length} renderings`;
+      rounds.push(() => {
+        const ours = measure([process.execPath, main, 'validate', repository]);
+        const theirs = measure(['sh', '-c', renderingPipelines, 'sh', ...commands]);
+        return [
+          { label, value: ours.elapsedMs, unit: 'ms' },
+          {
+            label: `${label}: time relative to the pipelines`,
+            value: ours.elapsedMs / theirs.elapsedMs,
+            unit: 'times',
+          },
+          {
+            label: `${label}: CPU relative to the pipelines`,
+            value: ours.cpuMs / theirs.cpuMs,
+            unit: 'times',
+          },
+        ];
+      });
+    }
+    return () => Promise.resolve(rounds.flatMap((round) => round()));
+  },
+};
+
 export const validateCases: readonly Case[] = [
   validateCase('validate', 1, 7),
   validateCase('validate-10x', 10, 3),
   validateCase('validate-100x', 100, 1),
   kustomizeCase,
+  deployedCase,
 ];
