@@ -12,6 +12,10 @@ const noObjects: readonly JsonObject[] = [];
 const noStrings: readonly string[] = [];
 const noEntries: Readonly<Record<string, string>> = {};
 
+/** Whether an accessor returned this list or map for an unset field, which is nil in Go. */
+export const isNil = (value: unknown): boolean =>
+  value === noObjects || value === noStrings || value === noEntries;
+
 export function valueAt(parent: Json | undefined, path: readonly string[]): Json | undefined {
   let value = parent;
   for (const key of path) {
@@ -65,16 +69,19 @@ export function getObject(parent: Parent, key: string, ...path: Path): JsonObjec
  */
 export function getObjects(parent: Parent, key: string, ...path: Path): readonly JsonObject[] {
   const value = read(parent, key, path);
-  if (!Array.isArray(value) || value.length === 0) return noObjects;
+  if (!Array.isArray(value)) return noObjects;
   if (value.every(isJsonObject)) return value;
   return value.map((item) => (isJsonObject(item) ? item : {}));
 }
 
 export function getStrings(parent: Parent, key: string, ...path: Path): readonly string[] {
   const value = read(parent, key, path);
-  if (!Array.isArray(value) || value.length === 0) return noStrings;
+  if (!Array.isArray(value)) return noStrings;
   return value.every((item) => typeof item === 'string') ? value : value.map(stringOrEmpty);
 }
+
+/** Copies a list for an error's value. An unset list becomes null, as Go prints it. */
+export const listOrNull = (list: readonly Json[]): Json => (isNil(list) ? null : [...list]);
 
 /** Reads a map of strings, such as labels, annotations, a selector or ConfigMap data. */
 export const getStringMap = (

@@ -1,6 +1,8 @@
 // Field validation errors, worded like apimachinery's field.Error, and the 422 that lists them.
 import { ApiError, maxErrorCharacters, quote } from '../api-error.js';
-import type { Json } from '../kube-object.js';
+import { isNil } from '../field-accessors.js';
+import type { Json, JsonObject } from '../kube-object.js';
+import { compareUtf8 } from '../utf8-compare.js';
 
 /**
  * What a rule knows about an error beyond upstream's fields. No response has it. The diagnostics in
@@ -77,7 +79,7 @@ const maxValueLength = 4_096;
 
 /** How Go prints the bad value inside a message: strings quoted, objects as JSON. */
 export function formatBadValue(value: Json | undefined): string {
-  if (value === undefined || value === null) return 'null';
+  if (value === undefined || value === null || isNil(value)) return 'null';
   if (typeof value === 'string')
     return value.length <= maxValueLength
       ? quote(value)
@@ -95,6 +97,23 @@ const quoteHtmlSafe = (text: string): string =>
     /[<>&\u2028\u2029]/g,
     (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
+
+/**
+ * Go sorts the keys of a map, and keeps the order of a struct's fields. The maps of built-in kinds,
+ * such as labels and resource lists, have only strings as values.
+ */
+function keysInGoOrder(object: JsonObject): string[] {
+  const keys = Object.keys(object);
+  return keys.every((key) => typeof object[key] === 'string') ? keys.sort(compareUtf8) : keys;
+}
+
+/** Prepares a value of a custom resource for an error. There, every object is a map in Go. */
+export function withSortedKeys(value: Json): Json {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(withSortedKeys);
+  const keys = Object.keys(value).sort(compareUtf8);
+  return Object.fromEntries(keys.map((key) => [key, withSortedKeys(value[key] ?? null)]));
+}
 
 /** Writes JSON until the character budget is exhausted. */
 function writeJson(value: Json, parts: string[], budget: { left: number }): void {
@@ -115,7 +134,7 @@ function writeJson(value: Json, parts: string[], budget: { left: number }): void
   } else {
     write('{');
     let isFirst = true;
-    for (const key of Object.keys(value)) {
+    for (const key of keysInGoOrder(value)) {
       if (budget.left < 0) return;
       const member = value[key];
       if (member === undefined) continue;

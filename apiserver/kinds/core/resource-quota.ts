@@ -22,6 +22,7 @@ import {
   getObjects,
   getString,
   getStrings,
+  listOrNull,
 } from '../../apimachinery/field-accessors.js';
 import { canonicalResourceList, quantityEntries } from '../validation/quantities.js';
 import { validateQuotaResourceName, isStandardQuotaName } from '../validation/resource-names.js';
@@ -175,7 +176,7 @@ export const resourceQuota: Kind = {
     const after = getStrings(quota, 'spec', 'scopes');
     const before = getStrings(ctx.old, 'spec', 'scopes');
     if (!equalJson([...new Set(after)].sort(), [...new Set(before)].sort()))
-      ctx.invalid('spec.scopes', [...after], 'field is immutable');
+      ctx.invalid('spec.scopes', listOrNull(after), 'field is immutable');
   }),
   warnings: (quota, old, release) =>
     old === undefined && release.hasRule(35) ? findRequestsAboveLimits(quota) : [],

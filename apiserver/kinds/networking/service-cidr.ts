@@ -11,7 +11,7 @@ import {
   mustBeNonEmpty,
   evenIfUnset,
 } from '../validation/validators.js';
-import { getStrings } from '../../apimachinery/field-accessors.js';
+import { getStrings, listOrNull } from '../../apimachinery/field-accessors.js';
 import { withStatus } from '../validation/status.js';
 import { canonicalCidr, maxItems, listWhere, strictCidr } from '../validation/value-validators.js';
 
@@ -49,7 +49,7 @@ export const serviceCidr: Kind = {
     const before = getStrings(ctx.old, 'spec', 'cidrs');
     // A range of the second IP family may be added later.
     if (after.length !== before.length && !(before.length === 1 && after.length === 2)) {
-      ctx.invalid('spec.cidrs', [...after], 'field is immutable');
+      ctx.invalid('spec.cidrs', listOrNull(after), 'field is immutable');
       return;
     }
     if (after.length > before.length) ctx.check('spec.cidrs', [...after], cidrs);

@@ -5,6 +5,7 @@ import {
   required,
   maxFieldErrors,
   type FieldError,
+  withSortedKeys,
 } from '../../apimachinery/validation/field-error.js';
 import { ownValue, setKey } from '../../apimachinery/json/json.js';
 import {
@@ -131,7 +132,8 @@ function reportDuplicateItems(
     if (isReported === undefined) reported.set(identity, false);
     if (isReported !== false) continue;
     reported.set(identity, true);
-    if (errors.push(duplicate(`${path}[${index}]`, comparedPart(item))) >= maxFieldErrors) return;
+    const error = duplicate(`${path}[${index}]`, withSortedKeys(comparedPart(item)));
+    if (errors.push(error) >= maxFieldErrors) return;
   }
 }
 
@@ -169,7 +171,9 @@ export function embeddedDecodeError({ resource, path }: Embedded): FieldError | 
   }
   const { metadata = null } = resource;
   const problem = findDecodeError(metadata, objectMeta());
-  return problem === undefined ? undefined : invalid(join(path, 'metadata'), metadata, problem);
+  return problem === undefined
+    ? undefined
+    : invalid(join(path, 'metadata'), withSortedKeys(metadata), problem);
 }
 
 /** Validates the apiVersion, kind and metadata of an embedded resource. */

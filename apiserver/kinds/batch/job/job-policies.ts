@@ -41,7 +41,9 @@ const containerName: FieldValidator<JobScope> = (value, ctx) => {
 const checkExitCodes: ObjectValidator = (codes, ctx) => {
   const values = Array.isArray(codes['values']) ? codes['values'] : [];
   if (values.length === 0)
-    ctx.invalid('values', null, 'at least one value is required', { origin: 'incomplete' });
+    ctx.invalid('values', codes['values'], 'at least one value is required', {
+      origin: 'incomplete',
+    });
   ctx.check('values', values, maxItems(255));
   ctx.each('values', values, (value) => {
     if (value === 0 && getString(codes, 'operator') === 'In')

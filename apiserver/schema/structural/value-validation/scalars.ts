@@ -5,6 +5,7 @@ import {
   tooLong,
   type ErrorNotes,
   type FieldError,
+  withSortedKeys,
 } from '../../../apimachinery/validation/field-error.js';
 import { type Json, isJsonNumber } from '../../../apimachinery/kube-object.js';
 import type { SchemaNode } from '../../../apimachinery/schema-node.js';
@@ -151,7 +152,7 @@ export function checkEnum(value: Json, node: SchemaNode, path: string, { errors 
   if (allowed === undefined || (value !== null && allowed.has(value))) return;
   const detail = `supported values: ${allowed.shown}`;
   errors.push({
-    ...fieldError('FieldValueNotSupported', path, value, detail),
+    ...fieldError('FieldValueNotSupported', path, withSortedKeys(value), detail),
     supported: allowed.values,
   });
 }

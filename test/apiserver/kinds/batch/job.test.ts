@@ -67,7 +67,7 @@ describe('a Job', () => {
       'a job-name label that matches its name',
       [['spec.template.metadata', { labels: { 'job-name': 'other' } }]],
       [
-        `spec.template.metadata.labels[job-name]: Invalid value: {"batch.kubernetes.io/job-name":"pi","job-name":"other","batch.kubernetes.io/controller-uid":"uid-1","controller-uid":"uid-1"}: must be 'pi'`,
+        `spec.template.metadata.labels[job-name]: Invalid value: {"batch.kubernetes.io/controller-uid":"uid-1","batch.kubernetes.io/job-name":"pi","controller-uid":"uid-1","job-name":"other"}: must be 'pi'`,
       ],
     ],
     [
