@@ -24,7 +24,12 @@ import {
 } from '../../apiserver/webhook-client/webhook-agent.js';
 import { sleep, systemClock, type Clock } from '../../runtime/clock.js';
 import { parseObject, readOpenApiV3Url, readResources, readSwagger } from './documents.js';
-import { resolveService, simulatedReason, type CheckResult } from './resolve-service.js';
+import {
+  missingEndpointsReasons,
+  resolveService,
+  simulatedReason,
+  type CheckResult,
+} from './resolve-service.js';
 
 export interface ExtensionServerDeps {
   readonly clock: Clock;
@@ -89,6 +94,7 @@ export class ExtensionServer {
   endpoint: Endpoint | undefined;
   /** True if its Pods only run in the simulation, so that clients should not expect an answer. */
   isSimulated = false;
+  #hadSimulatedEndpoints = false;
   #spec: JsonObject;
   readonly #deps: ExtensionServerDeps;
   readonly #lifetime = new AbortController();
@@ -166,10 +172,13 @@ export class ExtensionServer {
     const previousState = [this.result, this.isSimulated, this.#documents];
     if ('reason' in outcome) {
       this.isSimulated = this.#isSimulatedAfter(outcome);
+      this.#hadSimulatedEndpoints =
+        this.isSimulated && (this.#hadSimulatedEndpoints || outcome.reason === simulatedReason);
       this.result = outcome;
       this.endpoint = undefined;
     } else {
       this.isSimulated = false;
+      this.#hadSimulatedEndpoints = false;
       this.result = passedResult;
       this.endpoint = outcome.endpoint;
       this.#documents = outcome.documents;
@@ -181,12 +190,16 @@ export class ExtensionServer {
   #isSimulatedAfter(failure: CheckResult): boolean {
     if (failure.reason === simulatedReason) return true;
     if (failure.reason === failedCheckReason) return false;
-    // The other reasons mean that the Service, its port or its endpoints are missing, as they are
-    // while a chart is installed or removed. A simulated backend then stays simulated. With
-    // simulated nodes and without strict mode, one that has never answered is assumed to be, too.
+    // The Service, its port or its endpoints are missing. A backend whose simulated endpoints were
+    // seen stays simulated, so that a chart can be upgraded or removed in any order.
+    if (this.#hadSimulatedEndpoints) return true;
+    // Without strict mode, the Pods of a correct Service that has never answered are assumed to be
+    // simulated ones that are not ready yet.
     const isLenientSimulation = this.#deps.services.simulated?.skipsWebhooks === true;
     const hasNeverAnswered = this.#documents === undefined;
-    return this.isSimulated || (isLenientSimulation && hasNeverAnswered);
+    return (
+      isLenientSimulation && hasNeverAnswered && missingEndpointsReasons.includes(failure.reason)
+    );
   }
 
   async #probe(

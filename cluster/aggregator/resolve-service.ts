@@ -34,6 +34,9 @@ export interface ResolvedService {
 
 export const simulatedReason = 'SimulatedEndpoints';
 
+/** The reasons for a Service that exists and has the port, but no ready endpoint. */
+export const missingEndpointsReasons = ['EndpointsNotFound', 'MissingEndpoints'];
+
 /** Returns the addresses of the Service, or the reason why it has none that can be called. */
 export async function resolveService(
   spec: JsonObject,

@@ -322,6 +322,22 @@ describe('a backend', () => {
     expect((await api.get('/apis/apps/v1/deployments')).code).toBe(200);
   });
 
+  it('without its Service or port gets 503 with simulated nodes, until both exist', async () => {
+    const { api, client, hasReason } = await setUp({ simulatedNodes: 1 });
+    await client.create(apiService());
+    await hasReason('ServiceNotFound');
+    expect((await api.get(prefix)).code).toBe(503);
+    const backend = service({ selector: { app: 'api' }, ports: [{ port: 80 }] });
+    await client.create(backend);
+    await hasReason('ServicePortError');
+    expect((await api.get(prefix)).code).toBe(503);
+    await client.patch(backend, { spec: { ports: [{ port: 443 }] } });
+    await until(async () => (await api.get(prefix)).code === 404);
+    await client.delete(backend);
+    await hasReason('ServiceNotFound');
+    expect((await api.get(prefix)).code).toBe(503);
+  });
+
   it('in simulated Pods is never dialed, and the simulated metrics yield only to an answer', async () => {
     const { api, client, exists, hasReason, discover } = await setUp({ simulatedNodes: 1 });
     const metrics = apiService({ insecureSkipTLSVerify: true }, ['v1beta1', 'metrics.k8s.io']);
