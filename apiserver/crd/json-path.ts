@@ -1,45 +1,29 @@
-// JSONPath as used by kubectl and printer columns, following client-go's util/jsonpath. Supports
-// `.spec.items[0].name`, `.status.conditions[?(@.type=="Ready")].status`,
-// `.metadata.annotations.a\.b`, `[*]`, `['x']`, slices, unions and `..name`.
-import { compareAscending } from '../../runtime/compare.js';
+// Evaluates the JSONPath of kubectl and of printer columns, such as `.spec.items[0].name` or
+// `.status.conditions[?(@.type=="Ready")].status`. Each step maps a list of values to the next. A
+// missing field yields nothing, but a step that does not fit a value's type is an error.
 import { ownValue } from '../apimachinery/json/json.js';
-import { isJsonObject, type Json, isJsonNumber } from '../apimachinery/kube-object.js';
+import { isJsonObject, type Json } from '../apimachinery/kube-object.js';
+import { compareUtf8 } from '../apimachinery/utf8-compare.js';
+import { goJson, sortedEntries } from '../patch/managed-fields/go-format.js';
+import {
+  FloatLiteral,
+  JsonPathError,
+  parsePath,
+  type Filter,
+  type Path,
+  type Slice,
+  type Step,
+} from './json-path-parser.js';
 
-export class JsonPathError extends Error {}
+export { JsonPathError } from './json-path-parser.js';
 
-type Step =
-  | { readonly type: 'field'; readonly name: string }
-  | { readonly type: 'index'; readonly index: number }
-  | {
-      readonly type: 'slice';
-      readonly from: number;
-      readonly to: number | undefined;
-      readonly stride: number;
-    }
-  | { readonly type: 'all' }
-  | { readonly type: 'descendants' }
-  | { readonly type: 'filter'; readonly filter: Filter };
+/** An index is beyond the end of a list. */
+export class JsonPathBoundsError extends JsonPathError {}
 
-/** `[a,b]` yields the results of `a` for all values, and then those of `b`. */
-interface Union {
-  readonly type: 'union';
-  readonly paths: readonly Path[];
-}
-
-type Path = readonly (Step | Union)[];
-
-interface Filter {
-  readonly left: Operand;
-  /** `exists` uses only `left`. */
-  readonly operator: '==' | '!=' | '<' | '<=' | '>' | '>=' | 'exists';
-  readonly right: Operand;
-}
-
-type Operand =
-  | { readonly type: 'value'; readonly value: Json }
-  | { readonly type: 'path'; readonly path: JsonPath };
-
-/** Returns the matching values. Returns none if the evaluation exceeds its step budget. */
+/**
+ * Returns the matching values. Returns none if the evaluation exceeds its step budget.
+ * @throws JsonPathError if the path does not fit the value.
+ */
 export type JsonPath = (root: Json, budget?: JsonPathBudget) => Json[];
 
 /**
@@ -54,259 +38,196 @@ export class JsonPathBudget {
   }
 }
 
-/** Limits the length of a path. JsonPathBudget limits the work of evaluating it. */
-const maxPathLength = 4_096;
+type Value = Json | FloatLiteral;
 
-/**
- * Compiles a JSONPath. With `checksBounds`, evaluating an index beyond the end of an array throws
- * a JsonPathError, as in kubectl.
- * @throws JsonPathError if the path is invalid or too long.
- */
-export function parseJsonPath(text: string, { checksBounds = false } = {}): JsonPath {
-  if (text.length > maxPathLength)
-    throw new JsonPathError(`longer than ${maxPathLength} characters`);
-  const path = new Parser(text).parseSteps();
-  return (root, budget = new JsonPathBudget()) => {
-    const results = evaluate(path, [root], budget, checksBounds);
-    return budget.remaining < 0 ? [] : results;
+const plain = (value: Value): Json => (value instanceof FloatLiteral ? value.value : value);
+
+/** @throws JsonPathError if the path is invalid or too long. */
+export const parseJsonPath = (text: string): JsonPath => compilePath(parsePath(text));
+
+export const compilePath =
+  (path: Path): JsonPath =>
+  (root, budget = new JsonPathBudget()) => {
+    const results = evaluate(path, [root], budget);
+    if (budget.remaining < 0) return [];
+    return results.map(plain);
   };
+
+/** Formats a result as `-o jsonpath` and a column of the type `string` do. */
+export function formatResult(value: Json): string {
+  if (typeof value === 'object') return goJson(value);
+  return typeof value === 'number' && isFloat(value) ? formatFloat(value) : String(value);
 }
 
-function evaluate(
-  path: Path,
-  roots: Json[],
-  budget: JsonPathBudget,
-  checksBounds: boolean,
-): Json[] {
-  let results = roots;
+/** Go reads a JSON number as an int64 if it is one. */
+const isFloat = (value: number): boolean => !Number.isInteger(value) || Math.abs(value) >= 2 ** 63;
+
+/** Go's `%v` writes an exponent, of at least two digits, below 1e-4 and from 1e6 on. */
+function formatFloat(value: number): string {
+  const size = Math.abs(value);
+  if (size >= 1e-4 && size < 1e6) return String(value);
+  return value.toExponential().replace(/(?<=e[-+])\d$/, '0$&');
+}
+
+function evaluate(path: Path, roots: readonly Value[], budget: JsonPathBudget): readonly Value[] {
+  let values = roots;
   for (const step of path) {
-    const values = results;
-    if (step.type === 'union') {
-      results = step.paths.flatMap((member) => evaluate(member, values, budget, checksBounds));
-      continue;
-    }
-    results = [];
-    for (const value of values) {
-      if (--budget.remaining < 0) return [];
-      if (checksBounds && step.type === 'index') checkBounds(value, step.index);
-      applyStep(value, step, results, budget);
-    }
+    if (budget.remaining < 0) return [];
+    values = applyStep(step, values, budget);
+  }
+  return values;
+}
+
+function applyStep(step: Step, values: readonly Value[], budget: JsonPathBudget): Value[] {
+  const select = (selectFrom: (value: Json) => readonly Value[]): Value[] =>
+    values.flatMap((value) => {
+      if (budget.remaining < 0) return [];
+      const selected = selectFrom(plain(value));
+      budget.remaining -= Math.max(selected.length, 1);
+      return selected;
+    });
+  switch (step.type) {
+    case 'field':
+      return select((value) => {
+        const child = isJsonObject(value) ? ownValue(value, step.name) : undefined;
+        return child === undefined ? [] : [child];
+      });
+    case 'wildcard':
+      return select(childrenOf);
+    case 'descendants':
+      return select((value) => collectContainers(value, [], budget));
+    case 'slice':
+      return select(createSlicer(step));
+    case 'filter':
+      return select((value) => filterList(value, step, budget));
+    case 'union':
+      // `[a,b]` yields the results of `a` for all values, and then those of `b`.
+      return step.paths.flatMap((member) => evaluate(member, values, budget));
+    case 'text':
+      return [step.text];
+    case 'constant':
+      return select(() => [step.value]);
+    case 'word':
+      throw unknownWordError(step.word);
+  }
+}
+
+export const unknownWordError = (word: string): JsonPathError =>
+  new JsonPathError(
+    `unrecognized identifier ${word}; a field starts with a dot, and a string needs quotes`,
+  );
+
+/** As in Go, the children of a string are its bytes. Go visits the keys of a map in any order. */
+function childrenOf(value: Json): readonly Json[] {
+  if (Array.isArray(value)) return value;
+  if (typeof value === 'string') return [...new TextEncoder().encode(value)];
+  return isJsonObject(value) ? sortedEntries(value).map(([, child]) => child) : [];
+}
+
+/** Recursive descent: collects the value and its descendants in pre-order, if they have children. */
+function collectContainers(value: Json, results: Json[], budget: JsonPathBudget): Json[] {
+  if (typeof value === 'string') {
+    if (value !== '') results.push(value);
+    return results;
+  }
+  const children = childrenOf(value);
+  if (children.length > 0) results.push(value);
+  for (const child of children) {
+    if (budget.remaining < results.length) break;
+    const count = results.length;
+    // The caller counts the results, and this counts the values that are not among them.
+    if (collectContainers(child, results, budget).length === count) budget.remaining--;
   }
   return results;
 }
 
-function checkBounds(value: Json, index: number): void {
-  if (Array.isArray(value) && value.at(index) === undefined)
-    throw new JsonPathError(`array index out of bounds: index ${index}, length ${value.length}`);
-}
-
-function applyStep(value: Json, step: Step, results: Json[], budget: JsonPathBudget): void {
-  switch (step.type) {
-    case 'field': {
-      const child = isJsonObject(value) ? ownValue(value, step.name) : undefined;
-      if (child !== undefined) results.push(child);
-      return;
-    }
-    case 'index': {
-      const item = Array.isArray(value) ? value.at(step.index) : undefined;
-      if (item !== undefined) results.push(item);
-      return;
-    }
-    case 'slice':
-      if (!Array.isArray(value)) return;
-      collectAll(
-        value.slice(step.from, step.to).filter((_item, index) => index % step.stride === 0),
-        results,
-        budget,
-      );
-      return;
-    case 'all':
-      collectAll(childValues(value), results, budget);
-      return;
-    case 'descendants':
-      collectDescendants(value, results, budget);
-      return;
-    case 'filter':
-      if (!Array.isArray(value)) return;
-      for (const item of value) {
-        if (--budget.remaining < 0) return;
-        if (matchesFilter(item, step.filter, budget)) results.push(item);
-      }
-  }
-}
-
-function collectAll(values: readonly Json[], results: Json[], budget: JsonPathBudget): void {
-  for (const value of values) {
-    if (--budget.remaining < 0) return;
-    results.push(value);
-  }
-}
-
-/** Recursive descent: collects the value and all of its descendants in pre-order. */
-function collectDescendants(value: Json, results: Json[], budget: JsonPathBudget): void {
-  if (--budget.remaining < 0) return;
-  results.push(value);
-  if (typeof value !== 'object') return;
-  for (const child of childValues(value)) {
-    if (budget.remaining < 0) return;
-    collectDescendants(child, results, budget);
-  }
-}
-
-function childValues(value: Json): Json[] {
-  if (Array.isArray(value)) return value;
-  if (!isJsonObject(value)) return [];
-  return Object.values(value).filter((child) => child !== undefined);
-}
-
-function matchesFilter(
-  item: Json,
-  { left, operator, right }: Filter,
-  budget: JsonPathBudget,
-): boolean {
-  const actual = evaluateOperand(item, left, budget);
-  if (operator === 'exists') return actual !== undefined;
-  const expected = evaluateOperand(item, right, budget);
-  if (actual === undefined || expected === undefined) return false;
-  switch (operator) {
-    case '==':
-      return actual === expected;
-    case '!=':
-      return actual !== expected;
-    default:
-      return compare(actual, expected, operator);
-  }
-}
-
-function compare(a: Json, b: Json, operator: '<' | '<=' | '>' | '>='): boolean {
-  const areNumbers = isJsonNumber(a) && isJsonNumber(b);
-  if (!areNumbers && !(typeof a === 'string' && typeof b === 'string')) return false;
-  const order = compareAscending(a, b);
-  // Equal values satisfy only the two-character operators, <= and >=.
-  if (order === 0) return operator.length === 2;
-  return operator.startsWith('<') ? order < 0 : order > 0;
-}
-
-const evaluateOperand = (item: Json, operand: Operand, budget: JsonPathBudget): Json | undefined =>
-  operand.type === 'value' ? operand.value : operand.path(item, budget)[0];
-
-class Parser {
-  readonly #text: string;
-  #position = 0;
-
-  constructor(text: string) {
-    this.#text = text;
-  }
-
-  parseSteps(): Path {
-    const steps: (Step | Union)[] = [];
-    while (this.#position < this.#text.length) {
-      const character = this.#text[this.#position];
-      if (character === '[') steps.push(this.#parseBracket());
-      else if (character === '.' && this.#text[this.#position + 1] === '.') {
-        this.#position += 1;
-        // A repeated recursive descent would only add duplicates.
-        if (steps.at(-1)?.type !== 'descendants') steps.push({ type: 'descendants' });
-      } else if (character === '.') this.#parseDot(steps);
-      else if (character === '$' || character === '@') this.#position += 1;
-      else steps.push(this.#parseName());
-    }
-    return steps;
-  }
-
-  /** Parses a dot. On its own it selects the whole object, and `.[0]` is an index. */
-  #parseDot(steps: (Step | Union)[]): void {
-    this.#position += 1;
-    const next = this.#text[this.#position];
-    if (next !== undefined && next !== '[' && next !== '.') steps.push(this.#parseName());
-  }
-
-  /** Parses a field name up to the next unescaped dot or bracket. */
-  #parseName(): Step {
-    let name = '';
-    for (; this.#position < this.#text.length; this.#position++) {
-      const character = this.#text.charAt(this.#position);
-      if (character === '.' || character === '[') break;
-      if (character === '\\') this.#position += 1;
-      name += this.#text.charAt(this.#position);
-    }
-    return name === '*' ? { type: 'all' } : { type: 'field', name };
-  }
-
-  #parseBracket(): Step | Union {
-    const end = this.#findClosingBracket();
-    const inner = this.#text.slice(this.#position + 1, end).trim();
-    this.#position = end + 1;
-    if (inner === '*') return { type: 'all' };
-    if (inner.startsWith('?(') && inner.endsWith(')'))
-      return { type: 'filter', filter: parseFilter(inner.slice(2, -1)) };
-    const quoted = unquote(inner);
-    if (quoted !== undefined) return { type: 'field', name: quoted };
-    if (/^-?\d+$/.test(inner)) return { type: 'index', index: Number(inner) };
-    const members = inner.split(',').map((member) => member.trim());
-    if (members.length > 1) return { type: 'union', paths: members.map(parseUnionMember) };
-    const slice = /^(-?\d*):(-?\d*)(?::([1-9]\d*)?)?$/.exec(inner);
-    if (slice === null) throw new JsonPathError(`invalid array index ${inner}`);
-    const [, from = '', to = '', stride = '1'] = slice;
-    return {
-      type: 'slice',
-      from: Number(from),
-      to: to === '' ? undefined : Number(to),
-      stride: Number(stride),
-    };
-  }
-
-  /** Returns the index of the matching closing bracket, ignoring brackets inside quotes. */
-  #findClosingBracket(): number {
-    let depth = 0;
-    let quote = '';
-    for (let index = this.#position; index < this.#text.length; index++) {
-      const character = this.#text.charAt(index);
-      if (quote !== '') {
-        if (character === '\\') index += 1;
-        else if (character === quote) quote = '';
-      } else if (character === '"' || character === "'") quote = character;
-      else if (character === '[') depth += 1;
-      else if (character === ']') {
-        depth -= 1;
-        if (depth === 0) return index;
-      }
-    }
-    throw new JsonPathError('unterminated array');
-  }
-}
-
-/** A quoted member is a path, as in `['metadata.name', 'status.capacity']`. */
-const parseUnionMember = (text: string): Path =>
-  new Parser(unquote(text) === undefined ? `[${text}]` : `.${text.slice(1, -1)}`).parseSteps();
-
-function parseFilter(text: string): Filter {
-  // Splits at the first comparison operator that is outside quotes.
-  const match = /^((?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^=!<>"'])+)(==|!=|<=|>=|<|>)(.+)$/.exec(
-    text.trim(),
-  );
-  const none: Operand = { type: 'value', value: null };
-  if (match === null) return { left: parseOperand(text.trim()), operator: 'exists', right: none };
-  const [, left = '', operator = '==', right = ''] = match;
-  return {
-    left: parseOperand(left.trim()),
-    // Safe because the pattern matches only these operators.
-    operator: operator as Filter['operator'],
-    right: parseOperand(right.trim()),
+/** As in kubectl, the first empty range also ends the step for the remaining lists. */
+function createSlicer({ from, to, stride }: Slice): (value: Json) => Json[] {
+  let hasEnded = false;
+  return (list) => {
+    if (hasEnded || list === null) return [];
+    if (!Array.isArray(list)) throw new JsonPathError(`${typeOf(list)} is not array or slice`);
+    const { length } = list;
+    const resolve = (index: number): number => (index < 0 ? index + length : index);
+    const start = resolve(from);
+    const end = to === 'length' ? length : to === 'next' ? start + 1 : resolve(to);
+    hasEnded = start === end;
+    if (hasEnded) return [];
+    const outOfBounds = (index: number): Error =>
+      new JsonPathBoundsError(`array index out of bounds: index ${index}, length ${length}`);
+    if (start < 0 || start >= length) throw outOfBounds(start);
+    if (end < 0 || end > length) throw outOfBounds(end - 1);
+    if (start > end)
+      throw new JsonPathError(`starting index ${start} is greater than ending index ${end}`);
+    if (stride <= 0) throw new JsonPathError('step must be > 0');
+    return list.slice(start, end).filter((_item, index) => index % stride === 0);
   };
 }
 
-function parseOperand(text: string): Operand {
-  if (text.startsWith('@')) return { type: 'path', path: parseJsonPath(text.slice(1)) };
-  const quoted = unquote(text);
-  if (quoted !== undefined) return { type: 'value', value: quoted };
-  if (text === 'true' || text === 'false') return { type: 'value', value: text === 'true' };
-  if (/^-?\d+(\.\d+)?$/.test(text)) return { type: 'value', value: Number(text) };
-  throw new JsonPathError(`unrecognized identifier ${text}`);
+function filterList(list: Json, filter: Filter, budget: JsonPathBudget): Json[] {
+  if (!Array.isArray(list))
+    throw new JsonPathError(`${typeOf(list)} is not array or slice and cannot be filtered`);
+  const selected: Json[] = [];
+  for (const item of list) {
+    if (--budget.remaining < 0) return [];
+    if (matches(item, filter, budget)) selected.push(item);
+  }
+  return selected;
 }
 
-function unquote(text: string): string | undefined {
-  const match = /^(?:"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)')$/.exec(text);
-  if (match === null) return undefined;
-  return (match[1] ?? match[2] ?? '').replaceAll(/\\(.)/g, '$1');
+function matches(item: Json, { left, comparison }: Filter, budget: JsonPathBudget): boolean {
+  if (comparison === undefined) return exists(item, left, budget);
+  const operandAt = (path: Path): Value | undefined => {
+    const values = evaluate(path, [item], budget);
+    if (values.length > 1) throw new JsonPathError('can only compare one element at a time');
+    return values[0];
+  };
+  const actual = operandAt(left);
+  const expected = actual === undefined ? undefined : operandAt(comparison.right);
+  if (actual === undefined || expected === undefined) return false;
+  return compare(actual, comparison.operator, expected);
+}
+
+/** As in kubectl, a path that fails counts as present, such as `@.ports[0]` for an empty list. */
+function exists(item: Json, path: Path, budget: JsonPathBudget): boolean {
+  try {
+    return evaluate(path, [item], budget).length > 0;
+  } catch (error) {
+    if (error instanceof JsonPathError) return true;
+    throw error;
+  }
+}
+
+/** The results of a three-way comparison for which each operator holds. */
+const operators: Readonly<Record<string, readonly number[]>> = {
+  '==': [0],
+  '!=': [-1, 1],
+  '<': [-1],
+  '<=': [-1, 0],
+  '>': [1],
+  '>=': [0, 1],
+};
+
+function compare(a: Value, operator: string, b: Value): boolean {
+  const accepted = operators[operator];
+  if (accepted === undefined) throw new JsonPathError(`unrecognized filter operator ${operator}`);
+  const [x, y] = [plain(a), plain(b)];
+  const isOrdering = operator !== '==' && operator !== '!=';
+  if (typeof x === 'object' || typeof y === 'object' || (isOrdering && typeof x === 'boolean'))
+    throw new JsonPathError(`invalid type for comparison: ${typeOf(a)} ${operator} ${typeOf(b)}`);
+  if (typeOf(a) !== typeOf(b))
+    throw new JsonPathError(`incompatible types for comparison: ${typeOf(a)} and ${typeOf(b)}`);
+  const order =
+    typeof x === 'string' && typeof y === 'string'
+      ? Math.sign(compareUtf8(x, y))
+      : Number(x > y) - Number(x < y);
+  return accepted.includes(order);
+}
+
+function typeOf(value: Value): string {
+  if (value === null) return 'null';
+  if (value instanceof FloatLiteral) return 'float';
+  if (typeof value === 'object') return Array.isArray(value) ? 'list' : 'map';
+  if (typeof value === 'number') return isFloat(value) ? 'float' : 'integer';
+  return typeof value === 'bigint' ? 'integer' : typeof value;
 }

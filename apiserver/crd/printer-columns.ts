@@ -1,14 +1,19 @@
 // Builds the Table columns of a custom resource: NAME, followed by the CRD's
 // additionalPrinterColumns or, if it has none, AGE. A value that does not match its column's type
 // is left empty. Follows the tableconvertor package of apiextensions-apiserver.
-import { stringifyJson } from '../apimachinery/json/json.js';
 import { type Json, type JsonObject, isJsonNumber } from '../apimachinery/kube-object.js';
 import { parseTime } from '../apimachinery/time.js';
 import { nameColumn } from '../kinds/columns/cells.js';
 import { formatAge } from '../kinds/columns/duration.js';
 import type { Column } from '../kinds/resource.js';
 import type { CrdPrinterColumn } from './crd.js';
-import { JsonPathError, parseJsonPath, JsonPathBudget, type JsonPath } from './json-path.js';
+import {
+  formatResult,
+  JsonPathError,
+  parseJsonPath,
+  JsonPathBudget,
+  type JsonPath,
+} from './json-path.js';
 
 const ageColumn: CrdPrinterColumn = {
   name: 'Age',
@@ -22,7 +27,14 @@ const ageColumn: CrdPrinterColumn = {
 export function buildPrinterColumns(printerColumns: readonly CrdPrinterColumn[]): Column[] {
   const columns = printerColumns.length === 0 ? [ageColumn] : printerColumns;
   const budgets = new WeakMap<JsonObject, JsonPathBudget>();
-  return [nameColumn, ...columns.map((column) => buildColumn(column, budgets))];
+  const built = [nameColumn];
+  for (const column of columns) {
+    const path = tryParse(column.jsonPath);
+    // As in kube-apiserver, the table ends before the first column whose path is invalid.
+    if (path === undefined) break;
+    built.push(buildColumn(column, path, budgets));
+  }
+  return built;
 }
 
 /** The number of printed characters that count as one JSONPath step. */
@@ -31,9 +43,9 @@ const charactersPerStep = 8;
 /** Builds one column. All columns of a table row share one step budget in `budgets`. */
 function buildColumn(
   { name, type, format, description, priority, jsonPath }: CrdPrinterColumn,
+  path: JsonPath,
   budgets: WeakMap<JsonObject, JsonPathBudget>,
 ): Column {
-  const path = parseJsonPathOrEmpty(jsonPath);
   const formatCell = cellFormatters[type] ?? cellFormatters['string'];
   return {
     name,
@@ -45,9 +57,8 @@ function buildColumn(
     cell: (object, nowMs) => {
       const budget = budgets.get(object) ?? new JsonPathBudget();
       budgets.set(object, budget);
-      const [value] = path(object, budget);
-      const formatted =
-        value === undefined || value === null ? null : (formatCell?.(value, nowMs) ?? null);
+      const value = firstMatch(path, object, budget);
+      const formatted = value === undefined ? null : (formatCell?.(value, nowMs) ?? null);
       if (typeof formatted === 'string')
         budget.remaining -= Math.trunc(formatted.length / charactersPerStep);
       return formatted;
@@ -55,12 +66,21 @@ function buildColumn(
   };
 }
 
-/** Parses a JSONPath. An invalid path matches nothing, as in kube-apiserver. */
-function parseJsonPathOrEmpty(text: string): JsonPath {
+function tryParse(text: string): JsonPath | undefined {
   try {
     return parseJsonPath(text);
   } catch (error) {
-    if (error instanceof JsonPathError) return () => [];
+    if (error instanceof JsonPathError) return undefined;
+    throw error;
+  }
+}
+
+/** A path that does not fit the object matches nothing. */
+function firstMatch(path: JsonPath, object: Json, budget?: JsonPathBudget): Json | undefined {
+  try {
+    return path(object, budget)[0];
+  } catch (error) {
+    if (error instanceof JsonPathError) return undefined;
     throw error;
   }
 }
@@ -71,7 +91,7 @@ const cellFormatters: Readonly<Record<string, CellFormatter>> = {
   integer: (value) => (isJsonNumber(value) ? Math.trunc(Number(value)) : null),
   number: (value) => (isJsonNumber(value) ? Number(value) : null),
   boolean: (value) => (typeof value === 'boolean' ? value : null),
-  string: (value) => (typeof value === 'string' ? value : stringifyJson(value)),
+  string: (value) => (value === null ? '<no value>' : formatResult(value)),
   date: (value, nowMs) => {
     if (typeof value !== 'string') return null;
     return parseTime(value) === undefined ? '<invalid>' : formatAge(value, nowMs);
@@ -83,9 +103,9 @@ const cellFormatters: Readonly<Record<string, CellFormatter>> = {
  * field is ''. `path` is a simple path such as `.spec.host`.
  */
 export function selectableFieldGetter(path: string): (object: JsonObject) => string {
-  const read = parseJsonPathOrEmpty(path);
+  const read = tryParse(path);
   return (object) => {
-    const [value] = read(object);
+    const value = read && firstMatch(read, object);
     const isScalar = typeof value === 'string' || typeof value === 'boolean' || isJsonNumber(value);
     return isScalar ? String(value) : '';
   };

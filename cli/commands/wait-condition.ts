@@ -6,7 +6,7 @@ import {
   getString,
 } from '../../apiserver/apimachinery/field-accessors.js';
 import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
-import { JsonPathError } from '../../apiserver/crd/json-path.js';
+import { JsonPathBoundsError } from '../../apiserver/crd/json-path.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { compileFlag, parseFieldPath, type FieldPath } from '../output/json-path-template.js';
 
@@ -67,7 +67,7 @@ function evaluate(path: FieldPath, object: KubeObject): ReturnType<FieldPath> {
   try {
     return path(object);
   } catch (error) {
-    if (error instanceof JsonPathError) return [];
+    if (error instanceof JsonPathBoundsError) return [];
     throw error;
   }
 }

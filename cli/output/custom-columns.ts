@@ -1,7 +1,8 @@
 // `-o custom-columns=HEADER:PATH,...` builds a table from the fields of objects.
 import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import { JsonPathError } from '../../apiserver/crd/json-path.js';
-import { parseFieldPath, sortedEntries } from './json-path-template.js';
+import { formatResult, JsonPathError } from '../../apiserver/crd/json-path.js';
+import { sortedEntries } from '../../apiserver/patch/managed-fields/go-format.js';
+import { parseFieldPath } from './json-path-template.js';
 import { printable } from '../../runtime/sanitize.js';
 import type { Table } from './table.js';
 
@@ -28,7 +29,7 @@ const formatCell = (values: readonly Json[]): string =>
 function goText(value: Json): string {
   if (value === null) return '<nil>';
   if (Array.isArray(value)) return `[${value.map(goText).join(' ')}]`;
-  if (!isJsonObject(value)) return String(value);
+  if (!isJsonObject(value)) return formatResult(value);
   const entries = sortedEntries(value).map(([key, child]) => `${key}:${goText(child)}`);
   return `map[${entries.join(' ')}]`;
 }

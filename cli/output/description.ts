@@ -21,7 +21,7 @@ import { printable } from '../../runtime/sanitize.js';
 import type { Dependents } from '../client/dependents.js';
 import type { RelatedTable } from '../client/related-objects.js';
 import { hiddenValue, isSecret } from '../client/secret-mask.js';
-import { sortedEntries } from './json-path-template.js';
+import { sortedEntries } from '../../apiserver/patch/managed-fields/go-format.js';
 import { formatColumns } from './table.js';
 
 export interface DescriptionSource {

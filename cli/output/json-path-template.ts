@@ -1,8 +1,14 @@
 // The JSONPath templates of `-o jsonpath`, and the single paths of `-o custom-columns` and
 // `--sort-by` (https://kubernetes.io/docs/reference/kubectl/jsonpath/).
-import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
-import { isJsonObject, type Json } from '../../apiserver/apimachinery/kube-object.js';
-import { JsonPathBudget, JsonPathError, parseJsonPath } from '../../apiserver/crd/json-path.js';
+import type { Json } from '../../apiserver/apimachinery/kube-object.js';
+import { parseAction, parsePath, type Path } from '../../apiserver/crd/json-path-parser.js';
+import {
+  compilePath,
+  formatResult,
+  JsonPathBudget,
+  JsonPathError,
+  unknownWordError,
+} from '../../apiserver/crd/json-path.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 
 export type FieldPath = (root: Json) => Json[];
@@ -20,76 +26,97 @@ export function compileFlag<T>(flag: string, parse: (text: string) => T, text: s
 
 /** Compiles `{.a.b}`, in which the braces and the first dot are optional. */
 export function parseFieldPath(text: string): FieldPath {
-  const inner = text.replace(/^\{(.*)\}$/s, '$1').trim();
-  // Escapes and bracketed parts may contain any character, so they are left out of this check.
-  const unexpected = /[\s,{}\]'"]/.exec(inner.replace(/\\.|\[.*\]/gs, ''))?.[0];
-  if (unexpected !== undefined)
-    throw new JsonPathError(`unexpected ${JSON.stringify(unexpected)} in ${JSON.stringify(text)}`);
-  const path = parseJsonPath(inner, { checksBounds: true });
-  return (root) => path(root, new JsonPathBudget(Infinity));
+  const inner = text.replace(/^\{(.*)\}$/s, '$1');
+  if (!/^[^{}]+$/.test(inner))
+    throw new JsonPathError(`expected a path such as .metadata.name, not ${JSON.stringify(text)}`);
+  return compile(parsePath(inner.startsWith('.') ? inner : `.${inner}`));
 }
 
-/** Matches plain text, an action in braces, or the brace of an action that does not end. */
-const tokenPattern = /[^{]+|\{(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^}"'])*\}|\{/gs;
+/** A word is an error for every object, so it is reported before any request is sent. */
+function compile(path: Path): FieldPath {
+  const step = path.find((it) => it.type === 'word');
+  if (step !== undefined) throw unknownWordError(step.word);
+  const evaluate = compilePath(path);
+  return (root) => evaluate(root, new JsonPathBudget(Infinity));
+}
 
 /** @throws JsonPathError if the template is invalid. */
-export const parseTemplate = (text: string): Template =>
-  parseBlock([...(text.match(tokenPattern) ?? [])], false);
+export function parseTemplate(text: string): Template {
+  const actions = splitActions(text);
+  const { parts, hasEnd } = parseBlock(actions);
+  if (hasEnd) throw new JsonPathError('{end} has no {range}');
+  return concatenate(parts);
+}
 
-/** Consumes tokens up to the `{end}` of the block. As in kubectl, a final `{end}` is optional. */
-function parseBlock(tokens: string[], isRange: boolean): Template {
+/** The text between two actions becomes an action that yields it. */
+function splitActions(template: string): Path[] {
+  const actions: Path[] = [];
+  let rest = template;
+  for (let brace = rest.indexOf('{'); brace >= 0; brace = rest.indexOf('{')) {
+    const action = parseAction(rest.slice(brace + 1));
+    actions.push([{ type: 'text', text: rest.slice(0, brace) }], action.path);
+    rest = action.rest;
+  }
+  return [...actions, [{ type: 'text', text: rest }]];
+}
+
+interface Block {
+  readonly parts: readonly Template[];
+  /** Whether an `{end}` closed the block, and not the end of the template. */
+  readonly hasEnd: boolean;
+  /** The parts that follow the block's last nested range. */
+  readonly tail: readonly Template[];
+}
+
+/** Consumes the actions up to the `{end}` of the block. */
+function parseBlock(actions: Path[]): Block {
   const parts: Template[] = [];
-  for (let token = tokens.shift(); token !== undefined; token = tokens.shift()) {
-    if (token === '{') throw new JsonPathError('unclosed action');
-    if (!/^\{\s*end\s*\}$/.test(token)) parts.push(parsePart(token, tokens));
-    else if (isRange) break;
-    else throw new JsonPathError('{end} has no {range}');
+  let tailStart = 0;
+  let action = actions.shift();
+  for (; action !== undefined && keywordOf(action) !== 'end'; action = actions.shift()) {
+    if (keywordOf(action) === 'range') {
+      const body = parseBlock(actions);
+      tailStart = parts.push(compileRange(action.slice(1), concatenate(body.parts)));
+      // As in kubectl, the last `{end}` is optional, and without it the tail also runs for the root.
+      if (!body.hasEnd) parts.push(...body.tail);
+    } else {
+      parts.push(compileAction(action));
+    }
   }
-  return (root) => parts.map((part) => part(root)).join('');
+  return { parts, hasEnd: action !== undefined, tail: parts.slice(tailStart) };
 }
 
-function parsePart(token: string, remainingTokens: string[]): Template {
-  if (!token.startsWith('{')) return () => token;
-  const action = token.slice(1, -1).trim();
-  if (/^(["']).*\1$/s.test(action)) {
-    const text = unescape(action.slice(1, -1));
-    return () => text;
-  }
-  if (/^range\s/.test(action)) {
-    const items = parseFieldPath(action.slice('range'.length));
-    const body = parseBlock(remainingTokens, true);
-    return (root) => items(root).map(body).join('');
-  }
-  const path = parseFieldPath(action);
-  return (root) => path(root).map(formatResult).join(' ');
+/** As in kubectl, the body of an empty range runs once for null, which can only make it fail. */
+function compileRange(path: Path, printItem: Template): Template {
+  const select = compile(path);
+  return (root) => {
+    if (root === null && (path.length === 0 || startsWithIndex(path))) throw notAListError();
+    const items = select(root);
+    if (items.length === 0) printItem(null);
+    return items.map(printItem).join('');
+  };
 }
 
-function unescape(text: string): string {
-  // JSON has no `\'`, and needs the double quotes of a single-quoted string escaped.
-  const json = text.replace(/\\.|"/gs, (it) => (it === "\\'" ? "'" : it === '"' ? '\\"' : it));
-  try {
-    return String(JSON.parse(`"${json}"`));
-  } catch (cause) {
-    throw new JsonPathError(`invalid string "${text}"`, { cause });
-  }
+/** The root is null only inside a range. kubectl treats that differently from a null field. */
+function compileAction(path: Path): Template {
+  const select = compile(path);
+  return (root) => {
+    if (root === null && path.length === 0) return '<no value>';
+    if (root === null && startsWithIndex(path)) throw notAListError();
+    return select(root).map(formatResult).join(' ');
+  };
 }
 
-const formatResult = (value: Json): string => (typeof value === 'string' ? value : goJson(value));
+const startsWithIndex = ([first]: Path): boolean =>
+  first?.type === 'slice' || (first?.type === 'union' && first.paths.some(startsWithIndex));
 
-/** Go sorts the keys of a map, and escapes the characters that are special in HTML. */
-function goJson(value: Json): string {
-  if (Array.isArray(value)) return `[${value.map(goJson).join(',')}]`;
-  if (isJsonObject(value))
-    return `{${sortedEntries(value)
-      .map(([key, child]) => `${goJson(key)}:${goJson(child)}`)
-      .join(',')}}`;
-  return stringifyJson(value).replace(
-    /[<>&\u2028\u2029]/g,
-    (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
-}
+const notAListError = (): JsonPathError =>
+  new JsonPathError('the range has no item, or a null one, where its body needs a list');
 
-export const sortedEntries = (object: Readonly<Record<string, Json | undefined>>) =>
-  Object.keys(object)
-    .sort()
-    .map((key) => [key, object[key] ?? null] as const);
+const keywordOf = ([first]: Path): string | undefined =>
+  first?.type === 'word' ? first.word : undefined;
+
+const concatenate =
+  (parts: readonly Template[]): Template =>
+  (root) =>
+    parts.map((part) => part(root)).join('');

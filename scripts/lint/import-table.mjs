@@ -394,6 +394,7 @@ export const mayImport = {
     'apiserver/kinds/objects',
     'apiserver/kubeconfig',
     'apiserver/crd/json-path',
+    'apiserver/crd/json-path-parser',
     'apiserver/patch',
     'apiserver/storage',
     'store/index',

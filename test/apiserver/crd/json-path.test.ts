@@ -26,9 +26,10 @@ describe('JSONPath', () => {
   it.each([
     ['.metadata.name', ['a']],
     ['$.metadata.name', ['a']],
-    ['metadata.name', ['a']],
     ['.metadata.annotations.x\\.y/z', ['dotted']],
-    [".metadata.annotations['x.y/z']", ['dotted']],
+    [".metadata.annotations['x\\.y/z']", ['dotted']],
+    [".metadata.annotations['x.y/z']", []],
+    ['.spec.ports[].name', ['http']],
     ['.spec.ports[0].name', ['http']],
     ['.spec.ports[-1].port', [443]],
     ['.spec.ports[*].port', [80, 443]],
@@ -43,35 +44,43 @@ describe('JSONPath', () => {
     ['.spec.ports[?(@.port<=80)].name', ['http']],
     ['..type', ['Ready', 'Bad']],
     ['.spec.missing.deeper', []],
-    ['.metadata.name[0]', []],
     ['.metadata.toString', []],
   ])('%s', (path, values) => {
     expect(found(path)).toEqual(values);
   });
 
-  it('returns the whole object for a single dot', () => {
-    expect(found('.')).toEqual([object]);
+  it('returns the whole object for @', () => {
+    expect(found('@')).toEqual([object]);
   });
 
-  it.each(['.a[', '.a[x]', '.a[?(@.b==c)]', `.${'a'.repeat(5_000)}`])('rejects %.20s', (path) => {
-    expect(() => parseJsonPath(path)).toThrow(JsonPathError);
-  });
+  it.each(['.a[', '.a[x]', '.a[?(@.b==1]', '....a', `.${'a'.repeat(5_000)}`])(
+    'rejects %.20s',
+    (path) => {
+      expect(() => parseJsonPath(path)).toThrow(JsonPathError);
+    },
+  );
 
   const tree = (depth: number): Json =>
     depth === 0 ? 'leaf' : Object.fromEntries(['a', 'b', 'c'].map((key) => [key, tree(depth - 1)]));
   const chain = (depth: number): Json => (depth === 0 ? 'leaf' : { a: chain(depth - 1) });
 
-  it('collapses repeated recursive descent', () => {
-    expect(parseJsonPath('......nope')(chain(900))).toEqual([]);
-    expect(parseJsonPath('....a')(chain(2))).toEqual(parseJsonPath('..a')(chain(2)));
+  it.each([
+    ['metadata.name', 'unrecognized identifier metadata'],
+    ['.metadata.name[0]', 'string is not array or slice'],
+    ['.spec.ports[2]', 'array index out of bounds: index 2, length 2'],
+    ['.spec.ports[?(@.port=="80")]', 'incompatible types for comparison: integer and string'],
+    ['.spec.ports[?(@.port>1.5)]', 'incompatible types for comparison: integer and float'],
+  ])('%s does not fit the object', (path, message) => {
+    expect(() => found(path)).toThrow(message);
   });
 
-  it.each(['..[*]'.repeat(800), '..a'.repeat(1_300), '[*][*]..[?(@..a==1)]', '..[?(@..a)]'])(
+  it.each(['...*'.repeat(800), '..a'.repeat(1_300), '[1][?(@..a..b==1)]', '[1][?(@..a)]'])(
     '%.20s stops at the step limit',
     (path) => {
       const steps = new JsonPathBudget(50_000);
       expect(parseJsonPath(path)([tree(7), Array(10_000).fill(chain(20))], steps)).toEqual([]);
-      expect(steps.remaining).toBeGreaterThan(-3_000);
+      // The step that exceeds the limit can still select the items of one list.
+      expect(steps.remaining).toBeGreaterThan(-11_000);
     },
   );
 });

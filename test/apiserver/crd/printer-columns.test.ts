@@ -35,9 +35,14 @@ describe('a custom column', () => {
     ['string', '.spec.missing', null],
     ['date', '.metadata.creationTimestamp', '60m'],
     ['date', '.spec.at', '<invalid>'],
-    ['string', '.spec[', null],
+    ['string', '.spec[0]', null],
   ])('of type %s shows %s as %p', (type, path, expected) => {
     expect(cell(type, path)).toEqual(expected);
+  });
+
+  it('with an invalid path ends the table', () => {
+    const columns = ['.a[]', '.spec[', '.b'].map((path) => column('string', path));
+    expect(buildPrinterColumns(columns).map(({ name }) => name)).toEqual(['Name', 'X']);
   });
 
   it('follows the Name column; the default column is Age', () => {

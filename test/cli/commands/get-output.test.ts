@@ -82,6 +82,13 @@ it.each(
       '-o',
       'custom-columns=A:.spec.priority,B:.spec.containers[?(@.name=="proxy")].image',
     ],
+    ['pods', '-o', 'jsonpath={.items[].spec.containers[].image}'],
+    [
+      'pods',
+      '--sort-by=.spec.containers[].resources.limits.memory',
+      '-o',
+      'custom-columns=IMAGE:.spec.containers[].image',
+    ],
     ['pods', '-l', 'app=none', '-o', 'custom-columns=NAME:.metadata.name'],
   ].map((args) => [args]),
 )('get prints what kubectl prints: %j', async (args) => {
@@ -93,6 +100,8 @@ it.each(
 
 it.each([
   ['index out of bounds: index 0, length 0', 'pods -l app=none -o jsonpath={.items[0].kind}'],
+  ['is not array or slice', 'pod/worker -o jsonpath={.metadata[0]}'],
+  ['incompatible types', 'pods -o jsonpath={.items[?(@.spec.priority=="0")].kind}'],
   ['unclosed action', 'pods -o jsonpath={.items'],
   ['{end} has no {range}', 'pods -o jsonpath={end}'],
   ['-o jsonpath needs a value', 'pods -o jsonpath'],
