@@ -20,6 +20,7 @@ import { recordWrite } from './managed-fields.js';
 import { restoreStatusZeros } from './new-object.js';
 import { validateAgainstNormalizedOld } from './legacy-object-validation.js';
 import { updateOtherVersionManagers } from './conversion/managed-fields.js';
+import { findOtherVersions, type ManagerVersion } from './conversion/manager-versions.js';
 import { Ratcheting } from './ratcheting.js';
 import { dropDisabledFields, findRejectedValues, keepsDisabledFields } from './release-rules.js';
 import type { WriteContext } from './write-context.js';
@@ -76,6 +77,8 @@ interface UpdateAttempt extends WriteAttempt {
   readonly rules: UpdateRules;
   /** The resourceVersion in the body. */
   readonly sentVersion: string | undefined;
+  /** The API versions of the object's managers, other than that of the request. */
+  readonly otherVersions: readonly ManagerVersion[];
   view: AdmissionView | undefined;
   /** Created when the first error is found. */
   ratcheting: Ratcheting | undefined;
@@ -117,6 +120,7 @@ export function prepareUpdate(
     errors: [],
     rules,
     sentVersion,
+    otherVersions: findOtherVersions(write, managersOf(object, old, rules)),
     view: undefined,
     ratcheting: undefined,
   };
@@ -134,10 +138,21 @@ function recordManagedFields(attempt: UpdateAttempt): Incremental<void> | undefi
   return rules.ownership === 'record' ? recordWrite(write, old, object) : undefined;
 }
 
-/** Updates the managers that wrote in another version, which only a webhook can convert to. */
-function convertManagedFields({ write, object, old, rules }: UpdateAttempt): MaybePromise<void> {
-  if (rules.ownership === 'none' || write.resource.converter === undefined) return undefined;
-  return updateOtherVersionManagers(write, old, object, rules.ownership);
+/** Updates the managers that wrote a custom resource in another version. */
+function convertManagedFields(attempt: UpdateAttempt): MaybePromise<void> {
+  const { write, otherVersions, rules } = attempt;
+  if (rules.ownership === 'none' || otherVersions.length === 0) return undefined;
+  return updateOtherVersionManagers(write, otherVersions, attempt, rules.ownership);
+}
+
+/** Only a write to the main endpoint can edit managedFields. An apply has computed them already. */
+function managersOf(
+  object: KubeObject,
+  old: KubeObject,
+  rules: UpdateRules,
+): ObjectMeta['managedFields'] {
+  const usesBody = rules.isMain || rules.ownership === 'applied';
+  return (usesBody ? object.metadata.managedFields : undefined) ?? old.metadata.managedFields;
 }
 
 function runMutatingAdmission(attempt: UpdateAttempt): MaybePromise<void> {

@@ -40,7 +40,7 @@ import {
   type WriteInput,
 } from './ownership.js';
 import { reconcileFields } from './reconcile-fields.js';
-import { typeErrors } from './type-errors.js';
+import { formatTypeErrors, typeErrors } from './type-errors.js';
 import { asMap } from './typed-value.js';
 import { setManagedFields } from './update.js';
 import type { UnknownFields } from '../../apimachinery/compiled-type.js';
@@ -68,7 +68,7 @@ export function* applyConfiguration(input: ApplyInput): Incremental<KubeObject> 
     throw badRequest('metadata.managedFields must be nil');
   checkFieldLimit(input, applied);
   yield;
-  const errors = typeErrors(type, applied, input.unknownFields);
+  const errors = typeErrors(type, applied, { unknownFields: input.unknownFields });
   if (errors.length > 0) throw typedPatchError(applied, errors);
   yield;
   const result = yield* new ApplyOperation(input).run();
@@ -79,8 +79,7 @@ export function* applyConfiguration(input: ApplyInput): Incremental<KubeObject> 
 function typedPatchError(applied: KubeObject, errors: readonly string[]): Error {
   const { group, version } = parseApiVersion(applied.apiVersion);
   const { namespace, name } = applied.metadata;
-  const [first = ''] = errors;
-  const text = errors.length === 1 ? first : ['errors:', ...errors].join('\n  ');
+  const text = formatTypeErrors(errors);
   return unclassifiedError(
     `failed to create typed patch object (${stringOrEmpty(namespace)}/${stringOrEmpty(name)}; ${group}/${version}, Kind=${applied.kind}): ${text}`,
   );

@@ -15,16 +15,25 @@ import { goKind, goValue } from './go-format.js';
 import { displayElement } from './path-element.js';
 import { resolveValueKind, ListItemError, itemElement } from './typed-value.js';
 
+interface TypeCheckOptions {
+  readonly unknownFields?: UnknownFields | undefined;
+  /** A stored list may have two items with one key, but an applied one may not. */
+  readonly allowsDuplicates?: boolean;
+}
+
 /** Returns the type errors, up to the same limits as other validation errors. */
 export function typeErrors(
   type: Type,
   value: Json,
-  unknownFields?: UnknownFields,
+  options: TypeCheckOptions = {},
 ): readonly string[] {
-  const check = new TypeCheck(isJsonObject(value) ? value : {}, unknownFields);
+  const check = new TypeCheck(isJsonObject(value) ? value : {}, options);
   check.value(type, value, () => '');
   return check.errors;
 }
+
+export const formatTypeErrors = (errors: readonly string[]): string =>
+  (errors.length === 1 ? errors : ['errors:', ...errors]).join('\n  ');
 
 /** A lazy path, because formatting a keyed list item costs more than checking it. */
 type LazyPath = () => string;
@@ -32,12 +41,12 @@ type LazyPath = () => string;
 class TypeCheck {
   readonly errors: string[] = [];
   readonly #formatValue: (value: Json) => string;
-  readonly #unknownFields: UnknownFields | undefined;
+  readonly #options: TypeCheckOptions;
   #characters = 0;
 
   /** Redacts the values of a Secret in messages. An unquoted numeric password is a type error. */
-  constructor(configuration: JsonObject, unknownFields: UnknownFields | undefined) {
-    this.#unknownFields = unknownFields;
+  constructor(configuration: JsonObject, options: TypeCheckOptions) {
+    this.#options = options;
     this.#formatValue = (value) => redactIfSecret(configuration, () => goValue(value));
   }
 
@@ -78,7 +87,7 @@ class TypeCheck {
       const fieldValue = value[name];
       if (fieldValue === undefined) continue;
       const type = map.fields.get(name)?.type ?? map.valueType;
-      if (type === undefined || this.#unknownFields?.get(value)?.includes(name) === true)
+      if (type === undefined || this.#options.unknownFields?.get(value)?.includes(name) === true)
         this.#report(() => `${path()}.${name}`, 'field not declared in schema');
       else this.value(type, fieldValue, () => `${path()}.${name}`);
     }
@@ -97,7 +106,8 @@ class TypeCheck {
       const element = this.#elementOf(list, item, path, index);
       if (element === undefined) continue;
       const display = (): string => displayElement(element);
-      if (seen.has(element)) this.#report(path, `duplicate entries for key ${display()}`);
+      if (seen.has(element) && this.#options.allowsDuplicates !== true)
+        this.#report(path, `duplicate entries for key ${display()}`);
       seen.add(element);
       this.value(type, item, () => path() + display());
     }

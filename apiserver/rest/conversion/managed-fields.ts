@@ -1,13 +1,9 @@
 // Updates the ownership of managers that wrote another version of a custom resource. The webhook
 // may rename fields, so changes are computed in each manager's version. This runs after ownership
 // is updated for the request's own version.
-import { withoutManagedFields } from '../../apimachinery/without-managed-fields.js';
 import { equalJson } from '../../apimachinery/json/json.js';
-import { parseApiVersion, type KubeObject } from '../../apimachinery/kube-object.js';
-import { isMarkedLarge } from '../../apimachinery/json/large-value-marker.js';
+import type { KubeObject } from '../../apimachinery/kube-object.js';
 import type { Incremental } from '../../apimachinery/incremental.js';
-import { fairnessKey } from '../../apimachinery/user-info.js';
-import type { Type } from '../../apimachinery/compiled-type.js';
 import { conflictError, conflictsOutside } from '../../patch/managed-fields/conflicts.js';
 import { kubectlManager, fieldsOfLastApplied } from '../../patch/managed-fields/last-applied.js';
 import {
@@ -22,58 +18,54 @@ import {
   createFieldFilter,
 } from '../../patch/managed-fields/ownership.js';
 import { setManagedFields } from '../../patch/managed-fields/update.js';
-import { typeOf } from '../../schema/compile-type.js';
 import { ownableFields } from '../managed-fields.js';
 import type { WriteContext } from '../write-context.js';
+import {
+  findMismatch,
+  viewInVersion,
+  type ManagerVersion,
+  type VersionView,
+} from './manager-versions.js';
 
 /** Throws a conflict if an apply without `force` changes fields owned in another version. */
 export async function updateOtherVersionManagers(
   write: WriteContext,
-  old: KubeObject,
-  next: KubeObject,
+  versions: readonly ManagerVersion[],
+  { old, object: next }: { readonly old: KubeObject; readonly object: KubeObject },
   ownership: 'record' | 'applied',
 ): Promise<void> {
-  const { deps, resource, yielder } = write;
-  const { converter, group, plural } = resource;
-  const entries = next.metadata.managedFields;
-  if (converter === undefined || entries === undefined || hasSameContent(old, next)) return;
-  const versions = new Set(entries.map(({ apiVersion }) => apiVersion));
-  const [before, after] = [withoutManagedFields(old), withoutManagedFields(next)];
-  for (const apiVersion of versions) {
-    const { version } = parseApiVersion(apiVersion ?? '');
-    const otherResource = deps.resources.find(group, version, plural);
-    if (apiVersion === undefined || otherResource === undefined || version === resource.version)
-      continue;
-    const pending = converter.convert([before, after], apiVersion, {
-      fairnessKey: fairnessKey(write.request.user),
-    });
+  const { resource, request, yielder } = write;
+  const mayChangeOwners = resource.converter !== undefined && !hasSameContent(old, next);
+  // An apply has been checked before its merge, and a write to /scale is tracked as a Scale.
+  const checksSchemas = ownership === 'record' && request.subresource !== 'scale';
+  if (next.metadata.managedFields === undefined || !(mayChangeOwners || checksSchemas)) return;
+  for (const version of versions) {
+    const pending = viewInVersion(write, version, old, next);
     // As in upstream, an update never fails because managedFields could not be computed.
-    const converted = await (ownership === 'applied' ? pending : pending.catch(() => []));
-    const [theirOld, theirNext] = converted;
-    if (theirOld === undefined || theirNext === undefined) continue;
-    if (converted.some(isMarkedLarge)) yielder.expect(Infinity);
-    await yielder.next();
-    const type = typeOf(otherResource.schema, deps.types);
-    await yielder.run(
-      updateManagers(write, next, { type, old: theirOld, next: theirNext }, ownership),
-    );
+    const view = await (ownership === 'applied' ? pending : pending.catch(() => undefined));
+    if (view === undefined) continue;
+    if (checksSchemas && !(await fitsSchema(write, view))) {
+      setManagedFields(next, undefined);
+      return;
+    }
+    if (mayChangeOwners) await yielder.run(updateManagers(write, next, view, ownership));
   }
+}
+
+async function fitsSchema(write: WriteContext, { type, old, next }: VersionView): Promise<boolean> {
+  const mismatch =
+    (await findMismatch(write, type, old)) ?? (await findMismatch(write, type, next));
+  return mismatch === undefined;
 }
 
 /** Metadata has the same fields in every version. */
 const hasSameContent = (one: KubeObject, other: KubeObject): boolean =>
   equalJson({ ...one, metadata: null }, { ...other, metadata: null });
 
-interface View {
-  readonly type: Type;
-  readonly old: KubeObject;
-  readonly next: KubeObject;
-}
-
 function* updateManagers(
   write: WriteContext,
   object: KubeObject,
-  { type, old, next }: View,
+  { type, old, next }: VersionView,
   ownership: 'record' | 'applied',
 ): Incremental<void> {
   const managers = decodeStoredManagers(object.metadata.managedFields);

@@ -15,6 +15,7 @@ import { throwIfAborted, type RestReply, type RestRequest } from '../rest-reques
 import { rejectOversizedObject } from '../size-limits.js';
 import { mainRules, prepareUpdate, type UpdateRules } from '../update-pipeline.js';
 import { createWriteContext, writeOptions, type WriteContext } from '../write-context.js';
+import { checkApplyInOtherVersions } from '../conversion/manager-versions.js';
 import { applyTo, checkConfiguration, createByApply } from './apply.js';
 import { patchType, readPatch, type PatchBody } from './patch-body.js';
 import { applyPatch, readPatched } from './patch-helpers.js';
@@ -52,7 +53,10 @@ export async function patch(
     // The request may have waited behind many other writes.
     throwIfAborted(request);
     yielder.expect(current.sizeBytes);
-    return andThen(yielder.run(patchObject(write, current, body)), (patched) => {
+    const checked =
+      type === 'apply' ? checkApplyInOtherVersions(write, current.object, body.value) : undefined;
+    const patching = andThen(checked, () => yielder.run(patchObject(write, current, body)));
+    return andThen(patching, (patched) => {
       ensureNamespaceMatches(request, patched);
       checkName(request, patched);
       return prepareUpdate(write, current, patched, updateRules);
