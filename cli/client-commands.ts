@@ -209,6 +209,25 @@ export const clientCommands: Readonly<Record<string, Command<RunClientCommand>>>
     load: async () => (await import('./commands/api-resources.js')).apiResources,
     flags: async () => (await import('./commands/api-resources.js')).apiResourcesFlags,
   },
+  config: {
+    group: 'As in kubectl',
+    usage: 'current-context',
+    summary: "Print the name of the kubeconfig's current context.",
+    help: helpOf('config'),
+    load: async () => (await import('./commands/current-cluster.js')).config,
+    flags: async () =>
+      (await import('./commands/current-cluster.js')).configFlags['current-context'],
+    subcommands: async () => (await import('./commands/current-cluster.js')).configFlags,
+  },
+  'cluster-info': {
+    group: 'As in kubectl',
+    usage: '[FLAGS]',
+    objectArguments: 'none',
+    summary: 'Print the addresses of the API server and the cluster Services.',
+    help: helpOf('cluster-info'),
+    load: async () => (await import('./commands/current-cluster.js')).clusterInfo,
+    flags: async () => (await import('./commands/current-cluster.js')).clusterInfoFlags,
+  },
   inspect: {
     group: 'Learn how state is stored',
     usage: '[PREFIX|KIND/NAME] [--watch] [--history KEY]',

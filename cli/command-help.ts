@@ -59,6 +59,10 @@ export const commandHelp = {
         'Validate a manifest, and store nothing.',
         'frontdesk apply -f manifests/examples/pod.yaml --dry-run=server',
       ],
+      [
+        'List the objects of earlier applies that the directory no longer has.',
+        'frontdesk apply -f manifests/examples --prune --all --dry-run=client',
+      ],
     ],
   },
   get: {
@@ -177,6 +181,8 @@ are hidden.`,
       ['List the cluster-scoped resources.', 'frontdesk api-resources --namespaced=false'],
     ],
   },
+  config: { examples: [['Show which context is in use.', 'frontdesk config current-context']] },
+  'cluster-info': { examples: [['Show which server is in use.', 'frontdesk cluster-info']] },
   inspect: {
     examples: [
       [

@@ -4,8 +4,8 @@ const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** The commands that frontdesk does not have. */
 export const kubectlCommands = words(`
-  api-versions attach auth autoscale certificate cluster-info config cordon cp debug drain events
-  exec kuberc kustomize options plugin port-forward proxy taint top uncordon`);
+  api-versions attach auth autoscale certificate cordon cp debug drain events exec kuberc
+  kustomize options plugin port-forward proxy taint top uncordon`);
 
 /** The flags by command, including those that frontdesk has. A flag with `=` takes a value. */
 export const kubectlFlags = {
@@ -55,8 +55,7 @@ export const kubectlOnlyFlags: Readonly<Record<string, readonly string[]>> = {
   scale: words(`${printFlags} -k= --kustomize= --resource-version= --timeout=`),
   annotate: metadataFlags,
   wait: words(`${printFlags} --local`),
-  diff: words(`
-    --concurrency= --prune --prune-allowlist= -l= --selector= --show-managed-fields`),
+  diff: words('--concurrency= --show-managed-fields'),
   expose: words(`
     ${printFlags} --field-manager= -k= --kustomize= --load-balancer-ip= --override-type=
     --overrides= --record --save-config`),
@@ -70,6 +69,8 @@ export const kubectlOnlyFlags: Readonly<Record<string, readonly string[]>> = {
   edit: words(`
     ${printFlags} --field-manager= -k= --kustomize= -o= --output= --output-patch --record
     --save-config --subresource= --windows-line-endings`),
+  config: [],
+  'cluster-info': [],
   describe: words('--chunk-size= -k= --kustomize='),
 };
 

@@ -140,6 +140,17 @@ export const clientFlags = {
     ...switchFlag('In a server-side apply, take over fields that another manager owns.'),
     default: undefined,
   },
+  force: switchFlag('Delete and create an object again if the server refuses to update it.'),
+  prune: switchFlag(
+    'Delete the objects of earlier applies that the manifests no longer have. Needs -l or --all.',
+  ),
+  'prune-allowlist': {
+    value: 'GROUP/VERSION/KIND',
+    default: undefined,
+    help: "Kind to prune, such as core/v1/ConfigMap, in place of kubectl's default kinds. Repeatable.",
+    isRepeated: true,
+    parse: list,
+  },
   'field-manager': textFlag(
     'NAME',
     'Name of the manager that owns the applied fields. Defaults to frontdesk.',
@@ -195,6 +206,11 @@ const flagsByCommand = {
   apply: [
     ...manifestFlags,
     'kustomize',
+    'selector',
+    'prune',
+    'all',
+    'prune-allowlist',
+    'force',
     'server-side',
     'force-conflicts',
     'field-manager',
@@ -264,8 +280,18 @@ export const objectOutputFlag = {
       : oneOf('yaml', 'json', 'name', 'jsonpath')(text),
 };
 
+/** The -l of `apply` and `diff`. */
+export const manifestSelectorFlag = {
+  ...clientFlags.selector,
+  help: 'Use only the manifests, and prune only the objects, that match this label selector.',
+};
+
 const overrides: Partial<Record<ClientCommand, FlagTable>> = {
-  apply: { output: objectOutputFlag },
+  apply: {
+    output: objectOutputFlag,
+    selector: manifestSelectorFlag,
+    all: switchFlag('With --prune, consider the objects with any labels.'),
+  },
   inspect: { output: keyOutputFlag, limit: keyLimitFlag },
 };
 

@@ -59,6 +59,8 @@ export interface Kubeconfigs {
   readonly current: string;
   /** Without a `path`, it reads the current or the default kubeconfig. */
   readonly read: (path: string | undefined, overrides: ConfigOverrides) => Promise<ClientConfig>;
+  /** Resolves to the name of the current context. Rejects if none is set. */
+  readonly readCurrentContext: (path: string | undefined) => Promise<string>;
   /** Resolves to the path of the new file. */
   readonly writeTemporary: (config: ClientConfig, contextName: string) => Promise<string>;
   /** Returns the directory that `writeTemporary` created for a file, if it created one. */

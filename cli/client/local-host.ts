@@ -3,7 +3,11 @@ import { mkdtemp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { HttpTransport } from '../../client/transport/http-transport.js';
-import { readClientConfig, type ClientConfig } from '../../client/transport/kubeconfig-loader.js';
+import {
+  readClientConfig,
+  readCurrentContext,
+  type ClientConfig,
+} from '../../client/transport/kubeconfig-loader.js';
 import { localInputs } from '../../client/manifests/local-manifests.js';
 import { terminalShell } from '../../runtime/shell/terminal-shell.js';
 import { screenOf, stdoutScreen } from '../output/screen.js';
@@ -40,6 +44,7 @@ export const createLocalHost = (): ClientHost => ({
   kubeconfigs: {
     current: process.env['KUBECONFIG'] ?? '',
     read: readClientConfig,
+    readCurrentContext,
     writeTemporary,
     temporaryDirectoryOf,
   },

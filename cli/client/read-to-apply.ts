@@ -1,16 +1,57 @@
 // Reads the manifests of `apply` and `diff`: the files of -f, or what kustomize builds for -k.
+import { valueAt } from '../../apiserver/apimachinery/field-accessors.js';
+import { stringifyJson } from '../../apiserver/apimachinery/json/json.js';
+import { isJsonObject, type KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { LabelSelector } from '../../apiserver/apimachinery/selectors/label-selector.js';
 import {
   readManifestSet,
   type ManifestLocations,
   type ManifestSet,
 } from '../../client/manifests/manifests.js';
+import { errorMessage } from '../../runtime/error-message.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import type { ClientHost } from './host.js';
 
-export async function readToApply(
-  flags: ManifestLocations & { readonly kustomize?: string | undefined },
-  host: ClientHost,
-): Promise<ManifestSet> {
+interface InputFlags extends ManifestLocations {
+  readonly kustomize?: string | undefined;
+  readonly selector?: string | undefined;
+}
+
+/** Returns the manifests that match -l. Throws if the files are valid and none does. */
+export async function readToApply(flags: InputFlags, host: ClientHost): Promise<ManifestSet> {
+  if (flags.selector === undefined) return readAll(flags, host);
+  const isSelected = await compileSelector(flags.selector);
+  const { manifests: all, errors } = await readAll(flags, host);
+  const manifests = all.filter(({ object }) => isSelected(object));
+  if (manifests.length + errors.length === 0)
+    throw new UsageError(`no objects match the selector ${JSON.stringify(flags.selector)}`);
+  return { manifests, errors };
+}
+
+async function compileSelector(text: string): Promise<(object: KubeObject) => boolean> {
+  // A blank selector, as from an unset variable, would let --prune select everything.
+  if (text.trim() === '') throw new UsageError('--selector may not be empty');
+  const { parseLabelSelector } =
+    await import('../../apiserver/apimachinery/selectors/label-selector.js');
+  let selector: LabelSelector;
+  try {
+    selector = parseLabelSelector(text);
+  } catch (error) {
+    throw new UsageError(`--selector: ${errorMessage(error)}`);
+  }
+  return (object) => {
+    const labels = valueAt(object, ['metadata', 'labels']) ?? {};
+    // Malformed labels select the object, so that the server rejects it and it is not pruned.
+    if (!isJsonObject(labels)) return true;
+    const entries = Object.entries(labels).map(([key, value]): [string, string] => [
+      key,
+      typeof value === 'string' || value === null ? (value ?? '') : stringifyJson(value ?? ''),
+    ]);
+    return selector.matches(Object.fromEntries(entries));
+  };
+}
+
+async function readAll(flags: InputFlags, host: ClientHost): Promise<ManifestSet> {
   const { kustomize: directory } = flags;
   if (directory === undefined) return readManifestSet(flags, host.manifests);
   if (flags.filename !== undefined || flags.recursive === true)

@@ -2,13 +2,11 @@
 import type { Json, KubeObject } from '../../apiserver/apimachinery/kube-object.js';
 import type { SourceManifest } from '../../apiserver/apimachinery/manifest-reader.js';
 import type { ApiClient } from '../../client/api-client.js';
-import { Applier, type ApplierOptions } from '../../client/apply/applier.js';
+import { Applier, type ApplierOptions, type AppliedLine } from '../../client/apply/applier.js';
 import { HttpEndpoint } from '../../client/object-endpoint.js';
 import type { OfflineCheck } from './offline-check.js';
 
-export interface AppliedManifest {
-  /** The line to print, such as `pod/web created`. */
-  readonly line: string;
+export interface AppliedManifest extends AppliedLine {
   /** Undefined for a new object. */
   readonly before: KubeObject | undefined;
   /** The server's response. If nothing was sent, it is the live object, or else the manifest. */
@@ -40,14 +38,14 @@ export class RecordingApplier {
 
   async apply(manifest: SourceManifest): Promise<AppliedManifest> {
     const previous = this.#endpoint;
-    const line = await this.#applier.apply(manifest.object, async (crd) => {
+    const result = await this.#applier.applyAndLocate(manifest.object, async (crd) => {
       this.#offlineCheck ??= await this.#openOfflineCheck();
       await this.#offlineCheck.check(manifest, { crd, mutators: this.#mutators });
     });
     if (mutatorKinds.includes(manifest.object.kind)) this.#mutators.push(manifest.object);
     // A dry run opens no endpoint for an object whose CRD does not exist yet.
     const endpoint = this.#endpoint === previous ? undefined : this.#endpoint;
-    return { line, before: endpoint?.before, after: endpoint?.after ?? manifest.object };
+    return { ...result, before: endpoint?.before, after: endpoint?.after ?? manifest.object };
   }
 }
 

@@ -1,10 +1,27 @@
-// Finds the subcommand in the arguments of `rollout`, `set` and `create secret`.
+// Finds the subcommand in the arguments of `config`, `rollout`, `set` and `create secret`.
 import { UsageError } from '../../runtime/flag-parser.js';
 import { didYouMean } from '../../runtime/suggest.js';
 import { splitFirstWord } from '../command-name.js';
 import { KubectlOnlyError } from './kubectl-advice.js';
 
 const kubectlOnlySubcommands: Readonly<Record<string, readonly string[]>> = {
+  config: [
+    'delete-cluster',
+    'delete-context',
+    'delete-user',
+    'get-clusters',
+    'get-contexts',
+    'get-users',
+    'rename-context',
+    'set',
+    'set-cluster',
+    'set-context',
+    'set-credentials',
+    'unset',
+    'use',
+    'use-context',
+    'view',
+  ],
   'create secret': ['docker-registry'],
   rollout: ['pause', 'resume'],
   set: ['env', 'resources', 'selector', 'serviceaccount', 'sa', 'subject'],

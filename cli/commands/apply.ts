@@ -1,5 +1,7 @@
 // frontdesk apply. As in kubectl, an object that fails does not stop the others.
-import type { KubeObject } from '../../apiserver/apimachinery/kube-object.js';
+import type { ApiClient } from '../../client/api-client.js';
+import { describeFailure } from '../../client/describe-failure.js';
+import type { ManifestSet } from '../../client/manifests/manifests.js';
 import { UsageError } from '../../runtime/flag-parser.js';
 import { parseClientArguments, type ClientArguments } from '../client/flags.js';
 import { KubectlOnlyError } from '../client/kubectl-advice.js';
@@ -10,9 +12,20 @@ import {
   reportWarning,
   type ClientHost,
 } from '../client/host.js';
+import type { PruneCandidate, Pruner } from '../client/pruner.js';
 import { readToApply } from '../client/read-to-apply.js';
-import { RecordingApplier } from '../client/recording-applier.js';
+import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.js';
 import type { Writer } from '../client/writer.js';
+
+type Flags = ClientArguments['flags'];
+
+interface ApplyContext {
+  readonly client: ApiClient;
+  readonly flags: Flags;
+  readonly host: ClientHost;
+  /** Undefined without -o. */
+  readonly printer: Writer | undefined;
+}
 
 export async function apply(argv: readonly string[], host: ClientHost): Promise<number> {
   const { flags, positionals } = parseClientArguments('apply', argv);
@@ -22,53 +35,156 @@ export async function apply(argv: readonly string[], host: ClientHost): Promise<
     const files = flags.filename === undefined ? positionals : [flags.filename, ...positionals];
     throw new UsageError(`name the manifests with -f: apply -f ${files.join(' -f ')}`);
   }
-  if (flags['server-side'] === false && flags['force-conflicts'] === true)
-    throw new UsageError('--force-conflicts only works with --server-side');
+  checkFlags(flags, host);
   const printer = flags.output === undefined ? undefined : await loadPrinter(flags, host);
-  const { manifests, errors } = await readToApply(flags, host);
-  for (const error of errors) reportError(host, error);
+  let set: ManifestSet;
+  try {
+    set = await readToApply(flags, host);
+  } catch (error) {
+    if (flags.prune !== true) throw error;
+    reportError(host, error);
+    reportNotPruned(host, 'no objects were applied');
+    return describeFailure(error).code;
+  }
+  for (const error of set.errors) reportError(host, error);
   const client = await connect(host, flags);
+  try {
+    const context = { client, flags, host, printer };
+    const pruner = flags.prune === true ? await openPruner(context) : undefined;
+    const applied = await applyAll(context, set.manifests);
+    if (applied.length === set.manifests.length && set.errors.length === 0)
+      return pruner === undefined ? 0 : await pruneAll(context, pruner, applied);
+    reportFailures(context, set, applied.length);
+    return 1;
+  } finally {
+    client.close();
+  }
+}
+
+/** Rejects the combinations that kubectl rejects. */
+function checkFlags(flags: Flags, host: ClientHost): void {
+  const { force = false, prune = false, all = false, selector } = flags;
+  const clientSideFlag = force ? '--force' : prune ? '--prune' : undefined;
+  if (clientSideFlag !== undefined && flags['server-side'] === true)
+    throw new UsageError(`${clientSideFlag} cannot be used with --server-side`);
+  if (serverSideOf(flags) === false && flags['force-conflicts'] === true)
+    throw new UsageError('--force-conflicts only works with --server-side');
+  if (force && prune) throw new UsageError('--force cannot be used with --prune');
+  if (force && flags['dry-run'] === 'server')
+    throw new UsageError('--dry-run=server cannot be used with --force');
+  if (all && selector !== undefined)
+    throw new UsageError('cannot set --all and --selector at the same time');
+  if (prune && !all && selector === undefined)
+    throw new UsageError('--prune needs a selector (-l), or --all to consider every object');
+  if (prune) return;
+  // kubectl accepts these, so a script can switch --prune off and keep its other flags.
+  if (all) reportWarning(host, '--all has no effect without --prune');
+  if (flags['prune-allowlist'] !== undefined)
+    reportWarning(host, '--prune-allowlist has no effect without --prune');
+}
+
+/** --force and --prune need a client-side apply, so with them no other flag implies the mode. */
+const serverSideOf = (flags: Flags): boolean | undefined =>
+  flags.force === true || flags.prune === true ? false : flags['server-side'];
+
+async function applyAll(
+  { client, flags, host, printer }: ApplyContext,
+  manifests: ManifestSet['manifests'],
+): Promise<AppliedManifest[]> {
   const applier = new RecordingApplier(client, {
     namespace: flags.namespace,
     dryRun: flags['dry-run'],
     validate: flags.validate,
-    serverSide: flags['server-side'],
+    serverSide: serverSideOf(flags),
     forceConflicts: flags['force-conflicts'],
+    force: flags.force,
     fieldManager: flags['field-manager'],
     onWarning: (text) => {
       reportWarning(host, text);
     },
   });
-  const applied: KubeObject[] = [];
+  const applied: AppliedManifest[] = [];
   for (const manifest of manifests) {
     try {
-      const { line, after } = await applier.apply(manifest);
-      if (printer === undefined) host.stdout(`${line}\n`);
-      applied.push(after);
+      const result = await applier.apply(manifest);
+      const { name = '', deletionTimestamp } = result.after.metadata;
+      if (result.before !== undefined && deletionTimestamp !== undefined)
+        reportWarning(
+          host,
+          `Detected changes to resource ${name} which is currently being deleted.`,
+        );
+      if (printer === undefined) host.stdout(`${result.line}\n`);
+      applied.push(result);
     } catch (error) {
       await reportRejection(host, error, manifest);
     }
   }
-  client.close();
-  printer?.printAll(applied);
-  if (applied.length === manifests.length && errors.length === 0) return 0;
-  // Scripts parse each line of stderr as an error.
-  if (applied.length > 0 && host.errorScreen?.isTerminal === true) {
-    const verb = flags['dry-run'] === 'none' ? 'applied' : 'passed the dry run';
-    const failures = [
-      ...countOf(manifests.length - applied.length, 'object', 'failed'),
-      ...countOf(errors.length, 'file', 'could not be read'),
-    ];
-    host.stderr(`${[...countOf(applied.length, 'object', verb), ...failures].join(', ')}\n`);
+  printer?.printAll(applied.map(({ after }) => after));
+  return applied;
+}
+
+const openPruner = async ({ client, flags }: ApplyContext): Promise<Pruner> =>
+  (await import('../client/pruner.js')).Pruner.open(client, flags);
+
+/** Resolves to the exit code. */
+async function pruneAll(
+  { flags, host, printer }: ApplyContext,
+  pruner: Pruner,
+  applied: readonly AppliedManifest[],
+): Promise<number> {
+  let candidates: PruneCandidate[];
+  try {
+    candidates = await pruner.findCandidates(applied);
+  } catch (error) {
+    reportError(host, error);
+    reportNotPruned(host, 'a kind could not be listed; --prune-allowlist chooses the kinds');
+    return 1;
   }
-  return 1;
+  const onWarning = (text: string): void => {
+    reportWarning(host, text);
+  };
+  if (flags.namespace !== undefined && candidates.some(({ resource }) => !resource.namespaced))
+    onWarning('pruning cluster-scoped resources, not scoped to the provided namespace');
+  const writer = printer ?? (await loadPrinter(flags, host));
+  let exitCode = 0;
+  for (const candidate of candidates) {
+    try {
+      await pruner.delete(candidate, { dryRun: flags['dry-run'] ?? 'none', onWarning });
+      writer.print(candidate.resource, candidate.object, 'pruned');
+    } catch (error) {
+      reportError(host, error);
+      exitCode = 1;
+    }
+  }
+  return exitCode;
+}
+
+function reportNotPruned(host: ClientHost, reason: string): void {
+  host.stderr(`frontdesk: nothing was pruned, because ${reason}\n`);
+}
+
+function reportFailures(
+  { flags, host }: ApplyContext,
+  { manifests, errors }: ManifestSet,
+  appliedCount: number,
+): void {
+  const failures = [
+    ...countOf(manifests.length - appliedCount, 'object', 'failed'),
+    ...countOf(errors.length, 'file', 'could not be read'),
+  ];
+  // Scripts parse each line of stderr as an error.
+  if (appliedCount > 0 && host.errorScreen?.isTerminal === true) {
+    const verb = flags['dry-run'] === 'none' ? 'applied' : 'passed the dry run';
+    host.stderr(`${[...countOf(appliedCount, 'object', verb), ...failures].join(', ')}\n`);
+  }
+  if (flags.prune === true) reportNotPruned(host, failures.join(' and '));
 }
 
 const countOf = (count: number, noun: string, result: string): string[] =>
   count === 0 ? [] : [`${count} ${noun}${count === 1 ? '' : 's'} ${result}`];
 
-/** The code that formats objects is loaded only for -o, so that a plain apply starts sooner. */
-async function loadPrinter(flags: ClientArguments['flags'], host: ClientHost): Promise<Writer> {
+/** The code that formats objects is loaded only when it is needed, so that a plain apply starts sooner. */
+async function loadPrinter(flags: Flags, host: ClientHost): Promise<Writer> {
   const { Writer } = await import('../client/writer.js');
   return new Writer('apply', flags, host);
 }

@@ -1,5 +1,11 @@
 // frontdesk delete. Every target is checked before the first one is deleted.
 import { ServerError, type ApiClient } from '../../client/api-client.js';
+import {
+  deleteObject,
+  waitUntilGone,
+  warnOfFinalizers,
+  type Deletion,
+} from '../../client/apply/delete-object.js';
 import { dryRunSuffixes } from '../../client/manifests/manifests.js';
 import { formatObjectName } from '../../client/rest-mapper.js';
 import { UsageError } from '../../runtime/flag-parser.js';
@@ -8,8 +14,6 @@ import { connect, reportError, reportWarning, type ClientHost } from '../client/
 import { createPlanner, isSelection, type Target } from '../client/targets.js';
 
 type Flags = ClientArguments['flags'];
-
-const waitIntervalMs = 100;
 
 const propagationPolicies = {
   background: 'Background',
@@ -34,7 +38,7 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
   try {
     const { targets, isComplete } = await plan(client);
     let exitCode = isComplete ? 0 : 1;
-    const deleted: [path: string, uid: string | undefined][] = [];
+    const deleted: [path: string, deletion: Deletion][] = [];
     if (targets.length === 0 && flags.filename === undefined) host.stdout('No resources found\n');
     const ignoresNamespace = targets.some(({ resource }) => !resource.namespaced);
     if (isSelection(flags) && flags.namespace !== undefined && ignoresNamespace)
@@ -54,56 +58,31 @@ export async function deleteObjects(argv: readonly string[], host: ClientHost): 
       }
     }
     if (flags.wait === true && flags['dry-run'] === 'none')
-      for (const [path, uid] of deleted) await waitUntilGone(client, path, uid);
+      for (const [path, deletion] of deleted) await waitUntilGone(client, path, deletion);
     return exitCode;
   } finally {
     client.close();
   }
 }
 
-/** Resolves to the object's UID if the server reports one. */
 async function deleteTarget(
   client: ApiClient,
   target: Target,
   flags: Flags,
   host: ClientHost,
-): Promise<string | undefined> {
-  let uid: string | undefined;
+): Promise<Deletion> {
   const { 'dry-run': dryRun = 'none', cascade = 'background' } = flags;
-  if (dryRun !== 'client') {
-    const body = JSON.stringify({
-      propagationPolicy: propagationPolicies[cascade],
-      dryRun: dryRun === 'server' ? ['All'] : undefined,
-    });
-    const response = await client.send({ method: 'DELETE', path: target.path, body });
-    for (const warning of response.warnings) reportWarning(host, warning);
-    if (flags.wait === true) uid = uidOf(JSON.parse(response.body));
-  }
-  host.stdout(
-    `${formatObjectName(target.resource, target.name)} deleted${dryRunSuffixes[dryRun]}\n`,
-  );
-  return uid;
-}
-
-function uidOf(response: unknown): string | undefined {
-  // Safe because the server responds with the object, or with a Status that describes it.
-  const { metadata, details } = response as Record<string, { uid?: string } | undefined>;
-  return metadata?.uid ?? details?.uid;
-}
-
-/** An object with the same name and another UID has replaced the deleted one. */
-async function waitUntilGone(
-  client: ApiClient,
-  path: string,
-  uid: string | undefined,
-): Promise<void> {
-  try {
-    for (;;) {
-      const current = uidOf(await client.json({ path }));
-      if (uid !== undefined && current !== uid) return;
-      await client.pause(waitIntervalMs);
-    }
-  } catch (error) {
-    if (!(error instanceof ServerError && error.code === 404)) throw error;
-  }
+  const onWarning = (text: string): void => {
+    reportWarning(host, text);
+  };
+  const propagationPolicy = propagationPolicies[cascade];
+  const deletion = await deleteObject(client, target.path, {
+    dryRun,
+    propagationPolicy,
+    onWarning,
+  });
+  const label = formatObjectName(target.resource, target.name);
+  host.stdout(`${label} deleted${dryRunSuffixes[dryRun]}\n`);
+  if (flags.wait !== true) warnOfFinalizers(label, deletion, onWarning);
+  return deletion;
 }

@@ -5,7 +5,7 @@ import type { JsonObject, KubeObject } from '../../apiserver/apimachinery/kube-o
 import { lastAppliedAnnotation } from '../../apiserver/patch/managed-fields/last-applied.js';
 import { UsageError, type FlagValues } from '../../runtime/flag-parser.js';
 import { printable } from '../../runtime/sanitize.js';
-import { clientFlags, parseKubectlArguments } from '../client/flags.js';
+import { clientFlags, manifestSelectorFlag, parseKubectlArguments } from '../client/flags.js';
 import {
   connect,
   reportError,
@@ -13,6 +13,7 @@ import {
   reportWarning,
   type ClientHost,
 } from '../client/host.js';
+import { Pruner } from '../client/pruner.js';
 import { readToApply } from '../client/read-to-apply.js';
 import { RecordingApplier, type AppliedManifest } from '../client/recording-applier.js';
 import { isSecret, maskError, maskSecret } from '../client/secret-mask.js';
@@ -26,18 +27,25 @@ export const diffFlags = {
   ...namespacedFlags,
   ...fileFlags,
   kustomize: clientFlags.kustomize,
+  selector: manifestSelectorFlag,
+  prune: { ...clientFlags.prune, help: 'Also show the objects that apply --prune would delete.' },
+  'prune-allowlist': clientFlags['prune-allowlist'],
   'server-side': clientFlags['server-side'],
   'force-conflicts': clientFlags['force-conflicts'],
   'field-manager': clientFlags['field-manager'],
 };
+
+type Flags = FlagValues<typeof diffFlags>;
 
 const exitCodes = { same: 0, different: 1, failed: 2 };
 
 export async function diff(argv: readonly string[], host: ClientHost): Promise<number> {
   const { flags, positionals } = parseKubectlArguments(diffFlags, 'diff', argv);
   if (positionals.length > 0) throw new UsageError('name the manifests with -f: diff -f FILE');
-  if (flags['server-side'] === false && flags['force-conflicts'] === true)
+  if (serverSideOf(flags) === false && flags['force-conflicts'] === true)
     throw new UsageError('--force-conflicts only works with --server-side');
+  if (!flags.prune && flags['prune-allowlist'] !== undefined)
+    reportWarning(host, '--prune-allowlist has no effect without --prune');
   try {
     return await diffManifests(flags, host);
   } catch (error) {
@@ -46,40 +54,56 @@ export async function diff(argv: readonly string[], host: ClientHost): Promise<n
   }
 }
 
-async function diffManifests(
-  flags: FlagValues<typeof diffFlags>,
-  host: ClientHost,
-): Promise<number> {
+/** As in `apply`, no flag implies a server-side apply together with --prune. */
+const serverSideOf = (flags: Flags): boolean | undefined =>
+  flags['server-side'] ?? (flags.prune ? false : undefined);
+
+async function diffManifests(flags: Flags, host: ClientHost): Promise<number> {
   const { manifests, errors } = await readToApply(flags, host);
   for (const error of errors) reportError(host, maskError(error));
   let exitCode = errors.length === 0 ? exitCodes.same : exitCodes.failed;
+  const print = (text: string): void => {
+    host.stdout(text);
+    if (text !== '') exitCode = Math.max(exitCode, exitCodes.different);
+  };
   const client = await connect(host, flags);
-  const applier = new RecordingApplier(client, {
-    namespace: flags.namespace,
-    dryRun: 'server',
-    serverSide: flags['server-side'],
-    forceConflicts: flags['force-conflicts'],
-    fieldManager: flags['field-manager'],
-    onWarning: (text) => {
-      reportWarning(host, text);
-    },
-  });
-  for (const manifest of manifests) {
-    try {
-      const text = formatDiff(await applier.apply(manifest), host.screen);
-      host.stdout(text);
-      if (text !== '') exitCode = Math.max(exitCode, exitCodes.different);
-    } catch (error) {
-      await reportRejection(host, error, manifest);
-      exitCode = exitCodes.failed;
+  try {
+    const pruner = flags.prune ? await Pruner.open(client, flags) : undefined;
+    const applier = new RecordingApplier(client, {
+      namespace: flags.namespace,
+      dryRun: 'server',
+      serverSide: serverSideOf(flags),
+      forceConflicts: flags['force-conflicts'],
+      fieldManager: flags['field-manager'],
+      onWarning: (text) => {
+        reportWarning(host, text);
+      },
+    });
+    const applied: AppliedManifest[] = [];
+    for (const manifest of manifests) {
+      try {
+        const result = await applier.apply(manifest);
+        print(formatChange(result, host.screen));
+        applied.push(result);
+      } catch (error) {
+        await reportRejection(host, error, manifest);
+        exitCode = exitCodes.failed;
+      }
     }
+    if (pruner === undefined) return exitCode;
+    if (exitCode === exitCodes.failed)
+      host.stderr('frontdesk: nothing would be pruned, because of the errors above\n');
+    else
+      for (const { object } of await pruner.findCandidates(applied))
+        print(formatRemoval(object, host.screen));
+    return exitCode;
+  } finally {
+    client.close();
   }
-  client.close();
-  return exitCode;
 }
 
 /** Returns an empty string if applying the manifest would change nothing. */
-function formatDiff(applied: AppliedManifest, screen: Screen): string {
+function formatChange(applied: AppliedManifest, screen: Screen): string {
   const before = applied.before && withoutBookkeeping(applied.before);
   const after = withoutBookkeeping(applied.after);
   if (before !== undefined && isUnchanged(before, after)) return '';
@@ -89,7 +113,17 @@ function formatDiff(applied: AppliedManifest, screen: Screen): string {
         linesOf(maskSecret(after, before, 'after')),
       )
     : unifiedDiff(linesOf(before), linesOf(after));
-  const { apiVersion, kind, metadata } = after;
+  return formatDiff(after, hunks, screen);
+}
+
+function formatRemoval(object: KubeObject, screen: Screen): string {
+  const before = withoutBookkeeping(object);
+  const shown = isSecret(before) ? maskSecret(before, undefined, 'before') : before;
+  return formatDiff(before, unifiedDiff(linesOf(shown), []), screen);
+}
+
+function formatDiff(object: KubeObject, hunks: readonly string[], screen: Screen): string {
+  const { apiVersion, kind, metadata } = object;
   const name = [apiVersion.replace('/', '.'), kind, metadata.namespace, metadata.name].join('.');
   const [live, merged] = [`LIVE/${name}`, `MERGED/${name}`];
   const header = [`diff -u -N ${live} ${merged}`, `--- ${live}`, `+++ ${merged}`].map(printable);

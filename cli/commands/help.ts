@@ -39,8 +39,9 @@ function unknownCommandMessage(name: string, args: readonly string[]): string {
  * line stays as it was released, because a script may match it.
  */
 function formatVerbs(names: readonly string[]): string {
-  const end = names.indexOf('scale') + 1;
-  return `${names.slice(0, end).join(', ')}\n  and ${names.slice(end).join(', ')}`;
+  const [second, third] = [names.indexOf('scale') + 1, names.indexOf('api-resources') + 1];
+  const lines = [names.slice(0, second), names.slice(second, third), names.slice(third)];
+  return lines.map((line) => line.join(', ')).join('\n  and ');
 }
 
 function overview(): string {
@@ -48,13 +49,14 @@ function overview(): string {
   const width = Math.max(...entries.map(([name]) => name.length)) + 3;
   const sections = commandGroups.map((title) => {
     const members = entries.filter(([, { group }]) => group === title);
+    // The verbs get no blank line before them, so that the overview fits in 40 lines.
     if (title === 'As in kubectl') return `${title}: ${formatVerbs(members.map(([name]) => name))}`;
     const rows = members.map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);
-    return [`${title}:`, ...rows].join('\n');
+    return ['', `${title}:`, ...rows].join('\n');
   });
   return [
     'frontdesk: a Kubernetes API server with its store built in',
-    sections.join('\n\n'),
+    sections.join('\n').trimStart(),
     "frontdesk help COMMAND shows a command's examples and flags.\n",
   ].join('\n');
 }

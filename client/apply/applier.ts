@@ -5,6 +5,7 @@ import { UsageError } from '../../runtime/flag-parser.js';
 import { isCrd, isNamespace, namesConflictOf } from './apply-order.js';
 import { ServerError, type ApiClient } from '../api-client.js';
 import { applyClientSide, applyServerSide } from './apply-object.js';
+import { applyWithForce } from './force-apply.js';
 import { dryRunSuffixes, nameOf, namespaceOf } from '../manifests/manifests.js';
 import {
   fieldValidations,
@@ -25,6 +26,8 @@ export interface ApplierOptions extends Pick<WriteOptions, 'onWarning'> {
   readonly validate?: keyof typeof fieldValidations | undefined;
   readonly serverSide?: boolean | undefined;
   readonly forceConflicts?: boolean | undefined;
+  /** Makes the apply client-side. */
+  readonly force?: boolean | undefined;
   readonly fieldManager?: string | undefined;
   /** Replaces HTTP for the objects. Discovery always uses it. */
   readonly endpointOf?:
@@ -42,6 +45,13 @@ interface SkippedObject {
   readonly label: string;
   readonly missing: 'namespace' | 'CRD';
   readonly checkOffline: CheckOffline | undefined;
+}
+
+export interface AppliedLine {
+  /** The line to print, such as `pod/web created`. */
+  readonly line: string;
+  /** Undefined for a cluster-scoped object. */
+  readonly namespace: string | undefined;
 }
 
 interface AppliedObject {
@@ -69,20 +79,25 @@ export class Applier {
 
   /** Resolves to the line to print. */
   async apply(manifest: KubeObject, checkOffline?: CheckOffline): Promise<string> {
+    return (await this.applyAndLocate(manifest, checkOffline)).line;
+  }
+
+  async applyAndLocate(manifest: KubeObject, checkOffline?: CheckOffline): Promise<AppliedLine> {
     const { dryRun } = this.#writeOptions;
     if (manifest.metadata.name === undefined && manifest.metadata.generateName !== undefined)
       throw new UsageError('cannot use generateName with apply: set metadata.name');
     const name = nameOf(manifest);
     const resource = await this.#resourceOf(manifest);
-    if (resource === undefined) {
-      const defined = { groupVersion: manifest.apiVersion, singular: manifest.kind.toLowerCase() };
-      return this.#skipInDryRun(manifest, {
-        label: formatObjectName(defined, name),
-        missing: 'CRD',
-        checkOffline,
-      });
-    }
     const namespaces = { flag: this.#options.namespace, context: this.#client.namespace };
+    if (resource === undefined) {
+      const crd = this.#crdOf(manifest)?.object;
+      const namespaced = getOptionalString(crd, 'spec', 'scope') === 'Namespaced';
+      const namespace = namespaceOf(manifest, { namespaced }, namespaces);
+      const singular = manifest.kind.toLowerCase();
+      const label = formatObjectName({ groupVersion: manifest.apiVersion, singular }, name);
+      const line = await this.#skipInDryRun(manifest, { label, missing: 'CRD', checkOffline });
+      return { namespace, line };
+    }
     const namespace = namespaceOf(manifest, resource, namespaces);
     const object = { ...manifest, metadata: { ...manifest.metadata } };
     if (namespace === undefined) delete object.metadata.namespace;
@@ -94,16 +109,27 @@ export class Applier {
       new HttpEndpoint(this.#client, path, this.#writeOptions);
     let result: string;
     try {
-      result = await this.#applyObject(endpoint, object);
+      result = await (this.#options.force === true
+        ? applyWithForce({ client: this.#client, endpoint, path, label }, object)
+        : this.#applyObject(endpoint, object));
     } catch (error) {
       const isNotFound = error instanceof ServerError && error.code === 404;
       if (!isNotFound || dryRun === 'none' || !this.#createdNamespaces.has(namespace)) throw error;
-      return this.#skipInDryRun(manifest, { label, missing: 'namespace', checkOffline });
+      const line = await this.#skipInDryRun(manifest, {
+        label,
+        missing: 'namespace',
+        checkOffline,
+      });
+      return { namespace, line };
     }
     if (isCrd(object)) this.#crds.push({ object, endpoint });
     if (isNamespace(object) && result === 'created') this.#createdNamespaces.add(name);
     if (this.#options.serverSide === true) result = 'serverside-applied';
-    return `${label} ${result}${dryRunSuffixes[dryRun]}`;
+    return { namespace, line: `${label} ${result}${dryRunSuffixes[dryRun]}` };
+  }
+
+  #crdOf(object: KubeObject): AppliedObject | undefined {
+    return this.#crds.find((applied) => servesKindOf(applied.object, object));
   }
 
   #applyObject(endpoint: ObjectEndpoint, object: KubeObject): Promise<string> {
@@ -122,8 +148,7 @@ export class Applier {
     { label, missing, checkOffline }: SkippedObject,
   ): Promise<string> {
     if (this.#writeOptions.dryRun === 'server') {
-      const crd = this.#crds.find((applied) => servesKindOf(applied.object, object));
-      await checkOffline?.(crd?.object);
+      await checkOffline?.(this.#crdOf(object)?.object);
       this.#options.onWarning(`${label} was not validated: its ${missing} does not exist yet`);
     }
     return `${label} created${dryRunSuffixes.client}`;
@@ -136,7 +161,7 @@ export class Applier {
       try {
         return await this.#resources.resolveKind(object.apiVersion, object.kind);
       } catch (error) {
-        const crd = this.#crds.find((applied) => servesKindOf(applied.object, object));
+        const crd = this.#crdOf(object);
         if (!(error instanceof UsageError) || crd === undefined) throw error;
         if (this.#writeOptions.dryRun !== 'none') return undefined;
         const conflict = namesConflictOf((await crd.endpoint.get()) ?? crd.object);

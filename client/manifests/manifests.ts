@@ -162,7 +162,7 @@ export function nameOf({ metadata }: KubeObject): string {
  */
 export function namespaceOf(
   { metadata }: KubeObject,
-  resource: ServedResource,
+  resource: Pick<ServedResource, 'namespaced'>,
   namespaces: { readonly flag: string | undefined; readonly context: string },
 ): string | undefined {
   const declared = stringField(metadata.namespace, 'namespace');

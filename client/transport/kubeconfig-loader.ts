@@ -8,6 +8,7 @@ import {
   readKubeconfig,
   resolveCurrentContext,
   type ClientConfig,
+  type Kubeconfig,
 } from '../../apiserver/kubeconfig/kubeconfig.js';
 
 export type { ClientConfig, Cluster, User } from '../../apiserver/kubeconfig/kubeconfig.js';
@@ -29,31 +30,54 @@ export async function readClientConfig(
   path: string | undefined,
   { context, as }: ConfigOverrides = {},
 ): Promise<ClientConfig> {
-  const named = path === undefined ? listedKubeconfigs() : [path];
-  const defaults = [localKubeconfig, join(homedir(), '.kube', 'config')];
-  const paths = named.length > 0 ? named : defaults.filter((it) => existsSync(it)).slice(0, 1);
+  const { paths, isNamed } = findKubeconfigs(path);
   if (paths.length === 0) {
     const inCluster = context === undefined ? await readInClusterConfig() : undefined;
     if (inCluster !== undefined) return impersonate(inCluster, as);
-    throw new Error(`no kubeconfig at ${defaults.join(' or ')}; name one with KUBECONFIG=FILE`);
   }
-  const directory = paths.find((it) => statSync(it, { throwIfNoEntry: false })?.isDirectory());
-  if (directory !== undefined)
-    throw new Error(`${directory} is a directory, not a kubeconfig file`);
-  const config = mergeKubeconfigs(await Promise.all(paths.map(readKubeconfig)));
+  const config = await readMerged(paths);
   try {
     const resolved = resolveCurrentContext({
       ...config,
       currentContext: context ?? config.currentContext,
     });
     // The working directory may be an untrusted checkout, and the server never writes `exec`.
-    if (named.length === 0 && paths[0] === localKubeconfig && resolved.user.exec !== undefined)
+    if (!isNamed && paths[0] === localKubeconfig && resolved.user.exec !== undefined)
       throw new Error('to run its exec plugin, name this file with --kubeconfig or KUBECONFIG');
     return impersonate(resolved, as);
   } catch (cause) {
     if (!(cause instanceof Error)) throw cause;
     throw new Error(`${paths.join(delimiter)}: ${cause.message}`, { cause });
   }
+}
+
+/** Reads the same files as `readClientConfig`. As in kubectl, the context need not be defined. */
+export async function readCurrentContext(path: string | undefined): Promise<string> {
+  const { paths } = findKubeconfigs(path);
+  const { currentContext } = await readMerged(paths);
+  if (currentContext === undefined)
+    throw new Error(`${paths.join(delimiter)}: current-context is not set`);
+  return currentContext;
+}
+
+const defaultKubeconfigs = (): string[] => [localKubeconfig, join(homedir(), '.kube', 'config')];
+
+function findKubeconfigs(path: string | undefined): { paths: readonly string[]; isNamed: boolean } {
+  const named = path === undefined ? listedKubeconfigs() : [path];
+  if (named.length > 0) return { paths: named, isNamed: true };
+  const existing = defaultKubeconfigs().filter((it) => existsSync(it));
+  return { paths: existing.slice(0, 1), isNamed: false };
+}
+
+async function readMerged(paths: readonly string[]): Promise<Kubeconfig> {
+  if (paths.length === 0) {
+    const defaults = defaultKubeconfigs().join(' or ');
+    throw new Error(`no kubeconfig at ${defaults}; name one with KUBECONFIG=FILE`);
+  }
+  const directory = paths.find((it) => statSync(it, { throwIfNoEntry: false })?.isDirectory());
+  if (directory !== undefined)
+    throw new Error(`${directory} is a directory, not a kubeconfig file`);
+  return mergeKubeconfigs(await Promise.all(paths.map(readKubeconfig)));
 }
 
 const impersonate = (config: ClientConfig, as: string | undefined): ClientConfig =>

@@ -158,6 +158,8 @@ export class ClientProgram {
       kubeconfigs: {
         current,
         read: (path, overrides) => Promise.resolve(this.#readConfig(path ?? current, overrides)),
+        readCurrentContext: (path = current) =>
+          Promise.resolve(this.#readConfig(path, {}) === liveConfig ? 'frontdesk' : path),
         writeTemporary: (config, contextName) => {
           this.#kubeconfigs.set(contextName, config);
           return Promise.resolve(contextName);

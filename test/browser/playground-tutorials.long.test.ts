@@ -45,7 +45,7 @@ describeWithBrowser('tutorials in the playground', (executablePath) => {
     await ui.button('Show one').click();
     await follow([
       ['minikube start', /not needed/],
-      ['kubectl cluster-info', /needs the real kubectl/],
+      ['kubectl cluster-info', /control plane is running at/],
       ['kubectl create deployment app --image=example.com/app:v1', /learn start-controllers/],
       ['kubectl rollout status deployments/app --timeout=4s', /learn start-controllers/],
       ['frontdesk learn start-controllers; k rollout status deployments/app', /successfully/],

@@ -8,8 +8,8 @@ import { ApiClient } from './api-client.js';
 import { freePorts } from './free-ports.js';
 
 /**
- * Calls `use` with a client, the release, such as `1.34`, and a function that kills and restarts the
- * server. Resolves to the full version.
+ * Calls `use` with a client, the release, such as `1.34`, a function that kills and restarts the
+ * server, and the path of a kubeconfig. Resolves to the full version.
  */
 export async function withRealApiServer(binary, etcd, certificates, use, extraFlags = {}) {
   const { directory } = certificates;
@@ -55,7 +55,7 @@ export async function withRealApiServer(binary, etcd, certificates, use, extraFl
       }
     }
     await restart();
-    await use(api, version[1], restart);
+    await use(api, version[1], restart, kubeconfig);
     api.close();
     return version[0];
   } finally {

@@ -17,6 +17,8 @@ it.each([
   ['rollout pause deploy/web', 'unknown command "rollout pause"'],
   ['set env deploy/web A=1', 'unknown command "set env"'],
   ['create secret docker-registry a', 'unknown command "create secret docker-registry"'],
+  ['config use-context prod', 'unknown command "config use-context"'],
+  ['cluster-info dump', 'unknown command "cluster-info dump"'],
   ['logs web --all-pods', 'unknown flag: --all-pods'],
   ['delete -k base', 'unknown flag: -k'],
   ['apply view-last-applied cm/a', 'apply has no subcommands'],

@@ -47,7 +47,7 @@ export async function withOurServer(release, use) {
   );
   const api = await ApiClient.fromKubeconfig(server.url, server.kubeconfigPath);
   try {
-    await use(api);
+    await use(api, server.kubeconfigPath);
   } finally {
     api.close();
     await server.stop();

@@ -1,0 +1,220 @@
+// Tests -l, --prune and --force. test/differential/apply.long.test.ts compares them with kubectl.
+import { describe, expect, it } from '@jest/globals';
+import { widgets } from '../../support/cluster-in-process.js';
+import { namespace } from '../../support/objects.js';
+import { useCli } from '../in-process.js';
+
+const cli = useCli();
+
+const settings = (name: string, metadata: object = {}, content: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name, labels: { app: 'shop' }, ...metadata },
+  ...content,
+});
+const run = async (verb: string, objects: (object | string)[], ...flags: string[]) =>
+  cli.run(verb, '-f', await cli.write('set.yaml', ...objects), ...flags);
+const apply = (objects: (object | string)[], ...flags: string[]) => run('apply', objects, ...flags);
+const stored = async () =>
+  (await cli.run('get', 'cm', '-A', '-lapp', '-o=jsonpath={.items[*].metadata.name}')).stdout;
+
+describe('apply -l', () => {
+  it('applies only the manifests that match, and fails if none does', async () => {
+    const objects = [settings('a'), settings('b', { labels: { app: 'blog' } })];
+    expect((await apply(objects, '-l', 'app in (blog)')).stdout).toBe('configmap/b created\n');
+    expect(await apply(objects, '-lapp=none')).toEqual({
+      code: 2,
+      stdout: '',
+      stderr: 'frontdesk: no objects match the selector "app=none"\n',
+    });
+  });
+});
+
+describe('apply --prune', () => {
+  it("deletes what was applied with the selector's labels in the manifests' namespaces", async () => {
+    const other = settings('other', { labels: { app: 'blog' } });
+    const elsewhere = settings('elsewhere', { namespace: 'kube-public' });
+    await apply([settings('a'), settings('b'), other, elsewhere]);
+    await cli.client().create(settings('manual'));
+    expect(await apply([settings('a')], '--prune', '-lapp=shop')).toEqual({
+      code: 0,
+      stdout: 'configmap/a unchanged\nconfigmap/b pruned\n',
+      stderr: '',
+    });
+    expect(await stored()).toBe('a manual other elsewhere');
+    expect((await apply([settings('a')], '--prune', '--all', '-oname')).stdout).toBe(
+      'configmap/a\nconfigmap/other\n',
+    );
+    expect(await stored()).toBe('a manual elsewhere');
+  });
+
+  it.each([
+    ['client', '(dry run)'],
+    ['server', '(server dry run)'],
+  ])('--dry-run=%s lists the objects and keeps them', async (mode, suffix) => {
+    await apply([settings('a')]);
+    expect((await apply([settings('b')], '--prune', '--all', `--dry-run=${mode}`)).stdout).toBe(
+      `configmap/b created ${suffix}\nconfigmap/a pruned ${suffix}\n`,
+    );
+    expect(await stored()).toBe('a');
+  });
+
+  it('a dry run also looks in the namespace of an object whose CRD is new', async () => {
+    await apply([settings('a')]);
+    const widget = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'w' } };
+    const { stdout } = await apply([widgets, widget], '--prune', '--all', '--dry-run=client');
+    expect(stdout).toContain('configmap/a pruned (dry run)\n');
+  });
+
+  it('prunes only the kinds of --prune-allowlist', async () => {
+    const account = { ...settings('robot'), kind: 'ServiceAccount' };
+    await apply([settings('a'), account]);
+    const flags = ['--prune', '--all', '--prune-allowlist=core/v1/ServiceAccount'];
+    expect((await apply([settings('b')], ...flags)).stdout).toBe(
+      'configmap/b created\nserviceaccount/robot pruned\n',
+    );
+  });
+
+  it('warns that -n does not limit cluster-scoped kinds', async () => {
+    await apply([namespace('old')]);
+    expect(await apply([settings('a')], '--prune', '--all', '-n', 'default')).toMatchObject({
+      stdout: 'configmap/a created\nnamespace/old pruned\n',
+      stderr: 'Warning: pruning cluster-scoped resources, not scoped to the provided namespace\n',
+    });
+  });
+
+  it.each([
+    ['an object is rejected', [settings('b'), settings('B')], '1 object failed'],
+    [
+      'a label is a number',
+      [settings('b'), settings('a', { labels: { app: 'shop', v: 1 } })],
+      '1 object failed',
+    ],
+    ['a file is invalid', [settings('b'), 'a: ['], '1 file could not be read'],
+    ['the file is empty', [''], 'no objects were applied'],
+    ['no object matches', [settings('b', { labels: {} })], 'no objects were applied'],
+  ])('prunes nothing if %s', async (_case, objects, reason) => {
+    await apply([settings('a')]);
+    const { code, stderr } = await apply(objects, '--prune', '-lapp=shop');
+    expect(code).not.toBe(0);
+    expect(stderr).toContain(`frontdesk: nothing was pruned, because ${reason}\n`);
+    expect(await stored()).toMatch(/^a/);
+  });
+
+  it('prunes nothing if a kind cannot be listed', async () => {
+    const rbac = { apiVersion: 'rbac.authorization.k8s.io/v1', metadata: { name: 'settings' } };
+    await apply([
+      settings('a'),
+      {
+        ...rbac,
+        kind: 'Role',
+        rules: [{ apiGroups: [''], resources: ['configmaps'], verbs: ['*'] }],
+      },
+      {
+        ...rbac,
+        kind: 'RoleBinding',
+        roleRef: { kind: 'Role', name: 'settings' },
+        subjects: [{ kind: 'User', name: 'ann' }],
+      },
+    ]);
+    const { code, stderr } = await apply([settings('b')], '--prune', '--all', '--as=ann');
+    expect([code, await stored()]).toEqual([1, 'a b']);
+    expect(stderr).toContain('nothing was pruned, because a kind could not be listed');
+  });
+
+  it.each([
+    ['--prune', '--prune needs a selector'],
+    ['--prune|-l| ', '--selector may not be empty'],
+    ['--prune|-l|a in', '--selector: '],
+    ['--prune|--all|-lapp', 'cannot set --all and --selector'],
+    ['--prune|--all|--server-side', '--prune cannot be used with --server-side'],
+    ['--prune|--all|--force', '--force cannot be used with --prune'],
+    ['--prune|--all|--prune-allowlist=ConfigMap', 'expected GROUP/VERSION/KIND'],
+    ['--prune|--all|--prune-allowlist=core/v1/ConfigMop', 'did you mean ConfigMap?'],
+    ['--force|--server-side', '--force cannot be used with --server-side'],
+    ['--force|--force-conflicts', '--force-conflicts only works with --server-side'],
+    ['--force|--dry-run=server', '--dry-run=server cannot be used with --force'],
+  ])('%s is rejected before anything is applied', async (flags, message) => {
+    const { code, stderr } = await apply([settings('a')], ...flags.split('|'));
+    expect([code, stderr, await stored()]).toEqual([2, expect.stringContaining(message), '']);
+  });
+});
+
+describe('diff --prune', () => {
+  it('shows the removal of a Secret without its values', async () => {
+    await apply([settings('a'), { ...settings('b'), kind: 'Secret', data: { key: 'czNjcmV0' } }]);
+    const { code, stdout } = await run('diff', [settings('a')], '--prune', '-lapp');
+    expect(code).toBe(1);
+    expect(stdout).toMatch(
+      /^diff -u -N LIVE\/v1.Secret.default.b [^]* \+0,0 @@\n-apiVersion: v1\n/,
+    );
+    expect(stdout).not.toContain('czNjcmV0');
+  });
+
+  it('shows no removal after an error', async () => {
+    await apply([settings('a')]);
+    expect(await run('diff', [settings('B')], '--prune')).toEqual({
+      code: 2,
+      stdout: '',
+      stderr: expect.stringContaining('nothing would be pruned'),
+    });
+  });
+});
+
+describe('apply --force', () => {
+  const frozen = (data: object) => settings('a', {}, { immutable: true, data });
+  const read = () => cli.client().get(settings('a'));
+
+  it('replaces an object only if the server refuses the update', async () => {
+    await apply([settings('a')]);
+    const { uid } = (await read()).metadata;
+    await apply([frozen({ size: 'small' })], '--force');
+    expect((await read()).metadata.uid).toBe(uid);
+    expect((await apply([frozen({ size: 'large' })])).code).toBe(1);
+    expect(await apply([frozen({ size: 'large' })], '--force')).toEqual({
+      code: 0,
+      stdout: 'configmap/a configured\n',
+      stderr: '',
+    });
+    expect((await read())['data']).toEqual({ size: 'large' });
+    expect((await apply([frozen({ size: 'large' })])).stdout).toBe('configmap/a unchanged\n');
+  });
+
+  it('deletes nothing if the manifest is invalid', async () => {
+    await apply([frozen({ size: 'small' })]);
+    const before = await read();
+    const { code, stderr } = await apply([frozen({ 'not a key': 'x' })], '--force');
+    expect([code, stderr]).toEqual([1, expect.stringContaining('not a key')]);
+    expect(await read()).toEqual(before);
+  });
+
+  it('restores the object if its replacement cannot be created', async () => {
+    const service = (name: string, clusterIP: string) => ({
+      ...settings(name, {}, { spec: { clusterIP, ports: [{ port: 80 }] } }),
+      kind: 'Service',
+    });
+    await apply([service('a', '10.0.0.50'), service('b', '10.0.0.51')]);
+    const { code, stderr } = await apply([service('a', '10.0.0.51')], '--force');
+    expect(code).toBe(1);
+    expect(stderr).toContain('service/a was deleted, and was created again');
+    expect((await cli.client().get(service('a', '')))['spec'].clusterIP).toBe('10.0.0.50');
+  });
+});
+
+it('delete, apply and --prune say that a finalizer keeps an object', async () => {
+  const held = settings('held', { finalizers: ['example.com/hold'] });
+  const warning =
+    'Warning: configmap/held still exists until its finalizer is removed: example.com/hold\n';
+  await apply([held]);
+  expect((await run('delete', [held], '--dry-run=server')).stderr).toBe('');
+  expect(await run('delete', [held])).toEqual({
+    code: 0,
+    stdout: 'configmap/held deleted\n',
+    stderr: warning,
+  });
+  for (const flags of [[], ['--server-side']])
+    expect((await apply([held], ...flags)).stderr).toBe(
+      'Warning: Detected changes to resource held which is currently being deleted.\n',
+    );
+  expect((await apply([settings('a')], '--prune', '--all')).stderr).toBe(warning);
+});
