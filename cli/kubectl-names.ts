@@ -69,8 +69,6 @@ export const kubectlOnlyFlags: Readonly<Record<string, readonly string[]>> = {
   edit: words(`
     ${printFlags} --field-manager= -k= --kustomize= -o= --output= --output-patch --record
     --save-config --subresource= --windows-line-endings`),
-  config: [],
-  'cluster-info': [],
   describe: words('--chunk-size= -k= --kustomize='),
 };
 
