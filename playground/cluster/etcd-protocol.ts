@@ -4,6 +4,15 @@ import type { PartialMessage } from '../../store/etcd-server/codec.js';
 import type * as wire from '../../store/etcd-server/messages.js';
 import type { DeleteOp, PutOp, RangeQuery, Txn, WatchQuery } from '../../store/kv.js';
 
+type Header = PartialMessage<wire.RangeResponse>['header'];
+
+/** A TTL of 0 after a renewal, or of -1 in a query, means that the lease does not exist. */
+interface LeaseResponse {
+  readonly header: Header;
+  readonly ID: bigint;
+  readonly TTL: number;
+}
+
 /** The request and the response of each method. Only `watch` has more than one response. */
 interface Methods {
   range: [RangeQuery, PartialMessage<wire.RangeResponse>];
@@ -12,6 +21,14 @@ interface Methods {
   txn: [Txn, PartialMessage<wire.TxnResponse>];
   watch: [WatchQuery, PartialMessage<wire.WatchResponse>];
   compact: [{ readonly revision: number; readonly physical: boolean }, undefined];
+  grantLease: [{ readonly ttlSeconds: number }, LeaseResponse];
+  revokeLease: [{ readonly id: bigint }, { readonly header: Header }];
+  keepLeaseAlive: [{ readonly id: bigint }, LeaseResponse];
+  leaseTimeToLive: [
+    { readonly id: bigint; readonly withKeys: boolean },
+    LeaseResponse & { readonly grantedTTL: number; readonly keys: readonly Uint8Array[] },
+  ];
+  leases: [undefined, { readonly header: Header; readonly ids: readonly bigint[] }];
   members: [undefined, PartialMessage<wire.Messages['etcdserverpb.MemberListResponse']>];
   status: [undefined, PartialMessage<wire.StatusResponse>];
   hashKv: [

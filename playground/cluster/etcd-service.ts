@@ -107,6 +107,46 @@ const handlers: { readonly [Method in EtcdMethod]: Handler<Method> } = {
       push(undefined);
     },
   },
+  grantLease: {
+    path: 'Lease/LeaseGrant',
+    async serve({ ttlSeconds }, { member, push }) {
+      const { revision, id, grantedTtlSeconds } = await member.storeFor().grantLease(ttlSeconds);
+      push({ header: responseHeader(member, revision), ID: id, TTL: grantedTtlSeconds });
+    },
+  },
+  revokeLease: {
+    path: 'Lease/LeaseRevoke',
+    async serve({ id }, { member, push }) {
+      push({ header: responseHeader(member, await member.storeFor().revokeLease(id)) });
+    },
+  },
+  keepLeaseAlive: {
+    path: 'Lease/LeaseKeepAlive',
+    async serve({ id }, { member, push }) {
+      const header = responseHeader(member);
+      try {
+        push({ header, ID: id, TTL: (await member.storeFor().keepLeaseAlive(id)).ttlSeconds });
+      } catch (error) {
+        if (!(error instanceof StoreError && error.code === 'lease-not-found')) throw error;
+        push({ header, ID: id, TTL: 0 });
+      }
+    },
+  },
+  leaseTimeToLive: {
+    path: 'Lease/LeaseTimeToLive',
+    async serve({ id, withKeys }, { member, push }) {
+      const lease = await member.storeFor().leaseTimeToLive(id, withKeys);
+      const { ttlSeconds = -1, grantedTtlSeconds = 0, keys = [] } = lease ?? {};
+      const header = responseHeader(member);
+      push({ header, ID: id, TTL: ttlSeconds, grantedTTL: grantedTtlSeconds, keys });
+    },
+  },
+  leases: {
+    path: 'Lease/LeaseLeases',
+    async serve(_request, { member, push }) {
+      push({ header: responseHeader(member), ids: await member.storeFor().leases() });
+    },
+  },
   members: {
     path: 'Cluster/MemberList',
     async serve(_request, { member, push }) {

@@ -51,7 +51,9 @@ export class Shell {
   constructor(host: ShellHost, editText: EditText, downloadFile: DownloadFile) {
     this.#editor = editorProgram(editText);
     this.#download = downloadProgram(downloadFile);
-    this.#etcdctl = new Etcdctl(host);
+    this.#etcdctl = new Etcdctl(host, (name, args, context) =>
+      this.#findProgram(name)(args, context),
+    );
     addKubeadmFiles(this.#files);
     this.#client = new ClientProgram(host, editText);
   }
@@ -160,7 +162,7 @@ const alternatives = new Map<string, string>([
   ...advise('auger protoc', 'not needed, because values are stored as JSON here. Leave it out'),
   [
     'etcd',
-    'skip this step, because three members already run. For their version, type: etcdctl version',
+    'skip this step, because the members already run. For their version, type: etcdctl version',
   ],
   ['ps', "not available. For a real cluster's flags, see /etc/kubernetes/manifests"],
   ['watch', 'not available. Leave it out and repeat the command, or use kubectl get --watch'],

@@ -22,6 +22,11 @@ export class EtcdClient {
     return this.#options.endpoints;
   }
 
+  /** Returns a client whose calls end with another signal. */
+  withSignal(signal: AbortSignal): EtcdClient {
+    return new EtcdClient(this.#host, { ...this.#options, signal });
+  }
+
   stream<Method extends EtcdMethod>(
     method: Method,
     request: EtcdRequest<Method>,

@@ -5,10 +5,18 @@ import type { ShellHost } from '../types.js';
 import type { EtcdClient } from './client.js';
 import { formatOutput, type Output, type OutputOptions } from './output.js';
 
+/** Runs another program of the shell, and returns its exit code. */
+export type RunProgram = (
+  name: string,
+  args: readonly string[],
+  context: ProgramContext,
+) => Promise<number> | number;
+
 export interface CommandContext extends ProgramContext {
   readonly host: Pick<ShellHost, 'restoreSnapshot'>;
   readonly client: EtcdClient;
   readonly output: OutputOptions;
+  readonly runProgram: RunProgram;
 }
 
 export interface EtcdctlCommand<Table extends FlagTable = FlagTable> {

@@ -2,26 +2,18 @@
 import { switchFlag } from '../../../cluster/flags/parser/flag-builders.js';
 import { decodeUtf8 } from '../../../runtime/utf8.js';
 import { printable } from '../../../runtime/sanitize.js';
-import { StoreError } from '../../../store/errors.js';
 import { linesOf, readAll } from '../pipe.js';
 import { requireStdin } from '../program.js';
 import { command, print, type EtcdctlCommand } from './command.js';
+import { concurrencyCommands } from './concurrency-commands.js';
 import { EtcdctlError } from './errors.js';
+import { leaseCommands } from './lease-commands.js';
 import { maintenanceCommands } from './maintenance-commands.js';
-import {
-  delFlags,
-  getFlags,
-  numberFlag,
-  parseDel,
-  parseGet,
-  parseKeyRange,
-  parsePut,
-  prefixFlag,
-  putFlags,
-} from './operations.js';
-import { deleteOutput, putOutput, rangeOutput, txnOutput, watchOutput } from './output.js';
+import { delFlags, getFlags, parseDel, parseGet, parsePut, putFlags } from './operations.js';
+import { deleteOutput, putOutput, rangeOutput, txnOutput } from './output.js';
 import { snapshotCommands } from './snapshot-commands.js';
 import { readTxn } from './txn-input.js';
+import { watch } from './watch-command.js';
 
 /** The prefixes of kube-apiserver that differ from the resource's name, with those of frontdesk. */
 const renamedPrefixes = Object.entries({
@@ -82,32 +74,6 @@ const del = command({
   },
 });
 
-const watch = command({
-  usage: 'KEY [RANGE_END]',
-  summary: 'Print the changes to a key or a range of keys.',
-  flags: {
-    prefix: prefixFlag,
-    rev: numberFlag('REVISION', 'Start with the changes of this revision.'),
-    'prev-kv': switchFlag('Also print the previous value.'),
-  },
-  async run({ flags, positionals }, context) {
-    if (positionals.length === 0 || positionals.length > 2)
-      throw new EtcdctlError('badArguments', 'bad number of arguments');
-    if (positionals.length === 2 && flags.prefix === true)
-      throw new EtcdctlError('badArguments', '`range_end` and `--prefix` are mutually exclusive');
-    const range = parseKeyRange('watch', positionals, flags);
-    const query = { ...range, startRevision: flags.rev ?? 0, prevKv: flags['prev-kv'] === true };
-    try {
-      for await (const response of context.client.stream('watch', query))
-        print(context, watchOutput(response, context.output));
-    } catch (error) {
-      if (!(error instanceof StoreError)) throw error;
-      context.stderr(`watch was canceled (${error.message})\n`);
-    }
-    throw new EtcdctlError('interrupted', 'watch is canceled by the server');
-  },
-});
-
 const txn = command({
   usage: '[-i]',
   summary: 'Compare keys, and run one of two lists of requests.',
@@ -145,6 +111,8 @@ export const commands: ReadonlyMap<string, EtcdctlCommand> = new Map(
     watch,
     txn,
     compaction,
+    ...leaseCommands,
+    ...concurrencyCommands,
     ...maintenanceCommands,
     ...snapshotCommands,
   }),

@@ -2,6 +2,7 @@
 
 export const exitCodes = {
   error: 1,
+  badConnection: 2,
   invalidInput: 3,
   badFeature: 4,
   interrupted: 5,

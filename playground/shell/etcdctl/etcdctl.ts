@@ -12,7 +12,7 @@ import { defaultEndpoint } from '../../cluster/etcd-protocol.js';
 import type { ProgramContext } from '../program.js';
 import type { ShellHost } from '../types.js';
 import { EtcdClient } from './client.js';
-import type { EtcdctlCommand } from './command.js';
+import type { EtcdctlCommand, RunProgram } from './command.js';
 import { commands } from './commands.js';
 import { EtcdctlError, exitCodes } from './errors.js';
 import { parseKeyRange } from './operations.js';
@@ -59,18 +59,7 @@ const allFlags = {
 };
 
 /** The first words of the commands that only the real etcdctl has. */
-const otherCommands = [
-  'auth',
-  'check',
-  'downgrade',
-  'elect',
-  'lease',
-  'lock',
-  'make-mirror',
-  'member',
-  'role',
-  'user',
-];
+const otherCommands = ['auth', 'check', 'downgrade', 'make-mirror', 'member', 'role', 'user'];
 
 /** The commands of etcd's API version 2, which Kubernetes does not use, with their successors. */
 const version2Commands = new Map([
@@ -92,9 +81,11 @@ const commandsOf = (program: string): Commands =>
 
 export class Etcdctl {
   readonly #host: ShellHost;
+  readonly #runProgram: RunProgram;
   #hasExplainedTls = false;
 
-  constructor(host: ShellHost) {
+  constructor(host: ShellHost, runProgram: RunProgram) {
+    this.#runProgram = runProgram;
     this.#host = host;
   }
 
@@ -187,6 +178,7 @@ export class Etcdctl {
       {
         ...context,
         host: this.#host,
+        runProgram: this.#runProgram,
         client: new EtcdClient(this.#host, { endpoints, timeoutMs, signal: context.signal }),
         output: {
           format,
@@ -204,7 +196,6 @@ function rejectUnavailable(args: readonly string[]): void {
   const flag = args.find((word) => /^--(?:user|password)(?:=|$)/.test(word));
   if (flag !== undefined)
     throw new Error(`the playground has no users; leave out ${flag.replace(/=.*/s, '')}`);
-  if (args.some((word) => /^--lease(?:=|$)/.test(word))) throw needsLocalCluster('--lease');
   if (args.some((word) => /^--(?:ca|cert|key)-file(?:=|$)/.test(word)))
     throw new Error(
       '--ca-file, --cert-file and --key-file belong to API version 2; leave them out',

@@ -44,6 +44,8 @@ export const getFlags = {
 export const putFlags = {
   'prev-kv': switchFlag('Also print the previous value.'),
   'ignore-value': switchFlag('Keep the current value.'),
+  lease: textFlag('ID', 'Attach the key to this lease, so that it is deleted with it.'),
+  'ignore-lease': switchFlag('Keep the current lease.'),
 };
 
 export const delFlags = { ...rangeFlags, 'prev-kv': switchFlag('Also print the deleted keys.') };
@@ -106,6 +108,18 @@ export function parseGet({ flags, positionals }: Parsed<typeof getFlags>): Range
   };
 }
 
+/** @param errorTemplate Each command words the error differently. REASON stands for the cause. */
+export function parseLeaseId(text: string, errorTemplate: string): bigint {
+  const id = /^[\da-f]+$/i.test(text) ? BigInt(`0x${text}`) : undefined;
+  if (id !== undefined && id < 2n ** 63n) return id;
+  const problem = id === undefined ? 'invalid syntax' : 'value out of range';
+  const reason = `strconv.ParseInt: parsing "${text}": ${problem}`;
+  throw new EtcdctlError(
+    'badArguments',
+    errorTemplate.replace('REASON', () => reason),
+  );
+}
+
 export function parsePut({ flags, positionals: [key, value] }: Parsed<typeof putFlags>): PutOp {
   const ignoreValue = flags['ignore-value'] === true;
   if (ignoreValue && value !== undefined)
@@ -118,8 +132,15 @@ export function parsePut({ flags, positionals: [key, value] }: Parsed<typeof put
       'badArguments',
       'put command needs 1 argument and input from stdin or 2 arguments',
     );
-  const prevKv = flags['prev-kv'] === true;
-  return { type: 'put', key: encodeUtf8(key), value: encodeUtf8(value ?? ''), prevKv, ignoreValue };
+  return {
+    type: 'put',
+    key: encodeUtf8(key),
+    value: encodeUtf8(value ?? ''),
+    lease: parseLeaseId(flags.lease ?? '0', 'bad lease ID (REASON), expecting ID in Hex'),
+    prevKv: flags['prev-kv'] === true,
+    ignoreValue,
+    ignoreLease: flags['ignore-lease'] === true,
+  };
 }
 
 export const parseDel = ({ flags, positionals }: Parsed<typeof delFlags>): DeleteOp => ({

@@ -51,7 +51,7 @@ function fitTable({ headings, rows }: Table, maxWidth: number): string {
 }
 
 /** A value that is no protobuf message, and so keeps its zero values. */
-class PlainJson {
+export class PlainJson {
   readonly text: string;
 
   constructor(value: unknown) {
@@ -78,13 +78,13 @@ const isZero = (value: unknown): boolean =>
 type KeyValue = NonNullable<EtcdResponse<'put'>['prev_kv']>;
 type Header = EtcdResponse<'put'>['header'];
 
-const field = (name: string, value: string | number | bigint | boolean = 0): string =>
+export const field = (name: string, value: string | number | bigint | boolean = 0): string =>
   `"${name}" : ${String(value)}`;
 
 const quote = (text = ''): string => JSON.stringify(text);
 const textOf = (bytes: Uint8Array = new Uint8Array(0)): string => decodeUtf8(bytes);
 
-const headerFields = (header: Header): string[] => [
+export const headerFields = (header: Header): string[] => [
   field('ClusterID', header?.cluster_id),
   field('MemberID', header?.member_id),
   field('Revision', header?.revision),

@@ -75,8 +75,10 @@ function parseCompare(line: string): Compare {
   return { ...subject, target, number: Number(unquote(operand)) };
 }
 
+export const splitWords = (line: string): string[] => (line.match(wordPattern) ?? []).map(unquote);
+
 function parseOp(line: string): Op {
-  const [command, ...args] = (line.match(wordPattern) ?? []).map(unquote);
+  const [command, ...args] = splitWords(line);
   if (args.length === 0)
     throw new EtcdctlError('invalidInput', `invalid txn compare request: ${line}`);
   if (command === 'get') return parseGet(parseArguments(getFlags, args));

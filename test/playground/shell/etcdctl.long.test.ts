@@ -197,8 +197,97 @@ describeWithEtcd("the page's etcdctl", () => {
     await compare(mistakes.split(/\s*[;\n]\s*/).map((args) => `etcdctl ${args}`));
   }, 60_000);
 
+  it('grants, uses and revokes a lease as the real one does', async () => {
+    // Each store chooses its own IDs, and the remaining time depends on the machine.
+    const masked = `| sed -E 's/[0-9a-f]{15,}/ID/g' | sed -E 's/\\b59[0-9]\\b|59[0-9]s|600s?/TTL/g'`;
+    const withLease = (line: string) =>
+      `ID=$(etcdctl lease list | tail -n 1); etcdctl ${line} ${masked}`;
+    await compare([
+      ...inFormats('etcdctl lease list'),
+      `etcdctl lease grant 600 ${masked}`,
+      ...[
+        'put zoo 1 --lease=$ID',
+        'put zoo 2 --ignore-lease',
+        'get zoo -w json',
+        ...inFormats('lease list'),
+        ...inFormats('lease timetolive $ID'),
+        ...inFormats('lease timetolive --keys $ID'),
+        ...inFormats('lease keep-alive --once $ID'),
+      ].map(withLease),
+      withLease('lease revoke $ID'),
+      'etcdctl get zoo',
+      ...inFormats('etcdctl lease timetolive 1f'),
+      'etcdctl lease revoke 1f',
+      'etcdctl lease keep-alive 1f',
+      'etcdctl lease keep-alive --once 1f',
+      'etcdctl put zoo 1 --lease=1f',
+      'etcdctl put zoo 1 --lease=x',
+      ...['grant', 'grant x', 'revoke', 'revoke x', 'timetolive', 'keep-alive'].map(
+        (args) => `etcdctl lease ${args}`,
+      ),
+      ...inFormats('etcdctl lease grant 600').map((line) => `${line} ${masked}`),
+    ]);
+  }, 120_000);
+
+  it('runs a command under a lock, and rejects bad arguments as the real one does', async () => {
+    await compare([
+      'etcdctl lock door echo inside',
+      'etcdctl lock door false',
+      'etcdctl get door --prefix',
+      'etcdctl lock',
+      'etcdctl elect',
+      'etcdctl elect chair',
+      'etcdctl elect chair anna -l',
+      `printf 'get a\\n' | etcdctl watch -i`,
+    ]);
+  }, 60_000);
+
   it.each([
-    ['etcdctl lease grant 60', /"lease grant" needs the real etcdctl/],
+    ['lock door', 'lock door', /^door\/[\da-f]+\r?\n\r?\n/m],
+    ['elect chair anna', 'elect chair bob', /^chair\/[\da-f]+\r?\n(anna|bob)\r?\n/m],
+  ])(
+    '%s holds until Ctrl-C, and then %s takes over',
+    async (first, second, output) => {
+      const real = await runReal(
+        `exec 3< <(exec etcdctl ${first}); head -n 2 <&3; kill -INT $!; wait $!`,
+      );
+      expect(real.stdout).toMatch(output);
+      const [holder, waiter] = [openTerminal(), openTerminal()];
+      const holding = holder.session.run(`etcdctl ${first}`);
+      await until(() => output.test(holder.terminal.text));
+      const waiting = waiter.session.run(`etcdctl ${second}`);
+      const countKeys = async () =>
+        JSON.parse((await runPage(`etcdctl get ${first.split(' ')[1]}/ --prefix -w json`)).stdout)
+          .count;
+      await until(async () => (await countKeys()) === 2);
+      expect(waiter.terminal.text).not.toMatch(output);
+      holder.session.interrupt();
+      await until(() => output.test(waiter.terminal.text));
+      waiter.session.interrupt();
+      await Promise.all([holding, waiting]);
+      await until(async () => (await countKeys()) === undefined);
+    },
+    60_000,
+  );
+
+  it('elect -l prints each leader, and watch -i the changes of each typed key', async () => {
+    const [listener, watcher, candidate] = [openTerminal(), openTerminal(), openTerminal()];
+    const running = [
+      listener.session.run('etcdctl elect -l desk'),
+      watcher.session.run('etcdctl watch -i'),
+    ];
+    watcher.session.input('watch desk --prefix\rprogress\r');
+    await until(() => watcher.terminal.text.includes('progress notify: '));
+    running.push(candidate.session.run('etcdctl elect desk anna'));
+    await until(() => [listener, watcher].every(({ terminal }) => terminal.text.includes('anna')));
+    expect(listener.terminal.text).toMatch(/\ndesk\/[\da-f]+\r\nanna\r\n$/);
+    expect(watcher.terminal.text).toMatch(/PUT\r\ndesk\/[\da-f]+\r\nanna\r\n$/);
+    for (const { session } of [listener, watcher, candidate]) session.interrupt();
+    await Promise.all(running);
+  }, 60_000);
+
+  it.each([
+    ['etcdctl user list', /"user list" needs the real etcdctl/],
     ['etcdctl --user=root get a', /no users; leave out --user/],
     ['etcdctl ls /', /type: etcdctl get \/ --prefix --keys-only/],
     ['etcdutl snapshot save a.db', /type: etcdctl snapshot save/],
